@@ -1,4 +1,5 @@
 // Checks which partners a retention rule waits for, and what ends the wait.
+
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -7,6 +8,7 @@ import { statusJson } from "@concordat/http-api/json";
 import { openReplica, type PartnerOptions } from "@concordat/replica";
 import { memoryStorage } from "@concordat/storage";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
+import { TestNode } from "../testing/node.js";
 import { createNodes } from "../testing/nodes.js";
 import { archivingPair, learnsDuty, ORDER_RULE, putOldOrder } from "../testing/old-orders.js";
 import { libraryOf, unpackProgram } from "../testing/released-program.js";
@@ -151,6 +153,15 @@ describe("in a cluster", () => {
     await learnsDuty(node, "ended");
     await node.json("members", "remove", archiver.origin);
     expect(JSON.stringify(await node.status())).not.toContain("retention-missing");
+  });
+
+  it("a rule is missed if a new machine replaces its node", async () => {
+    const [node, archiver] = await archivingPair();
+    await archiver.stop();
+    const successor = TestNode.inDirectory(await mkdtemp(join(tmpdir(), "concordat-test-")), archiver.port);
+    onTestFinished(() => successor.destroy());
+    await successor.run("join", (await node.run("invite")).stdout.trim(), "--origin", archiver.origin);
+    await expect.poll(async () => JSON.stringify(await node.status())).toContain("retention-missing");
   });
 
   it("a ring of eight waits for its planned partners until they have been replaced", async () => {
