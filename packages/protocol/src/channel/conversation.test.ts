@@ -1,10 +1,12 @@
+import { createHash } from "node:crypto";
 import { type DomainUuid, type ServerUuid, uuidFromBytes } from "@concordat/crdt";
 import { describe, expect, test } from "vitest";
 import { DEFAULT_LIMITS } from "../limits.js";
 import { decodeMessage } from "../messages/decode-message.js";
 import { encodeMessage } from "../messages/encode-message.js";
-import type { Hello } from "../messages/message.js";
+import type { End, Hello } from "../messages/message.js";
 import { ProtocolError } from "../protocol-error.js";
+import { readStream } from "../stream/read-stream.js";
 import type { Channel } from "./channel.js";
 import { openConversation } from "./conversation.js";
 import { exchangeHello } from "./exchange-hello.js";
@@ -141,5 +143,67 @@ describe("a conversation", () => {
     const waiting = expect(consumer.send({ type: "ping" })).rejects.toThrow(code("shape"));
     await consumer.close(new ProtocolError("shape", "broken", { blame: "peer" }));
     await waiting;
+  });
+});
+
+describe("features", () => {
+  const meet = async (own: string[], partner: string[]) => {
+    const { consumer, supplier } = conversations();
+    const [hello] = await Promise.all([
+      exchangeHello(consumer, { ...helloOf(1), features: own }),
+      exchangeHello(supplier, { ...helloOf(2), features: partner }),
+    ]);
+    return { consumer, supplier, hello };
+  };
+  const cursor = { server: helloOf(2).serverUuid, sequence: 1, commit: new Uint8Array(8) };
+  const [sha256, crc32] = [createHash("sha256").digest(), new Uint8Array(4)];
+
+  const readEmptyStream = async (own: string[], partner: string[], end: Partial<End>) => {
+    const { consumer, supplier, hello } = await meet(own, partner);
+    await supplier.send({ type: "end", cursor, count: 0, digest: sha256, ...end });
+    const hashes = { createHash: () => createHash("sha256"), crc32: () => 0 };
+    return readStream({ conversation: consumer, supplier: hello, begin: { head: 1 }, hashes }).next();
+  };
+
+  test("drops a feature that needs both sides unless this side has announced it", async () => {
+    const { consumer, hello } = await meet(["quiet", "digest"], ["vector-pages", "follow", "quiet", "lasting-digest"]);
+    expect(consumer.negotiate(hello).features).toEqual(["follow", "quiet"]);
+  });
+
+  test.each([
+    [[], [], sha256],
+    [[], ["crc32"], sha256],
+    [["crc32"], [], sha256],
+    [["crc32"], ["crc32"], crc32],
+  ])("reads a stream if the consumer announces %j and the supplier %j", async (own, partner, digest) => {
+    expect((await readEmptyStream(own, partner, { digest })).value.end).toBeDefined();
+  });
+
+  test.each([
+    ["2 records", { count: 2 }],
+    ["a digest", { digest: crc32 }],
+    ["a cursor", { cursor: { ...cursor, sequence: 2 } }],
+  ])("names the mismatch in an End with %s", async (words, end) => {
+    await expect(readEmptyStream([], [], end)).rejects.toMatchObject({
+      code: "stream_digest",
+      message: expect.stringContaining(words),
+    });
+  });
+
+  test("accepts a large vector even if the partner's Hello arrived before this side sent its own", async () => {
+    const [near, far] = channelPair();
+    const consumer = openConversation(near, { role: "consumer", limits });
+    const supplier = openConversation(far, { role: "supplier", limits: { ...limits, serversMax: 1 } });
+    await consumer.send({ ...helloOf(1), features: ["vector-parts"] });
+    await supplier.receiveHello();
+    await supplier.send({ ...helloOf(2), features: ["vector-parts"] });
+    const rows = [1, 2].map((byte) => ({
+      server: helloOf(byte).serverUuid,
+      seen: 1,
+      purged: 0,
+      lineage: { at: 1, hash: 1n },
+    }));
+    await consumer.send({ type: "moved-rows", rows });
+    expect(await supplier.receive()).toMatchObject({ rows });
   });
 });

@@ -6,6 +6,7 @@ import type { Chunk, ErrorMessage, Hello, Message, Reply, Request } from "../mes
 import { ERROR_CODE_BYTES_MAX } from "../messages/message-bounds.js";
 import { ProtocolError, type ProtocolErrorCode } from "../protocol-error.js";
 import type { Channel, Traffic } from "./channel.js";
+import { negotiateFeatures } from "./negotiate-features.js";
 
 /** A node's role in a conversation. The consumer sends requests, and the supplier replies. */
 export type Role = "consumer" | "supplier";
@@ -45,6 +46,12 @@ export interface Conversation<R extends Role> {
 
   receiveHello(): Promise<Hello | undefined>;
 
+  /**
+   * Returns the partner's `Hello` without the features that need both sides, but that this side has not announced. Pass
+   * the result to `hasFeature`, `RecordsDigest` and `RememberedRuv`. `openConversation` always provides this method.
+   */
+  negotiate?(partner: Hello): Hello;
+
   /** Releases the memory of a chunk's records, so that a later message can overwrite it. */
   release(chunk: Chunk): void;
 
@@ -72,7 +79,7 @@ export interface Conversation<R extends Role> {
 export const openConversation = <R extends Role>(
   channel: Channel,
   options: { readonly role: R; readonly limits: ConversationLimits },
-): Conversation<R> => new ChannelConversation(channel, options.role, options.limits);
+): Required<Conversation<R>> => new ChannelConversation(channel, options.role, options.limits);
 
 class ChannelConversation<R extends Role> implements Conversation<R> {
   readonly role: R;
@@ -81,8 +88,8 @@ class ChannelConversation<R extends Role> implements Conversation<R> {
   #isSending = false;
   /** Whether a receive is pending. It stays `true` after a receive has failed. */
   #isReceiving = false;
-  /** The features that this side has announced. */
-  #features: readonly string[] = [];
+  /** The features that this side has announced, once it has sent its `Hello`. */
+  #features: readonly string[] | undefined;
   #partnerFeatures: readonly string[] = [];
 
   constructor(channel: Channel, role: R, limits: ConversationLimits) {
@@ -112,7 +119,7 @@ class ChannelConversation<R extends Role> implements Conversation<R> {
       // Flush now, because the partner is waiting for `End` and other work in this event loop tick may be slow.
       if (message.type === "end") this.#channel.flush?.();
       await sending;
-      if (message.type === "hello") this.#reportProgressIfAgreed();
+      if (message.type === "hello") this.#applyFeatures();
     } catch (error) {
       if (error instanceof ProtocolError && error.code === "connection_lost") await this.#throwLastError();
       throw error;
@@ -137,10 +144,16 @@ class ChannelConversation<R extends Role> implements Conversation<R> {
     return { ...hello, features: this.#features };
   }
 
+  negotiate(partner: Hello): Hello {
+    // If the hellos were exchanged outside this conversation, only the caller knows what this side has announced.
+    return this.#features ? { ...partner, features: negotiateFeatures(this.#features, partner.features) } : partner;
+  }
+
   /** Called after each hello, because either side's hello may come first. */
-  #reportProgressIfAgreed(): void {
-    if (this.#features.includes(PROGRESS_FEATURE) && this.#partnerFeatures.includes(PROGRESS_FEATURE))
-      this.#channel.reportProgress?.();
+  #applyFeatures(): void {
+    const features = negotiateFeatures(this.#features ?? [], this.#partnerFeatures);
+    this.#limits = { ...this.#limits, serversMax: serversMaxFor(this.#limits, features) };
+    if (features.includes(PROGRESS_FEATURE)) this.#channel.reportProgress?.();
   }
 
   async receive(options?: { readonly idle?: boolean }): Promise<RoleMessages[R]["receives"] | undefined> {
@@ -152,11 +165,9 @@ class ChannelConversation<R extends Role> implements Conversation<R> {
   async receiveHello(): Promise<Hello | undefined> {
     const message = await this.#next();
     if (message?.type === "hello") {
-      const common = message.features.filter((feature) => this.#features.includes(feature));
-      this.#limits = { ...this.#limits, serversMax: serversMaxFor(this.#limits, common) };
       if (message.features.includes(DEFLATE_FEATURE)) this.#channel.compress?.();
       this.#partnerFeatures = message.features;
-      this.#reportProgressIfAgreed();
+      this.#applyFeatures();
     }
     if (message === undefined || message.type === "hello") return message;
     return this.#refuse(unexpected(`Expected hello as the partner's first message, but got ${message.type}.`));

@@ -36,8 +36,8 @@ export interface StreamStep {
  * belongs to another server or would make later pulls skip entries.
  */
 export async function* readStream(source: StreamSource): AsyncGenerator<StreamStep> {
-  const { supplier, begin, hashes } = source;
-  const digest = new RecordsDigest(hashes, supplier);
+  const { conversation, supplier, begin, hashes } = source;
+  const digest = new RecordsDigest(hashes, conversation.negotiate?.(supplier) ?? supplier);
   let reached: FeedPlace = { sequence: 0, scanned: undefined };
   let pending: Chunk | undefined;
   for (;;) {
@@ -87,14 +87,17 @@ const nextOf = async ({ conversation, onServerNames }: StreamSource): Promise<Ch
 };
 
 const checkEnd = (end: End, begin: StreamSource["begin"], digest: RecordsDigest): void => {
-  const isAtHead = end.cursor.sequence === begin.head && end.cursor.scan === undefined;
-  if (end.count === digest.count && sameBytes(end.digest, digest.digest()) && isAtHead) return;
-  throw new ProtocolError(
-    "stream_digest",
-    `The stream does not match the count, checksum or cursor in its end message (${digest.count} entries received, ${end.count} announced). The rest of the stream was not applied.`,
-    { blame: "peer", retryable: true },
-  );
+  if (end.count !== digest.count) throw badEnd(`announces ${end.count} records, but ${digest.count} were received`);
+  if (!sameBytes(end.digest, digest.digest())) throw badEnd("has a digest that does not match the received records");
+  if (end.cursor.sequence !== begin.head || end.cursor.scan !== undefined)
+    throw badEnd(`has a cursor that is not at the head of the stream (sequence ${begin.head})`);
 };
+
+const badEnd = (problem: string): ProtocolError =>
+  new ProtocolError("stream_digest", `The stream's end message ${problem}. The rest of the stream was not applied.`, {
+    blame: "peer",
+    retryable: true,
+  });
 
 const badCursor = ({ server, sequence }: Cursor, problem: string): ProtocolError =>
   new ProtocolError("shape", `The partner sent a cursor (sequence ${sequence} of server ${server}) that ${problem}.`, {

@@ -20,6 +20,7 @@ export class RecordsDigest {
   readonly #hash: Hash;
   #count = 0;
 
+  /** @param peer The partner's `Hello`, as `Conversation.negotiate` returns it. */
   constructor({ createHash, crc32 }: StreamHashes, peer: Pick<Hello, "features">) {
     this.#hash = hasFeature(peer, "crc32") ? runningCrc32(crc32) : createHash();
   }

@@ -69,7 +69,7 @@ export class RememberedRuv {
   readonly pageRowsMax: number;
   readonly #wholeRowsMax: number;
 
-  /** @param peer The partner's `Hello`. */
+  /** @param peer The partner's `Hello`, as `Conversation.negotiate` returns it. */
   constructor(
     private readonly sha256: Sha256,
     limits: VectorLimits,

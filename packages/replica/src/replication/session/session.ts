@@ -76,7 +76,7 @@ export const converseOver = async <T>(
   const conversation = openConversation(channel, { role: "consumer", limits: receivingLimits(limits) });
   try {
     const hello = context.hello(channel.partner);
-    const supplier = await exchangeHello(conversation, hello);
+    const supplier = conversation.negotiate(await exchangeHello(conversation, hello));
     context.onHello(channel, supplier, true);
     const remembered = new RememberedRuv((bytes) => sha256Of(createHash, bytes), limits, supplier);
     const clocks = { oursMicros: hello.clockMicros, theirsMicros: supplier.clockMicros };
