@@ -1,4 +1,5 @@
 import { createHash } from "node:crypto";
+import { asConflict } from "./merge.js";
 import { binary, bytesOf, nil, Refused, uuid } from "./message-pack.js";
 import { cursorOf, message, optional, rowsOf, TYPE } from "./messages.js";
 import { readRecord } from "./record.js";
@@ -14,9 +15,13 @@ export const consume = async (connection, replica, { onPulled }) => {
   try {
     const supplier = await connection.exchangeHello(replica);
     const session = { connection, replica, supplier: supplier.server, remembered: undefined };
-    if (replica.rows.size === 0) await refresh(session);
     for (;;) {
-      await pull(session);
+      if (!replica.needsRefresh) await pull(session);
+      if (replica.needsRefresh) {
+        await refresh(session, supplier.domain);
+        // The next connection announces the new domain and server UUID.
+        return connection.end();
+      }
       onPulled();
       await connection.send(message(TYPE.subscribe));
       const reply = await connection.receive(TYPE.changed, TYPE.pong);
@@ -28,14 +33,17 @@ export const consume = async (connection, replica, { onPulled }) => {
   }
 };
 
-/** Copies all data from the supplier into this empty replica. */
-const refresh = async ({ connection, replica, supplier }) => {
+/** Replaces this replica's data with the supplier's. Writes that no partner has pulled are lost. */
+const refresh = async ({ connection, replica, supplier }, domain) => {
   await connection.send(message(TYPE.refresh, nil));
   const begin = await connection.receive(TYPE.begin, TYPE.unwilling);
   if (begin?.type !== TYPE.begin)
     throw new Error(`The supplier did not start the refresh: ${begin?.reason ?? "the connection was closed"}`);
+  checkBegin(begin, "refresh", domain);
   replica.clear(begin.domain);
   await applyStream({ connection, replica, supplier }, begin);
+  replica.purgeAs(begin.rows);
+  replica.needsRefresh = false;
 };
 
 const pull = async (session) => {
@@ -49,17 +57,51 @@ const pull = async (session) => {
   await connection.send(message(TYPE.incremental, uuid(replica.domain), digest, rowsOf(moved), cursor));
   const { noChanges, domainMismatch, refreshRequired, unwilling, begin } = TYPE;
   const reply = await connection.receive(noChanges, domainMismatch, refreshRequired, unwilling, begin);
-  if (reply?.type === TYPE.begin) return applyStream(session, reply);
-  if (reply?.type === TYPE.noChanges) return undefined;
-  throw new Error(`The supplier did not send its changes. It replied with message type ${reply?.type ?? "none"}.`);
+  if (reply?.type === begin) {
+    checkBegin(reply, "incremental", replica.domain);
+    await applyStream(session, reply);
+  } else if (reply?.type === refreshRequired || reply?.reason === "critical") {
+    replica.needsRefresh = !isWrong("ignores-refresh-required");
+  } else if (reply?.type !== noChanges) {
+    throw new Error(`The supplier did not send its changes. It replied with message type ${reply?.type ?? "none"}.`);
+  }
 };
 
-const applyStream = async ({ connection, replica, supplier }, begin) => {
-  const latest = isWrong("skew-unchecked") ? Number.MAX_SAFE_INTEGER : clockMicros() + CLOCK_SKEW_MICROS_MAX;
-  for (const { seen, at } of begin.rows.values()) {
-    if (Math.max(seen, at) > latest)
+const latestMicros = () =>
+  isWrong("skew-unchecked") ? Number.MAX_SAFE_INTEGER : clockMicros() + CLOCK_SKEW_MICROS_MAX;
+
+const checkBegin = (begin, kind, domain) => {
+  if (begin.kind !== kind)
+    throw new Refused("false_claim", `Expected a stream of kind ${kind}, but got ${begin.kind}.`);
+  if (begin.domain !== domain && !isWrong("any-domain"))
+    throw new Refused("false_claim", "The stream belongs to another domain.");
+  for (const { seen, purged, at } of begin.rows.values()) {
+    if (Math.max(seen, at) > latestMicros())
       throw new Refused("clock_skew", "The version vector has a timestamp too far in the future.");
+    if (Math.max(purged, at) > seen)
+      throw new Refused("false_claim", "A row of the version vector contradicts itself.");
   }
+};
+
+const readEntry = (record, servers) => {
+  const entry = readRecord(record, servers, latestMicros());
+  if (entry.conflictOf !== undefined && asConflict({ ...entry, uuid: entry.conflictOf }).uuid !== entry.uuid)
+    throw new Refused("false_claim", `The UUID ${entry.uuid} is not derived from the record's conflictOf.`);
+  return entry;
+};
+
+/** Applies the rest of a stream whose `Begin` has been checked. */
+export const applyStream = async (session, begin) => {
+  const { replica } = session;
+  const { head } = replica;
+  try {
+    await applyChunks(session, begin);
+  } finally {
+    if (!isWrong("no-empty-change")) replica.announceUncovered(head);
+  }
+};
+
+const applyChunks = async ({ connection, replica, supplier }, begin) => {
   const own = begin.rows.get(replica.server);
   if (own && own.seen > replica.row(replica.server).seen)
     throw new Error("This replica has been rolled back: the supplier has seen later changes from it.");
@@ -92,7 +134,7 @@ const applyStream = async ({ connection, replica, supplier }, begin) => {
     if (place[0] < reached[0] || (place[0] === reached[0] && place[1] <= reached[1]))
       refuse("The cursor did not advance.");
     reached = place;
-    const entries = step.records.map((record) => readRecord(record, begin.servers, latest));
+    const entries = step.records.map((record) => readEntry(record, begin.servers));
     for (const record of step.records) hash.update(record);
     count += entries.length;
     if (last) replica.apply(last, supplier, last.cursor, isWrong("claims-early") ? begin.rows : undefined);

@@ -82,7 +82,7 @@ const mergeStates = (left, right) => ({
 });
 
 /** Moves the later of two creations with the same UUID to a conflict UUID, which every node derives in the same way. */
-const asConflict = (entry) => {
+export const asConflict = (entry) => {
   const ts = Buffer.alloc(8);
   ts.writeBigUInt64BE(BigInt(entry.created.ts));
   const hash = createHash("sha1").update(bytesOf(entry.uuid)).update(ts).update(bytesOf(entry.created.server)).digest();
@@ -132,24 +132,25 @@ export const contextOver = (versions, server) => {
 export function* changesIn({ created, deletion, attributes }) {
   yield created;
   yield* deletion ?? [];
-  for (const kinds of attributes.values()) {
-    for (const [kind, state] of kinds) {
-      if (kind === "map") for (const versions of state.values()) yield* versions;
-      else if (kind === "set") yield* state.values();
-      else if (kind === "counter") for (const [server, { ts }] of state) yield { server, ts };
-      else yield* state;
-    }
-  }
+  for (const kinds of attributes.values()) for (const [kind, state] of kinds) yield* changesInState(kind, state);
 }
+
+export function* changesInState(kind, state) {
+  if (kind === "map") for (const versions of state.values()) yield* versions;
+  else if (kind === "counter") for (const [server, total] of state) yield { server, ...total };
+  else yield* state.values();
+}
+
+/** Returns whether a change from `changesIn` is a deletion, or the removal of a value or an element. */
+export const isRemoval = (change) => change.present === false || ("value" in change && change.value === undefined);
 
 /** Removes the tombstones for which `isDue` is true. Returns `undefined` if the whole entry is purged. */
 export const purged = (entry, isDue) => {
   const { deletion } = entry;
-  const isLost = (change) => deletion !== undefined && !deletion.some((one) => knows(one, change));
+  const isLost = (change) => !isRemoval(change) && !deletion.some((one) => knows(one, change));
   const [, ...held] = changesIn({ ...entry, deletion: undefined });
   if (deletion?.every(isDue) && !held.some(isLost)) return undefined;
-  const goes = (change) => isDue(change) && !isLost(change);
-  const isMark = (versions) => versions.length === 1 && versions[0].value === undefined && goes(versions[0]);
+  const isMark = (versions) => versions.length === 1 && versions[0].value === undefined && isDue(versions[0]);
   const attributes = new Map();
   for (const [name, kinds] of entry.attributes) {
     const [[kind, state]] = kinds;
@@ -158,7 +159,7 @@ export const purged = (entry, isDue) => {
     if (kinds.size === 1 && isRegister && isMark(state)) continue;
     if (kinds.size === 1 && kind === "map") rest = new Map([...state].filter(([, versions]) => !isMark(versions)));
     if (kinds.size === 1 && kind === "set")
-      rest = new Map([...state].filter(([, element]) => element.present || !goes(element)));
+      rest = new Map([...state].filter(([, element]) => element.present || !isDue(element)));
     if (kinds.size > 1) attributes.set(name, kinds);
     else if (isRegister || rest.size > 0) attributes.set(name, new Map([[kind, rest]]));
   }

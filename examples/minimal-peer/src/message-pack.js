@@ -209,6 +209,27 @@ export class Reader {
   }
 }
 
+/** Decodes a validated value for display. Byte strings stay in hex, and very large integers are rounded. */
+export const decodeValue = (hex) => decodeNext(new Reader(bytesOf(hex)));
+
+const decodeNext = (reader) => {
+  const token = reader.peek();
+  if (token >> 4 === 9 || token === 0xdc || token === 0xdd) return reader.list(() => decodeNext(reader));
+  if (token >> 4 === 8 || token === 0xde || token === 0xdf)
+    return Object.fromEntries(Array.from({ length: reader.map() }, () => [reader.text(), decodeNext(reader)]));
+  if (token >> 5 === 5 || (token >= 0xd9 && token <= 0xdb)) return reader.text();
+  if (token >= 0xc4 && token <= 0xc6) return hexOf(reader.binary());
+  if (token === 0xc2 || token === 0xc3) return reader.boolean();
+  return decodeNumber(bytesOf(reader.value()));
+};
+
+const decodeNumber = (bytes) => {
+  if (bytes.length === 1) return bytes.readInt8();
+  if (bytes[0] === 0xcb) return bytes.readDoubleBE(1);
+  const unsigned = BigInt(`0x${hexOf(bytes.subarray(1))}`);
+  return Number(bytes[0] < 0xd0 ? unsigned : BigInt.asIntN(8 * (bytes.length - 1), unsigned));
+};
+
 export const hexOf = (bytes) => Buffer.from(bytes).toString("hex");
 export const bytesOf = (hex) => Buffer.from(hex, "hex");
 export const compareStrings = (left, right) => Buffer.compare(Buffer.from(left), Buffer.from(right));

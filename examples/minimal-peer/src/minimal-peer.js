@@ -4,7 +4,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { connectTo, listenOn } from "./connection.js";
 import { consume } from "./consumer.js";
-import { bytesOf, Reader } from "./message-pack.js";
+import { readAttributes } from "./read.js";
 import { Replica } from "./replica.js";
 import { supply } from "./supplier.js";
 import { beWrong } from "./wrong.js";
@@ -58,28 +58,19 @@ const keepPulling = async () => {
 };
 if (values.partner) void keepPulling();
 
-/** Decodes a register's value for output if it is a string or a small integer. Other values stay in hex. */
-const shown = (value) => {
-  const token = value === undefined ? 0xc0 : Number.parseInt(value.slice(0, 2), 16);
-  if (token >> 5 === 5 || (token >= 0xd9 && token <= 0xdb)) return new Reader(bytesOf(value)).text();
-  return token < 0x80 ? token : (value ?? null);
-};
-
 const dashed = (uuid) => uuid.replace(/^(.{8})(.{4})(.{4})(.{4})/, "$1-$2-$3-$4-");
 
 const COMMANDS = {
   put: (rest) => say({ event: "put", uuid: dashed(replica.put(JSON.parse(rest))) }),
-  delete: (rest) => replica.delete(rest.replaceAll("-", "")),
+  delete: (rest) => replica.modify(rest.replaceAll("-", ""), { type: "deletion" }),
   list: () => {
-    for (const { uuid, deletion, attributes } of replica.entries.values()) {
-      const registers = [...attributes].map(([name, kinds]) => [name, shown(kinds.get("register")?.[0].value)]);
+    for (const entry of replica.entries.values())
       say({
         event: "entry",
-        uuid: dashed(uuid),
-        isLive: deletion === undefined,
-        attributes: Object.fromEntries(registers),
+        uuid: dashed(entry.uuid),
+        isLive: !entry.deletion,
+        attributes: readAttributes(entry) ?? {},
       });
-    }
   },
 };
 

@@ -1,6 +1,7 @@
 import { createHash, randomBytes } from "node:crypto";
-import { changesIn, compareChanges, contextOver, mergeInto, purged } from "./merge.js";
-import { array, binary, bytesOf, hexOf, integer, jsonValue, uuid } from "./message-pack.js";
+import { changesIn, compareChanges, isRemoval, mergeInto, purged } from "./merge.js";
+import { array, binary, bytesOf, hexOf, integer, uuid } from "./message-pack.js";
+import { applyOperation } from "./write.js";
 import { isWrong } from "./wrong.js";
 
 /* An in-memory replica. After a restart, it gets a new server UUID and fetches its data with a refresh. */
@@ -51,6 +52,9 @@ export class Replica {
   commits = new Map([[0, hexOf(randomBytes(8))]]);
   /** The last cursor from each supplier, exactly as it was received. */
   cursors = new Map();
+  /** Whether this replica is new, or has missed deletions that its supplier has purged. */
+  needsRefresh = true;
+  clock = clockMicros;
   #newest = 0;
   #waiting = new Set();
 
@@ -76,10 +80,10 @@ export class Replica {
     for (const entry of changed) {
       this.head += 1;
       this.entries.set(entry.uuid, entry);
-      this.feed.set(entry.uuid, this.head);
+      if (!isWrong("stale-feed-position") || !this.feed.has(entry.uuid)) this.feed.set(entry.uuid, this.head);
       for (const { ts } of changesIn(entry)) this.#newest = Math.max(this.#newest, ts);
     }
-    this.commits.set(this.head, name);
+    if (changed.length > 0) this.commits.set(this.head, name);
     also(name);
     for (const wake of this.#waiting) wake();
     this.#waiting.clear();
@@ -95,7 +99,8 @@ export class Replica {
 
   /** Runs a local transaction. `change` receives the new change ID and returns the changed entries. */
   write(change) {
-    const own = { server: this.server, ts: Math.max(clockMicros(), this.#newest + 1) };
+    const own = { server: this.server, ts: Math.max(this.clock(), this.#newest + 1) };
+    this.#newest = own.ts;
     this.commit(change(own), (name) => {
       const { at, hash, ...row } = this.row(this.server);
       const next = mix(BigInt(`0x${hash}`) ^ mix(BigInt(own.ts) ^ mix(BigInt(`0x${name}`))));
@@ -108,24 +113,25 @@ export class Replica {
     this.write((own) => {
       const before = this.entries.get(id) ?? { uuid: id, created: own, attributes: new Map() };
       if (before.deletion) throw new Error(`Entry ${id} has been deleted.`);
-      const all = new Map(before.attributes);
-      for (const [name, value] of Object.entries(attributes)) {
-        const kinds = new Map(all.get(name));
-        const context = contextOver(kinds.get("register") ?? [], own.server);
-        kinds.set("register", [{ ...own, value: hexOf(jsonValue(value)), context }]);
-        all.set(name, kinds);
-      }
-      return [{ ...before, attributes: all }];
+      const operations = Object.entries(attributes).map(([attribute, value]) => ({
+        type: "register",
+        attribute,
+        value,
+      }));
+      return [operations.reduce((entry, operation) => applyOperation(entry, operation, own), before)];
     });
     return id;
   }
 
-  delete(id) {
+  modify(id, operation) {
     const entry = this.entries.get(id);
     if (entry === undefined) throw new Error(`Entry ${id} does not exist.`);
-    this.write((own) => [
-      { ...entry, deletion: [{ ...own, value: undefined, context: contextOver(changesIn(entry), own.server) }] },
-    ]);
+    this.write((own) => [applyOperation(entry, operation, own)]);
+  }
+
+  /** Commits an empty change if an entry after feed position `after` has changes that the vector does not cover. */
+  announceUncovered(after) {
+    if (this.unseen(after, this.rows).length > 0) this.write(() => []);
   }
 
   /**
@@ -141,7 +147,8 @@ export class Replica {
       this.cursors.set(supplier, cursor);
       for (const [server, { seen, at, hash }] of claimed) {
         const own = this.row(server);
-        if (seen > own.seen) this.rows.set(server, { ...own, seen, ...(at > own.at && { at, hash }) });
+        if (seen > own.seen || isWrong("vector-backwards")) this.rows.set(server, { ...own, seen, at, hash });
+        else if (isWrong("older-lineage")) this.rows.set(server, { ...own, at, hash });
       }
     });
   }
@@ -154,8 +161,8 @@ export class Replica {
       const least = Math.min(theirs.purged, own.seen);
       if (least > own.purged) through.set(server, least);
     }
-    if (through.size === 0) return;
-    const isDue = ({ server, ts }) => ts <= (through.get(server) ?? 0);
+    if (through.size === 0 || isWrong("never-purges")) return;
+    const isDue = ({ server, ts }) => ts <= (through.get(server) ?? this.row(server).purged);
     for (const entry of this.entries.values()) {
       const rest = purged(entry, isDue);
       if (rest) this.entries.set(entry.uuid, rest);
@@ -168,13 +175,19 @@ export class Replica {
   unseen(after, seen) {
     const isUnseen = ({ server, ts }) => ts > (seen.get(server)?.seen ?? 0);
     const lacks = (entry) => {
-      if (!isWrong("newest-only")) return [...changesIn(entry)].some(isUnseen);
-      return isUnseen([...changesIn(entry)].sort(compareChanges).at(-1));
+      const changes = [...changesIn(entry)].filter((change) => !isOverlooked(entry, change));
+      return (isWrong("newest-only") ? changes.sort(compareChanges).slice(-1) : changes).some(isUnseen);
     };
     const behind = [...this.entries.values()].filter(({ uuid: id }) => this.feed.get(id) > after);
     return behind.sort((left, right) => this.feed.get(left.uuid) - this.feed.get(right.uuid)).filter(lacks);
   }
 }
+
+/** Returns whether a simulated bug makes the supplier overlook a change. */
+const isOverlooked = (entry, change) => {
+  if (entry.deletion?.includes(change)) return isWrong("omits-deletions");
+  return isRemoval(change) ? isWrong("omits-removals") : "increments" in change && isWrong("omits-counters");
+};
 
 /** Returns whether two entry states are equal, which means that a merge changed nothing. */
 const isSame = (left, right) => right !== undefined && JSON.stringify(plain(left)) === JSON.stringify(plain(right));

@@ -43,7 +43,9 @@ const answerIncremental = async (session, { domain, digest, rows, cursor }) => {
   const ours = replica.rows;
   const answer = (...fields) => connection.send(message(...fields));
   const lags = (servers, low, high) =>
-    array(...servers.map((server) => array(uuid(server), integer(seen(low, server)), integer(gone(high, server)))));
+    servers
+      .filter((server) => seen(low, server) < gone(high, server))
+      .map((server) => array(uuid(server), integer(seen(low, server)), integer(gone(high, server))));
 
   if (domain !== replica.domain && !isWrong("domain-unchecked"))
     return answer(TYPE.domainMismatch, uuid(replica.domain));
@@ -53,12 +55,12 @@ const answerIncremental = async (session, { domain, digest, rows, cursor }) => {
     return answer(TYPE.unwilling, array(), text("refreshing"));
   }
   const servers = [...new Set([...ours.keys(), ...vector.keys()])];
-  const behind = servers.filter((server) => seen(vector, server) < gone(ours, server));
-  const ahead = servers.filter((server) => seen(ours, server) < gone(vector, server));
+  const behind = lags(servers, vector, ours);
+  const ahead = lags(servers, ours, vector);
   if (behind.length > 0 && ahead.length > 0)
-    return answer(TYPE.unwilling, lags(behind, vector, ours), text("critical"));
-  if (behind.length > 0) return answer(TYPE.refreshRequired, lags(behind, vector, ours));
-  if (ahead.length > 0) return answer(TYPE.unwilling, lags(ahead, ours, vector), text("supplier-lags"));
+    return answer(TYPE.unwilling, array(...behind, ...ahead), text("critical"));
+  if (behind.length > 0) return answer(TYPE.refreshRequired, array(...behind));
+  if (ahead.length > 0) return answer(TYPE.unwilling, array(...ahead), text("supplier-lags"));
   const known = (some) => servers.filter((server) => seen(some, server) > 0);
   if (known(ours).length > 0 && known(vector).length > 0 && !known(ours).some((server) => seen(vector, server) > 0)) {
     return answer(TYPE.unwilling, array(), text("no-overlap"));
@@ -74,6 +76,7 @@ const hasNews = ({ replica, given }) => [...replica.rows].some(([server, row]) =
 const placeOf = (replica, cursor) => {
   if (cursor === undefined || cursor.server !== replica.server || cursor.scan) return 0;
   const isOurs = replica.commits.get(cursor.sequence) === cursor.commit;
+  if (isOurs && isWrong("cursor-off-by-one")) return cursor.sequence + 1;
   return isOurs || isWrong("cursor-unchecked") ? cursor.sequence : 0;
 };
 

@@ -1,6 +1,6 @@
 /*
  * Protocol bugs that this peer can simulate, one at a time. They show implementers of other peers how the conformance
- * tests report each bug.
+ * runner or the test vectors report each bug.
  */
 
 export const WRONGS = {
@@ -19,12 +19,26 @@ export const WRONGS = {
   "drops-unknown-kinds": "drops the states of custom merge types that it does not know",
   "one-uuid-only": "looks for an entry under only one of its two possible UUIDs",
   "removal-wins": "lets the removal of a set element win over a later addition",
+  "vector-backwards": "copies every row of Begin, even if its own row is newer",
+  "older-lineage": "copies the lineage from an older row of Begin",
+  "omits-deletions": "omits deletions from incremental streams",
+  "omits-removals": "omits removed values from incremental streams",
+  "omits-counters": "omits changed counters from incremental streams",
+  "cursor-off-by-one": "skips the first entry after a cursor",
+  "stale-feed-position": "leaves a changed entry at its old position in the feed",
+  "ignores-refresh-required": "continues to pull after RefreshRequired",
+  "any-domain": "applies a stream from another domain",
+  "never-purges": "keeps the tombstones that its supplier has purged",
+  "no-empty-change": "commits no empty change after an interrupted stream",
+  "increment-as-total": "writes an increment as its counter total",
+  "no-context": "writes values without a causal context",
 };
 
 let chosen;
 
+/** Selects the bug to simulate. `undefined` selects none. */
 export const beWrong = (name) => {
-  if (!Object.hasOwn(WRONGS, name))
+  if (name !== undefined && !Object.hasOwn(WRONGS, name))
     throw new Error(`Unknown value "${name}" for --wrong. Choose one of: ${Object.keys(WRONGS).join(", ")}`);
   chosen = name;
 };

@@ -1,7 +1,7 @@
 import { afterEach, expect, it } from "vitest";
 import { createNode } from "../../../apps/node/test/testing/nodes.js";
 import { WRONGS } from "../src/wrong.js";
-import { BREAKS, EXPECTED, failuresOfAll } from "./mistakes.js";
+import { BREAKS, EXPECTED, FAILS_VECTORS, failuresOfAll } from "./mistakes.js";
 import { PeerProcess } from "./peer-process.js";
 
 const peers = [];
@@ -57,7 +57,7 @@ it("the minimal peer passes all applicable conformance requirements, and the tes
 });
 
 it("each simulated bug fails the conformance requirement that it violates", async () => {
-  expect(Object.keys(BREAKS)).toEqual(Object.keys(WRONGS));
+  expect(Object.keys({ ...BREAKS, ...FAILS_VECTORS }).sort()).toEqual(Object.keys(WRONGS).sort());
   // Some bugs only appear once the peer has entries, which the "relay.entries" requirement sends to it.
   expect(await failuresOfAll((wrong) => ["relay.entries", BREAKS[wrong]])).toEqual(EXPECTED);
 });

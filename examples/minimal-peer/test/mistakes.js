@@ -52,6 +52,23 @@ export const BREAKS = {
   "drops-unknown-kinds": "merge.users-kinds",
   "one-uuid-only": "merge.creation-held",
   "removal-wins": "merge.set",
+  "vector-backwards": "consumer.older-row",
+  "older-lineage": "consumer.older-row",
+  "omits-deletions": "mirror.deletions",
+  "omits-removals": "mirror.removals",
+  "omits-counters": "mirror.counters",
+  "cursor-off-by-one": "cursor.resumes",
+  "stale-feed-position": "mirror.registers",
+  "ignores-refresh-required": "consumer.refresh-required",
+  "any-domain": "consumer.domain",
+};
+
+/** For each bug that the runner cannot observe, the file of test vectors that reveals it. */
+export const FAILS_VECTORS = {
+  "never-purges": "purges",
+  "no-empty-change": "advances",
+  "increment-as-total": "writes",
+  "no-context": "writes",
 };
 
 const LANES = 3;

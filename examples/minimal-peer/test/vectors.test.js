@@ -1,16 +1,14 @@
 import { createHash } from "node:crypto";
-import { readFileSync } from "node:fs";
-import { describe, expect, test } from "vitest";
-import { mergeInto } from "../src/merge.js";
+import { describe, expect, onTestFinished, test } from "vitest";
 import { bytesOf, hexOf, Reader, Refused } from "../src/message-pack.js";
 import { readMessage, TYPE } from "../src/messages.js";
 import { readRecord, writeRecord } from "../src/record.js";
 import { vectorDigest } from "../src/replica.js";
+import { beWrong } from "../src/wrong.js";
+import { CHECKS, vectorFile as file, parseRows } from "./behaviour-vectors.js";
+import { FAILS_VECTORS } from "./mistakes.js";
 
 /* Checks the protocol's test vectors with a peer that shares no code with the rest of the project. */
-
-const file = (name) =>
-  JSON.parse(readFileSync(new URL(`../../../packages/protocol/vectors/${name}.json`, import.meta.url), "utf8"));
 
 const entries = file("entries");
 const servers = entries.servers.map((server) => server.replaceAll("-", ""));
@@ -48,14 +46,11 @@ const expectOutcome = ({ hex, error, decodeOnly }, read, writesAgain) => {
 test.each(file("values").vectors)("value $name: $meaning", (vector) => expectOutcome(vector, READ.value, true));
 test.each(entries.vectors)("entry $name: $meaning", (vector) => expectOutcome(vector, READ.entry, true));
 
-/**
- * Returns whether a test vector uses a feature that this peer does not announce, and whose messages it therefore
- * rejects.
- */
-const isUnknown = ({ message, name }) =>
-  message?.type?.startsWith("digest") ||
-  /^digest|crc32|^vector-(parts|rows|ranges)|^(moved-rows|range-verdicts|row-page|server-names|follow|wake)/.test(name);
-test.each(file("messages").vectors.filter((vector) => !isUnknown(vector)))("message $name: $meaning", (vector) =>
+/** Returns the vectors of a file, except those that need a feature. This peer announces no features. */
+const coreVectors = (fileName) =>
+  file(fileName).vectors.filter(({ name }) => !file("extensions")[fileName].includes(name));
+
+test.each(coreVectors("messages"))("message $name: $meaning", (vector) =>
   expectOutcome(vector, READ[vector.direction], false),
 );
 
@@ -66,39 +61,28 @@ describe("limits", () => {
     if (piece.of.includes("########")) return bytesOf(Array.from({ length: piece.repeat }, numbered).join(""));
     return Buffer.alloc((piece.repeat * piece.of.length) / 2, piece.of, "hex");
   };
-  const known = file("limits").vectors.filter(
-    ({ reads, limit, features }) =>
-      reads !== "frame" && !features && !/DIGEST_[A-Z]+_|_DIGEST|CRC32|^VECTOR_(PARTS|RANGES)|^PAGE_ROWS/.test(limit),
-  );
+  const known = coreVectors("limits").filter(({ reads }) => reads !== "frame");
   test.each(known)("$name: $meaning", ({ pieces, reads, direction, error }) => {
     const bytes = Buffer.concat(pieces.map(bytesOfPiece));
     expect(codeOf(() => READ[direction ?? reads](bytes))).toBe(error ?? "accepted");
   });
 });
 
-const merges = file("merges");
-test.each(merges.vectors)("merge $name: $meaning", ({ left, right, joined, error }) => {
-  const merged = (...records) => {
-    const held = new Map();
-    for (const record of records) {
-      const entry = readRecord(bytesOf(record), servers, Number.MAX_SAFE_INTEGER);
-      mergeInto(
-        (id) => held.get(id),
-        (one) => held.set(one.uuid, one),
-        entry,
-      );
-    }
-    return [...held.values()].map((entry) => hexOf(writeRecord(entry, (one) => servers.indexOf(one)))).sort();
+describe.each(Object.entries(CHECKS))("%s", (name, check) => {
+  test.each(file(name).vectors)("$name: $meaning", check);
+});
+
+test.each(Object.entries(FAILS_VECTORS))("the simulated bug %s fails a vector in %s.json", async (wrong, name) => {
+  beWrong(wrong);
+  onTestFinished(() => beWrong(undefined));
+  const checkAll = async () => {
+    for (const vector of file(name).vectors) await CHECKS[name](vector);
   };
-  if (error) return expect(codeOf(() => merged(left, right))).toBe(error);
-  expect(merged(left, right)).toEqual([...joined].sort());
-  expect(merged(right, left, right, left)).toEqual([...joined].sort());
-  return undefined;
+  await expect(checkAll()).rejects.toMatchObject({ name: "AssertionError" });
 });
 
 test.each(file("digests").vectors.filter(({ of }) => of === "vector"))("digest $name: $meaning", ({ rows, digest }) => {
-  const row = ({ server, seen, purged, lineage }) => [server.replaceAll("-", ""), { seen, purged, ...lineage }];
-  expect(vectorDigest(new Map(rows.map(row)))).toBe(digest);
+  expect(vectorDigest(parseRows(rows))).toBe(digest);
 });
 
 test.each(file("digests").vectors.filter(({ of }) => of === "stream"))(

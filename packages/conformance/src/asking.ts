@@ -7,6 +7,7 @@ import {
   helloMessage,
   helloOf,
   message,
+  nameOfType,
   type OwnHello,
   type ReceivedHello,
   type ReceivedMessage,
@@ -40,7 +41,7 @@ export class Asking {
     try {
       const { server, domain = runner.uuid() } = runner;
       await connection.write(framed(helloMessage({ server, domain, clockMicros: runner.now(), ...options })));
-      const payload = await connection.receive();
+      const payload = await runner.receive(connection, "Hello");
       const hello = helloOf(expectType(payload && readReceived(payload), TYPE.hello, "hello"));
       runner.domain = hello.domain;
       return new Asking(runner, connection, hello, options.features);
@@ -56,10 +57,17 @@ export class Asking {
 
   async ask(payload: Uint8Array): Promise<ReceivedMessage | undefined> {
     await this.say(payload);
-    return this.receive();
+    return this.receive(`a reply to the ${nameOfType(readReceived(payload).type)} request`);
   }
 
-  async receive(timeoutMs?: number): Promise<ReceivedMessage | undefined> {
+  /** Returns the next message. `awaited` names that message, in case the peer is silent. */
+  async receive(awaited: string): Promise<ReceivedMessage | undefined> {
+    const payload = await this.#runner.receive(this.connection, awaited);
+    return payload && readReceived(payload);
+  }
+
+  /** Listens while the peer is allowed to be silent. Throws `Silence` after `timeoutMs`. */
+  async listen(timeoutMs: number): Promise<ReceivedMessage | undefined> {
     const payload = await this.connection.receive(timeoutMs);
     return payload && readReceived(payload);
   }
@@ -77,13 +85,13 @@ export class Asking {
     const { made, refused } = this.#runner;
     const keep = (uuid: string): boolean => made.has(uuid) || refused.has(uuid);
     const hash = this.#knowsCrc32 ? new Crc32() : sha256.create();
-    return readStream(first, () => this.receive(), this.hello.server, keep, hash);
+    return readStream(first, () => this.receive("Chunk or End"), this.hello.server, keep, hash);
   }
 
   /** Expects the peer to close the connection. If it sends an `Error` first, the code must be one of `codes`. */
   async expectRefusal(what: string, ...codes: readonly string[]): Promise<void> {
     for (;;) {
-      const said = await this.receive();
+      const said = await this.receive(`Error or a closed connection after ${what}`);
       if (said === undefined) return;
       const { code } = errorOf(expectType(said, TYPE.error, what));
       if (!codes.includes(code)) violation(`${what}: expected the error code ${codes.join(" or ")}, but got ${code}`);

@@ -1,22 +1,14 @@
 import { changesOf, type DescribedRecord, recordOf, serverOf, timeOf } from "./described-record.js";
 import { rowAt } from "./message.js";
-import type { Trial } from "./trial.js";
-
-/** The outcome of deleting the runner's test entries from the peer. */
-export interface CleanUp {
-  /** The number of test entries that were deleted, either during cleanup or by an earlier test. */
-  readonly deleted: number;
-  /** The number of test entries that are still live, or whose state is unknown because the peer did not reply. */
-  readonly left: number;
-}
+import type { CleanUp, Trial } from "./trial.js";
 
 /** Deletes the runner's entries that are still live, and checks the result. Never rejects. */
 export const cleanUp = async (trial: Trial): Promise<CleanUp> => {
   const { runner, consumer } = trial;
-  if (runner.made.size === 0) return { deleted: 0, left: 0 };
+  if (runner.made.size === 0 || !consumer.hasSupplied) return { deleted: 0, left: 0 };
+  runner.supplierTimeouts.retry();
   const ours = async (): Promise<DescribedRecord[]> => {
-    trial.forget();
-    const { records } = await trial.refreshed();
+    const { records } = await trial.refreshedAgain();
     return [...records.values()].filter(({ deletion }) => deletion === null);
   };
   try {

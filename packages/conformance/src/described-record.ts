@@ -16,7 +16,7 @@ export interface DescribedRecord {
 /** A change ID in the form `server@ts`. */
 export type ChangeText = string;
 
-interface VersionText {
+export interface VersionText {
   readonly change: ChangeText;
   readonly value: string | null;
   readonly context: readonly ChangeText[];
@@ -26,10 +26,10 @@ interface VersionText {
  * An attribute's state, in one of three forms: a list of versions (register or custom merge type), versions by key
  * (map), or a list of parts (set or counter).
  */
-type State = readonly VersionText[] | Readonly<Record<string, readonly VersionText[]>> | readonly Part[];
+export type State = readonly VersionText[] | Readonly<Record<string, readonly VersionText[]>> | readonly Part[];
 
 /** An element of a set, or a row of a counter. */
-interface Part {
+export interface Part {
   readonly change: ChangeText;
   readonly present?: boolean;
   readonly element?: string;
@@ -228,8 +228,8 @@ const expectValue = (item: Item, depth: number): void => {
   for (const one of isMap ? item.values() : item) expectValue(one, depth + 1);
 };
 
-const isLater = (left: ChangeText, right: ChangeText): boolean =>
+export const isLater = (left: ChangeText, right: ChangeText): boolean =>
   timeOf(left) !== timeOf(right) ? timeOf(left) > timeOf(right) : serverOf(left) > serverOf(right);
 
-const knows = ({ change, context }: VersionText, other: ChangeText): boolean =>
+export const knows = ({ change, context }: VersionText, other: ChangeText): boolean =>
   [change, ...context].some((one) => serverOf(one) === serverOf(other) && timeOf(one) >= timeOf(other));

@@ -32,7 +32,7 @@ export const TYPE = {
   error: 31,
 } as const;
 
-/** The features that a `Hello` can announce, from section 12 of the protocol. */
+/** The features that a `Hello` can announce, from section 13 of the protocol. */
 export const FEATURE = {
   ahead: "ahead",
   crc32: "crc32",
@@ -200,7 +200,7 @@ export interface OwnPull {
   readonly domain: string;
   readonly digest?: string;
   readonly rows: Vector;
-  readonly cursor?: Cursor;
+  readonly cursor?: Cursor | undefined;
   /**
    * If true, a `Follow` request is answered only when something changes in the site's areas. See section 13.9 of the
    * protocol.

@@ -18,15 +18,17 @@ import {
   type ReceivedHello,
   type ReceivedMessage,
   readReceived,
+  rowAt,
   TYPE,
   type Vector,
   type VectorRow,
   vectorItem,
   vectorOf,
 } from "./message.js";
-import { encoded, framed, hexOfLength, type Item } from "./message-pack.js";
+import { encoded, framed, hexOfLength, type Item, joined } from "./message-pack.js";
 import { EMPTY_REPORT, receiveSkippingReports } from "./progress-report.js";
 import type { Runner } from "./runner.js";
+import { Timeouts } from "./timeouts.js";
 import { must, NotTested, violation } from "./violation.js";
 import { type Connection, Silence } from "./wire.js";
 
@@ -52,7 +54,13 @@ export interface OwnStream {
   readonly records?: readonly Item[];
   /** The rows that the peer may add to its version vector after `End`, in addition to those of earlier streams. */
   readonly claims?: Vector;
-  /** Closes the connection after the chunk, without sending `End`. */
+  /** Leaves the rows of the request and of earlier streams out of `Begin`. */
+  readonly onlyClaims?: boolean;
+  /** Sends each record in a chunk of its own. The cursors have consecutive sequence numbers. */
+  readonly chunkPerRecord?: boolean;
+  /** Sends all frames in one write. */
+  readonly coalesced?: boolean;
+  /** Closes the connection after the last chunk, without sending `End`. */
   readonly cut?: boolean;
   /** Cancels the stream by sending `NoChanges` instead of `End`. */
   readonly takenBack?: boolean;
@@ -62,6 +70,8 @@ export interface OwnStream {
   readonly reporting?: boolean;
   /** Deliberate errors to include in the stream. */
   readonly lie?: {
+    readonly kind?: string;
+    readonly domain?: string;
     readonly count?: number;
     readonly digest?: Uint8Array;
     readonly endSequence?: number;
@@ -78,10 +88,17 @@ export interface OwnStream {
 }
 
 const HELLO_MS = 2_000;
+/** With the command's defaults, these timeouts take a minute. */
+const TIMEOUTS_MAX = 2;
+/** A sound peer needs a few messages or connections to reach its next request, and each may take the whole wait. */
+const UNTIMED_ATTEMPTS = 4;
 
 /** Tests the peer as a consumer. The runner acts as the supplier on each connection that the peer opens. */
 export class MetConsumer {
   readonly #runner: Runner;
+  readonly #timeouts = new Timeouts("consumer", TIMEOUTS_MAX);
+  /** The last message that the runner sent, for use in failures. */
+  #lastSent = "hello";
   #connection: Connection | undefined;
   #hello: ReceivedHello | undefined;
   #vector: Vector | undefined;
@@ -103,10 +120,20 @@ export class MetConsumer {
     this.#runner = runner;
   }
 
-  /** Makes the peer reconnect, announces `features` to it, and returns the peer's features. */
-  async meet(...features: readonly string[]): Promise<readonly string[]> {
+  /** Whether the runner has sent any stream to the peer. */
+  get hasSupplied(): boolean {
+    return this.#sequence > 0;
+  }
+
+  /** Closes the connection, and announces `features` on later connections. */
+  async announce(...features: readonly string[]): Promise<void> {
     this.#features = features;
     await this.drop();
+  }
+
+  /** Makes the peer reconnect, announces `features` to it, and returns the peer's features. */
+  async meet(...features: readonly string[]): Promise<readonly string[]> {
+    await this.announce(...features);
     await this.#connected();
     return this.#hello?.features ?? [];
   }
@@ -116,7 +143,9 @@ export class MetConsumer {
    * peer never connects.
    */
   async request(): Promise<PullRequest> {
+    const countAttempt = this.#limitAttempts("Incremental or Refresh");
     for (;;) {
+      countAttempt();
       const connection = await this.#connected();
       const said = await this.#next(connection);
       if (said === undefined) continue;
@@ -139,31 +168,54 @@ export class MetConsumer {
     }
   }
 
-  /** Replies to a request with a stream, and returns the cursor of its chunk. */
+  /** Waits for the peer's next pull request, after completing the first refresh of a new peer. */
+  async incrementalRequest(): Promise<PullRequest> {
+    const request = await this.request();
+    if (request.kind === "incremental") return request;
+    const { randomBytes, server } = this.#runner;
+    await this.supply(request, { claims: new Map([[server, rowAt(this.#runner.nextMicros(), randomBytes)]]) });
+    return this.request();
+  }
+
+  /** Replies to a request with a stream, and returns the cursor of its last chunk. */
   async supply(request: PullRequest, stream: OwnStream = {}): Promise<Cursor> {
     const { records = [], servers = [], claims = new Map(), lie = {}, later = [] } = stream;
-    this.#sequence += 1;
+    const batches = stream.chunkPerRecord ? records.map((record) => [record]) : [records];
+    const first = this.#sequence + 1;
+    this.#sequence += batches.length;
     const head = this.#sequence;
     const { server, randomBytes } = this.#runner;
     const cursor = { server, sequence: head, commit: bytesToHex(randomBytes(8)) };
-    const rows = vectorItem(new Map([...request.vector, ...this.#seen, ...claims]));
+    const rows = vectorItem(stream.onlyClaims ? claims : new Map([...request.vector, ...this.#seen, ...claims]));
     const begin = message(
       TYPE.begin,
-      ...[request.kind, hexToBytes(this.#hello?.domain ?? ""), servers.map(hexToBytes), rows, head],
+      ...[
+        lie.kind ?? request.kind,
+        hexToBytes(lie.domain ?? this.#hello?.domain ?? ""),
+        servers.map(hexToBytes),
+        rows,
+        head,
+      ],
       ...[[records.length, 0, ...later], ...later],
     );
-    const chunk = message(TYPE.chunk, cursorItem(lie.chunkCursor ?? cursor), records, ...later);
+    const filled = batches.map((batch, index) =>
+      message(TYPE.chunk, cursorItem(lie.chunkCursor ?? { ...cursor, sequence: first + index }), batch, ...later),
+    );
     const end = message(
       TYPE.end,
       cursorItem({ ...cursor, sequence: lie.endSequence ?? head }),
       ...[lie.count ?? records.length, lie.digest ?? this.#digestOf(records), ...later],
     );
-    const chunks = records.length === 0 ? [] : lie.repeated ? [chunk, chunk] : [chunk];
+    const chunks = records.length === 0 ? [] : lie.repeated ? [...filled, ...filled] : filled;
     const last = stream.takenBack ? message(TYPE.noChanges) : end;
-    for (const payload of lie.payloads ?? [begin, ...chunks, ...(stream.cut ? [] : [last])]) {
-      await this.say(stream.compressed ? compressed(payload) : payload);
-      if (stream.reporting) await this.say(EMPTY_REPORT);
-    }
+    const frames = (lie.payloads ?? [begin, ...chunks, ...(stream.cut ? [] : [last])])
+      .flatMap((payload) => [
+        stream.compressed ? compressed(payload) : payload,
+        ...(stream.reporting ? [EMPTY_REPORT] : []),
+      ])
+      .map((payload) => framed(payload));
+    for (const bytes of stream.coalesced ? [joined(frames)] : frames) await this.#connection?.write(bytes);
+    this.#lastSent = stream.coalesced ? "stream, whose frames were sent in one write" : "stream";
     if (stream.cut) await this.drop();
     return cursor;
   }
@@ -194,10 +246,10 @@ export class MetConsumer {
 
   /**
    * Supplies a stream that the peer must reject. The peer may close the connection, optionally after an `Error` with
-   * one of `codes`. Otherwise, the version vector in its next request must not cover the stream.
+   * one of `codes`. The version vector in its next request must not cover the stream.
    */
   async refuses(stream: OwnStream, what: string, ...codes: readonly string[]): Promise<void> {
-    const before = await this.request();
+    const before = await this.incrementalRequest();
     const connection = this.#connection;
     this.lastError = undefined;
     await this.supply(before, stream).catch(() => undefined);
@@ -208,14 +260,13 @@ export class MetConsumer {
     if (lastError && !codes.includes(lastError.code)) {
       violation(`${what}: expected the error code ${codes.join(" or ")}, but got ${lastError.code}`);
     }
-    if (!isSameConnection) return;
     for (const [server, { seen }] of stream.claims ?? []) {
       must(
         seen > (after.vector.get(server)?.seen ?? 0),
         `${what}: the peer accepted the stream and advanced its version vector`,
       );
     }
-    must((stream.claims?.size ?? 0) > 0, `${what}: the peer accepted the stream`);
+    must(!isSameConnection || (stream.claims?.size ?? 0) > 0, `${what}: the peer accepted the stream`);
   }
 
   async nextMessage(): Promise<ReceivedMessage | undefined> {
@@ -223,6 +274,7 @@ export class MetConsumer {
   }
 
   async say(payload: Uint8Array): Promise<void> {
+    this.#lastSent = nameOfType(readReceived(payload).type);
     await this.#connection?.write(framed(payload));
   }
 
@@ -233,17 +285,39 @@ export class MetConsumer {
   }
 
   async #connected(): Promise<Connection> {
+    this.#timeouts.expectResponsive();
+    const countAttempt = this.#limitAttempts("Hello with an unchanged domain");
     while (this.#connection === undefined) {
+      countAttempt();
       const connection = await this.#runner.wire.accept(this.#runner.waitMs);
       if (connection === undefined) {
-        const waited = `within ${Math.round(this.#runner.waitMs / 1_000)} s`;
-        if (this.#hello === undefined) throw new NotTested(`the peer did not connect as a consumer ${waited}`);
-        return violation(`the peer did not reconnect ${waited}`);
+        if (this.#hello !== undefined) throw this.#timeouts.count(`the peer did not reconnect ${this.#waited}`);
+        const reason = `the peer did not connect as a consumer ${this.#waited}`;
+        this.#timeouts.giveUp(reason);
+        throw new NotTested(reason);
       }
-      if (await this.#exchangesHello(connection)) this.#connection = connection;
-      else await connection.end();
+      try {
+        if (await this.#exchangesHello(connection)) this.#connection = connection;
+      } finally {
+        if (this.#connection === undefined) await connection.end();
+      }
     }
     return this.#connection;
+  }
+
+  get #waited(): string {
+    return `within ${Math.round(this.#runner.waitMs / 1_000)} s`;
+  }
+
+  /** Returns a function that ends a loop in which the peer stays active, but never sends the `awaited` message. */
+  #limitAttempts(awaited: string): () => void {
+    const deadlineMicros = this.#runner.now() + this.#runner.waitMs * 1_000;
+    let attempts = 0;
+    return () => {
+      attempts += 1;
+      if (attempts > UNTIMED_ATTEMPTS && this.#runner.now() > deadlineMicros)
+        throw this.#timeouts.count(`the peer did not send ${awaited} ${this.#waited}`);
+    };
   }
 
   /**
@@ -261,7 +335,8 @@ export class MetConsumer {
     const domain = this.#runner.domain ?? this.#runner.uuid();
     const hello = helloMessage({ server, domain, clockMicros: this.#runner.now(), features: this.#features });
     await connection.write(framed(hello)).catch(() => undefined);
-    theirs ??= await connection.receive();
+    this.#lastSent = "hello";
+    theirs ??= await this.#timeouts.waitFor("Hello", connection.receive());
     if (theirs === undefined) return false;
     this.#hello = helloOf(expectType(readReceived(theirs), TYPE.hello, "hello"));
     this.#runner.domain = this.#hello.domain;
@@ -275,7 +350,12 @@ export class MetConsumer {
   async #next(connection: Connection): Promise<ReceivedMessage | undefined> {
     const { waitMs } = this.#runner;
     const mayReport = this.#features.includes(FEATURE.progress);
-    const payload = await (mayReport ? receiveSkippingReports(connection, waitMs) : connection.receive(waitMs));
+    const arrival = mayReport ? receiveSkippingReports(connection, waitMs) : connection.receive(waitMs);
+    const awaited = `Incremental, Refresh or Subscribe after the runner's ${this.#lastSent}`;
+    const payload = await this.#timeouts.waitFor(awaited, arrival).catch(async (error: unknown) => {
+      await this.drop();
+      throw error;
+    });
     const said = payload && readReceived(payload);
     if (said !== undefined && said.type !== TYPE.error) return said;
     if (said) this.lastError = errorOf(said);

@@ -7,7 +7,7 @@ export interface Requirement {
   readonly role: "supplier" | "consumer" | "both";
   /** The behavior required of the peer, as a sentence without a subject. */
   readonly sentence: string;
-  /** The section of `docs/internals/protocol.md` that states the requirement. */
+  /** The section of the protocol specification that states the requirement. */
   readonly section: string;
   /**
    * Tests the requirement, using the `Trial` that `runConformance` creates. Throws a `Violation` if the peer violates
@@ -18,7 +18,7 @@ export interface Requirement {
 
 export type Test = (trial: Trial) => Promise<void>;
 
-/** Returns a function that defines requirements for one role and one section of `docs/internals/protocol.md`. */
+/** Returns a function that defines requirements for one role and one section of the protocol specification. */
 export const requirementsOf =
   (role: Requirement["role"], section: string) =>
   (id: string, sentence: string, run: Test): Requirement => ({

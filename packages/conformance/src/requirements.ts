@@ -1,6 +1,8 @@
 import { callRequirements } from "./both/call-requirements.js";
 import { mergeRequirements } from "./both/merge-requirements.js";
+import { mirrorRequirements } from "./both/mirror-requirements.js";
 import { relayRequirements } from "./both/relay-requirements.js";
+import { lagRequirements } from "./consumer/lag-requirements.js";
 import { pullRequirements } from "./consumer/pull-requirements.js";
 import { refusalRequirements } from "./consumer/refusal-requirements.js";
 import type { Requirement } from "./requirement.js";
@@ -25,8 +27,10 @@ export const requirements: readonly Requirement[] = [
   ...refusalRequirements,
   ...mergeRequirements,
   ...relayRequirements,
+  ...mirrorRequirements,
   ...answerRequirements,
   ...streamRequirements,
   ...vectorRequirements,
   ...membershipRequirements,
+  ...lagRequirements,
 ];

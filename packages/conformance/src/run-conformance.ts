@@ -1,9 +1,9 @@
-import { type CleanUp, cleanUp } from "./clean-up.js";
+import { cleanUp } from "./clean-up.js";
 import type { Requirement, RequirementResult, Verdict } from "./requirement.js";
 import { requirements } from "./requirements.js";
 import type { RunnerOptions } from "./runner.js";
 import { siteRequirements } from "./site/site-requirements.js";
-import { Trial } from "./trial.js";
+import { type CleanUp, Trial } from "./trial.js";
 import { NotTested } from "./violation.js";
 
 /** Options for `runConformance`. */
@@ -30,9 +30,9 @@ export interface ConformanceReport {
  * Tests one peer against the requirements, in order. If `signal` aborts, the remaining requirements are reported as
  * `not tested`, and the runner still deletes its entries.
  *
- * The run does not damage the peer's data. The peer receives entries with new UUIDs, which the runner deletes at the
- * end. About four new rows remain in the peer's version vector. The runner never sends rows that the peer would
- * interpret as a rollback of its own history.
+ * The peer receives entries with new UUIDs, which the runner deletes at the end. About seven new rows remain in the
+ * peer's version vector. The last requirement makes the peer request a refresh, which the runner does not answer. After
+ * repeated timeouts in one role, the remaining requirements for that role are reported as `not tested`.
  *
  * @example
  * ```ts
@@ -59,7 +59,11 @@ export const runConformance = async (options: ConformanceOptions): Promise<Confo
     results.push(result);
     onResult?.(result);
   }
-  return { results, cleanUp: await cleanUp(trial), isReached: results.some(({ outcome }) => outcome !== "not tested") };
+  return {
+    results,
+    cleanUp: trial.cleanedUp ?? (await cleanUp(trial)),
+    isReached: results.some(({ outcome }) => outcome !== "not tested"),
+  };
 };
 
 const isWanted = (id: string, only: readonly string[] | undefined): boolean =>

@@ -1,5 +1,6 @@
 import { bytesToHex } from "@noble/hashes/utils.js";
-import type { Wire } from "./wire.js";
+import { Timeouts } from "./timeouts.js";
+import type { Connection, Wire } from "./wire.js";
 
 /** The transport, clock, random source and timeout that a conformance run uses. */
 export interface RunnerOptions {
@@ -10,6 +11,9 @@ export interface RunnerOptions {
   /** How long to wait for the peer to connect as a consumer, in milliseconds. */
   readonly waitMs: number;
 }
+
+/** With the command's defaults, these timeouts take at most 40 s. */
+const SUPPLIER_TIMEOUTS_MAX = 4;
 
 /** The simulated replica that the peer talks to, as both consumer and supplier. Each run uses a new server UUID. */
 export class Runner {
@@ -24,6 +28,7 @@ export class Runner {
   readonly made = new Set<string>();
   /** The UUIDs of the entries that the peer is required to reject. */
   readonly refused = new Set<string>();
+  readonly supplierTimeouts = new Timeouts("supplier", SUPPLIER_TIMEOUTS_MAX);
   readonly #clockMicros: () => number;
   #lastMicros = 0;
 
@@ -61,9 +66,15 @@ export class Runner {
     return this.#clockMicros();
   }
 
-  /** Returns a timestamp for a new change. Each timestamp is later than the previous one. */
-  nextMicros(): number {
-    this.#lastMicros = Math.max(this.#clockMicros(), this.#lastMicros + 1);
-    return this.#lastMicros;
+  /** Reserves `count` consecutive timestamps after all earlier ones, and returns the first. */
+  nextMicros(count = 1): number {
+    const first = Math.max(this.#clockMicros(), this.#lastMicros + 1);
+    this.#lastMicros = first + count - 1;
+    return first;
+  }
+
+  /** Receives a payload from the peer as a supplier. `awaited` names the message, in case the peer is silent. */
+  receive(connection: Connection, awaited: string): Promise<Uint8Array | undefined> {
+    return this.supplierTimeouts.waitFor(awaited, connection.receive());
   }
 }

@@ -2,6 +2,7 @@ import type { sha256 } from "@noble/hashes/sha2.js";
 import { bytesToHex } from "@noble/hashes/utils.js";
 import type { Crc32 } from "./crc32.js";
 import { type DescribedRecord, describeRecord } from "./described-record.js";
+import { mergeRecords } from "./merged-record.js";
 import {
   type Cursor,
   cursorOf,
@@ -25,12 +26,12 @@ export interface Stream {
   readonly servers: readonly string[];
   readonly rows: Vector;
   readonly head: number;
-  /** The cursor of each chunk. */
-  readonly cursors: readonly Cursor[];
+  /** The cursor of each chunk, and the chunk's records that `keep` selected. */
+  readonly chunks: readonly { readonly cursor: Cursor; readonly records: readonly DescribedRecord[] }[];
   readonly end: Cursor;
   readonly count: number;
   readonly frameBytesMax: number;
-  /** The records that `keep` selected. */
+  /** The records that `keep` selected. The parts of an entry are merged. */
   readonly records: ReadonlyMap<string, DescribedRecord>;
   readonly problems: {
     readonly record?: string;
@@ -57,7 +58,7 @@ export const readStream = async (
   hash: StreamHash,
 ): Promise<Stream> => {
   const begin = beginOf(expectType(first, TYPE.begin, "a request"));
-  const cursors: Cursor[] = [];
+  const chunks: Stream["chunks"][number][] = [];
   const records = new Map<string, DescribedRecord>();
   const problems: { -readonly [K in keyof Stream["problems"]]: string } = {};
   let count = 0;
@@ -76,11 +77,12 @@ export const readStream = async (
         problems.end ??= "the cursor in End is not at the head of the stream";
       if (told.count !== count) problems.count ??= `End reports ${told.count} records, but the stream had ${count}`;
       if (told.digest !== bytesToHex(hash.digest())) problems.digest ??= "the digest in End does not match the records";
-      return { ...begin, cursors, end: cursor, count, frameBytesMax, records, problems };
+      return { ...begin, chunks, end: cursor, count, frameBytesMax, records, problems };
     }
     const [reachedBy, items] = fieldsOf(said, 2);
     const cursor = cursorOf(reachedBy, "the cursor of a chunk");
-    cursors.push(cursor);
+    const kept: DescribedRecord[] = [];
+    chunks.push({ cursor, records: kept });
     if (cursor.server !== supplier) problems.cursor ??= "a chunk's cursor names a different server than Hello";
     const place = placeOf(cursor);
     if (place.sequence > begin.head)
@@ -93,7 +95,10 @@ export const readStream = async (
       count += 1;
       try {
         const record = describeRecord(item, begin.servers);
-        if (keep(record.uuid)) records.set(record.uuid, record);
+        if (!keep(record.uuid)) continue;
+        const part = records.get(record.uuid);
+        records.set(record.uuid, part?.created === record.created ? mergeRecords(part, record) : record);
+        kept.push(record);
       } catch (error) {
         if (!(error instanceof Violation)) throw error;
         problems.record ??= error.message;

@@ -3,7 +3,15 @@ import { MetConsumer } from "./met-consumer.js";
 import { Runner, type RunnerOptions } from "./runner.js";
 import type { Stream } from "./stream.js";
 import { NotTested } from "./violation.js";
-import { type Connection, type ConnectOptions, Unreachable } from "./wire.js";
+import { type Connection, type ConnectOptions, Silence, Unreachable } from "./wire.js";
+
+/** The outcome of deleting the runner's test entries from the peer. */
+export interface CleanUp {
+  /** The number of test entries that were deleted, either during cleanup or by an earlier test. */
+  readonly deleted: number;
+  /** The number of test entries that are still live, or whose state is unknown because the peer did not reply. */
+  readonly left: number;
+}
 
 /** The state of one conformance run against one peer. */
 export class Trial {
@@ -11,21 +19,26 @@ export class Trial {
   readonly consumer: MetConsumer;
   /** An entry with changes from several servers, where the change from `server` is not the newest. */
   olderChange: { readonly uuid: string; readonly server: string } | undefined;
+  /** Four fictitious servers. Requirements share them, because a row stays in the peer's version vector permanently. */
+  readonly writers: readonly string[];
+  /** Set if a requirement has already deleted the runner's entries. */
+  cleanedUp: CleanUp | undefined;
   #refreshed: Promise<Stream> | undefined;
 
   constructor(options: RunnerOptions) {
     this.runner = new Runner(options);
     this.consumer = new MetConsumer(this.runner);
+    this.writers = Array.from({ length: 4 }, () => this.runner.uuid());
   }
 
   /** Connects without sending any message. Throws `NotTested` if the peer is unreachable. */
   connect(options?: ConnectOptions): Promise<Connection> {
-    return reaching(() => this.runner.wire.connect(options));
+    return reaching(this.runner, () => this.runner.wire.connect(options));
   }
 
   /** Connects to the peer as its consumer and exchanges `Hello`. Throws `NotTested` if the peer is unreachable. */
   ask(options: AskingOptions = {}): Promise<Asking> {
-    return reaching(() => Asking.open(this.runner, options));
+    return reaching(this.runner, () => Asking.open(this.runner, options));
   }
 
   /**
@@ -35,11 +48,18 @@ export class Trial {
   refreshed(): Promise<Stream> {
     this.#refreshed ??= withAsking(this, (asking) =>
       asking.refresh().catch((cause) => {
+        if (cause instanceof Silence) throw cause;
         const reason = cause instanceof Error ? cause.message : String(cause);
         throw new NotTested(`the peer did not send a complete stream to inspect: ${reason}`, { cause });
       }),
     );
     return this.#refreshed;
+  }
+
+  /** Returns the peer's current data, like `refreshed`, without using the cached stream. */
+  refreshedAgain(): Promise<Stream> {
+    this.forget();
+    return this.refreshed();
   }
 
   /** Discards the cached stream. Call this after the peer's data has changed. */
@@ -85,11 +105,17 @@ export const expectRefused = (
     await asking.expectRefusal(what, ...codes);
   });
 
-const reaching = async <T>(reach: () => Promise<T>): Promise<T> => {
+const reaching = async <T>({ supplierTimeouts }: Runner, reach: () => Promise<T>): Promise<T> => {
+  supplierTimeouts.expectResponsive();
   try {
     return await reach();
   } catch (error) {
-    if (error instanceof Unreachable) throw new NotTested(error.message, { cause: error });
+    const isTimeout = error instanceof Error && error.cause instanceof Silence;
+    if (error instanceof Unreachable) {
+      if (isTimeout) supplierTimeouts.giveUp(error.message);
+      throw new NotTested(error.message, { cause: error });
+    }
+    if (isTimeout) supplierTimeouts.count(error.message);
     throw error;
   }
 };

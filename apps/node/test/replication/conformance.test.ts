@@ -95,7 +95,7 @@ describe("concordat conformance", () => {
     expect(exitCode).toBe(0);
     expect(stdout).toContain("ok  frames.empty: rejects a frame of length 0 with `frame`  (protocol 2. Frames)");
     expect(stdout).toContain("not tested  consumer.applies");
-    expect(stdout).toContain("5 ok, 0 failed, 1 not tested");
+    expect(stdout).toContain("6 ok, 0 failed, 1 not tested");
   });
 
   it("exits with 7 for an unreachable peer, 78 for an unknown peer, and 2 for an unknown requirement", async () => {

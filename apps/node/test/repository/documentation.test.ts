@@ -24,9 +24,9 @@ const pages = await Promise.all(
 );
 const textOf = (name: string): string => pages.find((page) => page.name === name)?.text ?? "";
 
-/** Returns the anchors of a page's headings, as GitHub derives them. */
+/** Returns the anchors of a page's headings, as GitHub derives them, and the page's explicit anchors. */
 const anchorsIn = (text: string): string[] =>
-  [...text.matchAll(/^#+ (.*)$/gm)].map(
+  [...text.matchAll(/^#+ (.*)$/gm), ...text.matchAll(/<a id="(.+?)">/g)].map(
     ([, heading = ""]) =>
       `#${heading
         .toLowerCase()
@@ -50,6 +50,9 @@ it.each([
   "guides/backup-and-recovery.md#roll-back-the-whole-cluster",
   "guides/deployment.md#on-kubernetes",
   "guides/monitoring.md#link-states",
+  "internals/protocol.md#131-renewing-a-certificate",
+  "internals/protocol.md#16-conformance",
+  "internals/protocol.md#writing-a-peer",
   "monitoring.md#alerts",
   "operations.md#the-status",
 ])("docs/%s still exists, because released versions refer to it", (link) => {
@@ -99,8 +102,8 @@ it("the configuration page lists every key in its table", () => {
   }
 });
 
-/** Names from TLS and PostgreSQL, which occur in the docs but not in the code. */
-const EXTERNAL_NAMES = ["no_application_protocol", "postgres_fdw", "xact_start"];
+/** Names from PostgreSQL, which occur in the docs but not in the code. */
+const EXTERNAL_NAMES = ["postgres_fdw", "xact_start"];
 
 const namesInCode = new Set(
   REPOSITORY_FILES.filter((file) => /\.(tsx?|m?js|json)$/.test(file)).flatMap(

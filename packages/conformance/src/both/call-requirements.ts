@@ -3,8 +3,8 @@ import { type Trial, withAsking, withConnection } from "../trial.js";
 import { must, NotTested, violation } from "../violation.js";
 import { Silence, type Wire } from "../wire.js";
 
-const supplier = requirementsOf("supplier", "1. Transport");
-const consumer = requirementsOf("consumer", "1. Transport");
+const supplier = requirementsOf("supplier", "13.14 Outbound-only nodes");
+const consumer = requirementsOf("consumer", "13.14 Outbound-only nodes");
 
 /** How long to wait to see whether a supplier sends its `Hello` unprompted. */
 const SILENT_MS = 1_000;

@@ -4,6 +4,7 @@ import { derivedUuid } from "../derived-uuid.js";
 import { type DescribedRecord, describeRecord } from "../described-record.js";
 import { decoded, type Item } from "../message-pack.js";
 import { registerRecord } from "../own-record.js";
+import { findDifference } from "../record-difference.js";
 import { type Requirement, requirementsOf } from "../requirement.js";
 import type { Trial } from "../trial.js";
 import { must, violation } from "../violation.js";
@@ -40,8 +41,7 @@ export const mergeRequirements: readonly Requirement[] = [
       await consumer.pulls({ servers: [server], records: [registerRecord(uuid, ts, "first", "one")] });
       const later = registerRecord(derived, ts, "second", "two", uuid);
       await consumer.pulls({ servers: [server], records: [later] });
-      trial.forget();
-      const { records } = await trial.refreshed();
+      const { records } = await trial.refreshedAgain();
       must(!records.has(derived), "the peer stores the same entry under both its original UUID and its derived UUID");
       const held = JSON.stringify(records.get(uuid));
       must(
@@ -81,7 +81,7 @@ const mergesAll = async (trial: Trial, vectors: readonly MergeVector[]): Promise
       const own = (hex: string): Item => moved(decoded(hexToBytes(hex)), uuid, shiftMicros);
       const states = [own(vector.left), own(vector.right)];
       const expected = (vector.joined ?? []).map((hex) => describedOf(own(hex), servers));
-      return { vector, states: isReversed ? states.reverse() : states, expected };
+      return { vector, isReversed, states: isReversed ? states.reverse() : states, expected };
     }),
   );
   for (const { expected } of cases) for (const { uuid } of expected) runner.made.add(uuid);
@@ -90,14 +90,12 @@ const mergesAll = async (trial: Trial, vectors: readonly MergeVector[]): Promise
     // vector does not cover.
     await consumer.pulls({ servers, records: cases.map(({ states }) => states[state] as Item) });
   }
-  trial.forget();
-  const { records } = await trial.refreshed();
-  for (const { vector, expected } of cases) {
+  const { records } = await trial.refreshedAgain();
+  for (const { vector, isReversed, expected } of cases) {
     for (const record of expected) {
-      const found = records.get(record.uuid);
-      if (JSON.stringify(found) === JSON.stringify(record)) continue;
-      const is = found ? `is ${JSON.stringify(found)}, but should be ${JSON.stringify(record)}` : "is missing";
-      violation(`${vector.name} (${vector.meaning}): ${record.uuid} ${is}`);
+      const difference = findDifference(records.get(record.uuid), record);
+      const order = isReversed ? "right before left" : "left before right";
+      if (difference) violation(`${vector.name} in merges.json (${vector.meaning}), ${order}: ${difference}`);
     }
   }
 };

@@ -1,7 +1,7 @@
 import { markerStream } from "../consumer/pull-requirements.js";
 import { expectType, message, pullMessage, rowAt, TYPE } from "../message.js";
 import type { Item } from "../message-pack.js";
-import { liveRecord, registerRecord } from "../own-record.js";
+import { liveRecord, markerRecord, registerRecord } from "../own-record.js";
 import { type Requirement, requirementsOf } from "../requirement.js";
 import { catchUp, expectFollow } from "../supplier/answer-requirements.js";
 import { withAsking } from "../trial.js";
@@ -37,8 +37,7 @@ export const relayRequirements: readonly Requirement[] = [
           [second, rowAt(ts + 1, runner.randomBytes)],
         ]),
       });
-      trial.forget();
-      const { records, rows } = await trial.refreshed();
+      const { records, rows } = await trial.refreshedAgain();
       must(records.has(uuid), "the peer did not supply an entry that it had pulled");
       for (const server of [first, second])
         must(rows.has(server), "the peer's version vector lacks a server whose changes it had pulled");
@@ -54,7 +53,7 @@ export const relayRequirements: readonly Requirement[] = [
         const rows = await catchUp(trial, asking);
         await asking.say(message(TYPE.subscribe));
         await trial.consumer.pulls(markerStream(trial, uuid).stream);
-        expectType(await asking.receive(), TYPE.changed, "Subscribe followed by a change");
+        expectType(await asking.receive("Changed"), TYPE.changed, "Subscribe followed by a change");
         const stream = await asking.stream(pullMessage({ domain: asking.hello.domain, rows }));
         must(stream.records.has(uuid), "the peer sent Changed, but did not supply the changed entry");
       });
@@ -71,12 +70,32 @@ export const relayRequirements: readonly Requirement[] = [
         const request = { domain: asking.hello.domain, rows: await catchUp(trial, asking) };
         await asking.say(pullMessage({ ...request, type: TYPE.follow }));
         await trial.consumer.pulls(markerStream(trial, uuid).stream);
-        const said = await asking.receive();
+        const said = await asking.receive("Changed or Begin");
         const isAnnounced = said?.type === TYPE.changed;
         const stream = await (isAnnounced ? asking.stream(pullMessage(request)) : asking.rest(said));
         must(stream.records.has(uuid), "the peer did not supply the changed entry");
       });
       trial.forget();
+    },
+  ),
+  consuming(
+    "consumer.resumes",
+    "has every entry of an interrupted stream once it has resumed from its cursor",
+    async (trial) => {
+      const { consumer, runner } = trial;
+      const request = await consumer.incrementalRequest();
+      const first = runner.madeUuid();
+      const uuids = [first, runner.madeUuid(), runner.madeUuid()];
+      const { stream, seen } = markerStream(trial, first);
+      const records = uuids.map((uuid) => markerRecord(uuid, seen));
+      const last = await consumer.supply(request, { ...stream, records, chunkPerRecord: true, cut: true });
+      const resumed = await consumer.request();
+      const missingCount = last.sequence - (resumed.cursor?.server === last.server ? resumed.cursor.sequence : 0);
+      await consumer.supply(resumed, { ...stream, records: missingCount > 0 ? records.slice(-missingCount) : [] });
+      await consumer.answerNothing(await consumer.request());
+      const stored = (await trial.refreshedAgain()).records;
+      const lost = uuids.findIndex((uuid) => !stored.has(uuid));
+      must(lost < 0, `the peer lost the entry in chunk ${lost + 1} of ${uuids.length}`);
     },
   ),
   consuming("consumer.applies-nothing-refused", "stores no entries from the chunks that it rejected", async (trial) => {

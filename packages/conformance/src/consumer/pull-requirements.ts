@@ -5,6 +5,7 @@ import { type Requirement, requirementsOf } from "../requirement.js";
 import type { Trial } from "../trial.js";
 import { must, NotTested, violation } from "../violation.js";
 
+const frames = requirementsOf("consumer", "2. Frames");
 const session = requirementsOf("consumer", "7. A session");
 const consuming = requirementsOf("consumer", "7.4 The consumer's part");
 const vector = requirementsOf("consumer", "7.2 The vector of a request");
@@ -12,9 +13,13 @@ const waiting = requirementsOf("consumer", "7.5 Waiting for changes");
 const follow = requirementsOf("consumer", "13.5 Follow");
 const messages = requirementsOf("consumer", "6. Messages");
 const compression = requirementsOf("consumer", "13.2 Compressed payloads");
+const crc32 = requirementsOf("consumer", "13.13 CRC-32");
 const progress = requirementsOf("consumer", "13.12 Progress reports");
 
 export const pullRequirements: readonly Requirement[] = [
+  frames("consumer.coalesced", "reads a stream whose frames arrive together", async (trial) => {
+    await takesMarker(trial, { coalesced: true });
+  }),
   session("consumer.hello-first", "sends Hello without waiting for the supplier's Hello", async ({ consumer }) => {
     await consumer.answerNothing(await consumer.request());
     must(consumer.saidHelloFirst, "the peer waited for the supplier's Hello");
@@ -25,6 +30,36 @@ export const pullRequirements: readonly Requirement[] = [
     async (trial) => {
       const { after, cursor } = await takesMarker(trial);
       must(isSame(after.cursor, cursor), "the cursor in the next request differs from the cursor in End");
+    },
+  ),
+  consuming(
+    "consumer.older-row",
+    "keeps a row of its version vector if Begin has an older row, or none",
+    async (trial) => {
+      const { consumer, runner } = trial;
+      const older = rowAt(runner.nextMicros(), runner.randomBytes);
+      const { stream } = markerStream(trial);
+      const { after } = await consumer.pulls(stream);
+      const [writer = ""] = trial.writers;
+      // Each stream also has a newer row, as a real supplier's stream would.
+      for (const rows of [[[runner.server, older] as const], []]) {
+        const others = [...after.vector].filter(([server]) => server !== runner.server);
+        const claims = new Map([...others, ...rows, [writer, rowAt(runner.nextMicros(), runner.randomBytes)]]);
+        await consumer.supply(await consumer.request(), { claims, onlyClaims: true });
+        const next = await consumer.request();
+        await consumer.answerNothing(next);
+        const [found, expected] = [next.vector, stream.claims].map((vector) => vector?.get(runner.server));
+        const what = `after a Begin with ${rows.length > 0 ? "an older row" : "no row"} for a server`;
+        for (const [field, name] of [
+          ["seen", "seen"],
+          ["at", "lineageAt"],
+          ["hash", "lineageHash"],
+        ] as const)
+          must(
+            found?.[field] === expected?.[field],
+            `${what}, ${name} is ${found?.[field] ?? "missing"}, but should be ${expected?.[field]}`,
+          );
+      }
     },
   ),
   vector(
@@ -78,7 +113,7 @@ export const pullRequirements: readonly Requirement[] = [
       await takesMarker(trial, { later: ["later", new Map([["k", null]])] });
     },
   ),
-  consuming("consumer.crc32", "accepts a stream that ends with a CRC-32 if both sides announce `crc32`", (trial) =>
+  crc32("consumer.crc32", "accepts a stream that ends with a CRC-32 if both sides announce `crc32`", (trial) =>
     announcing(trial, FEATURE.crc32, async (known) => {
       if (!known.includes(FEATURE.crc32)) throw new NotTested("the peer does not announce the crc32 feature");
       await takesMarker(trial);
@@ -101,7 +136,7 @@ export const pullRequirements: readonly Requirement[] = [
     async (trial) => {
       const { consumer } = trial;
       const { stream } = markerStream(trial);
-      const before = await consumer.request();
+      const before = await consumer.incrementalRequest();
       const cursor = await consumer.supply(before, { ...stream, cut: true });
       const after = await consumer.request();
       await consumer.answerNothing(after);
@@ -138,7 +173,7 @@ const announcing = async (
   try {
     await use(await consumer.meet(feature));
   } finally {
-    await consumer.meet();
+    await consumer.announce();
   }
 };
 

@@ -4,7 +4,7 @@ import { hexToBytes } from "@noble/hashes/utils.js";
 import { rowAt } from "../message.js";
 import { Encoded } from "../message-pack.js";
 import type { OwnStream } from "../met-consumer.js";
-import { markerRecord } from "../own-record.js";
+import { markerRecord, registerRecord } from "../own-record.js";
 import { type Requirement, requirementsOf } from "../requirement.js";
 import type { Trial } from "../trial.js";
 import { violation } from "../violation.js";
@@ -46,6 +46,28 @@ export const refusalRequirements: readonly Requirement[] = [
       "a chunk whose cursor does not advance": () => ({ repeated: true }),
     },
   ),
+  lies("consumer.domain", "rejects a stream from another domain with `false_claim`", "false_claim", {
+    "a Begin with another domain": (_, { runner }) => ({ domain: runner.uuid() }),
+  }),
+  consuming(
+    "consumer.false-claims",
+    "rejects a stream that contradicts the request or itself with `false_claim`",
+    async (trial) => {
+      const { consumer, runner } = trial;
+      const ts = runner.nextMicros();
+      const row = rowAt(ts, runner.randomBytes);
+      const cases: Readonly<Record<string, OwnStream>> = {
+        "a refresh in reply to Incremental": { lie: { kind: "refresh" } },
+        "a row whose purged exceeds seen": { claims: new Map([[runner.uuid(), { ...row, purged: ts + 1 }]]) },
+        "a row whose lineageAt exceeds seen": { claims: new Map([[runner.uuid(), { ...row, at: ts + 1 }]]) },
+        "a record whose UUID is not derived from conflictOf": {
+          records: [registerRecord(runner.refusedUuid(), ts, "title", "misplaced", runner.refusedUuid())],
+        },
+      };
+      for (const [what, wrong] of Object.entries(cases))
+        await consumer.refuses({ ...markerStream(trial).stream, ...wrong }, what, "false_claim");
+    },
+  ),
   records("consumer.records", "rejects a chunk with `shape` if a record is not canonically encoded", async (trial) => {
     for (const name of RECORDS) {
       const vector = entryVectors.vectors.find((one) => one.name === name);
@@ -56,7 +78,7 @@ export const refusalRequirements: readonly Requirement[] = [
       const servers = [trial.runner.server, trial.runner.uuid(), trial.runner.uuid()].sort();
       const [lowest = "", middle = "", highest = ""] = servers;
       // Some test vectors are invalid only if the servers are in this order.
-      const wrong = { ...stream, servers: [middle, lowest, highest], records: [record] };
+      const wrong = { ...stream, servers: [middle, lowest, highest], records: [...(stream.records ?? []), record] };
       await trial.consumer.refuses(wrong, `${name} (${vector.meaning})`, "shape");
     }
   }),

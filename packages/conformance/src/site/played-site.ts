@@ -119,7 +119,7 @@ export class PlayedSite {
     const first = await asking.ask(request);
     return readStream(
       first,
-      () => asking.receive(),
+      () => asking.receive("Chunk or End"),
       asking.hello.server,
       () => true,
       sha256.create(),

@@ -31,7 +31,8 @@ export const quietRequirements: readonly Requirement[] = [
       await asQuietSite(trial, async (asking) => {
         await rest(asking, await played.copy());
         await played.give([entry]);
-        const { type } = (await asking.receive()) ?? violation("the peer closed an idle site's connection");
+        const { type } =
+          (await asking.receive("a reply to Follow")) ?? violation("the peer closed an idle site's connection");
         must(type === TYPE.begin || type === TYPE.changed, `expected begin or changed, but got ${nameOfType(type)}`);
       });
       await played.give([played.deleted(entry)]);
@@ -73,7 +74,7 @@ const rest = async (asking: Asking, copy: Stream): Promise<void> => {
 
 const replyOrSilence = async (asking: Asking): Promise<ReceivedMessage | undefined> => {
   try {
-    return (await asking.receive(SILENT_MS)) ?? violation("the peer closed an idle site's connection");
+    return (await asking.listen(SILENT_MS)) ?? violation("the peer closed an idle site's connection");
   } catch (error) {
     if (error instanceof Silence) return undefined;
     throw error;

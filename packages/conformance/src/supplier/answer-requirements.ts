@@ -115,6 +115,29 @@ export const answerRequirements: readonly Requirement[] = [
         await asking.expectRefusal("the digest of a different version vector", "shape");
       }),
   ),
+  vector(
+    "vector.changed-rows",
+    "applies the changed rows of each request to the vector of the previous request",
+    (trial) =>
+      withAsking(trial, async (asking) => {
+        const { domain } = asking.hello;
+        const initial = await catchUp(trial, asking);
+        const pull = async (rows: Vector, whole?: Vector): Promise<void> => {
+          const reply = await asking.ask(pullMessage({ domain, rows, ...(whole && { digest: vectorDigest(whole) }) }));
+          if (reply?.type === TYPE.begin) await asking.rest(reply);
+          else expectType(reply, TYPE.noChanges, "the changed rows of a version vector");
+        };
+        let whole = initial;
+        for (const server of [trial.runner.uuid(), trial.runner.uuid()]) {
+          const changed = new Map([[server, row({ seen: 5 })]]);
+          whole = new Map([...whole, ...changed]);
+          await pull(changed, whole);
+        }
+        // A complete vector discards the added rows.
+        await pull(initial);
+        await pull(new Map(), initial);
+      }),
+  ),
   vector("vector.starts-over", "accepts a complete version vector in any request", (trial) =>
     withAsking(trial, async (asking) => {
       const rows = await catchUp(trial, asking);
@@ -126,7 +149,7 @@ export const answerRequirements: readonly Requirement[] = [
     withAsking(trial, async (asking) => {
       await catchUp(trial, asking);
       await asking.say(message(TYPE.subscribe));
-      const said = await asking.receive(QUIET_MS).catch(() => undefined);
+      const said = await asking.listen(QUIET_MS).catch(() => undefined);
       must(said === undefined || said.type !== TYPE.changed, "the peer sent Changed although nothing had changed");
     }),
   ),
@@ -152,7 +175,7 @@ export const answerRequirements: readonly Requirement[] = [
         expectFollow(asking);
         const rows = await catchUp(trial, asking);
         await asking.say(pullMessage({ type: TYPE.follow, domain: asking.hello.domain, rows }));
-        const said = await asking.receive(QUIET_MS).catch(() => undefined);
+        const said = await asking.listen(QUIET_MS).catch(() => undefined);
         must(said === undefined, "the peer replied although nothing had changed");
       }),
   ),

@@ -1,8 +1,8 @@
-import { expectType, FEATURE, message, readReceived, TYPE } from "../message.js";
+import { expectType, FEATURE, helloMessage, message, readReceived, TYPE } from "../message.js";
 import { framed, joined } from "../message-pack.js";
 import { EMPTY_REPORT, receiveSkippingReports } from "../progress-report.js";
 import { type Requirement, requirementsOf } from "../requirement.js";
-import { expectRefused, withAsking } from "../trial.js";
+import { expectRefused, withAsking, withConnection } from "../trial.js";
 import { NotTested } from "../violation.js";
 
 const frames = requirementsOf("supplier", "2. Frames");
@@ -11,10 +11,23 @@ const progress = requirementsOf("supplier", "13.12 Progress reports");
 const PING = message(TYPE.ping);
 
 export const frameRequirements: readonly Requirement[] = [
+  frames("frames.coalesced", "reads two frames that arrive together", async (trial) => {
+    const { runner } = trial;
+    if (runner.wire.caller === "peer") throw new NotTested("an outbound-only node never receives two frames together");
+    await withConnection(trial, {}, async (connection) => {
+      const { server, domain = runner.uuid() } = runner;
+      await runner.receive(connection, "Hello");
+      const hello = helloMessage({ server, domain, clockMicros: runner.now() });
+      await connection.write(joined([framed(hello), framed(PING)]));
+      const what = "Hello and Ping in one write";
+      const reply = await runner.receive(connection, `Pong after ${what}`);
+      expectType(reply && readReceived(reply), TYPE.pong, what);
+    });
+  }),
   frames("frames.pieces", "reads a frame that arrives byte by byte", (trial) =>
     withAsking(trial, async (asking) => {
       for (const byte of framed(PING)) await asking.connection.write(Uint8Array.of(byte));
-      expectType(await asking.receive(), TYPE.pong, "a Ping sent byte by byte");
+      expectType(await asking.receive("Pong"), TYPE.pong, "a Ping sent byte by byte");
     }),
   ),
   frames("frames.empty", "rejects a frame of length 0 with `frame`", (trial) =>
@@ -42,7 +55,7 @@ export const frameRequirements: readonly Requirement[] = [
           throw new NotTested("the peer does not announce the progress feature");
         for (const what of ["a Ping before a progress report", "a Ping after a progress report"]) {
           await connection.write(joined([framed(PING), framed(EMPTY_REPORT)]));
-          const reply = await receiveSkippingReports(connection);
+          const reply = await trial.runner.supplierTimeouts.waitFor("Pong", receiveSkippingReports(connection));
           expectType(reply && readReceived(reply), TYPE.pong, what);
         }
       },

@@ -49,7 +49,10 @@ export const membershipRequirements: readonly Requirement[] = [
   membership("membership.messages", "closes the connection when it receives an unknown message", (trial) =>
     meeting(trial, async (connection) => {
       await connection.write(framed(encoded(["hello"])));
-      must((await connection.receive()) === undefined, "the peer replied to a message of an unknown type");
+      must(
+        (await trial.runner.receive(connection, "a closed connection")) === undefined,
+        "the peer replied to a message of an unknown type",
+      );
     }),
   ),
 ];
@@ -73,10 +76,13 @@ const meeting = async <T>(trial: Trial, use: (connection: Connection) => Promise
 const answerTo = (trial: Trial, request: Item, silence?: string): Promise<readonly string[]> =>
   meeting(trial, async (connection) => {
     await connection.write(framed(encoded(request)));
-    const payload = await connection.receive();
+    const payload = await trial.runner.receive(connection, "a membership reply");
     if (payload === undefined && silence !== undefined) throw new NotTested(silence);
     must(payload !== undefined, "the peer closed the connection without replying");
     const items = elementsOf(decoded(payload), 1, "the answer");
-    must((await connection.receive()) === undefined, "the peer sent more data after its reply");
+    must(
+      (await trial.runner.receive(connection, "a closed connection")) === undefined,
+      "the peer sent more data after its reply",
+    );
     return items.filter((item) => typeof item === "string");
   });

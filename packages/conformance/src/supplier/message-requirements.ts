@@ -47,8 +47,9 @@ export const messageRequirements: readonly Requirement[] = [
   session("hello.due", "rejects any other message before the first Hello with `unexpected_message`", (trial) =>
     withConnection(trial, {}, async (connection) => {
       await connection.write(framed(message(TYPE.ping)));
-      const hello = await connection.receive();
-      const reply = hello && (await connection.receive());
+      const hello = await trial.runner.receive(connection, "Hello");
+      const reply =
+        hello && (await trial.runner.receive(connection, "Error or a closed connection after a Ping before Hello"));
       if (reply) expectType(readReceived(reply), TYPE.error, "a ping before Hello");
     }),
   ),

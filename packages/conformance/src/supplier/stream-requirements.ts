@@ -1,3 +1,4 @@
+import { markerStream } from "../consumer/pull-requirements.js";
 import { type Cursor, cursorItem, FEATURE, message, pullMessage, TYPE } from "../message.js";
 import { type Requirement, requirementsOf, type Test } from "../requirement.js";
 import type { Stream } from "../stream.js";
@@ -8,6 +9,7 @@ const session = requirementsOf("supplier", "7. A session");
 const consuming = requirementsOf("supplier", "7.4 The consumer's part");
 const limits = requirementsOf("supplier", "10. Limits");
 const streams = requirementsOf("supplier", "7.3 The stream");
+const crc32 = requirementsOf("supplier", "13.13 CRC-32");
 const records = requirementsOf("supplier", "5. Entry records");
 
 /** Returns a test that fails if the reply to `Refresh` has the given type of problem. */
@@ -31,7 +33,7 @@ export const streamRequirements: readonly Requirement[] = [
   streams("stream.end", "ends a stream with a cursor at the head announced in Begin", without("end")),
   consuming("stream.count", "sends the correct record count in End", without("count")),
   consuming("stream.digest", "sends the correct digest in End", without("digest")),
-  consuming("stream.crc32", "sends a CRC-32 as the digest if both sides announce `crc32`", (trial) =>
+  crc32("stream.crc32", "sends a CRC-32 as the digest if both sides announce `crc32`", (trial) =>
     withAsking(
       trial,
       async (asking) => {
@@ -59,10 +61,12 @@ export const streamRequirements: readonly Requirement[] = [
     "resumes from a cursor that it issued, and sends at least the changes made since then",
     async (trial) => {
       const { rows, end } = await trial.refreshed();
+      const uuid = await supplyEntryIfPulled(trial);
       await withAsking(trial, async (asking) => {
         const stream = await asking.stream(message(TYPE.refresh, cursorItem(end)));
         const isLess = [...rows].some(([server, { seen }]) => seen > (stream.rows.get(server)?.seen ?? 0));
         must(!isLess, "the peer's version vector went backwards");
+        must(uuid === undefined || stream.records.has(uuid), "the peer omitted an entry that changed after the cursor");
       });
     },
   ),
@@ -90,6 +94,20 @@ export const streamRequirements: readonly Requirement[] = [
 ];
 
 const FRAME_BYTES = 64 * 1024;
+
+/** Supplies a new entry and returns its UUID, or returns `undefined` if the peer does not pull from the runner. */
+const supplyEntryIfPulled = async (trial: Trial): Promise<string | undefined> => {
+  try {
+    await trial.consumer.answerNothing(await trial.consumer.request());
+  } catch (error) {
+    if (error instanceof NotTested) return undefined;
+    throw error;
+  }
+  const uuid = trial.runner.madeUuid();
+  await trial.consumer.pulls(markerStream(trial, uuid).stream);
+  trial.forget();
+  return uuid;
+};
 
 const otherThan = (commit: string): string => (commit === "f".repeat(16) ? "0".repeat(16) : "f".repeat(16));
 

@@ -6,6 +6,7 @@ import { must, NotTested } from "../violation.js";
 import { type ConnectOptions, HandshakeRefused, Silence } from "../wire.js";
 
 const transport = requirementsOf("supplier", "1. Transport");
+const outboundOnly = requirementsOf("supplier", "13.14 Outbound-only nodes");
 const session = requirementsOf("supplier", "7. A session");
 
 /** Requirements that restrict which clients may connect. The peer must send nothing to an unauthorized client. */
@@ -23,6 +24,15 @@ export const transportRequirements: readonly Requirement[] = [
       must(certificate.hasAlternativeName, "the certificate has no subject alternative name");
     },
   ),
+  session("hello.first", "sends Hello without waiting for the consumer's Hello", async (trial) => {
+    if (trial.runner.wire.caller === "peer")
+      throw new NotTested("an outbound-only node waits for the consumer to send first");
+    await withConnection(trial, {}, async (connection) => {
+      const payload = await trial.runner.receive(connection, "Hello before the consumer's Hello");
+      must(payload, "the peer closed the connection before its Hello, so it does not accept the runner's certificate");
+      helloOf(readReceived(payload));
+    });
+  }),
   transport("transport.version", "accepts no TLS version older than 1.3", (trial) =>
     expectNothingSaid(trial, { oldTls: true }, "to TLS 1.2"),
   ),
@@ -30,7 +40,7 @@ export const transportRequirements: readonly Requirement[] = [
     await expectNothingSaid(trial, { protocols: ["concordat/999"] }, "to a client that offered only concordat/999");
     await expectNothingSaid(trial, { protocols: [] }, "to a client without application protocols");
   }),
-  transport(
+  outboundOnly(
     "transport.supply",
     "answers no requests on `concordat-supply/1`, where it is the consumer, if it supports that protocol",
     async (trial) => {
@@ -69,28 +79,18 @@ export const transportRequirements: readonly Requirement[] = [
       const said = withConnection(
         trial,
         { ticket },
-        async (connection) => connection.isResumed && connection.receive(),
+        async (connection) => connection.isResumed && trial.runner.receive(connection, "a closed connection"),
       );
       must(!(await said.catch(ifRefused)), "the peer sent data on a resumed session");
     },
   ),
-  session("hello.first", "sends Hello without waiting for the consumer's Hello", async (trial) => {
-    if (trial.runner.wire.caller === "peer")
-      throw new NotTested("an outbound-only node waits for the consumer to send first");
-    await withConnection(trial, {}, async (connection) => {
-      const payload = await connection.receive().catch((error) => {
-        must(!(error instanceof Silence), "the peer waited for the consumer's Hello");
-        throw error;
-      });
-      must(payload, "the peer closed the connection before its Hello, so it does not accept the runner's certificate");
-      helloOf(readReceived(payload));
-    });
-  }),
 ];
 
 /** Expects the handshake to fail, or the peer to close the connection without sending anything. */
 const expectNothingSaid = async (trial: Trial, options: ConnectOptions, whom: string): Promise<void> => {
-  const payload = await withConnection(trial, options, (connection) => connection.receive()).catch(ifRefused);
+  const payload = await withConnection(trial, options, (connection) =>
+    trial.runner.receive(connection, "a closed connection"),
+  ).catch(ifRefused);
   must(payload === undefined, `the peer sent data ${whom}`);
 };
 

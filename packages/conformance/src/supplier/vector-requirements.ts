@@ -31,7 +31,7 @@ const compare = async (asking: Asking, ranges: readonly Item[]) => {
   const verdicts = elementsOf(fieldsOf(reply, 1)[0], 0, "the verdicts").map((item) => integerOf(item, "a verdict"));
   const rows: Uint8Array[] = [];
   for (;;) {
-    const [bytes, digest] = fieldsOf(expectType(await asking.receive(), TYPE.rowPage, "RangeVerdicts"), 2);
+    const [bytes, digest] = fieldsOf(expectType(await asking.receive("RowPage"), TYPE.rowPage, "RangeVerdicts"), 2);
     if (!(bytes instanceof Uint8Array) || bytes.length % ROW_BYTES !== 0)
       return violation(`the rows of a page are not binary data with ${ROW_BYTES} bytes for each row`);
     for (let at = 0; at < bytes.length; at += ROW_BYTES) rows.push(bytes.slice(at, at + ROW_BYTES));

@@ -23,6 +23,8 @@ export class TlsConnection implements Connection {
     this.#socket = socket;
     this.certificate = certificate;
     this.#replyTimeoutMs = replyTimeoutMs;
+    // Otherwise the kernel would delay small writes, and join those that a requirement sends separately.
+    socket.setNoDelay(true);
     socket.on("data", (bytes: Buffer) => this.#take(bytes));
     for (const event of ["end", "error", "close"]) socket.on(event, () => this.#ended());
     socket.on("session", (ticket: Buffer) => {

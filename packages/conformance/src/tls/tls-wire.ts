@@ -2,7 +2,7 @@ import { constants, type X509Certificate } from "node:crypto";
 import { isIP, type Socket, type TcpSocketConnectOpts } from "node:net";
 import { setTimeout as wait } from "node:timers/promises";
 import { type ConnectionOptions, connect, createServer, type Server, type TLSSocket } from "node:tls";
-import { type Connection, type ConnectOptions, HandshakeRefused, Unreachable, type Wire } from "../wire.js";
+import { type Connection, type ConnectOptions, HandshakeRefused, Silence, Unreachable, type Wire } from "../wire.js";
 import { TlsConnection } from "./tls-connection.js";
 
 /* This package has its own socket code, because `@concordat/protocol` cannot be made to violate the protocol. */
@@ -101,7 +101,9 @@ class SocketWire implements TlsWire {
     const { handshakeTimeoutMs, callTimeoutMs = handshakeTimeoutMs } = this.#options;
     const connection = await this.#take(SUPPLY_PROTOCOL, callTimeoutMs);
     if (connection !== undefined) return connection;
-    throw new Unreachable(`the peer did not open a ${SUPPLY_PROTOCOL} connection within ${callTimeoutMs} ms`);
+    throw new Unreachable(`the peer did not open a ${SUPPLY_PROTOCOL} connection within ${callTimeoutMs} ms`, {
+      cause: new Silence(),
+    });
   }
 
   accept(timeoutMs: number): Promise<Connection | undefined> {
@@ -147,10 +149,14 @@ class SocketWire implements TlsWire {
         socket.on("error", () => undefined);
         socket.destroy();
         const reason = error instanceof Error ? error.message : "the connection was closed";
-        reject(isConnected ? new HandshakeRefused(reason) : new Unreachable(`cannot reach ${host}:${port}: ${reason}`));
+        reject(
+          isConnected
+            ? new HandshakeRefused(reason, { cause: error })
+            : new Unreachable(`cannot reach ${host}:${port}: ${reason}`, { cause: error }),
+        );
       };
       const timer = setTimeout(
-        () => fail(new Error(`no response within ${handshakeTimeoutMs} ms`)),
+        () => fail(new Silence(`the peer did not complete the TLS handshake within ${handshakeTimeoutMs} ms`)),
         handshakeTimeoutMs,
       );
       socket.once("connect", () => {
