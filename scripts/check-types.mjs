@@ -20,7 +20,7 @@ const check = (name, base, { compilerOptions, ...rest }) => {
 const pathsTo = (fileOf) => Object.fromEntries([...sources].map(([name, source]) => [name, [fileOf(source)]]));
 
 mkdirSync(cache, { recursive: true });
-const emit = { noEmit: false, emitDeclarationOnly: true, declarationMap: false, outDir: cache };
+const emit = { noEmit: false, emitDeclarationOnly: true, outDir: cache };
 check("node", "tsconfig.all.json", { compilerOptions: { ...emit, paths: pathsTo((source) => source) } });
 
 // The types of the DOM contradict those of Node.js, so browser code only sees the declarations of the other packages.

@@ -88,7 +88,6 @@ const compile = (files, types) => {
     rootDir: packages,
     outDir: types,
     emitDeclarationOnly: true,
-    declarationMap: false,
     removeComments: false,
     noCheck: true,
     types: ["node"],

@@ -76,8 +76,11 @@ export const testRegistry = async ({ follow, newProgram, env, repository }) => {
   const runExample = async (name) => {
     const program = await install(name, `@concordat/${name}`);
     const readme = readFileSync(join(program, `node_modules/@concordat/${name}/README.md`), "utf8");
-    match(readme, new RegExp(`^npm install @concordat/${name}$`, "m"));
-    const { code, output } = readmeExample(readme);
+    match(readme, new RegExp(`^npm install @concordat/${name}( |$)`, "m"));
+    const { code, output, packages } = readmeExample(readme, clone);
+    // The package must load alone, even if its example needs other packages.
+    await follow(program, "node", "--input-type=module", "--eval", `import "@concordat/${name}";`);
+    await follow(program, "npm", "install", "--registry", registry.url, "--no-audit", "--no-fund", ...packages);
     writeFileSync(join(program, "example.mjs"), code);
     equal(await follow(program, "node", "example.mjs"), output);
   };

@@ -1,8 +1,9 @@
 import { execFile } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { mkdir, mkdtemp, rm, symlink, writeFile } from "node:fs/promises";
+import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { startPostgres } from "@concordat/storage-postgres/testing";
@@ -12,13 +13,14 @@ import { freePort } from "./testing/free-port.js";
 interface Example {
   readonly packages: readonly string[];
   readonly code: string;
+  readonly typescript: string | undefined;
   readonly output: string;
 }
 
 type Packages = ReadonlyMap<string, { readonly folder: string; readonly manifest: { readonly private?: boolean } }>;
 
 const root = new URL("../../../", import.meta.url);
-const { readmeExample }: { readmeExample: (readme: string) => Example } = await import(
+const { readmeExample }: { readmeExample: (readme: string, checkout: string) => Example } = await import(
   new URL("scripts/lib/readme-example.mjs", root).href
 );
 const { workspacePackages }: { workspacePackages: (parent: string) => Packages } = await import(
@@ -29,8 +31,30 @@ const packages = workspacePackages("packages");
 const folderOf = (name: string): string => fileURLToPath(new URL(packages.get(name)?.folder ?? name, root));
 const published = [...packages].filter(([, { manifest }]) => !manifest.private).map(([name]) => name);
 
+const installedFolder = (name: string): string =>
+  dirname(createRequire(import.meta.url).resolve(`${name}/package.json`));
+
+/** Returns the errors of a strict type check, which includes the declarations of the installed packages. */
+const checkTypes = async (cwd: string, source: string): Promise<string> => {
+  await writeFile(join(cwd, "example.mts"), source);
+  const options = "--noEmit --strict --module nodenext --target es2023 --types node".split(" ");
+  const typeRoots = ["--typeRoots", dirname(installedFolder("@types/node"))];
+  const args = [join(installedFolder("typescript"), "bin/tsc"), ...options, ...typeRoots, "example.mts"];
+  return promisify(execFile)(process.execPath, args, { cwd }).then(
+    () => "",
+    (error) => `${error.message}${error.stdout}`,
+  );
+};
+
+it.each([...published, "apps/node"])(
+  "the README of %s has no relative link, which would break once installed",
+  (name) => {
+    expect(readFileSync(join(folderOf(name), "README.md"), "utf8").match(/\]\((?!https?:|#)[^)]+\)/g)).toBeNull();
+  },
+);
+
 it.for(published)("the example in the README of %s prints the documented output", async (name, { skip }) => {
-  const example = readmeExample(readFileSync(join(folderOf(name), "README.md"), "utf8"));
+  const example = readmeExample(readFileSync(join(folderOf(name), "README.md"), "utf8"), fileURLToPath(root));
   expect(example.packages).toContain(name);
 
   const env = { ...process.env };
@@ -51,4 +75,5 @@ it.for(published)("the example in the README of %s prints the documented output"
 
   const { stdout } = await promisify(execFile)(process.execPath, ["example.mjs"], { cwd, env });
   expect(stdout.replaceAll(port, "8444")).toBe(example.output);
+  if (example.typescript) expect(await checkTypes(cwd, example.typescript)).toBe("");
 });

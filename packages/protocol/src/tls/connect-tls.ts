@@ -16,6 +16,8 @@ import {
   readIdentity,
   SUPPLY_PROTOCOL,
   type TlsIdentity,
+  toTlsIdentity,
+  type WithAnyIdentity,
 } from "./tls-identity.js";
 
 /** Options for `connectTls`. */
@@ -58,7 +60,7 @@ let lastPins: PinSet | undefined;
  * `certificate_refused`, `connection_lost`, or `closed` if `signal` cancelled the attempt.
  * @throws TypeError if a pin is not a certificate. An invalid identity causes an error from OpenSSL.
  */
-export const connectTls = async (options: ConnectTlsOptions): Promise<Channel> => {
+export const connectTls = async (options: WithAnyIdentity<ConnectTlsOptions>): Promise<Channel> => {
   const pins = parsePins(new Map([[options.partner, options.pins]]), lastPins);
   lastPins = pins;
   const { supplies = false, limits } = options;
@@ -94,7 +96,7 @@ export const meetTls = (
     open: (channel) => new TlsMeeting(channel),
   });
 
-type PeerOptions = Omit<ConnectTlsOptions, "pins">;
+type PeerOptions = Omit<WithAnyIdentity<ConnectTlsOptions>, "pins">;
 
 interface ConnectionKind<C> {
   readonly protocol: string;
@@ -113,7 +115,7 @@ const ADDRESS_TIMEOUT_MS = 1_000;
 const connectPeer = async <C>(options: PeerOptions, kind: ConnectionKind<C>): Promise<C> => {
   const { host, port, partner, limits, queueTimeoutMs, signal, nowMs = Date.now } = options;
   const { handshakeTimeoutMs } = limits;
-  const { secureContext, validToMs } = readIdentity(options.identity);
+  const { secureContext, validToMs } = readIdentity(toTlsIdentity(options.identity));
   assertOwnCertificateValid(validToMs, nowMs);
   if (signal?.aborted) throw attemptCancelled(signal);
   const peer = hostPort(host, port);

@@ -24,6 +24,7 @@ import {
   SUPPLY_PROTOCOL,
   secureContextOptions,
   type TlsIdentity,
+  type WithAnyIdentity,
 } from "./tls-identity.js";
 
 /** Options for `listenTls`. */
@@ -93,7 +94,7 @@ export interface TlsListener {
  * @throws TypeError if a pin is not a certificate or belongs to two partners.
  * @throws RangeError if there are too many pins.
  */
-export const listenTls = async (options: ListenTlsOptions): Promise<TlsListener> => {
+export const listenTls = async (options: WithAnyIdentity<ListenTlsOptions>): Promise<TlsListener> => {
   const listener = new Listener(options);
   await listener.open();
   return listener;
@@ -128,7 +129,7 @@ const BACKLOG = 4_096;
 type Protocol = string | false | null;
 
 class Listener implements TlsListener {
-  readonly #options: ListenTlsOptions;
+  readonly #options: WithAnyIdentity<ListenTlsOptions>;
   readonly #nowMs: () => number;
   readonly #server: Server;
   readonly #handshakes: Handshakes;
@@ -141,7 +142,7 @@ class Listener implements TlsListener {
   /** The protocols that the last rejected client offered. Node.js reports the failure right after `ALPNCallback`. */
   #offered: readonly string[] = [];
 
-  constructor(options: ListenTlsOptions) {
+  constructor(options: WithAnyIdentity<ListenTlsOptions>) {
     this.#options = options;
     this.#nowMs = options.nowMs ?? Date.now;
     this.#pins = parsePins(options.partners);

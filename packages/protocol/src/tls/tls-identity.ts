@@ -1,5 +1,6 @@
 import { constants } from "node:crypto";
 import { createSecureContext, type SecureContext, type SecureContextOptions } from "node:tls";
+import type { Identity } from "@concordat/identity";
 import { parseCertificate } from "@concordat/identity/x509";
 
 /** The ALPN name of the replication protocol, including its major version. */
@@ -17,6 +18,14 @@ export interface TlsIdentity {
   readonly privateKeyPem: string;
 }
 
+/** Options whose `identity` may also come directly from `@concordat/identity`. */
+export type WithAnyIdentity<Options> = Omit<Options, "identity"> & { readonly identity: TlsIdentity | Identity };
+
+export const toTlsIdentity = (identity: TlsIdentity | Identity): TlsIdentity =>
+  "certificatePem" in identity
+    ? identity
+    : { certificatePem: identity.certificate.pem, privateKeyPem: identity.privateKeyPem };
+
 /**
  * Returns TLS options that allow only TLS 1.3 with Ed25519, and disable session resumption.
  *
@@ -27,8 +36,8 @@ export interface TlsIdentity {
  *
  * With an empty `ca`, OpenSSL reports every valid certificate as self-signed. See `checkPeer`.
  */
-export const secureContextOptions = (identity: TlsIdentity): SecureContextOptions => ({
-  cert: identity.certificatePem,
+export const secureContextOptions = (identity: TlsIdentity | Identity): SecureContextOptions => ({
+  cert: toTlsIdentity(identity).certificatePem,
   key: identity.privateKeyPem,
   ca: [],
   minVersion: "TLSv1.3",
