@@ -5,3 +5,4 @@ export { offsetReader } from "./api/time-zone.js";
 export { findInternals, internalsOf } from "./internals/internals-of.js";
 export { isBackwardCursor } from "./query/order-position.js";
 export { RELEASE } from "./runtime/release.js";
+export { isUnused } from "./transaction/entry-transaction.js";

@@ -21,6 +21,8 @@ export type Operation = (nodes: Nodes) => Promise<Job>;
 
 const BATCH = 400;
 const CALLS = 100;
+/** An import sends this many rows in three requests. */
+const IMPORTED_ROWS = 1_500;
 
 const repeat = async (count: number, work: (at: number) => Promise<unknown>): Promise<void> => {
   for (let at = 0; at < count; at += 1) await work(at);
@@ -147,8 +149,8 @@ const importRows: Operation = async (nodes) => {
     return `${JSON.stringify({ uuid: sampleUuid(rows), attributes: sampleAttributes(rows) })}\n`;
   };
   return {
-    items: BATCH,
-    prepare: () => writeFile(file, Array.from({ length: BATCH }, nextLine).join("")),
+    items: IMPORTED_ROWS,
+    prepare: () => writeFile(file, Array.from({ length: IMPORTED_ROWS }, nextLine).join("")),
     run: () => importFile(node.db, file),
   };
 };

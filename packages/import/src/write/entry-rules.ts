@@ -34,6 +34,11 @@ export class EntryRules {
     return Object.hasOwn(this.replica.schema, name);
   }
 
+  /** Returns the attributes that are dates in at least one kind. */
+  dateAttributes(): readonly string[] {
+    return this.all().flatMap(([schema]) => Object.keys(schema).filter((name) => schema[name]?.type === "date"));
+  }
+
   /** Returns each schema with its kind. The global schema has no kind. */
   all(): readonly (readonly [Schema, DeclaredKind?])[] {
     return [[this.replica.schema], ...[...this.#schemas.keys()].map((kind) => [kind.schema, kind] as const)];
