@@ -7,7 +7,7 @@ import * as replica from "@concordat/replica";
 import type { Storage } from "@concordat/storage";
 import * as lmdb from "@concordat/storage-lmdb";
 import { afterAll, beforeAll, expect, onTestFinished } from "vitest";
-import { WITHOUT_CHECKSUMS } from "../testing/damaged-files.js";
+import { flipBitIn, WITHOUT_CHECKSUMS } from "../testing/damaged-files.js";
 import { eventually } from "../testing/eventually.js";
 import { type ReleasedSyncLibrary, syncLibraryOf, unpackProgram } from "../testing/released-program.js";
 
@@ -70,6 +70,11 @@ export class EmbeddedNode {
     await this.db.close();
     harm(this.directory);
     await this.open();
+  }
+
+  /** Restarts the replica with one flipped bit in every row that contains `text`. */
+  spoil(text: string): Promise<void> {
+    return this.damage((directory) => flipBitIn(directory, text));
   }
 
   /** Returns an unopened node with a copy of this closed node's files. */

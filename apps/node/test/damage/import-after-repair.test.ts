@@ -1,9 +1,10 @@
 import { randomUUID } from "node:crypto";
+import { Readable } from "node:stream";
 import { importRoutes } from "@concordat/daemon/testing";
-import type { Uuid } from "@concordat/replica";
+import type { DiscardedEntry, Uuid } from "@concordat/replica";
 import { expect, it } from "vitest";
 import { flipBitIn } from "../testing/damaged-files.js";
-import { EmbeddedNode, meet } from "./embedded-nodes.js";
+import { collect, EmbeddedNode, meet } from "./embedded-nodes.js";
 
 const UUIDS = { "green tea": randomUUID() as Uuid, coffee: randomUUID() as Uuid };
 
@@ -38,4 +39,20 @@ it("repeating an import after a repair restores the lost rows, and counts the su
 
   await importTotals(node, { coffee: 8, "green tea": 2 });
   expect(await totalsOf(node)).toEqual({ coffee: 18, "green tea": 2 });
+});
+
+it("a dry run of discarded entries lists no edit that the merge would not make", async () => {
+  const discarded: DiscardedEntry[] = [];
+  const { db } = await new EmbeddedNode("node", "current", {
+    onDiscard: async (entries) => void discarded.push(...(await collect(entries))),
+  }).open();
+  const uuid = await db.create({ sold: 300 });
+  const backup = Readable.from(await collect(db.backup()));
+  await db.modify(uuid, { sold: { increment: 20 } });
+  await db.restore({ backup, discardLocalChanges: true });
+  await db.modify(uuid, { sold: { increment: 30 } });
+  const rows = discarded.map(({ attributes, state }) => ({ uuid, attributes, state, isLive: true }));
+  const body = JSON.stringify({ id: randomUUID(), file: "discarded.ndjson", line: 1, isPlan: true, rows });
+  const answer = await importRoutes(db).request("/imports/rows", { method: "POST", body });
+  expect(await answer.json()).toMatchObject({ outcomes: ["changed"], edits: [] });
 });

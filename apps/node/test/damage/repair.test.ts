@@ -41,16 +41,13 @@ const withUnsentWrites = async (site?: SiteOptions, version: Version = "0.6.0", 
   return { hub, node, own: own as [Uuid, ...Uuid[]], token: node.db.token(), totals };
 };
 
-const spoil = (node: EmbeddedNode, text: string): Promise<void> =>
-  node.damage((directory) => flipBitIn(directory, text));
-
 describe.each([
   ["a full node", undefined],
   ["a site", SHOP],
 ])("%s", (_, site) => {
   it("loses nothing if the partner has the damaged entry, and its writes can be awaited and purged", async () => {
     const { hub, node, own, token, totals } = await withUnsentWrites(site);
-    await spoil(node, "shared-7.");
+    await node.spoil("shared-7.");
     await meet(node, hub);
     expect(await totals()).toEqual({ entries: 38, sold: 25 });
     expect(node.db.status().losses).toBeUndefined();
@@ -69,7 +66,7 @@ describe.each([
     for (const one of [hub, node, third]) one.aheadMs = days * DAY_MS;
     await meet(third, hub);
     await hub.db.purge();
-    await spoil(node, "own-7.");
+    await node.spoil("own-7.");
 
     const ends = [hub.link(node, { type: "allow-pull" }), node.link(hub, { type: "pull", automaticRefresh: true })];
     await until(() => !node.db.status().damage);
@@ -101,7 +98,7 @@ describe.each([
     ["own-7.", 37],
   ])("corrects the timestamps of a clock that was ahead, after damage to %s", async (text, entries) => {
     const { hub, node, totals } = await withUnsentWrites(site, "0.6.0", DAY_MS);
-    await spoil(node, text);
+    await node.spoil(text);
     await meet(node, hub);
     expect(await totals()).toEqual({ entries, sold: 25 });
     await expectSameEntries(hub, node);
@@ -109,7 +106,7 @@ describe.each([
 
   it("reports a loss until a full node acknowledges it, and keeps the damaged files until a compaction", async () => {
     const { hub, node } = await withUnsentWrites(site, "current");
-    await spoil(node, "own-7.");
+    await node.spoil("own-7.");
     await meet(node, hub);
     const originals = () => readdirSync(node.directory).filter((name) => name.includes(".damaged-"));
     expect(originals()).toHaveLength(1);
@@ -195,7 +192,7 @@ it("a repair keeps no history record of a lost increment, which a revert would s
   await hub.db.setHistory({ enabled: true });
   await meet(node, hub);
   for (const uuid of [lost, kept]) await node.db.modify(uuid, { sold: { increment: 3 } });
-  await spoil(node, "shared-0.");
+  await node.spoil("shared-0.");
   await meet(node, hub);
   expect(hub.db.status().history?.records).toBe(1);
 });
@@ -209,7 +206,7 @@ it("a site delivers again the sale that its hub had acknowledged and then lost",
   await meet(shop, hub);
   await shop.fill("sale");
   await meet(shop, hub);
-  await spoil(hub, "sale-7.");
+  await hub.spoil("sale-7.");
   await meet(hub, other);
   await meet(shop, hub);
   await meet(hub, other);
@@ -221,7 +218,7 @@ it("a node that has purged does not mistake a damaged entry for a deleted one", 
   const { hub, node } = await withUnsentWrites();
   for (const one of [hub, node]) one.aheadMs = 60 * DAY_MS;
   await node.db.purge();
-  await spoil(node, "shared-7.");
+  await node.spoil("shared-7.");
   await meet(node, hub);
   expect(JSON.stringify(await hub.entries())).toContain("shared-7.");
   expect(node.db.status().losses, "the purged deletion").toHaveLength(1);
@@ -230,8 +227,8 @@ it("a node that has purged does not mistake a damaged entry for a deleted one", 
 
 it("a node waits for an operator after the second damage within a day", async () => {
   const { hub, node, totals } = await withUnsentWrites();
-  await spoil(node, "own-7.");
-  await spoil(node, "shared-7.");
+  await node.spoil("own-7.");
+  await node.spoil("shared-7.");
   const end = node.link(hub, { automaticRefresh: true });
   await until(() => node.db.status().partners[0]?.state === "refresh-required");
   expect(node.db.status().damage?.repair).toBe("manual");
@@ -251,7 +248,7 @@ it("a node does not repair itself from another cluster, and a restore hands over
   await Promise.all([node.fill("early"), stranger.fill("other")]);
   const backup = Readable.from(await collect(node.db.backup()));
   await node.fill("late");
-  await spoil(node, "late-7.");
+  await node.spoil("late-7.");
   const end = node.link(stranger, { automaticRefresh: true });
   await until(() => node.db.status().partners[0]?.message.includes("different database"));
   end();

@@ -136,7 +136,9 @@ const REMEDIES: Readonly<Record<Trouble, (link: Link) => Remedy>> = {
     const { origin, reason } = link.partner;
     if (reason === "paused-there") return oneWay(runOn(origin, "resume", link.me));
     if (reason === "partner-lags" || reason === "partner-empty") return oneWay(refreshThere(link));
-    return oneWay(doing("wait", "wait for the automatic retry"));
+    return oneWay(
+      doing("wait", `wait for the next attempt, and run \`concordat doctor\` on ${origin} if this persists`),
+    );
   },
   /**
    * This remedy is for changes with future timestamps. If a clock is currently wrong, `clockAdvice` identifies that

@@ -1,5 +1,5 @@
 import type { EntryLimits } from "@concordat/protocol";
-import type { Storage, Store } from "@concordat/storage";
+import { type Storage, StorageError, type Store } from "@concordat/storage";
 import type { Random } from "../api/ports.js";
 import { messageOf, ReplicaError } from "../api/replica-error.js";
 import { Database } from "./database.js";
@@ -15,6 +15,7 @@ export const openedOrReason = async (
   name: string,
   limits: EntryLimits,
   random?: Random,
+  onDamage?: (error: StorageError) => void,
 ): Promise<Database | string | undefined> => {
   let store: Store | undefined;
   let reason: string | undefined;
@@ -24,6 +25,7 @@ export const openedOrReason = async (
     if (database) return database;
     if (await lastEntryOf(store)) reason = "The database metadata is missing.";
   } catch (error) {
+    if (error instanceof StorageError && error.isDamage) onDamage?.(error);
     reason = messageOf(error);
   }
   await store?.close();
@@ -73,8 +75,34 @@ export const findCurrent = async (
   const databases = found.map(({ name, content }) => `${name} (${content})`).join(", ");
   throw new ReplicaError(
     "current_unknown",
-    `Cannot tell which of these databases is current: ${databases}. If the storage is a directory, write the correct name into its CURRENT file.`,
+    `Cannot tell which of these databases is current: ${databases}. If the storage is a directory, write the correct name into its CURRENT file.${await describeNewest(storage, limits)}`,
   );
+};
+
+/** Returns a sentence that names the finished database with the newest change, or an empty string if there is none. */
+const describeNewest = async (storage: Storage, limits: EntryLimits): Promise<string> => {
+  const found: { readonly name: string; readonly micros: number }[] = [];
+  for (const name of await storage.names()) {
+    const database = await openedOrReason(storage, name, limits);
+    // The unreadable database may be the newest one.
+    if (typeof database === "string") return "";
+    await database?.store.close();
+    if (database && !database.identity.refreshFrom) found.push({ name, micros: database.state.clockMicros });
+  }
+  const [newest, next] = found.sort((one, other) => other.micros - one.micros);
+  return newest && newest.micros !== next?.micros ? ` The database with the newest change is ${newest.name}.` : "";
+};
+
+/** Helps the operator to choose a database, if `error` occurred because the current database `name` does not exist. */
+export const explainMissing = async (
+  error: unknown,
+  storage: Storage,
+  name: string,
+  limits: EntryLimits,
+): Promise<unknown> => {
+  const isCorrupt = error instanceof StorageError && error.code === "store_corrupt";
+  if (!isCorrupt || (await storage.names()).includes(name)) return error;
+  return new StorageError(error.code, error.message + (await describeNewest(storage, limits)), { cause: error });
 };
 
 /** Opens `storage`, passes the name of the replica's database (if any) to `work`, and then closes the storage. */

@@ -1,6 +1,7 @@
 import { type EntryState, type ServerList, type ServerUuid, wellFormedEntry } from "@concordat/crdt";
 import { decodeEntry, type EntryLimits, readEntry } from "@concordat/protocol";
 import type { Store } from "@concordat/storage";
+import { isProcessFault } from "../runtime/process-fault.js";
 
 export const UNDECODABLE = "A stored entry cannot be decoded.";
 
@@ -29,7 +30,8 @@ export const intactStateOf = ({ limits, store, table }: RecordSource, record: Ui
     return store.integrity?.hasChecksums || wellFormedEntry(state) !== state
       ? state
       : decodeEntry(record, table, limits);
-  } catch {
+  } catch (error) {
+    if (isProcessFault(error)) throw error;
     return undefined;
   }
 };

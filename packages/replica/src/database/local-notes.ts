@@ -62,7 +62,8 @@ const lostIn = async (store: Store, uuids: readonly Uuid[]): Promise<readonly Uu
   return lacking.filter((_, at) => notes[at]?.includes("\n"));
 };
 
-const lackingIn = async (store: Store, uuids: readonly Uuid[]): Promise<readonly Uuid[]> => {
+/** Returns the UUIDs for which `store` has neither an entry nor a tombstone. */
+export const lackingIn = async (store: Store, uuids: readonly Uuid[]): Promise<readonly Uuid[]> => {
   const entries = uuids.length === 0 ? [] : await store.getMany(uuids.map(entryKey));
   return uuids.filter((_, at) => entries[at] === undefined);
 };

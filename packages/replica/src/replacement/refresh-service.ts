@@ -1,7 +1,8 @@
 import { ProtocolError } from "@concordat/protocol";
 import type { PartnerOptions } from "../api/partner.js";
-import type { RefreshOptions, RefreshOutcome, RefusedRefresh } from "../api/replacement.js";
+import type { RefreshOptions, RefreshOutcome } from "../api/replacement.js";
 import type { RefreshProgress } from "../api/replica-status.js";
+import type { RefusedCopy } from "../replication/link/partner-link.js";
 import { AbortScope } from "../runtime/abort-scope.js";
 import { entriesText } from "../runtime/entries-text.js";
 import { type RefreshContext, type RefreshHow, refresh } from "./refresh.js";
@@ -48,12 +49,9 @@ export class RefreshService {
    * Runs an automatic refresh, which keeps the local changes or passes them to `onDiscard` first. If the refresh is
    * rejected, returns the outcome with the reason.
    */
-  async runAutomatically(
-    origin: string,
-    signal: AbortSignal,
-  ): Promise<(RefusedRefresh & { isBusy: boolean }) | undefined> {
+  async runAutomatically(origin: string, signal: AbortSignal): Promise<RefusedCopy | undefined> {
     const { links, log, replacing } = this.context;
-    if (replacing.isRunning) return { ...BUSY, origin, isBusy: true };
+    if (replacing.isRunning) return { ...BUSY, origin, isBusy: true, isLocal: true };
     const link = links.get(origin);
     const reason = link?.record.copyReason ?? "automatic_refresh is set";
     log.info("refresh_started", `Replacing this node's data with a copy from ${origin}, because ${reason}.`, {
@@ -73,7 +71,7 @@ export class RefreshService {
       });
     if (outcome?.kind !== "refused") return undefined;
     log.warn("refresh_refused", outcome.reason, { origin, remedy: outcome.remedy });
-    return { ...outcome, isBusy: isBusy(outcome) };
+    return { ...outcome, isBusy: isBusy(outcome), isLocal: outcome.reason === BUSY.reason };
   }
 
   async #begin(options: RefreshHow): Promise<RefreshOutcome> {

@@ -85,6 +85,22 @@ test.each(["keep-loser", "keep-winner"] as const)(
   },
 );
 
+test("rejecting a site's forbidden writes keeps the writes that only wait for another site", async () => {
+  const { hq, north, south, sync } = await openShops({
+    rights: () => ({ reads: ["all", "stock"], writes: ["stock"] }),
+  });
+  const backup = await backupOf(hq);
+  const forbidden = await hq.replica.create({ area: "all" });
+  const relayed = await south.replica.create({ area: "stock" });
+  await sync();
+  await hq.replica.restore({ backup: inPieces(backup), discardLocalChanges: true });
+  await follow(north, hq);
+  await give(north, hq);
+  const cause = (await hq.replica.conflicts()).conflicts.find(({ uuid }) => uuid === forbidden)?.cause;
+  await hq.replica.resolveConflict(cause as string, { action: "keep-winner" });
+  expect((await hq.replica.conflicts()).conflicts).toMatchObject([{ kind: "waiting", uuid: relayed }]);
+});
+
 test("a revert reports that the records of an offline site may have expired", async () => {
   const { hq, hq2, north, south, sync } = await openShops({ history: true });
   await hq.replica.transact((tx) => tx.put(ORDER, { area: "north", cents: 480, status: "open" }));

@@ -26,7 +26,7 @@ export const collectStatus = (services: Services): ReplicaStatus => {
   const siteQuotas = context.siteQuotas.status;
   const retention = services.retention.status;
   const checksums = services.conversion.status;
-  const losses = unacknowledged(database.losses, database.rules);
+  const losses = unacknowledged(database.losses, database.rules, ruv);
   const refresh = refreshing.progress ?? links.refresh;
   return {
     domainUuid,

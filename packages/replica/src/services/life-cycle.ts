@@ -53,6 +53,7 @@ export class LifeCycle {
     await links.loadPaused();
     this.setPartners(partners);
     await purging.start();
+    this.services.lossReports.check();
     limitWarnings.check(served.current);
     writerWarnings.check(served.current);
     this.#maintainsFiles = maintainsFiles;
@@ -103,17 +104,19 @@ export class LifeCycle {
     if (!closing.aborted) this.meetAgain();
   }
 
-  /** Closes the connections that were established for the old database. */
+  /** Closes the connections that were established for the old database, and drops failures that concerned it. */
   meetAgain(): void {
     const { links, supplying } = this.services;
     supplying.endGreeted();
     links.reconnect();
+    this.services.retention.checkFailed();
   }
 
   observeCommit(state: DatabaseState): void {
     const { links, purging, served, waiting, writerWarnings } = this.services;
     links.observeCommit(state);
     waiting.check();
+    this.services.lossReports.check();
     purging.observeCommit();
     writerWarnings.check(served.current);
     this.observeRules();

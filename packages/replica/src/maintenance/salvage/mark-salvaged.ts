@@ -17,6 +17,7 @@ export const markSalvaged =
         reason,
         hasAllEntries: isIntact(SPACES.entry),
         hasVector: isIntact(SPACES.ruv) && isIntact(prefixRange(SITE.key)),
+        hasCommits: isIntact(SPACES.history),
         feedIntactAfter: gapsIn(SPACES.feed).reduce((latest, gap) => Math.max(latest, lastSequenceOf(gap)), 0),
         hasMetadata: DESCRIPTION.every(isIntact),
       }),

@@ -35,6 +35,7 @@ import { newServerUuid, SITE } from "../../database/site-state.js";
 import { freshPagesIn } from "../../database/snapshot-reads.js";
 import { readSpareIdentity } from "../../database/spare-rows.js";
 import { UNCOVERED } from "../../database/uncovered-changes.js";
+import { isProcessFault } from "../../runtime/process-fault.js";
 import { NO_FEED } from "./mark-salvaged.js";
 import { mendServerTable } from "./mend-server-table.js";
 
@@ -76,6 +77,7 @@ export const mendSalvaged = async (
   const salvage: Salvage = {
     hasAllEntries: knowsAllGaps && hasAllEntries && isComplete,
     hasVector: knowsAllGaps && found.hasVector && ofTable.length === 0,
+    hasCommits: knowsAllGaps && found.hasCommits === true,
     feedIntactAfter: knowsAllGaps ? found.feedIntactAfter : NO_FEED,
     hasIdentity: domainUuid !== undefined && earlier?.hasIdentity !== false,
     isRepeated,
@@ -130,7 +132,8 @@ const readable = async <T>(store: Store, row: Pick<MetaRow<T>, "decode" | "key">
   const [bytes] = await store.getMany([row.key]);
   try {
     return bytes && row.decode(bytes);
-  } catch {
+  } catch (error) {
+    if (isProcessFault(error)) throw error;
     return undefined;
   }
 };

@@ -5,6 +5,7 @@ import { messageOf } from "../../api/replica-error.js";
 import { DAMAGE, UNMENDED } from "../../database/damage.js";
 import { Database } from "../../database/database.js";
 import { hasFormat } from "../../database/meta.js";
+import { isProcessFault } from "../../runtime/process-fault.js";
 import { markSalvaged } from "./mark-salvaged.js";
 import { mendSalvaged } from "./mend-salvaged.js";
 
@@ -55,6 +56,7 @@ const isRepeated = async (recovery: StorageRecovery): Promise<boolean> => {
 
 /** Reports metadata that cannot be decoded as damage, unless the database has an unsupported format. */
 const blameMetadata = async (store: Store, error: unknown): Promise<never> => {
+  if (isProcessFault(error)) throw error;
   // A salvage that has already been mended would fail in the same way at every start, and fill the disk with copies.
   if (error instanceof StorageError || !(await hasFormat(store)) || (await DAMAGE.read(store))) throw error;
   throw store.integrity?.reportDamage(messageOf(error)) ?? error;

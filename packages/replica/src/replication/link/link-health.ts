@@ -34,8 +34,8 @@ export class LinkHealth {
    * Replaces the current problem's message with an explanation of why an operator must intervene. The explanation is
    * kept until the problem is resolved.
    */
-  explain(message: string, remedy: string | undefined): void {
-    this.#explained = { state: this.report.state, message, remedy };
+  explain(message: string, remedy: string | undefined, reason?: LinkReport["reason"]): void {
+    this.#explained = { state: this.report.state, message, remedy, ...(reason && { reason }) };
     this.report = this.#explained;
   }
 

@@ -87,6 +87,11 @@ export class HubFaults {
     return this.#lastingFault() !== undefined && linkTo(origin)?.isPausedThere === false;
   }
 
+  /** Returns whether the full node at `origin` has reported that it is damaged, or cannot write to its disk. */
+  cannotStore(origin: string): boolean {
+    return this.#cannotStore.has(origin);
+  }
+
   #isUnfit(origin: string): boolean {
     return this.#cannotStore.has(origin) || this.#skewed.has(origin);
   }
