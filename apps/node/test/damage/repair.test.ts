@@ -281,3 +281,17 @@ it("a site survives the loss of any one page, including the pages of the server 
     await Promise.all([damaged.db.close(), partner.db.close()]);
   }
 });
+
+it.each(["healthy", "offline", "damaged"])("a damaged site is repaired at once if its own hub is %s", async (state) => {
+  const { hub, node } = await withUnsentWrites(SHOP, "current");
+  const other = await new EmbeddedNode("other").open();
+  await meet(other, hub);
+  await node.spoil("shared-7.");
+  if (state === "damaged") await hub.spoil("shared-7.");
+  for (const one of [hub, other]) one.link(node);
+  node.link(hub, state === "offline" ? { connect: () => Promise.reject(new Error("The hub is offline.")) } : {});
+  node.link(other);
+  await until(() => !node.db.status().damage);
+  expect(node.db.status().site?.follows).toBe((state === "healthy" ? hub : other).origin);
+  expect(await node.db.count()).toBe(38);
+});

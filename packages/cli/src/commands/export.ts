@@ -1,3 +1,4 @@
+import { existsSync } from "node:fs";
 import type { Command } from "@commander-js/extra-typings";
 import { filterCondition } from "@concordat/http-api/filter";
 import type { StatusJson } from "@concordat/http-api/json";
@@ -27,6 +28,11 @@ export const addExport = (program: Command): void => {
       "--salvage",
       "Export the entries that are still readable in a damaged database. The export may be incomplete. It is read from a temporary copy, and the database is not changed.",
     )
+    .option(
+      "--merge <backups...>",
+      "With --salvage, also merge the entries in these unencrypted backups of other nodes, as replication would.",
+    )
+    .option("--unsent", "Export only the entries with writes that no other full node has. The node must be stopped.")
     .addOption(
       program
         .createOption("--decimal <sign>", "The decimal separator for --csv. Use comma for locales that write 1,5.")
@@ -35,8 +41,13 @@ export const addExport = (program: Command): void => {
     );
   const example = `concordat export > entries.ndjson\nconcordat export --csv > entries.csv\nconcordat export --parquet order > orders.parquet`;
   const warnIfRepeated = watchRepeatedOptions(command);
-  defineCommand(command, example, async (context, { filter, csv, decimal, parquet, salvage }) => {
+  defineCommand(command, example, async (context, { filter, csv, decimal, merge, parquet, salvage, unsent }) => {
     warnIfRepeated(context.terminal);
+    if (merge && !salvage) throw usageError("--merge requires --salvage.");
+    if (unsent && (salvage || parquet !== undefined))
+      throw usageError("--unsent cannot be combined with --salvage or --parquet.");
+    const absent = merge?.find((file) => !existsSync(file));
+    if (absent !== undefined) throw usageError(`The backup ${absent} does not exist.`);
     if (parquet !== undefined && csv) throw usageError("--parquet and --csv cannot be combined. Choose one format.");
     if (parquet !== undefined && process.stdout.isTTY)
       throw usageError("Parquet is a binary format. Redirect the output to a file.");
@@ -45,7 +56,9 @@ export const addExport = (program: Command): void => {
     const parsed = filter === undefined ? undefined : usableFilter(filter);
     const printFrom = async (replica: Replica, signal: AbortSignal): Promise<void> => {
       if (parquet === undefined) {
-        const chunks = formed(() => entryLines(replica, parsed));
+        const { internalsOf } = await import("@concordat/replica/internal");
+        const uuids = unsent && (await internalsOf(replica).listUnsent());
+        const chunks = formed(() => entryLines(replica, parsed, uuids));
         return print(context.terminal, chunks, replica.status().totals.liveEntries, signal);
       }
       for (const line of untypedLines(await untypedAttributes(replica, [parquet]))) context.terminal.say(line);
@@ -53,7 +66,7 @@ export const addExport = (program: Command): void => {
       return writeAll(context.terminal, parquetExport(replica, parquet, parsed && filterCondition(parsed)), signal);
     };
     if (salvage) {
-      await interruptible((signal) => withSalvagedReplica(context, (replica) => printFrom(replica, signal)));
+      await interruptible((signal) => withSalvagedReplica(context, merge, (replica) => printFrom(replica, signal)));
       context.terminal.say(INCOMPLETE);
       return EXIT_CODE.ok;
     }
@@ -61,6 +74,14 @@ export const addExport = (program: Command): void => {
       withDaemonOr(
         context,
         async (daemon) => {
+          if (unsent) {
+            // This request fails if no daemon is running.
+            await daemon.json({ method: "GET", path: "/v1/status" });
+            throw new CommandError("--unsent cannot export from a running node.", {
+              code: "refused",
+              remedy: "Stop the node first.",
+            });
+          }
           if (parquet !== undefined) {
             for (const line of untypedLines(await fetchUntypedAttributes(daemon, parquet))) context.terminal.say(line);
             const query = new URLSearchParams({ kind: parquet, ...(filter !== undefined && { filter }) });
@@ -84,6 +105,7 @@ const INCOMPLETE =
 
 const withSalvagedReplica = async (
   context: CommandContext,
+  backupFiles: readonly string[] | undefined,
   work: (replica: Replica) => Promise<void>,
 ): Promise<void> => {
   const status = await withDaemonOr<StatusJson | undefined>(
@@ -97,7 +119,7 @@ const withSalvagedReplica = async (
       remedy: "Export without --salvage, or stop the node first.",
     });
   const { openSalvagedReplica } = await import("@concordat/daemon/stopped");
-  const replica = await openSalvagedReplica(await context.loadConfig(), status !== undefined);
+  const replica = await openSalvagedReplica(await context.loadConfig(), status !== undefined, backupFiles);
   await work(replica).finally(() => replica.close());
 };
 

@@ -20,14 +20,19 @@ const CHUNK_BYTES = 64 * 1024;
 /**
  * Streams entries as NDJSON in UUID order. Each chunk contains only complete lines.
  *
+ * @param uuids if given, only these entries are considered.
  * @throws Problem `invalid_parameter` for a filter that cannot be run, before the stream starts.
  */
-export const entryLines = (replica: Replica, filter: Filter | undefined): AsyncGenerator<Uint8Array> => {
+export const entryLines = (
+  replica: Replica,
+  filter: Filter | undefined,
+  uuids?: ReadonlySet<string>,
+): AsyncGenerator<Uint8Array> => {
   // Fail before the stream starts, so that the client receives an error status.
   const { damage } = replica.status();
   if (damage) throw new ReplicaError("database_corrupt", damage.message);
   try {
-    return matchingLines(replica, filter && entryMatcher(replica, filterCondition(filter)));
+    return matchingLines(replica, filter && entryMatcher(replica, filterCondition(filter)), uuids);
   } catch (error) {
     throw queryProblem(error);
   }
@@ -36,8 +41,10 @@ export const entryLines = (replica: Replica, filter: Filter | undefined): AsyncG
 async function* matchingLines(
   replica: Replica,
   createTest: ReturnType<typeof entryMatcher> | undefined,
+  uuids: ReadonlySet<string> | undefined,
 ): AsyncGenerator<Uint8Array> {
-  const lines = new EntryLines(await createTest?.());
+  const matches = await createTest?.();
+  const lines = new EntryLines(uuids ? (entry) => uuids.has(entry.uuid) && (matches?.(entry) ?? true) : matches);
   for await (const _ of visitEntries(replica, lines)) if (lines.length >= CHUNK_BYTES) yield lines.take();
   if (lines.length > 0) yield lines.take();
 }

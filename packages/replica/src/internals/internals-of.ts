@@ -40,6 +40,7 @@ export interface ReplicaInternals {
   cacheSource(): CacheSource;
   countAreas(attribute: string): Promise<Map<string | undefined, number>>;
   areaAttribute(): string | undefined;
+  listUnsent(): Promise<ReadonlySet<string>>;
   holdsValues(): Promise<boolean>;
 }
 

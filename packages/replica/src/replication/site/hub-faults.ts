@@ -14,6 +14,8 @@ export interface HubLink {
   readonly isOwnFailure: boolean;
   /** Whether an operator of the full node has paused replication with this site. */
   readonly isPausedThere: boolean;
+  /** Whether the full node had no usable copy for this site at the last attempt. */
+  readonly isCopyRefused: boolean;
 }
 
 /**
@@ -117,15 +119,17 @@ export class HubFaults {
     return follows !== undefined && follows !== origin && linkTo(follows) !== undefined;
   }
 
-  /** Returns the hub's fault if that fault has lasted for `switchAfterMs`. */
+  /** Returns the hub's fault if that fault has lasted for `switchAfterMs`, or if this site is out of service. */
   #lastingFault(): HubFault | undefined {
     const { clock, database, live } = this.context;
-    const { pullTimes, site } = database();
+    const { damage, pullTimes, site } = database();
     const fault = site && this.#faultOf(site.follows);
     if (site === undefined || fault === undefined) {
       this.#observed = undefined;
       return undefined;
     }
+    // The delay only saves traffic, and a damaged site needs a new copy anyway.
+    if (damage) return fault;
     const pulledAtMicros = pullTimes.of(site.follows)?.wholeAtMicros ?? 0;
     // A failing hub may still complete pulls. If the hub was silent, a completed pull clears the fault.
     const name = `${site.follows} ${site.copiedAtMicros} ${fault === "silent" ? pulledAtMicros : fault}`;
@@ -140,6 +144,7 @@ export class HubFaults {
   #faultOf(hub: string): HubFault | undefined {
     const link = this.context.linkTo(hub);
     if (link === undefined) return undefined;
+    if (link.isCopyRefused && this.context.database().damage) return "silent";
     // The link reports the skew until its next attempt, even if the site's clock has been corrected in the meantime.
     const isOwnFault = link.isOwnFailure || (link.state === "clock-skew" && this.#isSkewCorrected(hub));
     if (isOwnFault || WORKING.has(link.state)) return this.#cannotStore.has(hub) ? "failing" : undefined;
