@@ -43,6 +43,9 @@ it(
         const lost = rows.filter((row) => !found.has(linesOf([row]).join()));
         expect([...found].filter((line) => !everWritten.has(line))).toEqual([]);
         expect(lost.filter(({ key }) => !gaps.some((gap) => isWithin(key, gap)))).toEqual([]);
+        const { unproven } = database;
+        const outdated = older.filter((row) => !rows.includes(row) && found.has(linesOf([row]).join()));
+        if (unproven) expect(outdated.filter(({ key }) => !unproven.some((one) => isWithin(key, one)))).toEqual([]);
         expect(lost.length, "at most the rows of one page are lost").toBeLessThan(40);
         await store.commit({ operations: older });
         expect(await scan(await database.open())).toEqual(linesOf(older));

@@ -3,11 +3,10 @@ import { isWithin } from "./tree-walk.js";
 
 /** The key ranges for which a salvage has not found rows yet, in key order. */
 export class KeyGaps {
-  readonly ranges: KeyRange[] = [];
+  private readonly ranges: KeyRange[];
 
-  /** Adds a gap that comes after all other gaps. */
-  add(range: KeyRange): void {
-    this.ranges.push(range);
+  constructor(ranges: readonly KeyRange[]) {
+    this.ranges = [...ranges];
   }
 
   /**

@@ -128,6 +128,28 @@ export const parseNodes = (page: Buffer, type: "branch" | "leaf"): PageNode[] | 
   return end === page.length ? nodes : undefined;
 };
 
+/** Returns the nodes that the header of a malformed leaf still points to. Unlike candidates, they are not outdated. */
+export const listedNodes = (page: Buffer): (PageNode | undefined)[] => {
+  const [lower, upper] = [page.readUInt16LE(PAGE.lower), page.readUInt16LE(PAGE.upper)];
+  if (lower > upper || PAGE.body + upper > page.length) return [];
+  const nodeAt = nodeParser(page, true);
+  return Array.from({ length: lower >> 1 }, (_, at) => {
+    const offset = page.readUInt16LE(PAGE.body + 2 * at);
+    return offset < upper ? undefined : nodeAt(PAGE.body + offset);
+  });
+};
+
+/** Returns whether the header of a page states too few nodes. LMDB reads such a page without noticing the damage. */
+export const hidesNodes = (page: Buffer, type: "branch" | "leaf"): boolean => {
+  const copy = Buffer.from(page);
+  const upper = Math.min(page.readUInt16LE(PAGE.upper), page.length);
+  for (let lower = page.readUInt16LE(PAGE.lower) + 1; lower <= upper; lower += 1) {
+    copy.writeUInt16LE(lower, PAGE.lower);
+    if (parseNodes(copy, type)) return true;
+  }
+  return false;
+};
+
 /**
  * Returns everything in a malformed leaf that could be a row. Only checksums can tell which candidates are real. Rows
  * come before any older versions of them, which can remain in the unused space near the start of the page.

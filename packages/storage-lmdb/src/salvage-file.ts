@@ -35,7 +35,7 @@ export const salvageFile = async (database: DamagedDatabase, target: string, mar
   try {
     const writer = new TransactionWriter(environment, target, () => false, hasChecksums);
     const batch = new BatchBuffer();
-    const { gaps, transaction } = await withSectorFile(file, (opened) =>
+    const { gaps, transaction, unproven } = await withSectorFile(file, (opened) =>
       salvageRows(new PageFile(opened), hasChecksums, async (rows) => {
         for (const { key, value } of rows)
           if (key.length <= KEY_BYTES_MAX) batch.put(key, hasChecksums ? value.subarray(0, -CHECKSUM_BYTES) : value);
@@ -45,7 +45,8 @@ export const salvageFile = async (database: DamagedDatabase, target: string, mar
       }),
     );
     const { batches, isComplete } = await salvageLog(log, transaction);
-    await writer.write([packBatch(batch), ...batches, packBatch({ operations: mark(isComplete ? gaps : [ALL_KEYS]) })]);
+    const operations = isComplete ? mark(gaps, unproven) : mark([ALL_KEYS]);
+    await writer.write([packBatch(batch), ...batches, packBatch({ operations })]);
   } finally {
     await environment.close();
   }

@@ -58,6 +58,7 @@ const calls = {
   pullNow: () => void replica.pullNow(),
   token: () => replica.token(),
   hasSeen: async (token) => (await replica.waitFor(token, { timeoutMs: 1 })).kind === "seen",
+  verify: async () => (await replica.verify()).problems,
   status: () => replica.status(),
   warnings: () => warnings,
   close: () => replica?.close(),

@@ -29,6 +29,17 @@ const startMachines = async (): Promise<Machines> => {
   return { victim, partner, ports };
 };
 
+type Restart = NonNullable<DamageTrial["restart"]>;
+
+const describeRestarts = (restarts: readonly Restart[]): string => {
+  const serving = restarts.filter(({ isServing }) => isServing).map(({ durationMs }) => Math.round(durationMs));
+  serving.sort((one, other) => one - other);
+  const share = `${serving.length} of ${restarts.length} damaged nodes served again without a partner or an operator`;
+  if (serving.length === 0) return `${share}.`;
+  const percent = Math.round((100 * serving.length) / restarts.length);
+  return `${share} (${percent}%). The median restart took ${serving[serving.length >> 1]} ms, and the longest ${serving.at(-1)} ms.`;
+};
+
 it("contains random damage to a node's files", { timeout: Math.max(600_000, 10_000 * TRIALS) }, async () => {
   const base = await (IS_RELEASED
     ? unpackProgram(LAST_RELEASE_WITHOUT_CHECKSUMS)
@@ -53,12 +64,14 @@ it("contains random damage to a node's files", { timeout: Math.max(600_000, 10_0
   }
 
   const counts: Record<string, Record<string, number>> = {};
+  const restarts: Restart[] = [];
   const failed: number[] = [];
   for (let index = FIRST; index < FIRST + TRIALS; index += 1) {
     const random = Random.ofCase(SEED, index);
     const plan = { cluster: random.pick(clusters), target: random.pick(TARGETS), isRunning: random.oneIn(2), random };
     const trial = new DamageTrial(machines, plan);
     await trial.run();
+    if (trial.restart) restarts.push(trial.restart);
     const group = `${plan.target}, ${plan.isRunning ? "running" : "stopped"}`;
     const row = counts[group] ?? {};
     for (const column of ["trials", ...trial.outcomes]) row[column] = (row[column] ?? 0) + 1;
@@ -69,6 +82,7 @@ it("contains random damage to a node's files", { timeout: Math.max(600_000, 10_0
       process.stdout.write(`Trial ${index} (${plan.cluster.role}, ${group}): ${trial.events.join("\n  ")}\n`);
   }
   new Console(process.stdout).table(counts);
+  process.stdout.write(`${describeRestarts(restarts)}\n`);
   // Without checksums, some damage is expected to go unnoticed.
   if (!IS_RELEASED)
     expect(failed, `Repeat trial N with: npm run damage -- --seed ${SEED} --first N --trials 1`).toEqual([]);

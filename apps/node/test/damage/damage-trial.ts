@@ -1,4 +1,4 @@
-import { cpSync, readdirSync, rmSync } from "node:fs";
+import { cpSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
@@ -42,6 +42,8 @@ const ORDERS_OF_C1 = Object.fromEntries(Object.entries(EVERYTHING).filter(([, { 
 export class DamageTrial {
   readonly outcomes = new Set<Outcome>();
   readonly events: string[] = [];
+  /** The start that salvaged the database, if there was one, and whether the node then served without any help. */
+  restart: { readonly durationMs: number; readonly isServing: boolean } | undefined;
   readonly #directory: string;
   /** What reads must return. A repair may lose writes. */
   #expected = EVERYTHING;
@@ -81,7 +83,7 @@ export class DamageTrial {
     this.outcomes.delete("converged");
     try {
       try {
-        await victim.call("open", join(this.#directory, "victim"));
+        await this.#openVictim();
         if (isDamagedNow) this.#damage();
         // If the node stops at once, the checkpoint of its log meets the damage before any read does.
         if (!isDamagedNow || !this.plan.random.oneIn(4)) await this.#useVictim();
@@ -94,6 +96,20 @@ export class DamageTrial {
       this.#record(error instanceof Crash ? "crashed" : "reported", error);
       return error instanceof Crash ? "crashed" : "failed";
     }
+  }
+
+  async #openVictim(): Promise<void> {
+    const { victim } = this.machines;
+    // This call starts the process if it has crashed, which is not part of the measurement.
+    await victim.call("warnings");
+    const startMs = performance.now();
+    await victim.call("open", join(this.#directory, "victim"));
+    const durationMs = performance.now() - startMs;
+    const { damage, salvagedAtMicros } = await victim.call("status");
+    if (salvagedAtMicros === undefined || this.restart) return;
+    this.restart = { durationMs, isServing: damage === undefined };
+    const problems = damage ? [] : await victim.call("verify");
+    if (problems.length > 0) this.#record("unrepaired", problems.join(" "));
   }
 
   async #useVictim(): Promise<void> {
@@ -110,7 +126,7 @@ export class DamageTrial {
     for (const step of [...steps.slice(first), ...steps.slice(0, first)]) {
       await step().catch((error: unknown) => {
         // A salvaged node rejects reads until it has been repaired.
-        if (error instanceof Crash || !this.#isSalvaged()) throw error;
+        if (error instanceof Crash || !this.#needsRepair()) throw error;
         this.#record("reported", error);
       });
     }
@@ -138,20 +154,20 @@ export class DamageTrial {
     await victim.call("pullNow");
     if (cluster.role !== "site" && random.oneIn(3)) await partner.call("refresh").catch(() => undefined);
 
-    const isSalvaged = this.#isSalvaged();
-    const mayBeStuck = target === "small file" || (isSalvaged && cluster.role === "sole hub");
+    const needsRepair = this.#needsRepair();
+    const mayBeStuck = target === "small file" || (needsRepair && cluster.role === "sole hub");
     for (let poll = 0; poll < (mayBeStuck ? POLLS_MIN : POLLS_MAX); poll += 1) {
       await sleep(POLL_MS);
       const { damage, losses, partners } = await victim.call("status");
-      if (damage && !isSalvaged) throw new Error("The node reports damage.");
+      if (damage && !needsRepair) throw new Error("The node reports damage.");
       const states = [...partners, ...(await partner.call("status")).partners].map(({ state }) => state);
       // A scan would find the damage before replication does.
       if (damage || (poll % POLLS_MIN < POLLS_MIN - 1 && states.some((state) => state !== "in-sync"))) continue;
       const held = await victim.call("scan");
-      if (isSalvaged) this.#expected = held;
+      if (needsRepair) this.#expected = held;
       if (!isDeepStrictEqual(held, await partner.call("scan"))) continue;
       this.#isLossReported = losses !== undefined;
-      if (isSalvaged) this.#record("repaired");
+      if (needsRepair) this.#record("repaired");
       return this.#record("converged");
     }
   }
@@ -164,7 +180,8 @@ export class DamageTrial {
     if (!Object.keys({ ...orders, ...REPLICATED }).every(isRight)) this.#record("spread", "orders are wrong or gone");
     if (![1, 2, 3].includes(product?.sold as number)) this.#record("spread", `the counter is ${product?.sold}`);
     const isConverged = this.outcomes.has("converged");
-    if (!isConverged && target !== "small file" && cluster.role !== "sole hub") this.#record("unrepaired");
+    const canRecover = cluster.role !== "sole hub" || this.restart?.isServing;
+    if (!isConverged && target !== "small file" && canRecover) this.#record("unrepaired");
 
     const missing = Object.keys(EVERYTHING).length - 1 - Object.keys(orders).length;
     if (missing === 0 && product?.sold === 3) return;
@@ -173,8 +190,9 @@ export class DamageTrial {
       this.#record(this.#isLossReported ? "reported loss" : "silent loss", `${missing} orders are missing`);
   }
 
-  #isSalvaged(): boolean {
-    return readdirSync(join(this.#directory, "victim")).some((name) => name.includes(".damaged-"));
+  /** A node that has repaired itself is held to the same standard as an undamaged node. */
+  #needsRepair(): boolean {
+    return this.restart?.isServing === false;
   }
 
   #record(outcome: Outcome, detail: unknown = ""): void {

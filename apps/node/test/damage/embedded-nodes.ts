@@ -11,20 +11,21 @@ import { flipBitIn, WITHOUT_CHECKSUMS } from "../testing/damaged-files.js";
 import { eventually } from "../testing/eventually.js";
 import { type ReleasedSyncLibrary, syncLibraryOf, unpackProgram } from "../testing/released-program.js";
 
-export type Version = "current" | "0.6.0";
+export type Version = "current" | keyof typeof RELEASES;
 
 export const SHOP: SiteOptions = { reads: ["north"], writes: ["north"] };
 export const DAY_MS = 86_400_000;
 export const CORRUPT = { code: "database_corrupt" };
 
-let released: ReleasedSyncLibrary;
+const RELEASES = { "0.6.0": WITHOUT_CHECKSUMS, "0.7.0": "bc1cb67" };
+const released = new Map<Version, ReleasedSyncLibrary>();
 
-/** Loads the libraries of version 0.6.0 for the tests of one file. */
-export const useReleasedLibrary = (): void => {
+/** Loads the libraries of a released version for the tests of one file. */
+export const useReleasedLibrary = (version: keyof typeof RELEASES = "0.6.0"): void => {
   let program: string;
   beforeAll(async () => {
-    program = await unpackProgram(WITHOUT_CHECKSUMS);
-    released = await syncLibraryOf(program);
+    program = await unpackProgram(RELEASES[version]);
+    released.set(version, await syncLibraryOf(program));
   });
   afterAll(() => rmSync(program, { recursive: true }));
 };
@@ -54,7 +55,8 @@ export class EmbeddedNode {
 
   async open(): Promise<this> {
     await this.db?.close();
-    const library = this.version === "current" ? { replica, lmdb } : released;
+    const library =
+      this.version === "current" ? { replica, lmdb } : (released.get(this.version) as ReleasedSyncLibrary);
     this.db = (await library.replica.openReplica({
       storage: this.wrap(library.lmdb.lmdbStorage(this.directory)),
       attributes: { sold: { merge: "counter" } },

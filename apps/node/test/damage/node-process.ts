@@ -24,6 +24,7 @@ interface Calls {
   pullNow(): void;
   token(): string;
   hasSeen(token: string): boolean;
+  verify(): readonly string[];
   status(): ReplicaStatus;
   warnings(): readonly string[];
   close(): void;

@@ -31,16 +31,23 @@ const loseUnsentWrite = async (node: TestNode, partner: TestNode): Promise<void>
   await node.start();
 };
 
-const NOTHING_TO_ENTER = { decide: async () => undefined };
+const NOTHING_TO_DO = { decide: async () => undefined };
 
 export const DAMAGE_SITUATIONS = {
   "database-damaged": [damagedWithBackup(false), damagedWithBackup(true)],
+  "disk-suspect": [
+    async () => {
+      const situation = await damagedWithBackup(true)();
+      await situation.node.json("refresh-replication-consumer");
+      return { ...situation, acts: NOTHING_TO_DO };
+    },
+  ],
   "writes-lost": [
     async () => {
       const situation = await synced();
       await loseUnsentWrite(situation.node, situation.others[0]);
       await situation.node.json("refresh-replication-consumer");
-      return { ...situation, acts: NOTHING_TO_ENTER };
+      return { ...situation, acts: NOTHING_TO_DO };
     },
   ],
 } satisfies Readonly<Record<string, Plants>>;
@@ -54,6 +61,12 @@ export const SITE_DAMAGE_SITUATIONS = {
     await shop.start();
     return { ...chain, acts: { "make-reachable": () => hub.resume(shop) } };
   },
+  "disk-suspect": async () => {
+    const chain = await startChain();
+    await damage(chain.shop, "precious");
+    await chain.shop.start();
+    return { ...chain, acts: NOTHING_TO_DO };
+  },
   "writes-lost": async () => {
     const chain = await startChain();
     await loseUnsentWrite(chain.shop, chain.hub);
@@ -61,6 +74,6 @@ export const SITE_DAMAGE_SITUATIONS = {
       hurry(chain.shop);
       return conditionAt(chain.hub, "writes-lost");
     }, Boolean);
-    return { ...chain, acts: NOTHING_TO_ENTER };
+    return { ...chain, acts: NOTHING_TO_DO };
   },
 } satisfies Readonly<Record<string, SitePlant>>;

@@ -12,7 +12,7 @@ export const watchRepeatedOptions = (
 ): ((terminal: Terminal) => void) => {
   const valuesByName = new Map<string, readonly string[]>();
   for (const option of command.options.filter(
-    ({ required, parseArg }) => required && !(collector && parseArg === collector),
+    ({ required, parseArg, variadic }) => required && !variadic && !(collector && parseArg === collector),
   )) {
     const name = option.name();
     command.on(`option:${name}`, (value: string) => valuesByName.set(name, [...(valuesByName.get(name) ?? []), value]));

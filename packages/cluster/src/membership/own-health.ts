@@ -86,10 +86,14 @@ const WORKING: readonly LinkState[] = [
  * and problems with its links.
  */
 const embeddedConditions = (status: ReplicaStatus): readonly ReportedCondition[] => {
-  const { damage, losses = [], site } = status;
+  const { damage, losses = [], salvagedAtMicros, site } = status;
   const ofDamage: ReportedCondition[] = damage
     ? [{ code: "database-damaged", severity: "unready", message: damage.message, remedies: [] }]
     : [];
+  if (!damage && salvagedAtMicros !== undefined) {
+    const message = "The database was damaged, and has been repaired. Check the disk, and then call compact().";
+    ofDamage.push({ code: "disk-suspect", severity: "note", message, remedies: [] });
+  }
   const ofLosses = losses.map(
     ({ id, message }): ReportedCondition => ({
       code: "writes-lost",

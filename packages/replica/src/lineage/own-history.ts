@@ -106,7 +106,9 @@ export const forgetHistoryOperations = async (
   });
   const last = forgotten.at(-1);
   if (last === undefined) return [];
-  return [...removalsOfRows(forgotten), historySinceOperation(index, tsOfHistoryKey(last.key) + 1)];
+  // After disk damage, the records can also have a gap after these commits.
+  const since = Math.max(await historySince(database, writer), tsOfHistoryKey(last.key) + 1);
+  return [...removalsOfRows(forgotten), historySinceOperation(index, since)];
 };
 
 export const historySinceOperation = (serverIndex: number, micros: number): Operation => ({

@@ -42,6 +42,7 @@ export const collectStatus = (services: Services): ReplicaStatus => {
     ...(site && { site }),
     ...(losses.length > 0 && { losses }),
     ...(damage && { damage: { message: damageMessage(damage), repair: links.repairOf(damage) } }),
+    ...(services.salvagedAtMs !== undefined && { salvagedAtMicros: services.salvagedAtMs * 1_000 }),
     ...(services.memberLinks.awaitsFirstCopy() && { awaitsFirstCopy: true }),
     ...(checksums && { checksums }),
     ...(history && { history: { ...history, records, bytes } }),

@@ -46,6 +46,8 @@ export class LifeCycle {
       writerWarnings,
     } = this.services;
     const { clock, partners } = settings;
+    const { recovery } = settings.storage;
+    if (recovery) this.services.salvagedAtMs = (await recovery.originals()).at(-1)?.salvagedAtMs;
     await waiting.start();
     await context.siteQuotas.start();
     await schema.start();

@@ -72,6 +72,8 @@ export interface Services {
   /** Aborts when the replica closes. */
   readonly closing: AbortSignal;
   live: LiveSettings;
+  /** When the storage last salvaged a database whose damaged files it still keeps. */
+  salvagedAtMs?: number | undefined;
   network?: ReplicaNetwork;
   membershipDigests?: MembershipDigests | undefined;
 }

@@ -34,6 +34,9 @@ export class SampleDatabase {
   readonly file = join(this.directory, "main.mdb");
   readonly storage = lmdbStorage(this.directory) as Storage & { readonly recovery: StorageRecovery };
 
+  /** What the last salvage has reported in addition to the gaps. */
+  unproven: readonly KeyRange[] | undefined;
+
   private constructor() {
     onTestFinished(() => this.remove());
   }
@@ -82,7 +85,8 @@ export class SampleDatabase {
   /** Salvages the database in the open storage, and returns the gaps. */
   async salvage(): Promise<readonly KeyRange[]> {
     let found: readonly KeyRange[] = [];
-    await this.storage.recovery.salvage("main", (gaps) => {
+    await this.storage.recovery.salvage("main", (gaps, unproven) => {
+      this.unproven = unproven;
       found = gaps;
       return [];
     });

@@ -24,7 +24,8 @@ export const markSalvaged =
     ];
   };
 
-const overlap = (one: KeyRange, other: KeyRange): boolean => startsBeforeEnd(one, other) && startsBeforeEnd(other, one);
+export const overlap = (one: KeyRange, other: KeyRange): boolean =>
+  startsBeforeEnd(one, other) && startsBeforeEnd(other, one);
 
 const startsBeforeEnd = ({ from }: KeyRange, { to }: KeyRange): boolean =>
   to === undefined || compareKeys(from, to) < 0;

@@ -8,8 +8,11 @@ import { hasFormat } from "../../database/meta.js";
 import { isProcessFault } from "../../runtime/process-fault.js";
 import { markSalvaged } from "./mark-salvaged.js";
 import { mendSalvaged } from "./mend-salvaged.js";
+import { repairInPlace } from "./repair-in-place.js";
+import { storingGaps } from "./salvage-gaps.js";
 
-export interface SalvageContext extends Pick<Ports, "log" | "random"> {
+export interface SalvageContext extends Pick<Ports, "clock" | "log" | "random"> {
+  readonly clockSkewMaxMs: number;
   readonly storage: Storage;
 }
 
@@ -21,14 +24,19 @@ export const openOrSalvage = async (
   name: string,
   limits: EntryLimits,
 ): Promise<Database | undefined> => {
-  const { log, random, storage } = context;
+  const { clock, clockSkewMaxMs, log, random, storage } = context;
   const { recovery } = storage;
   if (recovery === undefined) return Database.open(name, await storage.openStore(name), limits, random);
   const open = async (): Promise<Database | undefined> => {
     const store = await storage.openStore(name);
     try {
       const unmended = await UNMENDED.read(store);
-      if (unmended) await mendSalvaged({ store, limits, random }, unmended, await isRepeated(recovery));
+      if (unmended && (await repairInPlace(store, clock.wallMicros() + clockSkewMaxMs * 1_000)))
+        log.warn(
+          "database_repaired",
+          "No entry was damaged, so this node is repairing itself without a partner. Check the disk.",
+        );
+      else if (unmended) await mendSalvaged({ store, limits, random }, unmended, await isRepeated(recovery));
       return await Database.open(name, store, limits, random).catch((error: unknown) => blameMetadata(store, error));
     } catch (error) {
       await store.close();
@@ -39,7 +47,7 @@ export const openOrSalvage = async (
     return await open();
   } catch (error) {
     if (!(error instanceof StorageError && error.isDamage)) throw error;
-    const originals = await recovery.salvage(name, markSalvaged(error.message));
+    const originals = await recovery.salvage(name, storingGaps(markSalvaged(error.message), random));
     log.warn(
       "database_salvaged",
       `Salvaged the readable rows of the database. The damaged files are in ${originals}.`,
