@@ -962,6 +962,9 @@ importers:
       '@concordat/replica':
         specifier: workspace:^
         version: link:../replica
+      '@concordat/storage':
+        specifier: workspace:^
+        version: link:../storage
       '@concordat/system':
         specifier: workspace:^
         version: link:../system
@@ -975,9 +978,6 @@ importers:
       '@concordat/protocol':
         specifier: workspace:^
         version: link:../protocol
-      '@concordat/storage':
-        specifier: workspace:^
-        version: link:../storage
 
   packages/system:
     dependencies:
