@@ -4,14 +4,17 @@ import {
   KindReader,
   type MemorySource,
   type TotalsOptions,
+  type Uuid,
   type WatchEntries,
 } from "@concordat/replica/portable";
 import { ClientError } from "./api/client-error.js";
+import type { FileCalls } from "./files/file-calls.js";
 import type { DraftKind } from "./write/draft.js";
 import type { LocalWriter } from "./write/local-writer.js";
 
 export interface KindContext {
   readonly writer: LocalWriter;
+  readonly files: FileCalls;
   readonly watch: WatchEntries;
   readonly closing: AbortSignal;
 }
@@ -31,6 +34,10 @@ export class ClientKindCalls extends KindReader<MemorySource> {
   readonly delete = this.#alone("delete");
   readonly modifyAll = unbatched(this.#alone("modifyAll"));
   readonly deleteAll = unbatched(this.#alone("deleteAll"));
+
+  readonly putFile = (uuid: Uuid, name: string, file: Blob) => this.context.files.put(this.kind, uuid, name, file);
+  readonly getFile = (uuid: Uuid, name: string) => this.context.files.get(this.kind, uuid, name);
+  readonly deleteFile = (uuid: Uuid, name: string) => this.context.files.delete(this.kind, uuid, name);
 
   live(options?: KindQueryOptions, signal?: AbortSignal): ReturnType<MemorySource["live"]> {
     return this.source.live(options, this.kind, this.context.watch, [signal, this.context.closing]);

@@ -27,6 +27,7 @@ export type {
 } from "./api/entry.js";
 /** @internal */
 export {
+  declaresFiles,
   type EntryAttribute,
   type EntryKind,
   type EntryKinds,
@@ -36,6 +37,8 @@ export {
   type KnownKindRules,
   kindNamed,
 } from "./api/entry-kinds.js";
+/** @internal */
+export { FILE_BYTES_MAX, type FileDescriptor, type StoredFile } from "./api/file-value.js";
 /** @internal */
 export { storedValue } from "./api/given-value.js";
 /** @internal */

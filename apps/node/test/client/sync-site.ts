@@ -22,6 +22,7 @@ const kinds = defineKinds({
     code: { type: "string", uniqueWith: ["area"] },
     due: { type: "date", ordered: true },
     photo: { type: "bytes" },
+    attachment: { type: "file" },
     votes: { merge: "counter", default: 0 },
     tags: { merge: "set", default: [] },
     notes: { merge: "map", default: {} },
@@ -49,6 +50,8 @@ export interface Line {
   losesResponse?: (() => boolean) | undefined;
   /** The address to which the device's requests are redirected. */
   redirect?: string | undefined;
+  /** The number of files that the device has sent to a node. */
+  uploads: number;
   readonly heard: string[];
   readonly open: Set<() => void>;
 }
@@ -108,7 +111,7 @@ export class SyncSite {
   addLine(user: string): readonly [string, Line] {
     const [url, line] = [
       `/sync/${randomUUID()}`,
-      { node: this.a, session: user, heard: [], open: new Set<() => void>() },
+      { node: this.a, session: user, uploads: 0, heard: [], open: new Set<() => void>() },
     ];
     this.lines.set(url, line);
     return [url, line];
@@ -150,6 +153,8 @@ export class SyncSite {
     // instead.
     const failure = new Response(null, { status: 502 });
     if (line.node === undefined) return failure;
+    if (request.method === "PUT" && !request.url.includes("&check=")) line.uploads += 1;
+    if (request.method !== "POST") return line.node.sync(request);
     const cut = new AbortController();
     const end = (): void => cut.abort();
     line.open.add(end);

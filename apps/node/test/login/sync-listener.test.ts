@@ -44,6 +44,26 @@ it("a site serves its tablets once the kinds arrive, and after a restart during 
   expect((await hub.run("history", "--json")).stdout).toContain("user ann");
 });
 
+it("a tablet uploads and replaces a file, which another tablet fetches, and other origins may do the same", async () => {
+  const { openTablet, outcomeOf, port } = await serving();
+  await expect.poll(outcomeOf).toBe("ok");
+  const [first, second, bytes] = [await openTablet(), await openTablet(), randomBytes(4_000_000)];
+  const sale = await first.kinds.sale.create({ area: "shop-7" });
+  for (const content of ["draft", bytes]) {
+    await first.kinds.sale.putFile(sale, "signature", new Blob([content]));
+    await first.sync();
+  }
+  await second.sync();
+  const file = (await second.kinds.sale.getFile(sale, "signature")) as Blob;
+  expect(bytes.equals(new Uint8Array(await file.arrayBuffer()))).toBe(true);
+  const { headers } = await fetch(`http://127.0.0.1:${port}/sync?entry=${sale}&file=signature`, { method: "OPTIONS" });
+  expect(Object.fromEntries(headers)).toMatchObject({
+    "access-control-allow-methods": expect.stringMatching(/DELETE.*PUT/),
+    "access-control-allow-headers": expect.stringContaining("if-match"),
+    "access-control-expose-headers": expect.stringContaining("etag"),
+  });
+});
+
 it("refusals are counted by reason, and no part of a token is logged", async () => {
   const { issuer, metrics, node, outcomeOf } = await serving();
   const tokens = {

@@ -1,10 +1,12 @@
 import { randomUUID } from "node:crypto";
 import { readFile, rm } from "node:fs/promises";
+import { postgresStorage } from "@concordat/storage-postgres";
 import { type PostgresServer, startPostgres } from "@concordat/storage-postgres/testing";
 import { afterAll, afterEach, describe, expect, it } from "vitest";
 import { RELEASES } from "../released/releases.js";
 import { CLI } from "../testing/command.js";
 import { eventually } from "../testing/eventually.js";
+import { expectFilesToSurvive } from "../testing/file-life-cycle.js";
 import { fetchOnce } from "../testing/http.js";
 import { converge, TestNode } from "../testing/node.js";
 import { POSTGRES_PROGRAMS, psql } from "../testing/psql.js";
@@ -38,6 +40,9 @@ const onPostgres = ({ url }: PostgresServer, schema = newSchema()): string =>
 
 describe.runIf(server !== undefined)("a node on PostgreSQL", () => {
   const running = server as PostgresServer;
+
+  it("keeps files byte for byte", () =>
+    expectFilesToSurvive(() => postgresStorage(`${running.url}?schema=${newSchema()}`)));
 
   it("keeps every acknowledged write when killed repeatedly, and verifies its database", async () => {
     const node = await createNode(onPostgres(running));

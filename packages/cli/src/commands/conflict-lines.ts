@@ -4,6 +4,7 @@ import type { EntryNames, EntryToName } from "../client/entry-names.js";
 import { printable } from "../terminal/printable.js";
 import { columnWidths, formatTable, truncated } from "../terminal/table.js";
 import type { Style } from "../terminal/terminal.js";
+import { jsonText } from "./json-text.js";
 import { nameText, uuidsIn, withNames, withShortUuids } from "./named-uuids.js";
 import type { ServerNames } from "./server-names.js";
 import { unreadText } from "./unread-text.js";
@@ -184,5 +185,5 @@ const sideCells = (side: ConflictSideJson, names: ServerNames, entryNames: Entry
 const whatOf = ({ value, attributes, unread, removed, deleted }: ConflictSideJson): string => {
   if (deleted) return "deleted";
   if (removed) return "removed";
-  return printable(JSON.stringify(value ?? attributes) + unreadText(unread));
+  return printable(jsonText(value ?? attributes) + unreadText(unread));
 };

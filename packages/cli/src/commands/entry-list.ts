@@ -4,6 +4,7 @@ import type { QueryPlan } from "@concordat/replica";
 import { printable } from "../terminal/printable.js";
 import { defineCommand } from "./command-context.js";
 import { type EntryTable, entryTable } from "./entry-table.js";
+import { jsonText } from "./json-text.js";
 import { planLines } from "./plan-lines.js";
 import { unreadText } from "./unread-text.js";
 
@@ -61,7 +62,7 @@ export const addList = (entry: Command): void => {
     }
     const { entries, next, total } = await withDaemon((daemon) => daemon.json<EntryPageJson>({ method: "GET", path }));
     const line = ({ uuid, attributes, unread }: EntryJson): string =>
-      `${uuid}  ${JSON.stringify(attributes)}${unreadText(unread)}`;
+      `${uuid}  ${jsonText(attributes)}${unreadText(unread)}`;
     const sorted = sort?.replace(/^-/, "") ?? (orderBy && firstAttribute(orderBy));
     const omitted = kind === undefined ? "are omitted" : "are omitted, unless the attribute is required";
     const notes = [

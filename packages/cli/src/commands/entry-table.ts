@@ -1,6 +1,7 @@
 import type { EntryJson } from "@concordat/http-api/json";
 import { printable } from "../terminal/printable.js";
 import { columnWidths, formatTable, totalWidth, truncated } from "../terminal/table.js";
+import { jsonText } from "./json-text.js";
 
 /** Entries formatted for a terminal. */
 export interface EntryTable {
@@ -53,7 +54,7 @@ const cellOf = ({ attributes, unread = {} }: EntryJson, name: string): string =>
   const value = attributes[name];
   // Quotes and escapes are needed only where a string would otherwise be invisible or break the line.
   const isPlain = typeof value === "string" && value !== "" && value === printable(value).trim();
-  return isPlain ? value : printable(JSON.stringify(value));
+  return isPlain ? value : printable(jsonText(value));
 };
 
 /** Returns the widths of the columns that fit. The first column, which holds the UUID, is never narrowed. */

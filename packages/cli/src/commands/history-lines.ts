@@ -11,6 +11,7 @@ import type { EntryNames, EntryToName } from "../client/entry-names.js";
 import { printable } from "../terminal/printable.js";
 import { columnWidths, formatTable, type Rows, totalWidth, truncated } from "../terminal/table.js";
 import { shortTimeText } from "../terminal/typed-time.js";
+import { jsonText } from "./json-text.js";
 import { uuidsIn, withNames, withShortUuids } from "./named-uuids.js";
 import type { ServerNames } from "./server-names.js";
 
@@ -174,7 +175,7 @@ const elementTexts = (sign: string, elements: Json | undefined): string[] =>
 const VALUE_CHARACTERS_MAX = 200;
 
 const valueText = (value: Json | undefined): string =>
-  value === undefined ? "(none)" : truncated(JSON.stringify(value), VALUE_CHARACTERS_MAX);
+  value === undefined ? "(none)" : truncated(jsonText(value), VALUE_CHARACTERS_MAX);
 
 const NAMES_MAX = 3;
 

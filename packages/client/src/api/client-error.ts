@@ -1,3 +1,4 @@
+import { messageOf } from "@concordat/replica/portable";
 import { brand } from "@concordat/storage/internal";
 import type { SyncProblemCode } from "./messages.js";
 
@@ -39,3 +40,9 @@ export class ClientError extends Error {
 
 export const closedError = (): ClientError =>
   new ClientError("closed", "The client is closed. Call openClient() to open it again.");
+
+export const asClientError = (cause: unknown): ClientError =>
+  cause instanceof ClientError ? cause : new ClientError("server_error", messageOf(cause), { cause });
+
+export const offlineError = (url: string, cause: unknown): ClientError =>
+  new ClientError("offline", `Cannot reach ${url}: ${messageOf(cause)}`, { cause });

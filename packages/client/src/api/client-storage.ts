@@ -6,6 +6,12 @@ export interface ClientStorage {
 
 /** A durable map of strings to strings. Several clients may have the same store open, such as the tabs of a browser. */
 export interface ClientStore {
+  /**
+   * Whether a row's value may also be a `Uint8Array`. Other stores receive files in base64.
+   *
+   * @internal
+   */
+  readonly acceptsBytes?: boolean;
   /** Returns the existing rows for `keys`, or all rows if `keys` is omitted. The rows come from one snapshot. */
   read(keys?: readonly string[]): Promise<ReadonlyMap<string, string>>;
   /**

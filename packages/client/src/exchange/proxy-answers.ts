@@ -17,7 +17,10 @@ const MEANINGS: Readonly<Record<number, Meaning>> = {
   504: ["offline", "The server did not answer in time. Try again later."],
 };
 
-const UNKNOWN: Meaning = ["server_error", "This is not a sync response. Check that createSync serves this URL."];
+const UNKNOWN: Meaning = [
+  "server_error",
+  "This is not a sync response. Check that createSync serves this URL, for all methods.",
+];
 
 export const redirectError = (url: string): ClientError =>
   new ClientError("unauthorized", `${url} redirects to another page. Sign in again.`);

@@ -9,6 +9,7 @@ import {
   REJECTED,
   RESCUED,
   storedRejection,
+  UPLOAD,
 } from "./stored-rows.js";
 
 /**
@@ -30,7 +31,8 @@ export const rescueOf = (lost: Rows, newId: string): Rescue => {
     { length: next - last - 1 },
     (_, at) => lost.get(OUTBOX + (last + 1 + at)) as QueuedTransaction,
   );
-  const rejected = [...lost].filter(([key]) => key.startsWith(REJECTED));
+  // The bytes of an upload are probably gone too, but the user must learn of the loss.
+  const unnumbered = [...lost].filter(([key]) => key.startsWith(REJECTED) || key.startsWith(UPLOAD));
   // In a store that is still empty, the transactions keep their client ID and numbers, so every server knows a repeat.
   const identity = unsent.length > 0 && { client, last, next: last + 1, token, isCleared: true };
   const firstHead: Head = { ...newHead(newId), areaAttribute: lostHead.areaAttribute, ...identity };
@@ -39,7 +41,7 @@ export const rescueOf = (lost: Rows, newId: string): Rescue => {
     const head = { ...((stored.get(HEAD) as Head | undefined) ?? firstHead) };
     // Several tabs may hold the same transactions.
     const rescued = new Set(stored.get(RESCUED) as readonly (string | number)[] | undefined);
-    const rows = new Map(rejected.filter(([key]) => !rescued.has(key)));
+    const rows = new Map(unnumbered.filter(([key]) => !rescued.has(key)));
     for (const key of rows.keys()) rescued.add(key);
     const append = (one: QueuedTransaction): void => {
       rows.set(OUTBOX + head.next, { ...one, number: head.next });

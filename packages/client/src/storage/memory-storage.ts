@@ -21,6 +21,7 @@ export const memoryClientStorage = (): ClientStorage => {
       stores.set(name, { rows, listeners });
       const self = {};
       return {
+        acceptsBytes: true,
         read: async (keys = [...rows.keys()]) =>
           new Map(keys.flatMap((key) => (rows.has(key) ? [[key, rows.get(key) as string]] : []))),
         write: async (written, expected) => {

@@ -22,7 +22,8 @@ export const sendable = (operations: readonly Operation[]): readonly Operation[]
   if (fits(operations)) return operations;
   const digested = operations.map((one) => ({ ...one, changes: mapMembers(one.changes, withDigests) }));
   if (fits(digested)) return digested;
-  const remedy = operations.length > 1 ? "Split it into smaller transactions." : "Keep large files in object storage.";
+  const remedy =
+    operations.length > 1 ? "Split it into smaller transactions." : 'Declare large values with type: "file".';
   throw new ClientError(
     "transaction_too_large",
     `The transaction has ${operations.length} writes and ${bytesOf(digested)} bytes, but the limits are ${operationsMax} writes and ${writeBytesMax} bytes. ${remedy}`,

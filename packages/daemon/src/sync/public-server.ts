@@ -19,9 +19,9 @@ const PIPELINED_MAX = 4;
 /** Every origin may call the route, because it accepts only bearer tokens, which a browser never adds automatically. */
 const CORS_HEADERS = {
   "access-control-allow-origin": "*",
-  "access-control-allow-methods": "POST",
-  "access-control-allow-headers": "authorization, content-type",
-  "access-control-expose-headers": "date, retry-after, www-authenticate",
+  "access-control-allow-methods": "DELETE, GET, POST, PUT",
+  "access-control-allow-headers": "authorization, content-type, if-match, if-none-match, if-range, range",
+  "access-control-expose-headers": "content-range, date, etag, retry-after, www-authenticate",
   "access-control-max-age": "7200",
 };
 

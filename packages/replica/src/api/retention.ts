@@ -56,7 +56,7 @@ export interface ArchiveRow {
   /** The values that the kind does not declare or accept. */
   readonly rest: Attributes;
   /** The type of each declared attribute. Sets and maps have the type `json`. */
-  readonly types: ReadonlyMap<string, ValueTypeName | "day">;
+  readonly types: ReadonlyMap<string, Exclude<ValueTypeName, "file"> | "day">;
 }
 
 /** The state of one retention rule. */

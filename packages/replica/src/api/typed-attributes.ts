@@ -1,6 +1,7 @@
 import type { Uuid, Value } from "@concordat/crdt";
 import type { DateValue, GivenDate } from "./date-value.js";
 import type { AttributeChanges, Attributes, ClientCount, CounterChange, GivenAttributes } from "./entry.js";
+import type { FileValue } from "./file-value.js";
 import type { GivenValue } from "./given-value.js";
 import type { DefinedKind } from "./merge-kind.js";
 import type { AnyQueryOptions, Condition, MetaWhere, QueryOptions, SortOrder } from "./query.js";
@@ -19,6 +20,7 @@ interface ValueTypes {
   readonly date: DateValue;
   readonly uuid: Uuid;
   readonly json: Value;
+  readonly file: FileValue;
 }
 
 /** Whether the compiler knows the attribute names. The names are unknown for a `Schema` that is built at run time. */

@@ -35,8 +35,13 @@ export const typesOf = (kind: EntryKind): ArchiveRow["types"] => {
   return types;
 };
 
-const typeOf = ({ format, merge = "register", reference, type }: AttributeSchema): ValueTypeName | "day" => {
+const typeOf = ({
+  format,
+  merge = "register",
+  reference,
+  type,
+}: AttributeSchema): Exclude<ValueTypeName, "file"> | "day" => {
   if (merge !== "register") return merge === "counter" ? "integer" : "json";
   if (reference) return "uuid";
-  return format ?? (isValueType(type) ? type : "json");
+  return format ?? (isValueType(type) && type !== "file" ? type : "json");
 };

@@ -27,7 +27,7 @@ export class EntryTexts {
   readonly #pinnedBytesByUser = new Map<string, number>();
 
   get(item: Item): ByteString | undefined {
-    return this.#idle.get(item) ?? this.#pinned.get(item)?.json;
+    return item.json ?? this.#idle.get(item) ?? this.#pinned.get(item)?.json;
   }
 
   add(item: Item, json: ByteString): void {

@@ -1,7 +1,8 @@
 import type { AttributeRulesJson } from "@concordat/http-api/json";
 import { CalendarDays } from "lucide-preact";
 import { useEffect, useRef } from "preact/hooks";
-import type { Field } from "../../model/data/field.js";
+import { type Field, readField } from "../../model/data/field.js";
+import { shownValue } from "../../model/data/value.js";
 import { formatTime } from "../../model/quantity.js";
 import { Button } from "../button.js";
 import { AreaControl } from "./area-control.js";
@@ -48,6 +49,8 @@ export const FieldControl = (props: FieldControlProps) => {
     <div class={`control of-${type}`} ref={place}>
       {type === "text" && field.name === areas?.attribute && use !== "filter" ? (
         <AreaControl {...common} areas={areas} isNew={use === "new"} text={text} onText={onText} />
+      ) : props.rules?.type === "file" ? (
+        <input {...common} type="text" readOnly value={summaryOf(field)} />
       ) : type === "boolean" && use === "filter" ? (
         <select {...common} value={text} onChange={follow}>
           <option value="true">yes</option>
@@ -94,6 +97,12 @@ export const FieldControl = (props: FieldControlProps) => {
       )}
     </div>
   );
+};
+
+/** Describes a value that cannot be edited as text. */
+const summaryOf = (field: FieldControlProps["field"]): string => {
+  const reading = readField(field);
+  return "value" in reading ? shownValue(reading.value).text : "";
 };
 
 interface CalendarProps {

@@ -3,9 +3,10 @@ import type { Targets } from "../../daemon/use-related.js";
 import { labelOf, shortened, shortUuid } from "../../model/data/columns.js";
 import { withDecimals } from "../../model/data/decimals.js";
 import { addressOf } from "../../model/data/route.js";
-import { isObject, isTagged, shownValue, UUID } from "../../model/data/value.js";
+import { isFile, isObject, isTagged, shownValue, UUID } from "../../model/data/value.js";
 import { formatCount } from "../../model/quantity.js";
 import { useData } from "./data-context.js";
+import { FileLink } from "./file-link.js";
 
 export interface ValueViewProps {
   readonly value: Json;
@@ -53,6 +54,7 @@ export const WholeValue = ({ value, rules, targets }: ValueViewProps) => {
       </ul>
     );
   }
+  if (isFile(value)) return <FileLink file={value} />;
   if (isObject(value) && !isTagged(value)) {
     return (
       <dl class="members">

@@ -29,7 +29,7 @@ type Choices = readonly Choice<string>[];
 
 const TYPES: Choices = [
   { value: "", label: "any" },
-  ...["string", "integer", "number", "boolean", "date", "uuid", "bytes", "json"].map((value) => ({
+  ...["string", "integer", "number", "boolean", "date", "uuid", "bytes", "file", "json"].map((value) => ({
     value,
     label: value,
   })),

@@ -1,5 +1,5 @@
 import type { AttributeRulesJson, Json, JsonObject } from "@concordat/http-api/json";
-import { formatTime } from "../quantity.js";
+import { formatBytes, formatTime } from "../quantity.js";
 
 export type ValueType = "text" | "number" | "boolean" | "time" | "reference" | "bytes" | "list" | "map" | "json";
 
@@ -42,12 +42,24 @@ const shownObject = (json: JsonObject): ShownValue => {
     if (typeof number === "string") return { type: "number", text: number };
     return shownValue(json.$object as Json);
   }
+  if (isFile(json)) return { type: "bytes", text: `${json.name} (${formatBytes(byteCountOf(json.bytes.$bytes))})` };
   const members = Object.entries(json).map(([name, value]) => `${name}: ${shownValue(value).text}`);
   return { type: "map", text: members.join(", ") };
 };
 
+/** The JSON form of a value with `type: "file"`. */
+export type FileJson = { readonly name: string; readonly type: string; readonly bytes: { readonly $bytes: string } };
+
+export const isFile = (json: Json): json is FileJson =>
+  isObject(json) &&
+  isObject(json.bytes) &&
+  [json.name, json.type, json.bytes.$bytes].every((part) => typeof part === "string") &&
+  Object.keys(json).length === 3;
+
+const byteCountOf = (base64: string): number => Math.floor((base64.replace(/=+$/, "").length * 3) / 4);
+
 const bytesText = (base64: string): string => {
-  const count = Math.floor((base64.replace(/=+$/, "").length * 3) / 4);
+  const count = byteCountOf(base64);
   return `${count} ${count === 1 ? "byte" : "bytes"}`;
 };
 

@@ -1,0 +1,105 @@
+import { AbortScope } from "@concordat/replica/portable";
+import type { SyncRequestInit } from "../api/client.js";
+import { ClientError, closedError, offlineError } from "../api/client-error.js";
+import type { FileAnswer } from "../api/file-messages.js";
+import type { SyncProblemCode } from "../api/messages.js";
+import { type Endpoint, HEADERS_TIMEOUT_MS, parseJson } from "../exchange/post-request.js";
+import { proxyError, retryAfterMsOf } from "../exchange/proxy-answers.js";
+import type { LocalState } from "../local/local-state.js";
+import type { FileChange } from "../write/file-change.js";
+
+/** The timeout allows for a transfer at 64 kbit/s. */
+const BYTES_PER_MS = 8;
+
+/** Servers refuse long URLs. The token grows with the number of the cluster's writers, and is left out beyond this. */
+const TOKEN_LENGTH_MAX = 4_000;
+
+export interface FileReply {
+  readonly response: Response;
+  readonly bytes: Uint8Array;
+}
+
+/** Sends the requests for files to the sync route. */
+export class FileRoute {
+  /** The delay that the last answer has asked for. */
+  retryAfterMs = 0;
+
+  constructor(
+    private readonly endpoint: Endpoint,
+    private readonly user: string,
+    private readonly state: LocalState,
+    private readonly closing: AbortSignal,
+  ) {}
+
+  /** Writes or removes a file. With `"check"`, only asks whether the write would be accepted, or has been applied. */
+  async write(change: FileChange, content: Uint8Array | "check" | undefined): Promise<FileAnswer> {
+    const { seen, value } = change;
+    const body = content === "check" ? undefined : content;
+    const query = {
+      ...(value && { name: value.name, sha256: value.sha256 }),
+      ...(content === "check" && { check: "" }),
+    };
+    const headers = { ...(seen && { "if-match": `"${seen.sha256}"` }), ...(value && { "content-type": value.type }) };
+    const reply = await this.request(
+      change,
+      body?.length ?? 0,
+      { method: value ? "PUT" : "DELETE", headers, body },
+      query,
+    );
+    return body && reply.response.status === 413 ? { rejected: { code: "entry_too_large" } } : this.answerOf(reply);
+  }
+
+  /**
+   * Sends one request, and reads the whole response.
+   *
+   * @param size the number of bytes to transfer.
+   * @throws ClientError `offline` or `closed`.
+   */
+  async request(
+    { stored: file, uuid: entry }: Pick<FileChange, "stored" | "uuid">,
+    size: number,
+    init: { readonly method: string; readonly headers?: object; readonly body?: unknown },
+    more?: object,
+  ): Promise<FileReply> {
+    const { accessToken, clock, fetch, url } = this.endpoint;
+    const { token } = this.state.reached;
+    const query = new URLSearchParams({ entry, file, user: this.user, ...more });
+    if (token && token.length <= TOKEN_LENGTH_MAX) query.set("token", token);
+    const scope = new AbortScope([this.closing]);
+    const send = (authorization: object): Promise<Response> => {
+      // The browser's HTTP cache would keep a file after a log-out.
+      const whole = {
+        ...init,
+        headers: { ...init.headers, ...authorization },
+        cache: "no-store",
+        signal: scope.signal,
+      };
+      return fetch(`${url}${url.includes("?") ? "&" : "?"}${query}`, whole as SyncRequestInit);
+    };
+    try {
+      return await Promise.race([
+        accessToken
+          .authorize(send)
+          .then(async (response) => ({ response, bytes: new Uint8Array(await response.arrayBuffer()) })),
+        clock
+          .sleep(HEADERS_TIMEOUT_MS + size / BYTES_PER_MS, scope.signal)
+          .then(() => Promise.reject(new Error("request timed out"))),
+      ]);
+    } catch (cause) {
+      throw this.closing.aborted ? closedError() : offlineError(url, cause);
+    } finally {
+      scope.abort();
+    }
+  }
+
+  /** @throws ClientError if the reply reports a problem, or does not come from the route. */
+  async answerOf({ bytes, response }: FileReply): Promise<FileAnswer> {
+    const { accessToken, clock, url } = this.endpoint;
+    const { code, message, type, ...answer } = parseJson(new TextDecoder().decode(bytes));
+    this.retryAfterMs = retryAfterMsOf(response, clock.wallMicros() / 1_000);
+    const isFromRoute = type === "concordat-sync";
+    if (isFromRoute && code === undefined) return answer;
+    const error = isFromRoute ? new ClientError(code as SyncProblemCode, String(message)) : proxyError(response, url);
+    throw await accessToken.observeError(error);
+  }
+}

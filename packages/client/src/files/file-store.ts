@@ -1,0 +1,169 @@
+import { base64Of, bytesOfBase64, type EntryKinds, Mutex, type Uuid } from "@concordat/replica/portable";
+import type { ClientPorts } from "../api/client.js";
+import { asClientError, closedError } from "../api/client-error.js";
+import type { ClientStore } from "../api/client-storage.js";
+import type { LocalState } from "../local/local-state.js";
+import { throwStorageError } from "../local/shared-rows.js";
+import { REJECTED, UPLOAD } from "../local/stored-rows.js";
+import type { VisibleEntries } from "../local/visible-entries.js";
+
+/** The row that lists the files, least recently used first. Every other row holds the bytes of one file under its hash. */
+const INDEX = "index";
+
+/** A claim ends after this time, because its tab may have crashed. */
+const CLAIM_MICROS = 86_400_000_000;
+
+export interface KeptFile {
+  readonly sha256: string;
+  readonly size: number;
+  /** The entry that last used the file, and the stored name of the attribute. */
+  readonly uuid: Uuid;
+  readonly stored: string;
+  /** Protects a new file from other tabs' sweeps until its upload has been queued, which happens in another store. */
+  readonly claimedMicros?: number;
+}
+
+export interface FileStoreContext {
+  readonly open: () => Promise<ClientStore>;
+  readonly state: LocalState;
+  readonly visible: VisibleEntries;
+  readonly clock: ClientPorts["clock"];
+  readonly cacheBytesMax: number;
+}
+
+/** Keeps the bytes of files in a store of their own, which is only ever read by key. */
+export class FileStore {
+  readonly #mutex = new Mutex();
+  #store: Promise<ClientStore> | undefined;
+  #isClosed = false;
+  /** The files that this tab has used since it last wrote the index, by hash. */
+  readonly #used = new Map<string, KeptFile>();
+  #nextSweep: Promise<void> | undefined;
+
+  constructor(private readonly context: FileStoreContext) {}
+
+  /** Sweeps now, and whenever a change in any tab may have made a file unnecessary. */
+  keepSwept({ byName }: EntryKinds): void {
+    const { state, visible } = this.context;
+    visible.watch((_, kinds) => kinds?.some((kind) => byName.get(kind as string)?.hasFiles) && this.sweep());
+    state.listen(
+      (former) => [...former.keys()].some((key) => key.startsWith(REJECTED) || key.startsWith(UPLOAD)) && this.sweep(),
+    );
+    void this.sweep();
+  }
+
+  async read(file: KeptFile): Promise<Uint8Array | undefined> {
+    const row = (await readRow(await this.opened(), file.sha256)) as string | Uint8Array | undefined;
+    if (row !== undefined) void this.sweep(file);
+    return typeof row === "string" ? bytesOfBase64(row) : row;
+  }
+
+  /** Stores a file. If the device is full, a claimed file displaces the whole cache. */
+  add(file: KeptFile, bytes: Uint8Array): Promise<void> {
+    return this.#mutex.run(async () => {
+      const add = () => this.#update(this.context.cacheBytesMax, { file, bytes });
+      await add().catch(async (error: unknown) => {
+        if (asClientError(error).code !== "storage_full" || file.claimedMicros === undefined) throw error;
+        await this.#update(0);
+        await add();
+      });
+    });
+  }
+
+  /**
+   * Drops the files that are no longer needed. The promise never rejects, because the next sweep repeats the work.
+   *
+   * @param used a file that becomes the most recently used one, and loses its claim.
+   */
+  sweep(used?: KeptFile): Promise<void> {
+    if (used) this.#used.set(used.sha256, used);
+    this.#nextSweep ??= this.#mutex.run(() => {
+      this.#nextSweep = undefined;
+      return this.#update(this.context.cacheBytesMax).catch(() => undefined);
+    });
+    return this.#nextSweep;
+  }
+
+  /** Removes all files. It opens the store again, because erasing the client's rows has closed the client. */
+  async erase(): Promise<void> {
+    const store = await this.context.open().catch(throwStorageError);
+    await this.#replace(store, async () => []).finally(() => store.close());
+  }
+
+  async opened(): Promise<ClientStore> {
+    if (this.#isClosed) throw closedError();
+    this.#store ??= this.context.open().catch((error: unknown) => {
+      this.#store = undefined;
+      return throwStorageError(error);
+    });
+    return this.#store;
+  }
+
+  close(): Promise<void> {
+    return this.#mutex.run(async () => {
+      const store = this.#store;
+      [this.#store, this.#isClosed] = [undefined, true];
+      await (await store?.catch(() => undefined))?.close();
+    });
+  }
+
+  async #update(cacheBytesMax: number, added?: NewFile): Promise<void> {
+    const used = new Map(this.#used);
+    this.#used.clear();
+    const choose = async (listed: readonly KeptFile[]): Promise<KeptFile[] | undefined> => {
+      // The queues are read after the index, so they include the upload of every file whose claim has ended.
+      await this.context.state.refresh();
+      if (this.context.state.head.isErased) throw closedError();
+      const files = new Map(listed.map((file) => [file.sha256, file]));
+      for (const [sha256, file] of used) if (files.delete(sha256)) files.set(sha256, file);
+      if (added) files.set(added.file.sha256, added.file);
+      const kept = this.#neededOf([...files.values()], cacheBytesMax);
+      return added || JSON.stringify(kept) !== JSON.stringify(listed) ? kept : undefined;
+    };
+    await this.#replace(await this.opened(), choose, added);
+  }
+
+  /** Returns the unsent and rejected files, and as many recently used files of visible entries as fit into the cache. */
+  #neededOf(files: readonly KeptFile[], cacheBytesMax: number): KeptFile[] {
+    const { clock, state, visible } = this.context;
+    const operations = [...state.uploads, ...state.rejections()].flatMap((one) => one.operations);
+    const changes = operations.flatMap((one) => Object.values(one.changes));
+    const unsent = new Set(changes.map((change) => Object(change).value?.sha256));
+    let cachedBytes = 0;
+    const isNeeded = ({ claimedMicros, sha256, size, stored, uuid }: KeptFile): boolean => {
+      if (unsent.has(sha256) || (claimedMicros && claimedMicros > clock.wallMicros() - CLAIM_MICROS)) return true;
+      if (Object(visible.get(uuid)?.attributes[stored]).sha256 !== sha256) return false;
+      cachedBytes += size;
+      return cachedBytes <= cacheBytesMax;
+    };
+    return [...files].reverse().filter(isNeeded).reverse();
+  }
+
+  /** Atomically keeps only the files that `choose` returns. Starts again if another tab has written first. */
+  async #replace(
+    store: ClientStore,
+    choose: (listed: readonly KeptFile[]) => Promise<readonly KeptFile[] | undefined>,
+    added?: NewFile,
+  ): Promise<void> {
+    for (let isWritten = false; !isWritten; ) {
+      const value = await readRow(store, INDEX);
+      const { files: listed = [], revision = 0 }: { files?: KeptFile[]; revision?: number } = JSON.parse(value ?? "{}");
+      const files = await choose(listed);
+      if (files === undefined) return;
+      const rows = new Map<string, unknown>(listed.map(({ sha256 }) => [sha256, undefined]));
+      for (const { sha256 } of files) rows.delete(sha256);
+      if (added && files.includes(added.file))
+        rows.set(added.file.sha256, store.acceptsBytes ? added.bytes : base64Of(added.bytes));
+      rows.set(INDEX, JSON.stringify({ revision: revision + 1, files }));
+      isWritten = await store.write(rows as Map<string, string>, { key: INDEX, value }).catch(throwStorageError);
+    }
+  }
+}
+
+interface NewFile {
+  readonly file: KeptFile;
+  readonly bytes: Uint8Array;
+}
+
+const readRow = async (store: ClientStore, key: string): Promise<string | undefined> =>
+  (await store.read([key]).catch(throwStorageError)).get(key);

@@ -1,0 +1,44 @@
+import { FILE_LABEL_LENGTH_MAX, OPAQUE_TYPE } from "@concordat/client/internal";
+import { parseUuid, type Uuid } from "@concordat/replica";
+import { SyncProblem } from "../request/sync-problem.js";
+
+/** The parameters of a request that reads, writes or deletes a file. */
+export interface FileRequest {
+  readonly entry: Uuid;
+  /** The stored name of the attribute. */
+  readonly stored: string;
+  readonly user: string | undefined;
+  readonly token: string | undefined;
+  /** The file that a `PUT` writes. */
+  readonly written: { readonly name: string; readonly type: string; readonly sha256: string | undefined } | undefined;
+  /** Whether the request only asks what the write would do. It then has no body. */
+  readonly isCheck: boolean;
+}
+
+/**
+ * Parses a file request. Returns `undefined` for any other request.
+ *
+ * @throws SyncProblem `invalid_request`.
+ */
+export const parseFileRequest = ({ headers, method, url }: Request): FileRequest | undefined => {
+  if (!["GET", "HEAD", "PUT", "DELETE"].includes(method)) return undefined;
+  const {
+    check,
+    entry: uuid = "",
+    file,
+    name = "",
+    sha256,
+    token,
+    user,
+  } = Object.fromEntries(new URL(url).searchParams);
+  if (file === undefined) return undefined;
+  const [entry, type] = [parseUuid(uuid), headers.get("content-type") || OPAQUE_TYPE];
+  if (entry === undefined) throw invalidFileRequest('"entry" must be a UUID.');
+  if (Math.max(name.length, type.length) > FILE_LABEL_LENGTH_MAX)
+    throw invalidFileRequest(`The name and the type must not exceed ${FILE_LABEL_LENGTH_MAX} characters.`);
+  const written = method === "PUT" ? { name, type, sha256 } : undefined;
+  return { entry, stored: file, user, token, written, isCheck: check !== undefined };
+};
+
+export const invalidFileRequest = (problem: string): SyncProblem =>
+  new SyncProblem("invalid_request", `Invalid file request. ${problem}`);
