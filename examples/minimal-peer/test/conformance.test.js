@@ -1,7 +1,7 @@
 import { afterEach, expect, it } from "vitest";
 import { createNode } from "../../../apps/node/test/testing/nodes.js";
 import { WRONGS } from "../src/wrong.js";
-import { BREAKS, EXPECTED, FAILS_VECTORS, failuresOfAll } from "./mistakes.js";
+import { BREAKS, EXPECTED, FAILS_VECTORS, failuresOf, failuresOfAll } from "./mistakes.js";
 import { PeerProcess } from "./peer-process.js";
 
 const peers = [];
@@ -60,4 +60,15 @@ it("each simulated bug fails the conformance requirement that it violates", asyn
   expect(Object.keys({ ...BREAKS, ...FAILS_VECTORS }).sort()).toEqual(Object.keys(WRONGS).sort());
   // Some bugs only appear once the peer has entries, which the "relay.entries" requirement sends to it.
   expect(await failuresOfAll((wrong) => ["relay.entries", BREAKS[wrong]])).toEqual(EXPECTED);
+});
+
+it.each([
+  "consumer.digest",
+  "consumer.older-row",
+  "consumer.resumes",
+  "consumer.refresh-required",
+  "mirror.sets",
+  "cursor",
+])("a new peer, which has to refresh first, passes %s alone", async (id) => {
+  expect(await failuresOf(undefined, [id])).toEqual([]);
 });

@@ -96,6 +96,8 @@ const UNTIMED_ATTEMPTS = 4;
 /** Tests the peer as a consumer. The runner acts as the supplier on each connection that the peer opens. */
 export class MetConsumer {
   readonly #runner: Runner;
+  /** A time before all of the runner's changes, so that a first refresh covers none of them. */
+  readonly #startMicros: number;
   readonly #timeouts = new Timeouts("consumer", TIMEOUTS_MAX);
   /** The last message that the runner sent, for use in failures. */
   #lastSent = "hello";
@@ -118,6 +120,7 @@ export class MetConsumer {
 
   constructor(runner: Runner) {
     this.#runner = runner;
+    this.#startMicros = runner.nextMicros();
   }
 
   /** Whether the runner has sent any stream to the peer. */
@@ -173,7 +176,7 @@ export class MetConsumer {
     const request = await this.request();
     if (request.kind === "incremental") return request;
     const { randomBytes, server } = this.#runner;
-    await this.supply(request, { claims: new Map([[server, rowAt(this.#runner.nextMicros(), randomBytes)]]) });
+    await this.supply(request, { claims: new Map([[server, rowAt(this.#startMicros, randomBytes)]]) });
     return this.request();
   }
 

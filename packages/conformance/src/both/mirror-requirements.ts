@@ -12,6 +12,7 @@ import {
 import { rowAt } from "../message.js";
 import { Encoded, encoded, type Item } from "../message-pack.js";
 import { type Requirement, requirementsOf } from "../requirement.js";
+import type { Stream } from "../stream.js";
 import type { Trial } from "../trial.js";
 import { NotTested } from "../violation.js";
 import { Creations, Mirror } from "./mirror.js";
@@ -104,7 +105,7 @@ export const mirrorRequirements: readonly Requirement[] = [
     "cursor.chunks",
     "supplies all remaining changes to a consumer that resumes from a chunk's cursor",
     async (trial) => {
-      const { rows, end } = await trial.refreshedAgain();
+      const { rows, end } = await findStart(trial);
       const writers = createWriters(trial);
       const large = register(writers.a(0), new Uint8Array(FRAME_BYTES / 2));
       const records = Array.from({ length: 3 }, () => completeRecord(trial.runner.madeUuid(), writers, large));
@@ -134,7 +135,7 @@ export const mirrorRequirements: readonly Requirement[] = [
 /** Defines a requirement that supplies histories in batches, and compares a refresh and two mirrors after each batch. */
 function mirrors(id: string, sentence: string, describe: (writers: Writers) => readonly History[]): Requirement {
   return stream(id, sentence, async (trial) => {
-    const { rows, end } = await trial.refreshedAgain();
+    const { rows, end } = await findStart(trial);
     const consumers = [new Mirror(trial, rows, undefined), new Mirror(trial, rows, end)];
     const writers = createWriters(trial);
     const histories = describe(writers).map((history) => completeHistory(trial, writers, history));
@@ -157,6 +158,13 @@ function mirrors(id: string, sentence: string, describe: (writers: Writers) => r
     }
   });
 }
+
+/** Returns the stream at whose end the mirrors start. A new peer first has to complete its own refresh. */
+const findStart = async (trial: Trial): Promise<Stream> => {
+  const { consumer } = trial;
+  if (!consumer.hasSupplied) await consumer.answerNothing(await consumer.incrementalRequest());
+  return trial.refreshedAgain();
+};
 
 const createWriters = ({ runner, writers: [a, b, late, uncovered] }: Trial): Writers => {
   const stepMicros = BATCHES_MAX + 2;
