@@ -1,13 +1,6 @@
 import type { ApiConfig, Config } from "@concordat/config";
 import { networkDisk } from "../files/network-disk.js";
-
-/** A warning about a configuration that is valid but is likely to cause problems later. */
-export interface ConfigCaution {
-  /** The path or the `server.toml` key that the warning is about. */
-  readonly about: string;
-  /** The warning, including its remedy. */
-  readonly message: string;
-}
+import type { ConfigCaution } from "./config-caution.js";
 
 /** Checks the environment of a node with a valid configuration, without changing anything. */
 export const configCautions = async (config: Config): Promise<readonly ConfigCaution[]> => {

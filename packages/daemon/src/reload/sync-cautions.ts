@@ -1,7 +1,7 @@
 import type { Config, SyncConfig } from "@concordat/config";
 import { isKeyFile } from "@concordat/config/internal";
 import { partnersOfFiles } from "../membership/partners-of-files.js";
-import type { ConfigCaution } from "./config-cautions.js";
+import type { ConfigCaution } from "./config-caution.js";
 
 /** Warns about settings in `[sync]` that are valid but risky. */
 export const syncCautions = async (sync: SyncConfig, config: Config): Promise<ConfigCaution[]> => {
