@@ -1,8 +1,7 @@
 import { ProtocolError } from "@concordat/protocol";
 import type { PartnerOptions } from "../api/partner.js";
-import type { RefreshOptions, RefreshOutcome } from "../api/replacement.js";
+import type { RefreshOptions, RefreshOutcome, RefusedCopy } from "../api/replacement.js";
 import type { RefreshProgress } from "../api/replica-status.js";
-import type { RefusedCopy } from "../replication/link/partner-link.js";
 import { AbortScope } from "../runtime/abort-scope.js";
 import { entriesText } from "../runtime/entries-text.js";
 import { type RefreshContext, type RefreshHow, refresh } from "./refresh.js";
