@@ -104,7 +104,10 @@ const expectSame = (encoded: Uint8Array, input: Uint8Array, message: string): vo
 const readMessage = (input: Uint8Array, direction: Direction): boolean => {
   const message = decodeMessage(input, direction, DEFAULT_LIMITS);
   const encoded = joinedBytes(encodeMessage(message));
-  if (encoded.length > input.length) throw new Violation("A message encodes to more bytes than its input had.");
+  // Domain rules in another format count as empty. Such a field can take one byte, but an empty field takes two.
+  const spareBytes = message.type === "hello" && message.domainRules === undefined ? 1 : 0;
+  if (encoded.length > input.length + spareBytes)
+    throw new Violation("A message encodes to more bytes than its input had.");
   if (encoded.length === input.length) {
     expectSame(encoded, input, "A message was accepted in a non-canonical encoding.");
   } else if (!isDeepStrictEqual(decodeMessage(encoded, direction, DEFAULT_LIMITS), message)) {
