@@ -73,10 +73,12 @@ it("restores a backup through a private socket with a long path, and saves the d
 });
 
 it("rejects the commands that need a daemon", async () => {
-  const { errorOf } = await startApplication();
+  const { cwd, errorOf } = await startApplication();
   for (const line of ["stop", "server", "reload", "token list", "join TOKEN"])
     expect(await errorOf(line)).toMatchObject({ code: "needs_daemon" });
-  expect(await errorOf("schema set note.title unique")).toMatchObject({ code: "method_not_allowed" });
+  writeFileSync(join(cwd, "kinds.mjs"), 'export const kinds = { tag: { name: { type: "string" } } };');
+  for (const line of ["schema set note.title unique", "schema apply kinds.mjs"])
+    expect(await errorOf(line)).toMatchObject({ code: "method_not_allowed" });
 });
 
 it("invites a node once the application has called serve, and moves the identity with a backup", async () => {

@@ -65,8 +65,11 @@ export const findInternals = (replica: Replica): ReplicaInternals | undefined =>
   if (internals?.release === RELEASE) return internals;
   // Up to version 0.7, the internals were ordinary properties.
   if (internals === undefined && !("domainRules" in candidate)) return undefined;
-  throw new ReplicaError(
-    "invalid_argument",
-    `The replica was opened by Concordat ${internals?.release ?? "0.7 or earlier"}, but was passed to a function of Concordat ${RELEASE}. Import both from the same version. \`npm ls concordat\` lists the installed versions.`,
-  );
+  throw mixedReleasesError(internals?.release ?? "0.7 or earlier", RELEASE);
 };
+
+export const mixedReleasesError = (ofReplica: string, ofFunction: string): ReplicaError =>
+  new ReplicaError(
+    "invalid_argument",
+    `The replica was opened by Concordat ${ofReplica}, but was passed to a function of Concordat ${ofFunction}. Import both from the same version. \`npm ls concordat\` lists the installed versions.`,
+  );

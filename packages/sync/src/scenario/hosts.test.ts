@@ -84,14 +84,15 @@ test.for([
   expect([await db.kinds.task.count(), await node.db.kinds.task.count()]).toEqual([61, 61]);
 });
 
-test("a client syncs with a 0.7.0 route, whose replica this version's route rejects", async () => {
-  const { world, device } = await oneDevice(60);
+test("a client syncs with a 0.7.0 route, and each version's route rejects the other's replica", async () => {
+  const { world, device, node: current } = await oneDevice(60);
   const node = await world.addNode({ library: released });
   const db = await device.openTab((await listen(node, HOSTS["keeps the header"])).options);
   await db.kinds.task.create({ area: "north", title: "new" });
   await db.sync();
   expect([await db.kinds.task.count(), await node.db.kinds.task.count()]).toEqual([61, 61]);
   expect(() => createSync(node.db, { rightsOf: () => undefined })).toThrow("0.7 or earlier");
+  expect(() => released.createSync(current.db, { rightsOf: () => undefined })).toThrow("0.7 or earlier");
 });
 
 test.for([
