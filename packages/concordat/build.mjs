@@ -30,10 +30,12 @@ const bundle = async () => {
     format: "esm",
     platform: "node",
     target: "node20",
-    banner: nodeCheck(false),
+    // Every chunk imports the check, so that an application's bundle contains it only once.
+    banner: { js: 'import "./node-check.js";' },
     logLevel: "warning",
     plugins: [importedBuiltins, workspaceSources],
   });
+  writeFileSync(join(dist, "node-check.js"), nodeCheck(false).js);
   return Object.keys(metafile.inputs);
 };
 

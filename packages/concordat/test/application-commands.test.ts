@@ -76,8 +76,8 @@ it("rejects the commands that need a daemon", async () => {
   const { cwd, errorOf } = await startApplication();
   for (const line of ["stop", "server", "reload", "token list", "join TOKEN"])
     expect(await errorOf(line)).toMatchObject({ code: "needs_daemon" });
-  writeFileSync(join(cwd, "kinds.mjs"), 'export const kinds = { tag: { name: { type: "string" } } };');
-  for (const line of ["schema set note.title unique", "schema apply kinds.mjs"])
+  writeFileSync(join(cwd, "kinds.json"), JSON.stringify({ tag: { name: { type: "string" } } }));
+  for (const line of ["schema set note.title unique", "schema apply kinds.json"])
     expect(await errorOf(line)).toMatchObject({ code: "method_not_allowed" });
 });
 
