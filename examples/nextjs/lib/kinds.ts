@@ -7,6 +7,11 @@ export const kinds = defineKinds({
     text: { type: "string", required: true, ordered: true },
     likes: { merge: "counter", default: 0 },
   },
+  photo: {
+    area: { type: "string", index: true },
+    note: { reference: "note", required: true, belongs: "cascade" },
+    image: { type: "file" },
+  },
 });
 
 /** Every visitor is the same user, in the same area. A real application takes both from the session. */

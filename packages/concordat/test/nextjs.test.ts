@@ -98,6 +98,12 @@ it.runIf(browserPath !== "")(
     await expect.poll(async () => (await fetch(first.url)).text(), PATIENCE).toContain("Written online");
     expect(await concordat("backup notes.concordat")).toContain("203 entries");
 
+    await rendered.setViewportSize({ width: 3_200, height: 200 });
+    const photo = { name: "wide.png", mimeType: "image/png", buffer: await rendered.screenshot() };
+    await client.getByLabel("Attach photo").first().setInputFiles(photo);
+    await rendered.goto(`${first.url}/offline`);
+    await expect.poll(() => rendered.evaluate("document.querySelector('img')?.naturalWidth"), PATIENCE).toBe(1_600);
+
     // The client is still polling the first server, which must nevertheless exit.
     const second = await deploy(project, data);
     const loaded = rendered.goto(second.url);

@@ -3,10 +3,12 @@ import { useLiveQuery } from "concordat/client/react";
 import type { ReactNode } from "react";
 import { GUEST, type kinds } from "../../lib/kinds";
 import { NoteForm } from "../note-form";
+import { Photo, PhotoInput } from "./photo";
 
 export const Notes = ({ db }: { readonly db: Client<typeof kinds> }): ReactNode => {
   const { note } = db.kinds;
-  const entries = useLiveQuery(() => note.live({ orderBy: "text" }), [db])?.entries ?? [];
+  const entries =
+    useLiveQuery(() => note.live({ orderBy: "text", include: { "photo.note": true } }), [db])?.entries ?? [];
   const { problem, rejected, unsent } = useLiveQuery(() => db.liveStatus(), [db]) ?? db.status();
   const connection = problem?.code === "offline" ? "Offline" : (problem?.message ?? "Online");
   const add = async (form: FormData): Promise<void> => {
@@ -28,9 +30,19 @@ export const Notes = ({ db }: { readonly db: Client<typeof kinds> }): ReactNode 
         </p>
       ))}
       <ul>
-        {entries.map(({ uuid, attributes }) => (
+        {entries.map(({ uuid, attributes, included }) => (
           <li key={uuid}>
             <span>{attributes.text}</span>
+            {included["photo.note"].map((photo) => (
+              <Photo
+                key={photo.uuid}
+                db={db}
+                uuid={photo.uuid}
+                sha256={photo.attributes.image?.sha256}
+                isOnline={!problem}
+              />
+            ))}
+            <PhotoInput db={db} note={uuid} />
             <button type="button" onClick={() => note.modify(uuid, { likes: { increment: 1 } })}>
               Like ({attributes.likes})
             </button>

@@ -2,6 +2,8 @@ import { createSync } from "concordat/http";
 import { getDb } from "../../lib/db";
 import { GUEST } from "../../lib/kinds";
 
-export const POST = createSync(getDb, {
-  rightsOf: () => ({ user: GUEST.user, reads: [GUEST.area], writes: [GUEST.area], kinds: ["note"] }),
+const sync = createSync(getDb, {
+  rightsOf: () => ({ user: GUEST.user, reads: [GUEST.area], writes: [GUEST.area], kinds: ["note", "photo"] }),
 });
+
+export { sync as DELETE, sync as GET, sync as POST, sync as PUT };
