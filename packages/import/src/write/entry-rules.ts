@@ -34,11 +34,6 @@ export class EntryRules {
     return Object.hasOwn(this.replica.schema, name);
   }
 
-  /** Returns the attributes that are dates in at least one kind. */
-  dateAttributes(): readonly string[] {
-    return this.all().flatMap(([schema]) => Object.keys(schema).filter((name) => schema[name]?.type === "date"));
-  }
-
   /** Returns each schema with its kind. The global schema has no kind. */
   all(): readonly (readonly [Schema, DeclaredKind?])[] {
     return [[this.replica.schema], ...[...this.#schemas.keys()].map((kind) => [kind.schema, kind] as const)];
@@ -62,3 +57,7 @@ export class EntryRules {
 /** Returns the attributes of each composite key (`uniqueWith`) in a schema. */
 export const compositeKeysOf = (schema: Schema): readonly (readonly string[])[] =>
   Object.entries(schema).flatMap(([name, { uniqueWith }]) => (uniqueWith ? [[...uniqueWith, name]] : []));
+
+/** Returns the attributes that are dates in at least one kind. */
+export const dateAttributes = (rules: EntryRules): readonly string[] =>
+  rules.all().flatMap(([schema]) => Object.keys(schema).filter((name) => schema[name]?.type === "date"));
