@@ -59,6 +59,6 @@ it("accepts the same subcommands and options under `rules` as under `schema`", (
     allCommands(tree)
       .filter(({ path }) => path[0] === name)
       .map(({ path, usage, options }) => ({ path: path.slice(1), usage, options }));
-  expect(shapeOf("rules")).toHaveLength(3);
+  expect(shapeOf("rules")).toHaveLength(4);
   expect(shapeOf("rules")).toEqual(shapeOf("schema"));
 });

@@ -38,7 +38,9 @@ describe.each(packages)("$name", ({ manifest, files, tarball }) => {
 
   it("the tarball contains the licence, the README and the build output, but no tests or declaration maps", () => {
     expect(files).toEqual(expect.arrayContaining(["LICENSE", "README.md", "package.json"]));
-    expect(files.filter((path) => /\.test\.|^test\/|^src\/|tsconfig|\.turbo|\.d\.ts\.map$/.test(path))).toEqual([]);
+    expect(
+      files.filter((path) => /\.test\.|^test\/|^src\/|^(?!examples\/).*tsconfig|\.turbo|\.d\.ts\.map$/.test(path)),
+    ).toEqual([]);
   });
 
   it("the tarball passes publint", async () => {

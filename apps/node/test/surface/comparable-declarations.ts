@@ -65,7 +65,12 @@ const COMPARED_BY_NAME = [...MADE_BY_LIBRARIES, "TotalsRow"];
 const GROWING_LISTS = [".FEATURES", ".REJECTION_CODES"];
 
 /** The exported limits that have been raised since a release. */
-const RAISED_LIMITS = [".MEMBERS_MAX", ".STATEMENTS_MAX"];
+const RAISED_LIMITS = [
+  ".MEMBERS_MAX",
+  ".STATEMENTS_MAX",
+  ".PROTOCOL_LIMITS.requestBytesMax",
+  ".PROTOCOL_LIMITS.partsMax",
+];
 
 /** The declarations of one file, for comparison with another version. */
 export class ComparableDeclarations {
@@ -125,6 +130,7 @@ export class ComparableDeclarations {
       }
       if (node.type === "VariableDeclarator" && RAISED_LIMITS.includes(place))
         edits.push({ ...node.span, text: `${node.id?.value}: number` });
+      if (node.type === "TsLiteralType" && RAISED_LIMITS.includes(place)) edits.push({ ...node.span, text: "number" });
       if (node.type === "TsLiteralType" && /^\.PROBLEMS\.\w+\.title$/.test(place))
         edits.push({ ...node.span, text: "string" });
       const { body = [], members = [], typeName } = node;
