@@ -29,6 +29,8 @@ export default {
   membersWithOwnFile: ["Class", "Interface"],
   hidePageHeader: true,
   hideBreadcrumbs: true,
+  // TypeDoc and VitePress number the anchors of names that differ only in case differently.
+  useHTMLAnchors: true,
   useCodeBlocks: true,
   useHTMLEncodedBrackets: true,
   sanitizeComments: true,
