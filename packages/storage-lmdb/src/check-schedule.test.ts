@@ -1,8 +1,9 @@
 import fs from "node:fs";
 import { join } from "node:path";
+import { keySuccessor } from "@concordat/storage";
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { readCheckState } from "./check-state.js";
-import { DAMAGED, keyOf, rowsOf, SampleDatabase } from "./testing/sample-database.js";
+import { DAMAGED, keyOf, rowsOf, SampleDatabase, scan } from "./testing/sample-database.js";
 import * as threadShare from "./thread-share.js";
 
 afterEach(() => {
@@ -95,6 +96,10 @@ describe("a read error", () => {
     const { database, store } = await withReadErrors("EIO", Number.POSITIVE_INFINITY);
     await expect(store.integrity.check()).rejects.toMatchObject(DAMAGED);
     await store.close();
-    expect(await database.salvage()).toEqual([{ from: expect.objectContaining({ length: keyOf(0).length }) }]);
+    const gaps = await database.salvage();
+    vi.restoreAllMocks();
+    const kept = await scan(await database.open());
+    expect(kept.length).toBeGreaterThan(200);
+    expect(gaps).toEqual([{ from: keySuccessor(keyOf(kept.length - 1)) }]);
   });
 });
