@@ -1,7 +1,11 @@
 // A bundler may load a package several times in one process. Each copy then has its own classes and module-level
 // variables, so anything that the copies must agree on is keyed by `Symbol.for`.
 
-/** Makes `instanceof type` true for the instances of every copy of the class. Subclasses do not inherit this. */
+/**
+ * Makes `instanceof type` true for the instances of every copy of the class. Subclasses do not inherit this.
+ *
+ * If the client uses the class, call this function after the declaration. React Native cannot compile a static block.
+ */
 export const brand = (type: { readonly prototype: object }, name: string): void => {
   const key = Symbol.for(`concordat.${name}`);
   Object.defineProperty(type.prototype, key, { value: true });

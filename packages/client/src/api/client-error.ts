@@ -23,10 +23,6 @@ export type ClientErrorCode =
  * library. Branch on `code`, because the wording of the message may change.
  */
 export class ClientError extends Error {
-  static {
-    brand(ClientError, "ClientError");
-  }
-
   override readonly name = "ClientError";
 
   constructor(
@@ -37,6 +33,8 @@ export class ClientError extends Error {
     super(message, options);
   }
 }
+
+brand(ClientError, "ClientError");
 
 export const closedError = (): ClientError =>
   new ClientError("closed", "The client is closed. Call openClient() to open it again.");
