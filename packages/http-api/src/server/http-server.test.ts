@@ -5,7 +5,8 @@ import { type HttpServer, listenHttp } from "./http-server.js";
 let server: HttpServer;
 
 beforeAll(async () => {
-  const fetch = (request: Request): Response => new Response(`${request.url.length}`);
+  const fetch = async (request: Request): Promise<Response> =>
+    new Response(request.url.endsWith("/copy") ? `[${await new Request(request).text()}]` : `${request.url.length}`);
   server = await listenHttp(fetch, { host: "127.0.0.1", port: 0 }, "bindaddress");
 });
 
@@ -89,4 +90,13 @@ describe("pipelined requests", () => {
     await expect(own.drain(2 ** 30)).resolves.toBeUndefined();
     await own.close();
   });
+});
+
+it.each([
+  ["no body", "DELETE", "\r\n", ""],
+  ["a body of known length", "POST", "Content-Length: 2\r\n\r\nhi", "hi"],
+  ["a chunked body", "POST", "Transfer-Encoding: chunked\r\n\r\n2\r\nhi\r\n0\r\n\r\n", "hi"],
+])("lets a handler copy a request with %s, as middleware does", async (_, method, rest, body) => {
+  const answer = await answerTo(`${method} /copy HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n${rest}`);
+  expect(answer).toMatchObject({ status: 200, body: expect.stringContaining(`[${body}]`) });
 });

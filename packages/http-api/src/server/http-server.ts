@@ -74,7 +74,7 @@ export const listenHttp = async (
   { ownsProcess = false, isBackground = false, prepare, ...limits }: Hosting & ServerLimits = {},
 ): Promise<HttpServer> => {
   const running = new RunningRequests();
-  const answer = getRequestListener(running.counting(fetch), {
+  const answer = getRequestListener(running.counting(ownsProcess ? fetch : withNativeRequests(fetch)), {
     errorHandler: toProblem,
     overrideGlobalObjects: ownsProcess,
   });
@@ -133,6 +133,15 @@ const REQUEST_OPTIONS = {
   // The host is validated later with the URL, so that a missing host produces a descriptive error.
   requireHostHeader: false,
 };
+
+/**
+ * Replaces the adapter's imitation of a request with a real one. The native `Request` constructor cannot copy the
+ * imitation, and middleware such as Hono's `bodyLimit` makes copies.
+ */
+const withNativeRequests =
+  (fetch: Fetch): Fetch =>
+  ({ url, method, headers, body, signal }, bindings) =>
+    fetch(new Request(url, { method, headers, body, signal, duplex: "half" }), bindings);
 
 const serverOf = (
   at: ListenAddress,
