@@ -103,7 +103,7 @@ const withoutHttp2 = {
 const onlyCommands = (words) => ({
   name: "only-commands",
   setup: ({ onResolve }) => {
-    onResolve({ filter: /^\.\/commands\// }, ({ path, kind }) => {
+    onResolve({ filter: /^\.\/(commands|compat)\// }, ({ path, kind }) => {
       const isAsked = kind !== "dynamic-import" || words.includes(path.replace(/^.*\/|\.js$/g, ""));
       return isAsked ? undefined : { path, external: true };
     });

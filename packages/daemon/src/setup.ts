@@ -1,7 +1,7 @@
 export { hostName } from "@concordat/cluster/files";
+export { takeRules } from "./compat/take-rules.js";
 export { initializeNode } from "./compose/initialize-node.js";
 export { writeNewClusterMark } from "./database/new-cluster-mark.js";
 export { renameOrigin } from "./files/rename-origin.js";
 export { takeBackups } from "./files/take-backups.js";
-export { takeRules } from "./files/take-rules.js";
 export { configRefusals } from "./reload/config-refusals.js";

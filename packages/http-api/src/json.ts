@@ -21,6 +21,7 @@ export {
   valueFromJson,
   valueToJson,
 } from "@concordat/json";
+export { filterPredicate } from "./compat/filter-predicate.js";
 export type { ConflictJson, ConflictPageJson, ConflictSideJson } from "./conflict/conflict-json.js";
 export { entryLines } from "./entry/entry-lines.js";
 export type { KindPageJson } from "./entry/kind-page.js";
@@ -28,7 +29,6 @@ export type { AttributeRulesJson, SchemaJson } from "./entry/schema-json.js";
 export type { Filter } from "./filter/filter.js";
 export { FilterError } from "./filter/filter-error.js";
 export { filterParameter } from "./filter/filter-parameter.js";
-export { filterPredicate } from "./filter/filter-predicate.js";
 export { parseFilter, parseSortKeys } from "./filter/parse-filter.js";
 export { certificateConditions, type KnownCertificates } from "./health/certificate-conditions.js";
 export type { Condition, Severity } from "./health/condition.js";

@@ -1,3 +1,4 @@
+export { noteReleasedWrite } from "./compat/released-write.js";
 export { printsOfColumn } from "./write/cells.js";
 export { derivedUuid } from "./write/derived-uuid.js";
 export { type ImportSummary, withNotes } from "./write/import-notes.js";
@@ -14,7 +15,6 @@ export { importRows } from "./write/import-rows.js";
 export { forgetImports, listImports } from "./write/import-runs.js";
 export { allPlaces, changesOf } from "./write/places.js";
 export { hashOf, textOf } from "./write/print.js";
-export { noteReleasedWrite } from "./write/released-write.js";
 export { RowSearch } from "./write/row-search.js";
 export { textsAmong } from "./write/typed-row.js";
 export { type UndoAnswer, undoImport } from "./write/undo-import.js";

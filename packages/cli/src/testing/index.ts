@@ -1,5 +1,7 @@
 export { planBytes, rowsOf, UnclearFile, unpacked } from "@concordat/import";
 export { runCommand } from "../command-line.js";
+export { importTexts, parseImportLine } from "../compat/released-readers.js";
+export { commandSummaries } from "../compat/summaries.js";
 export type { Examination } from "../doctor/examine.js";
 export type { Finding } from "../doctor/finding.js";
 export { FINDINGS } from "../doctor/finding-codes.js";
@@ -8,6 +10,4 @@ export { allCommands, commandTree, withoutHidden } from "../reference/command-tr
 export { commandsPage } from "../reference/commands-page.js";
 export { manPage } from "../reference/man-page.js";
 export { completionScript, SHELLS } from "../reference/shell-completion.js";
-export { commandSummaries } from "../reference/summaries.js";
 export { ERRORS_WITH_PAGE, errorPageOf } from "../terminal/error-page.js";
-export { importTexts, parseImportLine } from "./released-readers.js";

@@ -1,7 +1,7 @@
 import type { Attributes } from "@concordat/replica";
 import { describe, expect, it } from "vitest";
+import { parseFilter } from "../filter/parse-filter.js";
 import { filterPredicate } from "./filter-predicate.js";
-import { parseFilter } from "./parse-filter.js";
 
 const ENTRY: Attributes = {
   title: "hello",

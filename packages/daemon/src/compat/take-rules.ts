@@ -2,7 +2,7 @@ import { dirname, resolve } from "node:path";
 import { formatIssue, parseConfig, withAttributes } from "@concordat/config";
 import { systemAbilities } from "@concordat/storage/operating-system";
 import { CommandError } from "@concordat/system";
-import { editFile } from "./edit-file.js";
+import { editFile } from "../files/edit-file.js";
 
 /**
  * Replaces the `[attributes]` section of a `server.toml` with another node's schema. Throws a `CommandError` and

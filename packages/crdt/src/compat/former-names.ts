@@ -1,5 +1,5 @@
-import { combinedEntry } from "./combined-entry.js";
-import { differingRows } from "./parted-ruv.js";
+import { combinedEntry } from "../combined-entry.js";
+import { differingRows } from "../parted-ruv.js";
 
 /** @deprecated Use `combinedEntry`. */
 export const unitedEntry: typeof combinedEntry = combinedEntry;

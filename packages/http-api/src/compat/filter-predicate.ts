@@ -1,6 +1,6 @@
 import { type Attributes, conditionPredicate } from "@concordat/replica";
-import type { Filter } from "./filter.js";
-import { filterCondition } from "./filter-condition.js";
+import type { Filter } from "../filter/filter.js";
+import { filterCondition } from "../filter/filter-condition.js";
 
 /**
  * Compiles a filter to a predicate on attributes.

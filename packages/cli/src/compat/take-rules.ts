@@ -1,8 +1,8 @@
 import type { Command } from "@commander-js/extra-typings";
 import type { ReloadOutcome } from "@concordat/daemon";
 import { badConfiguration } from "@concordat/daemon/files";
+import { defineCommand } from "../commands/command-context.js";
 import { typedPartner } from "../terminal/usage-error.js";
-import { defineCommand } from "./command-context.js";
 
 export const addTakeRules = (program: Command): void => {
   const command = program
