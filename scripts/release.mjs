@@ -5,7 +5,7 @@
 // With `--trust`, the workflow of that GitHub repository is allowed to publish the packages that this release creates.
 // The script is safe to rerun after a failure, because it publishes only the versions that the registry lacks.
 import { execFileSync } from "node:child_process";
-import { readFileSync, writeFileSync } from "node:fs";
+import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
@@ -71,6 +71,12 @@ const nameRepository = () => {
   }
 };
 
+/** Removes the commands' V8 code caches, which load only on the exact Node.js version that built them. */
+const removeCodeCaches = () => {
+  for (const dist of ["packages/concordat/dist", "apps/node/dist"])
+    for (const name of readdirSync(join(root, dist))) if (name.includes(".cjs.v")) rmSync(join(root, dist, name));
+};
+
 /** Publishes the repository's root, which Changesets leaves out because it is not a workspace package. */
 const publishConcordat = () => {
   const release = `concordat@${rootVersion()}`;
@@ -111,6 +117,7 @@ if (pendingChangesets().length > 0) commitVersions();
 build("--filter=./packages/*");
 // The bundle embeds the commit hash, which the build cache does not track.
 build("--filter=@concordat/concordat", "--filter=@concordat/node", "--only", "--force");
+removeCodeCaches();
 
 if (trust) planTrust(newPackages());
 nameRepository();

@@ -42,20 +42,31 @@ it("finds the example programs and shell sessions in the manual", () => {
   expect(sessions.length).toBeGreaterThan(4);
 });
 
-it.each(["shops/shops.mjs", "tills/version-2.mjs", "task-board/server.mjs", "task-board/page/board.jsx"])(
-  "the installed package includes examples/%s",
-  (file) => expect(existsSync(join(project, "node_modules/concordat/examples", file))).toBe(true),
-);
+const installed = (...path: string[]): string => join(project, "node_modules/concordat", ...path);
+const installedFiles = (): string[] =>
+  readdirSync(installed(), { recursive: true, encoding: "utf8" }).filter((name) => !name.includes("node_modules"));
 
-it("every link in the installed manual leads to an installed file", () => {
-  const docs = join(project, "node_modules/concordat/docs");
-  const pages = readdirSync(docs, { recursive: true, encoding: "utf8" }).filter((name) => name.endsWith(".md"));
+it("the installed package includes the code of every example", async () => {
+  const { stdout } = await run("git", ["ls-files", "examples"], { cwd: new URL("../../..", import.meta.url) });
+  const code = stdout
+    .split("\n")
+    .filter((file) => /\.(m?jsx?|tsx?|html|css)$/.test(file) && !/\/test\/|\.config\./.test(file));
+  expect(code).toContain("examples/shops/shops.mjs");
+  expect(code.filter((file) => !existsSync(installed(file)))).toEqual([]);
+});
+
+it("the installed package has only its own changelog", () => {
+  expect(installedFiles().filter((name) => name.endsWith("CHANGELOG.md"))).toEqual(["CHANGELOG.md"]);
+});
+
+it("every link in the installed package leads to an installed file", () => {
+  const pages = installedFiles().filter((name) => name.endsWith(".md"));
   const broken = pages.flatMap((page) =>
-    [...readFileSync(join(docs, page), "utf8").matchAll(/\]\((?!https?:)([^)#\s]+)/g)]
-      .filter(([, link = ""]) => !existsSync(join(docs, dirname(page), link)))
+    [...readFileSync(installed(page), "utf8").matchAll(/\]\((?!https?:)([^)#\s]+)/g)]
+      .filter(([, link = ""]) => !existsSync(installed(dirname(page), link)))
       .map(([, link]) => `${page}: ${link}`),
   );
-  expect(pages).toContain("errors/README.md");
+  expect(pages).toContain("docs/errors/README.md");
   expect(broken).toEqual([]);
 });
 
