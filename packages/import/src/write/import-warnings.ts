@@ -3,7 +3,7 @@ import { parseUuid, type Replica, type Schema, type Uuid } from "@concordat/repl
 import { optionValue } from "@concordat/system";
 import { quoted } from "../cell/cell.js";
 import { parseTimestamp } from "../cell/timestamp.js";
-import type { ImportRow, ImportWarning } from "./import-request.js";
+import type { ImportRequest, ImportRow, ImportWarning } from "./import-request.js";
 
 /** The number of UUIDs to look up for each column. One UUID is not enough, because its entry may have been deleted. */
 export const PROBED_UUIDS_MAX = 10;
@@ -59,6 +59,14 @@ export class ImportWarnings {
     return [...this.#byTopic.values()];
   }
 }
+
+/** Returns whether a value is neither resolved by `--reference` nor part of an export, which has UUIDs already. */
+export const mayBeRawKey = (
+  { references }: ImportRequest,
+  { isDerived, isPart, base }: ImportRow,
+  name: string,
+): boolean =>
+  (isDerived || isPart) === true && base === undefined && !references?.some(({ column }) => column === name);
 
 /** Returns the UUID that a value, or the first element of an array, consists of. */
 export const uuidIn = (json: Json | undefined): Uuid | undefined => {

@@ -1,0 +1,197 @@
+import { attributesFromJson } from "@concordat/json";
+import { mergeKindOf, recoverDiscarded, type Uuid } from "@concordat/replica";
+import { isSpoilt } from "./cell-verdict.js";
+import { type Cell, filledColumns, nameOfCell, rowHashesOf } from "./cells.js";
+import { compareRow } from "./compare-row.js";
+import { counterEdits } from "./counter-edit.js";
+import { type EntryLife, hashOfAttribute, noteDifference } from "./entry-life.js";
+import type { ImportNotes } from "./import-notes.js";
+import type { DifferentValue, ImportedRows, ImportRequest, ImportRow, RowOutcome } from "./import-request.js";
+import { type ImportWarnings, mayBeRawKey } from "./import-warnings.js";
+import { changesType, typeOfValue } from "./known-columns.js";
+import { changesOf, isCounter, placesOf, WITHIN } from "./places.js";
+import { hashOf, textOf } from "./print.js";
+
+const EXAMPLES_MAX = 10;
+
+/**
+ * Matches the name of the file in which a rejoining node saves entries that were deleted on other nodes. Version 0.2.0
+ * included a `state` in each line, so the file name is the only way to distinguish this file from a file of discarded
+ * changes.
+ */
+const REMOVED_FILE = /(?:^|[\\/])removed-[^\\/]*$/;
+
+/** Collects the findings about one batch of rows. */
+export interface BatchReport {
+  readonly answer: ImportedRows & Required<Pick<ImportedRows, "scopes" | "misfits">>;
+  /** The index of the row that is being compared. */
+  readonly at: number | undefined;
+  readonly warnings: ImportWarnings;
+  /** Adds a warning about that row. */
+  readonly warn: (topic: string, message: string) => void;
+}
+
+/** Applies rows to the entries that they were matched with, and records each change so that it can be undone. */
+export class RowWriter {
+  /** The state of each entry before recovery. The recovered state is not visible until the transaction commits. */
+  readonly recovered = new Map<Uuid, EntryLife | undefined>();
+  readonly #written: Uuid[] = [];
+  /** The attributes of the last new entry, and their hashes. Most rows have the same attributes. */
+  #made = { names: [] as readonly string[], hashes: "" };
+
+  constructor(
+    private readonly request: ImportRequest,
+    private readonly report: BatchReport,
+  ) {}
+
+  /** Applies a row to the entry `uuid`. A dry run only returns the outcome. */
+  async write(notes: ImportNotes, uuid: Uuid, row: ImportRow): Promise<RowOutcome> {
+    const { report, request } = this;
+    const { answer } = report;
+    const { id, replaces, isPlan } = request;
+    if (notes.isBlank(uuid) || !(await notes.wasThere(uuid)))
+      return isPlan ? "created" : this.#put(notes, uuid, row, undefined);
+    const life = await notes.lifeOf(uuid, row.attributes);
+    const note = await notes.of(uuid, row.state && id);
+    const hasBase = row.isDerived || row.base !== undefined || row.since !== undefined;
+    if (life === undefined) {
+      const isDeleted = !note.isTakenBack;
+      if (isDeleted && hasBase && !replaces) return "deleted";
+      if (isPlan) return "created";
+      // The restored entry no longer contains the values from earlier imports, so clear the rows that those imports
+      // recorded.
+      Object.assign(note, { listed: [], wasDeleted: isDeleted || undefined });
+      return this.#put(notes, uuid, row, undefined);
+    }
+    const { key, isKeyRemembered } = answer;
+    const compared = compareRow(notes, { ...request, key, isKeyRemembered, warn: report.warn }, row, {
+      uuid,
+      life,
+      note,
+    });
+    if (compared.isUnlike) answer.unlike += 1;
+    answer.isEdited ||= compared.isEdited;
+    if (isPlan && row.isPart && !replaces) this.#noteChangedTypes(compared.taken);
+    for (const { name, here } of isPlan ? compared.taken : [])
+      if (mayBeRawKey(request, row, name)) report.warnings.observeValue(name, here, row.attributes[name]);
+    // A discarded state is merged, so its values do not replace the entry's values.
+    if (row.state === undefined) this.#show(answer.edits, compared.taken);
+    for (const cell of isPlan || request.isTrial ? compared.taken : [])
+      if (!isCounter(life.schema, cell.place))
+        answer.replacedHash = (answer.replacedHash ?? 0) + hashOf(uuid, cell.place, textOf(cell.here));
+    this.#show(answer.contested, compared.contested);
+    const by = { run: id, change: compared.writes.size > 0 ? notes.change : undefined };
+    if (compared.prints && !isPlan) notes.notePrints(note, by, compared.prints);
+    if (!isPlan) notes.noteEdits(note, by, compared.edits);
+    const isReplaced = !hasBase && !row.isPart && !row.isAddition;
+    const hasMore = isReplaced && (row.state ?? row.hiddenValues) !== undefined;
+    if (compared.writes.size === 0 && !hasMore)
+      return compared.kept.length + compared.contested.length > 0 ? "kept" : "same";
+    answer.isEdited ||= hasMore;
+    if (isPlan) return "changed";
+    if (isReplaced) return this.#put(notes, uuid, row, life);
+    await notes.transaction.modify(uuid, changesOf(life.schema, compared.writes));
+    return this.#noteChange(notes, uuid, life);
+  }
+
+  /** Records the changes of the recovered entries, after their transaction has committed. */
+  async noteRecovered(notes: ImportNotes): Promise<void> {
+    for (const [uuid, before] of this.recovered) {
+      await this.#noteChange(notes, uuid, before);
+      // Recovered changes do not appear in the version vector, so detach the notes from their change IDs.
+      const note = await notes.of(uuid);
+      note.counted = note.counted.map((one) => (one.run === this.request.id ? { ...one, change: undefined } : one));
+    }
+    this.noteRun(notes);
+  }
+
+  /** Records the import, with the entries that were written since the last call. */
+  noteRun(notes: ImportNotes): void {
+    const { id, file, line } = this.request;
+    if (this.#written.length > 0) notes.noteRun({ id, file, line, wroteAt: notes.now }, this.#written.splice(0));
+  }
+
+  /** Writes the whole entry. */
+  async #put(notes: ImportNotes, uuid: Uuid, row: ImportRow, before: EntryLife | undefined): Promise<RowOutcome> {
+    const { transaction } = notes;
+    const { state, hiddenValues, exported = false } = row;
+    if (state !== undefined) {
+      const isRecovered = (await recoverDiscarded(transaction, state)) === "recovered";
+      if (isRecovered || before || !row.isLive) {
+        this.recovered.set(uuid, before);
+        return isRecovered ? (before ? "changed" : "created") : "same";
+      }
+      // A deletion supersedes everything in the row's `state`, so the entry can be restored only by writing the row's
+      // attributes.
+      if (!(await this.#overridesDeletion(notes, uuid))) return "deleted";
+    }
+    const attributes = row.isPart || row.isDerived ? filledColumns(row.attributes, row.isPart) : row.attributes;
+    const hidden = hiddenValues && attributesFromJson(hiddenValues, "/hiddenValues");
+    await transaction.put(uuid, attributesFromJson(attributes, "/attributes"), {
+      hiddenValues: hidden,
+      exported,
+      again: true,
+    });
+    if (before) return this.#noteChange(notes, uuid, before);
+    // This is equivalent to `noteDifference`, but avoids reading the new entry.
+    const note = await notes.of(uuid);
+    const run = this.request.id;
+    const life = notes.change;
+    const schema = notes.rules.of(attributes);
+    note.makers[life] = run;
+    const made: string[] = [];
+    for (const name of Object.keys(attributes)) {
+      const [json, merge] = [attributes[name], mergeKindOf(schema, name)];
+      if (merge === "counter") note.counted.push({ run, name, by: Number(json), life });
+      else if (placesOf(merge, name, json).length > 0) made.push(name);
+    }
+    if (made.length !== this.#made.names.length || made.some((name, at) => name !== this.#made.names[at]))
+      this.#made = { names: made, hashes: made.map((name) => hashOfAttribute(name)).join(" ") };
+    note.made = this.#made.hashes;
+    if (row.isDerived) notes.notePrints(note, { run }, rowHashesOf(schema, uuid, row));
+    if (row.base !== undefined) notes.noteEdits(note, { run }, counterEdits(schema, row));
+    note.isTakenBack = undefined;
+    this.#written.push(uuid);
+    return "created";
+  }
+
+  /** Returns whether a row with a `state` should restore its entry even though the entry was deleted. */
+  async #overridesDeletion(notes: ImportNotes, uuid: Uuid): Promise<boolean> {
+    if (this.request.replaces) return true;
+    if (!REMOVED_FILE.test(this.request.file)) return false;
+    // A rejoin removes entries without leaving tombstones, so a tombstone means that the entry was restored and then
+    // deleted again.
+    return (await notes.transaction.lookup(uuid)).kind === "absent" || (await notes.of(uuid)).isTakenBack === true;
+  }
+
+  async #noteChange(notes: ImportNotes, uuid: Uuid, before: EntryLife | undefined): Promise<RowOutcome> {
+    const after = await notes.lifeOf(uuid);
+    const note = await notes.of(uuid);
+    if (after === undefined || !noteDifference(this.request.id, note, before, after)) return "same";
+    note.isTakenBack = undefined;
+    this.#written.push(uuid);
+    return "changed";
+  }
+
+  #noteChangedTypes(cells: readonly Cell[]): void {
+    const { misfits } = this.report.answer;
+    for (const cell of cells) {
+      const { name, here, file = null } = cell;
+      const type = typeOfValue(here);
+      if (!changesType(type, file) || this.request.texts?.includes(name)) continue;
+      const column = nameOfCell(cell).replaceAll(WITHIN, ".");
+      if (!misfits.some((one) => one.column === column)) misfits.push({ column, type, value: file });
+    }
+  }
+
+  #show(examples: DifferentValue[], cells: readonly Cell[]): void {
+    for (const cell of cells.slice(0, EXAMPLES_MAX - examples.length)) {
+      const { here = null, file = null } = cell;
+      // Leave the set element out of the name, because the example already displays the element as its value.
+      const name = nameOfCell(cell)
+        .replace(`${WITHIN}${JSON.stringify(here ?? file)}`, "")
+        .replaceAll(WITHIN, ".");
+      examples.push({ operation: this.report.at ?? 0, name, here, file, isSpoilt: isSpoilt(cell) || undefined });
+    }
+  }
+}
