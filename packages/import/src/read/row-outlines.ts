@@ -8,13 +8,13 @@ export type PostRows = (texts: readonly string[], areOutlines?: true) => Promise
 
 /**
  * Returns whether the node can tell from a row's UUID that the row is new. Rows without a UUID are matched by their
- * values, and the types of CSV cells are checked even in new rows.
+ * values, and the cells of an exported CSV row show whether the export was edited.
  */
 export const mayOutline = (row: Row, { isPlan, isTrial, references, timeZone }: Partial<ImportRequest>): boolean =>
   isPlan === true &&
   !(isTrial || references || timeZone) &&
   row.uuid !== undefined &&
-  !(row.isPart || row.isAddition || row.base || row.state || row.hiddenValues);
+  !(row.isAddition || row.base || row.state || row.hiddenValues);
 
 /**
  * Shortens the comparing pass for new rows. The outline of a row has its UUID, the values that the node checks in a new
@@ -40,17 +40,18 @@ export class RowOutlines {
     return answer;
   }
 
-  #outline({ attributes, since, uuid }: Row): string {
+  #outline({ attributes, isPart, since, uuid }: Row): string {
     const kind = typeof attributes.kind === "string" ? attributes.kind : undefined;
     const sentNames = this.#sentNamesByKind.get(kind) ?? new Set();
     if (this.#sentNamesByKind.size < REMEMBERED_MAX) this.#sentNamesByKind.set(kind, sentNames);
     const kept: [string, Json | undefined][] = [];
     for (const name of Object.keys(attributes)) {
-      if (sentNames.has(name)) continue;
+      // The node checks nothing about an empty cell, not even the spelling of its column.
+      if (sentNames.has(name) || attributes[name] === null) continue;
       kept.push([name, attributes[name]]);
       if (!this.#checked?.includes(name) && sentNames.size < REMEMBERED_MAX) sentNames.add(name);
     }
-    return JSON.stringify({ uuid, attributes: Object.fromEntries(kept), since });
+    return JSON.stringify({ uuid, attributes: Object.fromEntries(kept), isPart, since });
   }
 }
 
