@@ -3,6 +3,7 @@ import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
 import { readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { faultyStorage, type Storage } from "@concordat/storage";
 import { expect, it, onTestFinished } from "vitest";
 import { freePort } from "./testing/free-port.js";
 import { DIST, loadCopy } from "./testing/package-copy.js";
@@ -23,10 +24,10 @@ interface Outcome {
   readonly stderr: string;
 }
 
-const startApplication = async (name = "data") => {
+const startApplication = async (name = "data", storage: (directory: string) => Storage = library.lmdbStorage) => {
   const cwd = temporaryFolder();
   const directory = join(cwd, name);
-  const getDb = library.sharedReplica({ directory, kinds, history: true });
+  const getDb = library.sharedReplica({ directory, kinds, history: true, storage });
   onTestFinished(getDb.close);
   const db = await getDb();
   await db.kinds.note.create({ title: "First" });
@@ -70,6 +71,25 @@ it("restores a backup through a private socket with a long path, and saves the d
   expect(await db.kinds.note.count()).toBe(1);
   const saved = readdirSync(directory).find((name) => name.startsWith("discarded-"));
   expect(readFileSync(join(directory, String(saved)), "utf8")).toContain("Later");
+});
+
+it("reports a full disk until a write succeeds again", async () => {
+  let isFull = false;
+  const { attempt, db, run } = await startApplication("data", (directory) =>
+    faultyStorage(library.lmdbStorage(directory), ({ operation }) =>
+      isFull && operation === "commit" ? { kind: "error", code: "store_full" } : undefined,
+    ),
+  );
+  // The condition also ends when another process frees disk space, so each attempt makes a write fail again.
+  const statusAfterWrite = async (): Promise<string> => {
+    await expect(db.kinds.note.create({ title: "Second" })).rejects.toMatchObject({ code: "store_full" });
+    return (await attempt("status --json")).stdout;
+  };
+  isFull = true;
+  await expect.poll(statusAfterWrite).toContain('"disk-full"');
+  isFull = false;
+  await db.kinds.note.create({ title: "Large".repeat(1_000) });
+  expect(await run("status --json")).not.toContain('"disk-full"');
 });
 
 it("rejects the commands that need a daemon", async () => {

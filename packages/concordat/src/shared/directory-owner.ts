@@ -102,7 +102,7 @@ export class DirectoryOwner {
       : undefined;
     const onDiscard = rest.onDiscard ?? admin?.onDiscard;
     const replica = await this.#retryWhileLocked(
-      () => openReplica({ ...rest, onDiscard, storage: storage(directory) }),
+      () => openReplica({ ...rest, onDiscard, storage: admin ? admin.watch(storage(directory)) : storage(directory) }),
       lockTimeoutMs,
     );
     this.#latest = replica;

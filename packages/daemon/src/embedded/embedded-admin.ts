@@ -6,10 +6,13 @@ import type { HttpServer } from "@concordat/http-api/server";
 import type { Log, Replica, ReplicaOptions } from "@concordat/replica";
 import { internalsOf } from "@concordat/replica/internal";
 import { messageOf, onAbort } from "@concordat/replica/portable";
+import type { Storage } from "@concordat/storage";
 import { systemAbilities } from "@concordat/storage/operating-system";
 import { socketAddress } from "@concordat/system/internal";
 import { DiscardedFiles } from "../database/discarded-files.js";
+import { DiskSpace } from "../database/disk-space.js";
 import { keepDiscarded } from "../database/keep-discarded.js";
+import { timedStorage } from "../database/timed-storage.js";
 import { freeAdminSocket, listenOnAdminSocket } from "../listeners/admin-socket.js";
 
 type Fetch = Parameters<typeof listenOnAdminSocket>[0];
@@ -18,6 +21,8 @@ type Fetch = Parameters<typeof listenOnAdminSocket>[0];
 export interface EmbeddedAdmin {
   /** Saves the entries that a restore or a refresh discards, as the commands promise. */
   readonly onDiscard: ReplicaOptions["onDiscard"];
+  /** Wraps the storage of the replica, so that the status reports a full disk. */
+  watch(storage: Storage): Storage;
   /** Serves the admin socket until the replica closes, without keeping the process alive. It never rejects. */
   listen(replica: Replica): Promise<void>;
 }
@@ -25,6 +30,7 @@ export interface EmbeddedAdmin {
 /** Prepares the admin socket in the data directory of an application. */
 export const prepareAdmin = async (directory: string, log: Log): Promise<EmbeddedAdmin> => {
   const discardedFiles = await DiscardedFiles.in(directory);
+  const room = new DiskSpace(directory, () => performance.now());
   const path = join(directory, "concordat.sock");
   const warn = (error: unknown): void =>
     log.warn("admin_unavailable", `Commands cannot reach this application. ${messageOf(error)}`, { path });
@@ -35,7 +41,7 @@ export const prepareAdmin = async (directory: string, log: Log): Promise<Embedde
     const server = await listenPrivately(path, async (request, bindings) => {
       // Most processes never receive a command, and the routes take several megabytes.
       api ??= import("./embedded-api.js").then(({ createEmbeddedApi }) =>
-        createEmbeddedApi({ replica, directory, discardedFiles, log }),
+        createEmbeddedApi({ replica, directory, discardedFiles, room, log }),
       );
       return (await api)(request, bindings);
     });
@@ -51,6 +57,11 @@ export const prepareAdmin = async (directory: string, log: Log): Promise<Embedde
   };
   return {
     onDiscard: keepDiscarded(discardedFiles, loggerOfPort(log)),
+    // `openReplica` explains what is wrong with anything that is not a storage.
+    watch: (storage) =>
+      typeof storage?.openStore === "function"
+        ? timedStorage(storage, (_, error, batch) => batch && room.note(batch, error))
+        : storage,
     listen: (replica) => listen(replica).catch(warn),
   };
 };

@@ -11,18 +11,20 @@ import { siteJson } from "../admin/site-json.js";
 import { StopRequests } from "../admin/stop-requests.js";
 import { BackupRecord } from "../database/backup-record.js";
 import type { DiscardedFiles } from "../database/discarded-files.js";
+import type { DiskSpace } from "../database/disk-space.js";
 import { identityBackupOptions } from "../database/identity-files.js";
 import { ScheduledBackups } from "../database/scheduled-backups.js";
 import { keepImports } from "../imports/keep-imports.js";
 import { localActor } from "../listeners/local-actor.js";
 import { TokenDirectory } from "../token/token-directory.js";
 import { VERSION } from "../version.js";
-import { rewordForApplication } from "./application-remedy.js";
+import { rewordConfiguration, rewordForApplication } from "./application-remedy.js";
 
 interface EmbeddedNode {
   readonly replica: Replica;
   readonly directory: string;
   readonly discardedFiles: DiscardedFiles;
+  readonly room: DiskSpace;
   readonly log: Log;
 }
 
@@ -92,7 +94,7 @@ const reject = (): never => {
   );
 };
 
-const readStatus = ({ directory, discardedFiles, replica }: EmbeddedNode, detail?: StatusDetail): NodeStatus => {
+const readStatus = ({ directory, discardedFiles, replica, room }: EmbeddedNode, detail?: StatusDetail): NodeStatus => {
   const { certificates, membership, refused = { list: () => [] } } = findServedNode(replica)?.network ?? {};
   const node = {
     origin: membership?.origin,
@@ -100,8 +102,7 @@ const readStatus = ({ directory, discardedFiles, replica }: EmbeddedNode, detail
     version: VERSION,
     file: directory,
     thresholds: DEFAULT_THRESHOLDS,
-    // The application's own writes report a full disk, and `doctor` measures the free space.
-    room: { isFull: false },
+    room,
     certificates,
     membership,
     discardedFiles,
@@ -113,5 +114,9 @@ const readStatus = ({ directory, discardedFiles, replica }: EmbeddedNode, detail
     return remedies ? { ...problem, remedies, remedy: remedyText(remedies, directory) } : problem;
   };
   const status = nodeStatus({ replica, refused, node }, detail);
-  return { ...status, conditions: (status.conditions ?? []).map(reword), partners: status.partners.map(reword) };
+  const conditions = (status.conditions ?? []).map((one) => ({
+    ...reword(one),
+    message: rewordConfiguration(one.message),
+  }));
+  return { ...status, conditions, partners: status.partners.map(reword) };
 };
