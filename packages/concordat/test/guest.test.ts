@@ -54,6 +54,16 @@ it("changes no global, and leaves no listener behind", async () => {
   expect(changed).toEqual(["Symbol(concordat.registry)", "__lmdb_envs__", "__lmdb_read_callback"]);
 });
 
+it("@concordat/identity alone keeps the crypto engine that the application has given PKI.js", async () => {
+  const engine = await outputOf(`
+    globalThis[process.pid] = { pkijs: { engine: { name: "hardware" } } };
+    const { createIdentity } = await import("@concordat/identity");
+    createIdentity({ origin: "repl://localhost:8444", nowMs: Date.now() });
+    console.log(JSON.stringify(globalThis[process.pid].pkijs.engine.name));
+  `);
+  expect(engine).toBe("hardware");
+});
+
 it("asks for a restart after other code has loaded lmdb again, and keeps the database in service", async () => {
   const folder = temporaryFolder();
   const codes = await outputOf(
