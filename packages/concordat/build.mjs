@@ -62,6 +62,8 @@ const bundleClient = async () => {
     platform: "browser",
     target: "es2022",
     external: ["react"],
+    // Otherwise, each parameter property is emitted twice: as an empty field, and as an assignment.
+    tsconfigRaw: { compilerOptions: { useDefineForClassFields: false } },
     // The shared code has fast paths for Node.js, which must not pick up an application's polyfill.
     define: { "globalThis.Buffer": "undefined" },
     logLevel: "warning",

@@ -27,7 +27,6 @@ export type {
 } from "./api/entry.js";
 /** @internal */
 export {
-  declaresFiles,
   type EntryAttribute,
   type EntryKind,
   type EntryKinds,
@@ -37,8 +36,6 @@ export {
   type KnownKindRules,
   kindNamed,
 } from "./api/entry-kinds.js";
-/** @internal */
-export { FILE_BYTES_MAX, type FileDescriptor, type StoredFile } from "./api/file-value.js";
 /** @internal */
 export { storedValue } from "./api/given-value.js";
 /** @internal */

@@ -6,7 +6,7 @@ import type { KeyRange, Operation } from "./store.js";
  * only 40 bytes as a string.
  */
 export class PackedTree {
-  static readonly empty = new PackedTree(OrderedTree.emptyOfTexts);
+  static readonly empty = /* @__PURE__ */ new PackedTree(OrderedTree.emptyOfTexts);
 
   private constructor(private readonly tree: OrderedTree<string, Bytes>) {}
 

@@ -1,15 +1,13 @@
 import {
   type EntryKind,
   type EntryKinds,
-  FILE_BYTES_MAX,
-  type FileDescriptor,
   kindView,
-  Mutex,
   ReplicaError,
   type Uuid,
   uuidArgument,
   type Value,
 } from "@concordat/replica/portable";
+import { FILE_BYTES_MAX, type FileDescriptor, PlainMutex } from "@concordat/replica/portable/internal";
 import { ClientError } from "../api/client-error.js";
 import { FILE_LABEL_LENGTH_MAX, OPAQUE_TYPE, servedTypeOf } from "../api/file-messages.js";
 import { sha256 as portableSha256 } from "../api/sha256.js";
@@ -34,7 +32,7 @@ export const acceptDescriptors = (kinds: EntryKinds): EntryKinds => {
 /** Implements `putFile`, `getFile` and `deleteFile`. */
 export class FileCalls {
   /** Downloads of the same file use the same lane, so the later ones find the file in the store. */
-  readonly #lanes = Array.from({ length: DOWNLOADS_MAX }, () => new Mutex());
+  readonly #lanes = Array.from({ length: DOWNLOADS_MAX }, () => new PlainMutex());
 
   constructor(
     private readonly context: Pick<UploadContext, "clock" | "route" | "store" | "visible">,
@@ -68,7 +66,7 @@ export class FileCalls {
     const { sha256, size, type } = descriptor;
     const file = { sha256, size, uuid: uuidArgument(uuid), stored };
     const read = () => this.context.store.read(file).then((bytes) => bytes && blobOf(bytes, type));
-    const lane = this.#lanes[sha256.charCodeAt(0) % DOWNLOADS_MAX] as Mutex;
+    const lane = this.#lanes[sha256.charCodeAt(0) % DOWNLOADS_MAX] as PlainMutex;
     return (await read()) ?? lane.run(async () => (await read()) ?? this.#download(file, type));
   }
 

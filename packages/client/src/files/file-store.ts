@@ -1,4 +1,5 @@
-import { base64Of, bytesOfBase64, type EntryKinds, Mutex, type Uuid } from "@concordat/replica/portable";
+import { base64Of, bytesOfBase64, type EntryKinds, type Uuid } from "@concordat/replica/portable";
+import { PlainMutex } from "@concordat/replica/portable/internal";
 import type { ClientPorts } from "../api/client.js";
 import { asClientError, closedError } from "../api/client-error.js";
 import type { ClientStore } from "../api/client-storage.js";
@@ -33,7 +34,7 @@ export interface FileStoreContext {
 
 /** Keeps the bytes of files in a store of their own, which is only ever read by key. */
 export class FileStore {
-  readonly #mutex = new Mutex();
+  readonly #mutex = new PlainMutex();
   #store: Promise<ClientStore> | undefined;
   #isClosed = false;
   /** The files that this tab has used since it last wrote the index, by hash. */

@@ -1,4 +1,5 @@
-import { AbortScope, CommitSignal, type MemoryEntries, Mutex } from "@concordat/replica/portable";
+import { AbortScope, CommitSignal, type MemoryEntries } from "@concordat/replica/portable";
+import { PlainMutex } from "@concordat/replica/portable/internal";
 import type { ClientPorts } from "../api/client.js";
 import { asClientError, type ClientError } from "../api/client-error.js";
 import type { FileAnswer } from "../api/file-messages.js";
@@ -37,7 +38,7 @@ type RowUpdates = (readonly [string, unknown])[];
 export class UploadQueue {
   /** Why the last attempt has failed. */
   problem: ClientError | undefined;
-  readonly #mutex = new Mutex();
+  readonly #mutex = new PlainMutex();
   readonly #changed = new CommitSignal();
   #pausing = new AbortScope([]);
 

@@ -1,4 +1,5 @@
-import { Mutex, messageOf } from "@concordat/replica/portable";
+import { messageOf } from "@concordat/replica/portable";
+import { PlainMutex } from "@concordat/replica/portable/internal";
 import { ClientError, closedError } from "../api/client-error.js";
 import type { ClientStore } from "../api/client-storage.js";
 
@@ -29,7 +30,7 @@ const JOURNAL_KEYS_MAX = 128;
  */
 export class SharedRows {
   readonly #rows = new Map<string, unknown>();
-  readonly #mutex = new Mutex();
+  readonly #mutex = new PlainMutex();
   #revision: string | undefined;
   #isClosed = false;
 

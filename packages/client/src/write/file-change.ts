@@ -1,4 +1,5 @@
-import type { EntryKinds, FileDescriptor, Uuid } from "@concordat/replica/portable";
+import type { EntryKinds, Uuid } from "@concordat/replica/portable";
+import type { FileDescriptor } from "@concordat/replica/portable/internal";
 import type { Operation } from "../api/messages.js";
 import type { Upload } from "../local/stored-rows.js";
 

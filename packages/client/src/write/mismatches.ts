@@ -1,9 +1,9 @@
 import type { Json } from "@concordat/json/portable";
 import type { Attributes, EntryAttribute, EntryKinds, MemoryEntries, Uuid, Value } from "@concordat/replica/portable";
 import type { Mismatch } from "../api/client.js";
+import { decodeValue } from "../api/decode-value.js";
 import type { Operation, ValueChange } from "../api/messages.js";
 import { digestOf, isDigest } from "../api/value-digest.js";
-import { decodeValue } from "../local/prediction.js";
 import { storedValueOf } from "./draft.js";
 import { isSameValue, memberOf } from "./value-change.js";
 

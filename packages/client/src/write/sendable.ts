@@ -1,8 +1,8 @@
 import { type Json, mapMembers } from "@concordat/json/portable";
 import { ClientError } from "../api/client-error.js";
+import { decodeValue } from "../api/decode-value.js";
 import { type Operation, PROTOCOL_LIMITS, type ValueChange } from "../api/messages.js";
 import { digestOf } from "../api/value-digest.js";
-import { decodeValue } from "../local/prediction.js";
 
 /** A value with less JSON than this is hardly longer than its digest. */
 const DIGESTED_LENGTH_MIN = 100;

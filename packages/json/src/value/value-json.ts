@@ -1,5 +1,6 @@
 import type { Value } from "@concordat/crdt";
 import { base64Of, bytesOfBase64 } from "@concordat/replica/portable";
+import { setOwn } from "@concordat/replica/portable/internal";
 import { isJsonObject, type Json, type JsonObject } from "./json.js";
 import { pointerTo } from "./json-pointer.js";
 
@@ -141,10 +142,6 @@ export const mapMembers = <From, To>(
   map: (member: From, name: string) => To,
 ): Record<string, To> => {
   const mapped: Record<string, To> = {};
-  for (const name of Object.keys(object)) {
-    const value = map(object[name] as From, name);
-    if (name !== "__proto__") mapped[name] = value;
-    else Object.defineProperty(mapped, name, { value, enumerable: true, configurable: true, writable: true });
-  }
+  for (const name of Object.keys(object)) setOwn(mapped, name, map(object[name] as From, name));
   return mapped;
 };

@@ -65,7 +65,7 @@ const setOwn = (object: Record<string, Value>, key: string, value: Value): void 
 };
 
 /** Copying a number to this view is faster than creating a view of its bytes. */
-const view = new DataView(new ArrayBuffer(8));
+const view = /* @__PURE__ */ new DataView(/* @__PURE__ */ new ArrayBuffer(8));
 
 const readWideNumber = (reader: WireReader, token: number): number | bigint => {
   const { at, bytes } = reader;

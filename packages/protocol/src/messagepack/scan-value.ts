@@ -19,7 +19,7 @@ const keyEnd: number[] = [];
 const NO_KEY_YET = -1;
 const IS_ARRAY = -2;
 
-const float = new DataView(new ArrayBuffer(8));
+const float = /* @__PURE__ */ new DataView(/* @__PURE__ */ new ArrayBuffer(8));
 
 /**
  * Checks that one value is valid and canonically encoded, without decoding, allocation or recursion. Throws `Malformed`

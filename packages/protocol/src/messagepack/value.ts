@@ -1,5 +1,5 @@
 import type { Value, ValueBytes } from "@concordat/crdt";
-import { DEFAULT_LIMITS } from "../limits.js";
+import { DEPTH_MAX } from "../limits.js";
 import { type ByteWriter, writtenBytes } from "./byte-writer.js";
 import { malformed, shapeError } from "./malformed.js";
 import { NULL_BYTES, takeValue } from "./read-value.js";
@@ -26,7 +26,7 @@ import { WireReader } from "./wire-reader.js";
  * console.log(decodeValue(bytes)); // { tags: [ 'new' ], title: 'Hello' }
  * ```
  */
-export const encodeValue = (value: Value, where = "value", depthMax: number = DEFAULT_LIMITS.depthMax): ValueBytes => {
+export const encodeValue = (value: Value, where = "value", depthMax: number = DEPTH_MAX): ValueBytes => {
   const encoder = new ValueEncoder(depthMax);
   try {
     return writtenBytes((writer) => encoder.write(writer, value, 0));
@@ -41,7 +41,7 @@ export const encodeValue = (value: Value, where = "value", depthMax: number = DE
  *
  * @throws ProtocolError `shape` unless `bytes` are the canonical encoding of a value.
  */
-export const decodeValue = (bytes: Uint8Array, depthMax: number = DEFAULT_LIMITS.depthMax): Value => {
+export const decodeValue = (bytes: Uint8Array, depthMax: number = DEPTH_MAX): Value => {
   try {
     const scanner = new WireReader(bytes);
     scanValue(scanner, depthMax);

@@ -12,7 +12,7 @@ import type {
 } from "../api/history.js";
 import type { LiveResult, QueryPlan, Where } from "../api/query.js";
 import { asksForPast, HistoryReads } from "../history/read/history-reads.js";
-import { KindReader } from "../query/kind-reader.js";
+import { IndexedKindReader } from "../query/indexed-kind-reader.js";
 import type { KindQueryOptions } from "../query/parsed-query.js";
 import type { Queries } from "../query/queries.js";
 import type { TotalsOptions, TotalsRow } from "../query/totals-query.js";
@@ -21,7 +21,7 @@ import { writeInBatches } from "../transaction/batched-write.js";
 import type { ApplicationTransaction, EntryKindWriter } from "../transaction/kind-writer.js";
 
 /** Implements `replica.kinds.NAME`. Each write runs in its own transaction. */
-export class KindCalls extends KindReader<Queries> {
+export class KindCalls extends IndexedKindReader<Queries> {
   constructor(
     kind: EntryKind,
     queries: Queries,

@@ -9,6 +9,7 @@ import type { Database } from "../database/database.js";
 import { AbortScope, endedByReturn } from "../runtime/abort-scope.js";
 import { CommitSignal } from "../runtime/commit-signal.js";
 import { listedView } from "../view/kind-view.js";
+import { GroupTree } from "./group-totals.js";
 import { expectLiveQuery, LiveWindow, resultAfter } from "./live-query.js";
 import { isSame } from "./live-totals.js";
 import { type Match, type MatchPage, pageOfMatches } from "./match-page.js";
@@ -98,7 +99,7 @@ export class MemorySource extends QuerySource {
     return this.#follow(totals.query, watch, signals, async () => {
       const before = told;
       const { all } = await this.resolving(totals.query, (_, query) =>
-        this.scan(query, [], () => totals.createTotals()),
+        this.scan(query, [], () => new GroupTree(totals.attribute, totals.by)),
       );
       told = totals.rowsOf(all);
       return before && isSame(before, told) ? undefined : told;

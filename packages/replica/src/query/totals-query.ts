@@ -5,7 +5,7 @@ import { withDates } from "../api/given-value.js";
 import { isRecord } from "../api/is-record.js";
 import { ReplicaError } from "../api/replica-error.js";
 import { expectPeriod, type Period, periodNamer } from "./calendar-period.js";
-import { compareGroups, expectExactSum, type Group, type Grouping, GroupTotals } from "./group-totals.js";
+import { compareGroups, expectExactSum, type Group, type Grouping } from "./group-totals.js";
 import { expectAttributes, type KindQueryOptions, type ParsedQuery, parseQuery } from "./parsed-query.js";
 
 type GivenGrouping = string | { readonly attribute: string; readonly per: Period; readonly timeZone?: string };
@@ -48,10 +48,6 @@ export class TotalsQuery {
     this.names = of === undefined ? grouped : [...grouped, of];
     expectAttributes(kind, this.names);
     this.query = parseQuery({ where, search, searchIn }, kind.schema, kind);
-  }
-
-  createTotals(): GroupTotals {
-    return new GroupTotals(this.attribute, this.by);
   }
 
   /**

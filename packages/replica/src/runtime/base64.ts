@@ -1,3 +1,5 @@
+import { elementKey } from "@concordat/crdt";
+
 /**
  * In Node.js, `Buffer` is many times faster than `btoa` and `atob`. Browsers have no `Buffer`, or a polyfill that lacks
  * the URL-safe form.
@@ -7,7 +9,8 @@ const NodeBuffer = globalThis.Buffer?.isEncoding("base64url") ? globalThis.Buffe
 /** Encodes bytes in base64. The URL-safe form has no padding. */
 export const base64Of = (bytes: Uint8Array, form: "base64" | "base64url" = "base64"): string => {
   if (NodeBuffer) return NodeBuffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString(form);
-  const text = btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(""));
+  // The key of an element has one character for each byte, as `btoa` expects.
+  const text = btoa(elementKey(bytes));
   return form === "base64" ? text : text.replaceAll("+", "-").replaceAll("/", "_").replaceAll("=", "");
 };
 

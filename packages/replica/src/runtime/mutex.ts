@@ -1,22 +1,27 @@
 import { ReplicaError } from "../api/replica-error.js";
 
-/**
- * A first-in, first-out mutex. It is mainly used as the replica's write lock. Ordinary reads do not acquire that lock.
- */
-export class Mutex {
-  isTransacting = false;
+/** A first-in, first-out mutex. */
+export class PlainMutex {
   #last: Promise<unknown> = Promise.resolve();
 
-  /**
-   * Runs `work` after all earlier calls have finished. An error in `work` does not affect other callers. The call
-   * rejects immediately if waiting would deadlock.
-   */
+  /** Runs `work` after all earlier calls have finished. An error in `work` does not affect other callers. */
   run<T>(work: () => Promise<T>): Promise<T> {
-    const deadlock = this.deadlock();
-    if (deadlock) return Promise.reject(deadlock);
     const mine = this.#last.then(work);
     this.#last = mine.catch(() => undefined);
     return mine;
+  }
+}
+
+/**
+ * A mutex that rejects a call immediately if waiting would deadlock. It is mainly used as the replica's write lock.
+ * Ordinary reads do not acquire that lock.
+ */
+export class Mutex extends PlainMutex {
+  isTransacting = false;
+
+  override run<T>(work: () => Promise<T>): Promise<T> {
+    const deadlock = this.deadlock();
+    return deadlock ? Promise.reject(deadlock) : super.run(work);
   }
 
   /** Returns an error if the caller is inside the transaction that holds the lock, and would therefore wait forever. */

@@ -1,5 +1,5 @@
 import { FILE_LABEL_LENGTH_MAX, OPAQUE_TYPE, servedTypeOf } from "@concordat/client/internal";
-import type { StoredFile } from "@concordat/replica/portable";
+import type { StoredFile } from "@concordat/replica/portable/internal";
 import { descriptorOf } from "../parts/file-descriptor.js";
 
 export interface FileResponse {

@@ -6,11 +6,10 @@ import {
   acceptedOf,
   type EntryAttribute,
   type EntryKind,
-  FILE_BYTES_MAX,
   KIND,
   kindNamed,
-  type StoredFile,
 } from "@concordat/replica/portable";
+import { FILE_BYTES_MAX, type StoredFile } from "@concordat/replica/portable/internal";
 import { streamOf } from "../parts/encode-response.js";
 import { CHUNK_BYTES } from "../parts/entry-texts.js";
 import { descriptorOf } from "../parts/file-descriptor.js";

@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import type { FileDescriptor, StoredFile } from "@concordat/replica/portable";
+import type { FileDescriptor, StoredFile } from "@concordat/replica/portable/internal";
 
 export const descriptorOf = ({ bytes, name, type }: StoredFile): FileDescriptor => ({
   name,

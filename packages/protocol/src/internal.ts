@@ -1,0 +1,3 @@
+// Exports for sibling packages. They may change in any release.
+
+export { compareUtf8 } from "./messagepack/utf8.js";

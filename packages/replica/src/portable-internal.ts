@@ -1,0 +1,6 @@
+// Exports for sibling packages that also run in a browser. They may change in any release.
+
+export { declaresFiles, unindexedKindsOf } from "./api/entry-kinds.js";
+export { FILE_BYTES_MAX, type FileDescriptor, type StoredFile } from "./api/file-value.js";
+export { setOwn } from "./merge-type/visible-value.js";
+export { PlainMutex } from "./runtime/mutex.js";

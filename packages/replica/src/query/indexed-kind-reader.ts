@@ -1,0 +1,64 @@
+import type { Uuid } from "@concordat/crdt";
+import { expectKnownOptions } from "../api/arguments.js";
+import type { Entry } from "../api/entry.js";
+import { storedValue } from "../api/given-value.js";
+import { isDecodable } from "../constraint/ordered-value.js";
+import { actualValue } from "../view/kind-view.js";
+import { type Group, GroupTotals } from "./group-totals.js";
+import { expectName, KindReader, type Outermost, TOTAL_OPTIONS, type TotalOptions } from "./kind-reader.js";
+import type { KindQueryOptions } from "./parsed-query.js";
+import type { IncludingEntry, QuerySource } from "./query-source.js";
+import { hasOneValue } from "./single-values.js";
+import type { TotalsQuery } from "./totals-query.js";
+
+/** Reads the entries of one kind from a database, and answers from its indexes where that is possible. */
+export class IndexedKindReader<S extends QuerySource> extends KindReader<S> {
+  override get(uuid: Uuid): Promise<Entry | undefined> {
+    return this.source.getOfKind?.(uuid, this.kind) ?? super.get(uuid);
+  }
+
+  override async first(options?: KindQueryOptions): Promise<IncludingEntry | undefined> {
+    const query = this.source.parsed(options, this.kind);
+    const unique = query.conditions.find((one) => one.eq !== undefined && this.kind.schema[one.attribute]?.unique);
+    // Several entries can have the same unique value until the conflict is resolved, so read them all and pick the
+    // earliest.
+    const { entries } = await this.source.page({
+      ...query,
+      limit: unique ? undefined : 1,
+      mayEndEarly: false,
+      hasTotal: false,
+    });
+    const holder = unique && entries.length > 1 ? await this.source.holderOf(this.kind, unique) : undefined;
+    return (entries.find(({ uuid }) => uuid === holder) ?? entries[0]) as IncludingEntry | undefined;
+  }
+
+  protected override async groupsOf(totals: TotalsQuery): Promise<readonly Group[]> {
+    const { attribute, by, query } = totals;
+    const [only] = by;
+    const isUnfiltered = query.conditions.length + query.tests.length === 0 && !query.filter;
+    const isPlainCount = only && by.length === 1 && !only.periodOf && attribute === undefined && isUnfiltered;
+    const counted = isPlainCount ? await this.source.storedCounts(this.kind, only.attribute) : undefined;
+    return counted ?? super.groupsOf(totals, GroupTotals);
+  }
+
+  protected override async outermost(
+    end: "min" | "max",
+    attribute: string,
+    options: TotalOptions = {},
+  ): Promise<Outermost> {
+    expectKnownOptions(options, TOTAL_OPTIONS);
+    const { by, where, search, searchIn } = options;
+    const fromAll = (): Promise<Outermost> => super.outermost(end, attribute, options);
+    const isIndexed = hasOneValue(this.kind, expectName(attribute)) && this.kind.schema[attribute]?.ordered;
+    if (!isIndexed || by !== undefined) return fromAll();
+    const query = this.source.parsed(
+      { where, search, searchIn, orderBy: attribute, reverse: end === "max", missing: "omit", limit: 1 },
+      this.kind,
+    );
+    const [entry] = (await this.source.page({ ...query, mayEndEarly: false })).entries;
+    if (entry === undefined) return undefined;
+    const value = actualValue(entry.attributes, attribute);
+    // The index does not order long values that share a prefix, so fall back to reading all matches for such values.
+    return value !== undefined && isDecodable(storedValue(value)) ? value : fromAll();
+  }
+}
