@@ -56,9 +56,10 @@ it("changes no global, and leaves no listener behind", async () => {
 
 it("@concordat/identity alone keeps the crypto engine that the application has given PKI.js", async () => {
   const engine = await outputOf(`
+    import { randomBytes } from "node:crypto";
     globalThis[process.pid] = { pkijs: { engine: { name: "hardware" } } };
     const { createIdentity } = await import("@concordat/identity");
-    createIdentity({ origin: "repl://localhost:8444", nowMs: Date.now() });
+    createIdentity({ origin: "repl://localhost:8444", nowMs: Date.now(), randomBytes });
     console.log(JSON.stringify(globalThis[process.pid].pkijs.engine.name));
   `);
   expect(engine).toBe("hardware");
