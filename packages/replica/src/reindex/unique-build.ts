@@ -1,10 +1,12 @@
 import { isColumnOf } from "../api/column.js";
-import type { EntryKinds } from "../api/entry-kinds.js";
+import { type EntryKinds, nameInKind } from "../api/entry-kinds.js";
 import { ReplicaError } from "../api/replica-error.js";
+import { parentRuleFor } from "../areas/parents.js";
 import type { ReplicaContext } from "../database/replica-context.js";
 
 interface BuildContext extends Pick<ReplicaContext, "database" | "log"> {
   readonly entryKinds: EntryKinds | undefined;
+  readonly rules: "own" | "domain";
 }
 
 interface Waiting {
@@ -35,7 +37,7 @@ export class UniqueBuild {
     const { constraints, rows } = this.context.database().index;
     if (this.#waiting === undefined && constraints.former === undefined && rows === "whole") return undefined;
     const kinds = this.#waiting?.kinds ?? this.#incompleteKinds();
-    if (kind === undefined ? kinds.length === 0 : !kinds.includes(kind)) return undefined;
+    if (kind === undefined ? kinds.length === 0 : !this.#withAncestors(kinds).has(kind)) return undefined;
     const problem = this.problem();
     if (problem !== undefined) return Promise.reject(buildFailed(kinds, problem));
     if (this.#waiting === undefined) {
@@ -56,11 +58,25 @@ export class UniqueBuild {
       else reject(buildFailed(kinds, problem));
   }
 
+  /** Adds the kinds that `kinds` belong to. Moving a parent changes its children's area, which a key may include. */
+  #withAncestors(kinds: readonly string[]): ReadonlySet<string> {
+    const database = this.context.database();
+    const names = new Set(kinds);
+    for (const name of names) {
+      const kind = database.index.constraints.declared.byName.get(name);
+      const rule = parentRuleFor(database, name);
+      const parent = rule && kind?.targets.get(nameInKind(kind, rule.attribute));
+      if (parent !== undefined) names.add(parent);
+    }
+    return names;
+  }
+
   #incompleteKinds(): string[] {
     const { constraints, rows } = this.context.database().index;
     const { entryKinds, former } = constraints;
     // Kinds from the shared schema are built online, because one operator's change must not stop every node's writes.
-    if (entryKinds === undefined || entryKinds !== this.context.entryKinds) return [];
+    if (entryKinds === undefined || (this.context.rules === "domain" && entryKinds !== this.context.entryKinds))
+      return [];
     const lacksAll = rows !== "whole" && this.problem() !== undefined;
     const isIncomplete = (column: string): boolean =>
       isColumnOf("unique", column) && (lacksAll || former?.changed.has(column) === true);

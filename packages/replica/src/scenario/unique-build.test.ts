@@ -1,7 +1,8 @@
 // Reopens a database with a changed kind, and writes while the new index is being built.
 import { memoryStorage, StorageError } from "@concordat/storage";
 import { expect, onTestFinished, test } from "vitest";
-import { openReplica } from "../index.js";
+import { openReplica, type Replica } from "../index.js";
+import { internalsOf } from "../internal.js";
 
 const USERS = 2_500;
 const DUPLICATE = { status: "rejected", reason: { code: "unique_violation" } };
@@ -75,4 +76,41 @@ test("writes fail while the build fails, and are checked once it has recovered",
   disk.isFull = false;
   await expect.poll(write).toBe("unique_violation");
   expect(await db.kinds.user.count()).toBe(USERS);
+});
+
+test("a constraint holds as soon as a reloaded application has declared it", async () => {
+  const { duplicate, open } = await start();
+  const db = await open({});
+  await internalsOf(db as unknown as Replica).redeclare({
+    kinds: { user: { email: { type: "string", unique: true } } },
+  });
+  await expect(db.kinds.user.create(duplicate)).rejects.toMatchObject(DUPLICATE.reason);
+});
+
+test("moving an ancestor waits for a new composite key of its descendants", async () => {
+  const storage = memoryStorage();
+  const open = async (rules: object) => {
+    const area = { type: "string" } as const;
+    const kinds = {
+      room: { area },
+      shelf: { area, room: { reference: "room", belongs: true } },
+      box: { area, shelf: { reference: "shelf", belongs: true }, label: { type: "integer", ...rules } },
+    } as const;
+    const db = await openReplica({ storage, kinds, area: "area" });
+    onTestFinished(() => db.close());
+    return db;
+  };
+  const earlier = await open({});
+  await earlier.transact(async ({ kinds }) => {
+    for (let label = 0; label < USERS; label += 1) await kinds.box.create({ area: "north", label });
+  });
+  const [last] = (await earlier.kinds.box.query({ reverse: true, limit: 1 })).entries;
+  const room = await earlier.kinds.room.create({ area: "south" });
+  await earlier.kinds.box.create({
+    shelf: await earlier.kinds.shelf.create({ room }),
+    label: Number(last?.attributes.label),
+  });
+  await earlier.close();
+  const db = await open({ uniqueWith: ["area"] });
+  await expect(db.kinds.room.modify(room, { area: "north" })).rejects.toMatchObject(DUPLICATE.reason);
 });
