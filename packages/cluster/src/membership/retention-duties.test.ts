@@ -12,15 +12,23 @@ const alarmsAfter = (steps: readonly string[]): number => {
   const machines = new Map<string, RetentionDuties>();
   let running: RetentionDuties[] = [];
   for (const names of steps.flatMap((step) => Array<string[]>(3).fill(step.split(" ")))) {
-    const members = (): MemberKey[] => names.map((name) => name[0] as MemberKey);
+    const seen = names.map((name) => ({
+      key: name[0] as MemberKey,
+      report: { retention: machines.get(name.replace("+", ""))?.reported },
+    }));
     running = names.map((name) => {
       const origin = name.replace("+", "");
       const duties = machines.get(origin) ?? new RetentionDuties(origin, logger);
       machines.set(origin, duties);
-      duties.update({ key: name[0] as MemberKey, origin, kinds: name === origin ? [] : ["order"], members });
+      duties.update({
+        key: name[0] as MemberKey,
+        origin,
+        kinds: name === origin ? [] : ["order"],
+        members: () => seen,
+      });
       return duties;
     });
-    for (const duties of running) duties.merge(running.flatMap(({ all }) => all));
+    for (const duties of running) duties.merge(running.flatMap(({ reported }) => reported));
   }
   return running.filter(({ stopped }) => stopped.length > 0).length;
 };
@@ -33,7 +41,15 @@ it.each([
   ["it is removed before its node", ["a+ b", "a b", "b"], 0],
   ["another node has it too", ["a+ b+ c", "b+ c"], 0],
   ["it moves, and its new node is removed", ["a+ b c", "a+ b+ c", "a b+ c", "a c"], 2],
+  ["both of its nodes are removed", ["a+ b+ c", "c"], 1],
+  ["one of its nodes drops it while the other is removed", ["a+ b+ c", "b c"], 2],
   ["another node adds it later", ["a+ b c", "b c", "b c+"], 0],
 ])("counts the members that miss a rule if %s", (_, steps, alarms) => {
   expect(alarmsAfter(steps)).toBe(alarms);
+});
+
+it("raises no alarm while another member with the rule has not taken over yet", () => {
+  logger.warn.mockClear();
+  alarmsAfter(["a+ b+ c+ d", "b+ c+ d", "c+ d"]);
+  expect(logger.warn).not.toHaveBeenCalled();
 });

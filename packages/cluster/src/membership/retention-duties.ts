@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import type { MemberKey } from "@concordat/membership";
+import type { MemberKey, NodeReport } from "@concordat/membership";
 import { DUTIES_MAX, type RetentionDuty } from "@concordat/membership/internal";
 import { readKeptFile, writeKeptFile } from "@concordat/system/files";
 import * as v from "valibot";
@@ -11,9 +11,15 @@ export interface DutyHolder {
   readonly origin: string;
   /** The kinds for which this node has a retention rule. */
   readonly kinds: readonly string[];
-  /** Returns the keys of the cluster's current members. */
-  readonly members: () => readonly MemberKey[];
+  /** Returns the cluster's current members, with their latest reports. */
+  readonly members: () => readonly {
+    readonly key: MemberKey;
+    readonly report: Pick<NodeReport, "retention"> | undefined;
+  }[];
 }
+
+/** The state with which a member reports a rule for a kind whose duty another member has. It is never stored. */
+const STANDBY = "standby";
 
 const ABOUT = "Which member applies the retention rule of each kind. The node maintains this file.";
 
@@ -35,6 +41,7 @@ export class RetentionDuties {
   readonly #byKind = new Map<string, RetentionDuty>();
   /** The kinds that had a rule on this disk at the last `update`. */
   #own: readonly string[] = [];
+  #standby: readonly RetentionDuty[] = [];
   #stored = JSON.stringify(this.#content);
 
   constructor(
@@ -46,6 +53,11 @@ export class RetentionDuties {
 
   get all(): readonly RetentionDuty[] {
     return [...this.#byKind.values()];
+  }
+
+  /** The records for this node's report. */
+  get reported(): readonly RetentionDuty[] {
+    return [...this.all, ...this.#standby].slice(0, DUTIES_MAX);
   }
 
   /** Reads the stored records. An unreadable file is ignored, because the other members have the records too. */
@@ -68,6 +80,7 @@ export class RetentionDuties {
 
   merge(duties: readonly RetentionDuty[]): void {
     for (const duty of duties) {
+      if (duty.state === STANDBY) continue;
       const known = this.#byKind.get(duty.kind);
       if (known ? isLater(duty, known) : this.#byKind.size < DUTIES_MAX) this.#byKind.set(duty.kind, duty);
     }
@@ -81,7 +94,8 @@ export class RetentionDuties {
   update(self: DutyHolder | undefined): void {
     if (self === undefined) this.#byKind.clear();
     const members = self && this.#byKind.size + self.kinds.length > 0 ? self.members() : [];
-    const isPerformed = (duty?: RetentionDuty): boolean => duty?.state === "active" && members.includes(duty.key);
+    const isPerformed = (duty?: RetentionDuty): boolean =>
+      duty?.state === "active" && members.some(({ key }) => key === duty.key);
     for (const duty of this.all)
       if (duty.key === self?.key && duty.state === "active" && !self.kinds.includes(duty.kind))
         this.#revise({ ...duty, state: this.#own.includes(duty.kind) ? "ended" : "lost" });
@@ -89,8 +103,16 @@ export class RetentionDuties {
     for (const kind of this.#own)
       if (self && !isPerformed(this.#byKind.get(kind)))
         this.#revise({ kind, key: self.key, origin: self.origin, state: "active" });
+    this.#standby = this.all.flatMap((duty) =>
+      self?.kinds.includes(duty.kind) && duty.key !== self.key
+        ? { ...duty, key: self.key, origin: self.origin, state: STANDBY }
+        : [],
+    );
+    // A standby already applies its rule, although it may not have learned yet that the duty is vacant.
+    const hasStandby = ({ kind }: RetentionDuty): boolean =>
+      members.some(({ report }) => report?.retention?.some((one) => one.kind === kind && one.state === STANDBY));
     const before = this.stopped;
-    this.stopped = this.all.filter((duty) => duty.state !== "ended" && !isPerformed(duty));
+    this.stopped = this.all.filter((duty) => duty.state !== "ended" && !isPerformed(duty) && !hasStandby(duty));
     for (const { kind, origin } of this.stopped.filter((duty) => !before.includes(duty)))
       this.logger.warn(
         { event: "retention_missing", kind, origin },
