@@ -1,4 +1,4 @@
-import type { Kinds, Uuid } from "@concordat/replica";
+import { connect, type Kinds, type Uuid } from "@concordat/replica";
 import { memoryStorage, type Snapshot } from "@concordat/storage";
 import { describe, expect, it } from "vitest";
 import { undoImport } from "../write/undo-import.js";
@@ -120,4 +120,42 @@ it("suggests the declared key, even if a part of that key is remembered", async 
   await expect(load(`${HEADER}0,T1,6\n0,C1,6\n1,T1,6\n`, UNKEYED)).rejects.toMatchObject({ remedy: suggestion });
   expect((await load(`${HEADER}0,T1,6\n`, { ...UNKEYED, key: "sku" })).warnings).toBeUndefined();
   expect((await load(`${HEADER}1,T1,6\n`, { ...UNKEYED, dryRun: true })).warnings).toEqual([suggestion]);
+});
+
+describe("at a site with two areas", () => {
+  const area = { type: "string" } as const;
+  const kinds: Kinds = {
+    shop: { area, id: { type: "integer" } },
+    stock: { area, shop: { reference: "shop", belongs: true } },
+    spare: { area: { ...area, initial: "south" }, bin: { type: "string", initial: "main" } },
+  };
+  const openSite = async () => {
+    const [hub, site] = [await openImporting(kinds), await openImporting(kinds)];
+    await hub.load("id,area\n0,north\n1,south\n", { kind: "shop", key: "id" });
+    const areas = ["north", "south"];
+    const addPartner = hub.replica.addPartner;
+    hub.replica.addPartner = (partner) => addPartner({ ...partner, site: { reads: areas, writes: areas } });
+    connect(hub.replica, site.replica);
+    await expect.poll(() => site.values("id"), { timeout: 10_000 }).toHaveLength(2);
+    return site;
+  };
+
+  it.each([
+    ["its parent's area, by a composite key", STOCK],
+    ["its parent's area, by a single key", { ...STOCK, key: "sku" }],
+    ["its kind's initial area", { ...STOCK, kind: "spare" }],
+  ])("updates an entry in %s", async (_, options) => {
+    const { load, values } = await openSite();
+    for (const units of [1, 2]) await load(`${HEADER}1,T1,${units}\n`, options);
+    expect(await values("sku", "area", "units")).toEqual(["T1 south 2"]);
+  });
+
+  it.each([
+    ["stock", "area"],
+    ["spare", "bin"],
+  ])("rejects an empty key cell that would be filled in, as in %s.%s", async (kind, part) => {
+    const { load } = await openSite();
+    const loading = load(`sku,${part}\nT1,north\nT2,\n`, { kind, key: ["sku", part] });
+    await expect(loading).rejects.toThrow(new RegExp(`line 3 .*"${part}" is empty`));
+  });
 });
