@@ -28,6 +28,8 @@ export const partSumsOf = (state: LocalState, bytesMax: number): PartSums[] | un
     total += count;
     if (total > countMax) break;
     sums.push([...name, bucketSums(entries, count)]);
+    // The name of a small part takes more space than its sums. It is counted last, so that the first part always fits.
+    total += keyOfPart(name).length / SUM_LENGTH;
   }
   return sums;
 };

@@ -60,3 +60,17 @@ test.for([
   for (const _attempt of [1, 2, 3]) await expect(db.sync()).rejects.toMatchObject({ code: "unauthorized" });
   expect([fetch.mock.calls.length, db.status().unsent]).toEqual([requests, 40]);
 });
+
+test("a proxy that refuses everything during the comparison of many parts causes no storm of requests", async () => {
+  let refusals = 0;
+  const refuses = (body: string) => (refusals > 0 || body.includes('"sums"')) && ++refusals < 30;
+  const { db, node, world } = await behindFirewall(401, [], refuses);
+  const areas = Array.from({ length: 40 }, (_, at) => `inspection-${String(at).padStart(36, "0")}`);
+  world.grant("ann", areas);
+  for (const area of areas) await node.db.kinds.task.create({ area, title: "Short" });
+  await db.sync();
+  await node.restart();
+  await node.db.kinds.task.modifyAll({ title: "Short" }, { title: "x".repeat(2_000) });
+  await expect(db.sync()).rejects.toMatchObject({ code: "unauthorized" });
+  expect(refusals).toBeLessThan(5);
+});
