@@ -12,6 +12,8 @@ const DATA_FILE = /^(CURRENT|LOCK|concordat\.sock)$/;
  * An empty directory counts, so that a backup can be restored into it.
  */
 export const isDataDirectory = (path: string): boolean => {
+  // Docker mounts an empty directory in place of a configuration file that does not exist.
+  if (path.endsWith(".toml")) return false;
   let isDirectory = false;
   try {
     isDirectory = statSync(path).isDirectory();
