@@ -1,7 +1,8 @@
 // Tests the `concordat` command against the data directory of an application, which runs in the test's process.
 import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
-import { readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { request } from "node:http";
 import { join } from "node:path";
 import { faultyStorage, type Storage } from "@concordat/storage";
 import { expect, it, onTestFinished } from "vitest";
@@ -121,6 +122,31 @@ it("invites a node once the application has called serve, and moves the identity
   const restored = await library.sharedReplica({ directory: empty, kinds })();
   onTestFinished(() => restored.close());
   expect(await library.serve(restored, { directory: empty, origin })).toMatchObject({ certificate });
+});
+
+it("writes no backup without the requested identity, if a stopped application keeps its keys elsewhere", async () => {
+  const { attempt, cwd, db } = await startApplication();
+  await library.serve(db, { directory: temporaryFolder() });
+  await db.close();
+  expect((await attempt("backup copy --with-identity")).stderr).toContain("contains no identity");
+  expect(readdirSync(cwd)).toEqual(["data"]);
+});
+
+it("keeps the backups that the web UI asks for in the data directory", async () => {
+  const { cwd, directory, getDb } = await startApplication();
+  const socketPath = join(directory, "concordat.sock");
+  const [response] = await once(request({ socketPath, method: "POST", path: "/v1/admin/backups" }).end(), "response");
+  await once(response.resume(), "end");
+  await getDb.close();
+  await getDb();
+  expect(readdirSync(cwd)).toEqual(["data"]);
+  expect(readdirSync(join(directory, "backups"))).toHaveLength(1);
+});
+
+it("does not mistake an empty directory in place of server.toml for a data directory", async () => {
+  const { attempt, cwd } = await startApplication();
+  mkdirSync(join(cwd, "server.toml"));
+  expect((await attempt("server", "server.toml")).stderr).toContain("Pass the path of a server.toml file");
 });
 
 it("maintains the database of a stopped application, and otherwise asks to start the application", async () => {

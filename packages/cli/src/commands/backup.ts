@@ -109,10 +109,15 @@ const backUp = async (
   }
 };
 
-const identityOfStopped = async ({ loadConfig }: CommandContext): Promise<BackupOptions> => {
+const identityOfStopped = async ({ isApplication, loadConfig }: CommandContext): Promise<BackupOptions> => {
   const { identityBackupOptions } = await import("@concordat/daemon/stopped");
   const { dbPath, replication } = await loadConfig();
-  return identityBackupOptions(dbPath, replication?.origin.text);
+  const options = await identityBackupOptions(dbPath, replication?.origin.text);
+  if (!isApplication || Object.keys(options.identity ?? {}).length > 0) return options;
+  throw new CommandError(`No backup was written, because ${dbPath} contains no identity.`, {
+    code: "refused",
+    remedy: "If the application passes another directory to serve(), start it first. Otherwise, omit --with-identity.",
+  });
 };
 
 async function* appended(backup: AsyncIterable<Uint8Array>, append: Append): AsyncGenerator<Uint8Array> {

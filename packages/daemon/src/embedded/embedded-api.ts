@@ -1,3 +1,4 @@
+import { join } from "node:path";
 import { findServedNode, loggerOfPort, type ServedNode } from "@concordat/cluster/internal";
 import { createApi, Problem, problemOfError, problemResponse } from "@concordat/http-api";
 import { DEFAULT_THRESHOLDS, type Remedy, remedyText, type StatusDetail } from "@concordat/http-api/json";
@@ -39,7 +40,8 @@ export const createEmbeddedApi = async (node: EmbeddedNode): Promise<Hono["fetch
   const membership = () => findServedNode(replica)?.network.membership;
   const origin = () => membership()?.origin;
   const identityBackup = () => identityBackupOptions(findServedNode(replica)?.directory ?? directory, origin());
-  const record = await BackupRecord.open(directory, directory, logger);
+  // Backups go next to the given file. The directory's parent may not be writable, or not on the persistent disk.
+  const record = await BackupRecord.open(directory, join(directory, "concordat.sock"), logger);
   const backups = new ScheduledBackups(
     { identityBackup, replica, record, logger, origin, holdsEverything: () => true },
     undefined,
