@@ -1,6 +1,7 @@
 // Exports for sibling packages. They may change in any release.
 
 export type { KindsAnswer } from "./admin/rule-routes.js";
+export { hasEncryptedSchedule } from "./database/backup-record.js";
 export { rewordForApplication } from "./embedded/application-remedy.js";
 export { prepareAdmin } from "./embedded/embedded-admin.js";
 export { refuseUnusableSync } from "./reload/config-refusals.js";

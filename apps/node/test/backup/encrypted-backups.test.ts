@@ -169,3 +169,16 @@ it("a key file may be in UTF-16, and no error repeats a private key that was typ
   await writeFile(key.file, `\ufeff${text.replaceAll("\n", "\r\n")}`, "utf16le");
   await node.json("restore", at("whole"), "--key-file", key.file);
 });
+
+it("the data directory of a node that encrypts its backups gives no plain backup, even if the node is stopped", async () => {
+  const { at, key, node } = await startNode();
+  await node.editConfig((text) => `${text}\n[backup]\nrecipients = ["${key.recipient}"]\n`);
+  await node.reload();
+  await node.ask("POST", "/v1/admin/backups");
+  const backUp = (...options: string[]) => node.run("backup", at("plain"), "-c", at("data"), ...options);
+  expect(await backUp()).toMatchObject({ exitCode: 2 });
+  await node.stop();
+  expect(await backUp()).toMatchObject({ exitCode: 2 });
+  expect(await readdir(node.directory)).not.toContain("plain");
+  expect(await backUp("--no-encrypt")).toMatchObject({ exitCode: 0 });
+});

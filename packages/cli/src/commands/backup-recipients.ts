@@ -4,6 +4,7 @@ import { isAgeRecipient, strictText } from "@concordat/config";
 import { describeRecipient } from "@concordat/config/internal";
 import type { BackupsAnswer } from "@concordat/daemon";
 import { readConfigFile, readRunningConfig } from "@concordat/daemon/files";
+import { hasEncryptedSchedule } from "@concordat/daemon/internal";
 import { CommandError, EXIT_CODE } from "@concordat/system";
 import { usageError } from "../terminal/usage-error.js";
 import { type CommandContext, isNotRunning } from "./command-context.js";
@@ -28,9 +29,15 @@ const configuredRecipients = async (context: CommandContext): Promise<Recipients
   const { file, loadConfig } = context;
   if (context.isApplication) {
     // An application has no recipients, but the directory may belong to a daemon.
-    if (await nodeAgrees(context, undefined).catch((error: unknown) => isNotRunning(error) || Promise.reject(error)))
-      return undefined;
-    throw usageError(`The node in ${file} encrypts its backups.`, "Pass its configuration file to --config.");
+    const isPlain = await nodeAgrees(context, undefined).catch(async (error: unknown) => {
+      if (!isNotRunning(error)) throw error;
+      return !(await hasEncryptedSchedule(file));
+    });
+    if (isPlain) return undefined;
+    throw usageError(
+      `The node in ${file} encrypts its backups.`,
+      "Pass its configuration file to --config, or add --recipient or --no-encrypt.",
+    );
   }
   const recipients = (await loadConfig()).backup?.recipients;
   const isValid = (await readConfigFile(file).catch(() => undefined))?.ok;

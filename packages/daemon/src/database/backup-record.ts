@@ -119,6 +119,10 @@ export const lastNotedBackup = async (dbPath: string): Promise<number | undefine
   return times.length === 0 ? undefined : Math.max(...times);
 };
 
+/** Returns whether the last scheduled backup in the node's record was encrypted. */
+export const hasEncryptedSchedule = async (dbPath: string): Promise<boolean> =>
+  (await readKept(pathIn(dbPath)))?.scheduled?.recipients !== undefined;
+
 /** Records a manual backup directly in the file, for a node that is stopped or is running an older version. */
 export const noteBackupByHand = async (dbPath: string, byHand: OwnBackup): Promise<void> => {
   const kept = (await readKept(pathIn(dbPath)).catch(() => undefined)) ?? { servers: [] };
