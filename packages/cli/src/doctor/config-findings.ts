@@ -35,7 +35,7 @@ export const configFindings = ({ config, isRemoved, role }: PartnersOfFiles): Fo
   // remedy, including the areas if the node was a site.
   if (partners.length === 0 && !(isRemoved && isCaller(origin))) {
     const words =
-      'add a [replication."repl://host:port"] table for each partner, as shown in docs/guides/deployment.md';
+      'add a [replication."repl://host:port"] table for each partner, as shown in docs/getting-started/kanidm.md';
     const added = [
       { when: "to add a node with a token", steps: [run("invite"), runOn("the new node", "join", "TOKEN")] },
       { when: "to add a node manually", steps: [doing("edit-configuration", words), run("reload")] },
