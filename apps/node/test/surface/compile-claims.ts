@@ -41,7 +41,7 @@ export const compileClaims = (
   const messages = compiled((directory) => {
     writeComparable(released, current, directory);
     const entryPoints = released.flatMap((one) => [...one.entryPoints].map((entry) => [one, ...entry] as const));
-    names = entryPoints.map((entry, index) => writeClaims(join(directory, `${index}.ts`), released, ...entry));
+    names = entryPoints.map((entry, index) => writeClaims(join(directory, `${index}.ts`), released, current, ...entry));
   });
   return messages.map((message) =>
     message
@@ -109,12 +109,15 @@ const writeComparable = (
 const writeClaims = (
   target: string,
   all: readonly PackageDeclarations[],
+  current: readonly PackageDeclarations[],
   one: PackageDeclarations,
   specifier: string,
   file: string,
 ): string[] => {
-  const path = (version: string): string =>
-    JSON.stringify(`./${version}/node_modules/${one.name}/${file.replace(/\.d\.ts$/, ".js")}`);
+  // An application names only the entry point, so the file behind it may move.
+  const files = { old: file, new: current.find(({ name }) => name === one.name)?.entryPoints.get(specifier) ?? file };
+  const path = (version: keyof typeof files): string =>
+    JSON.stringify(`./${version}/node_modules/${one.name}/${files[version].replace(/\.d\.ts$/, ".js")}`);
   const names = exportsOf(all, one, file);
   const head = `${PRELUDE.replaceAll("\n", " ")}import * as Old from ${path("old")}; import * as New from ${path("new")};`;
   writeFileSync(target, [head, ...names.map(claimOf)].join("\n"));
