@@ -5,10 +5,8 @@ import type { Kinds } from "../api/entry-kinds.js";
 import type { Random } from "../api/ports.js";
 import type { Schema } from "../api/schema.js";
 import type { StandardSchema } from "../api/standard-schema.js";
-import { NOTHING } from "../database/key-space.js";
-import { pagesIn } from "../database/snapshot-reads.js";
-import { hexadecimal } from "../runtime/hexadecimal.js";
 import type { ApplicationTransaction, EntryKindWriter } from "../transaction/kind-writer.js";
+import { comparableRows } from "./comparable-rows.js";
 import { type ExposedStorage, exposedStorage } from "./raw-rows.js";
 import { seededRandom } from "./seeded-random.js";
 import { admit, follow, give } from "./sites.js";
@@ -124,8 +122,7 @@ export const runRandomWrites = async (seed: number): Promise<WrittenRun> => {
   const [rows, problems]: [string[], unknown[]] = [[], []];
   for (const { name, options, replica } of nodes) {
     problems.push(...(await replica.verify()).problems);
-    for await (const page of pagesIn((options.storage as ExposedStorage).store, { from: NOTHING }))
-      rows.push(...page.map(({ key, value }) => `${name} ${hexadecimal(key)} ${hexadecimal(value)}`));
+    for (const row of await comparableRows((options.storage as ExposedStorage).store)) rows.push(`${name} ${row}`);
   }
   await closeAll(nodes);
   return { outcomes, rows, problems };
