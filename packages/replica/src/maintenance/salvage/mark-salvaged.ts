@@ -1,5 +1,5 @@
 import { compareKeys, type KeyRange, type MarkSalvaged, prefixRange } from "@concordat/storage";
-import { UNMENDED } from "../../database/damage.js";
+import { UNREPAIRED } from "../../database/damage.js";
 import { DESCRIPTION, NUMBER_BYTES, numberOfKey, SPACES } from "../../database/key-space.js";
 import { SITE } from "../../database/site-state.js";
 
@@ -13,7 +13,7 @@ export const markSalvaged =
     const gapsIn = (range: KeyRange): KeyRange[] => gaps.filter((gap) => overlap(gap, range));
     const isIntact = (range: KeyRange): boolean => gapsIn(range).length === 0;
     return [
-      UNMENDED.write({
+      UNREPAIRED.write({
         reason,
         hasAllEntries: isIntact(SPACES.entry),
         hasVector: isIntact(SPACES.ruv) && isIntact(prefixRange(SITE.key)),

@@ -2,13 +2,13 @@ import type { EntryLimits } from "@concordat/protocol";
 import { type Storage, StorageError, type StorageRecovery, type Store } from "@concordat/storage";
 import type { Ports } from "../../api/ports.js";
 import { messageOf } from "../../api/replica-error.js";
-import { DAMAGE, UNMENDED } from "../../database/damage.js";
+import { DAMAGE, UNREPAIRED } from "../../database/damage.js";
 import { Database } from "../../database/database.js";
 import { hasFormat } from "../../database/meta.js";
 import { isProcessFault } from "../../runtime/process-fault.js";
 import { markSalvaged } from "./mark-salvaged.js";
-import { mendSalvaged } from "./mend-salvaged.js";
 import { repairInPlace } from "./repair-in-place.js";
+import { repairSalvaged } from "./repair-salvaged.js";
 import { storingGaps } from "./salvage-gaps.js";
 
 export interface SalvageContext extends Pick<Ports, "clock" | "log" | "random"> {
@@ -30,13 +30,13 @@ export const openOrSalvage = async (
   const open = async (): Promise<Database | undefined> => {
     const store = await storage.openStore(name);
     try {
-      const unmended = await UNMENDED.read(store);
-      if (unmended && (await repairInPlace(store, clock.wallMicros() + clockSkewMaxMs * 1_000)))
+      const unrepaired = await UNREPAIRED.read(store);
+      if (unrepaired && (await repairInPlace(store, clock.wallMicros() + clockSkewMaxMs * 1_000)))
         log.warn(
           "database_repaired",
           "No entry was damaged, so this node is repairing itself without a partner. Check the disk.",
         );
-      else if (unmended) await mendSalvaged({ store, limits, random }, unmended, await isRepeated(recovery));
+      else if (unrepaired) await repairSalvaged({ store, limits, random }, unrepaired, await isRepeated(recovery));
       return await Database.open(name, store, limits, random).catch((error: unknown) => blameMetadata(store, error));
     } catch (error) {
       await store.close();
@@ -65,7 +65,7 @@ const isRepeated = async (recovery: StorageRecovery): Promise<boolean> => {
 /** Reports metadata that cannot be decoded as damage, unless the database has an unsupported format. */
 const blameMetadata = async (store: Store, error: unknown): Promise<never> => {
   if (isProcessFault(error)) throw error;
-  // A salvage that has already been mended would fail in the same way at every start, and fill the disk with copies.
+  // A salvage that has already been repaired would fail in the same way at every start, and fill the disk with copies.
   if (error instanceof StorageError || !(await hasFormat(store)) || (await DAMAGE.read(store))) throw error;
   throw store.integrity?.reportDamage(messageOf(error)) ?? error;
 };

@@ -2,7 +2,7 @@ import { rowsEndingWith, type ServerTable, type ServerUuid, seenIn } from "@conc
 import { readEntry, readEntryKind, readLostUuid } from "@concordat/protocol";
 import type { KeyRange, Operation, Snapshot, Store } from "@concordat/storage";
 import { areaFeedOperation, readAreaFeed } from "../../database/area-feed-state.js";
-import { DAMAGE, UNMENDED } from "../../database/damage.js";
+import { DAMAGE, UNREPAIRED } from "../../database/damage.js";
 import { historyTotalsOperation, NO_HISTORY } from "../../database/history-rows.js";
 import { INHERITED } from "../../database/inherited-writers.js";
 import { ALL_ENTRIES, feedBetween, feedKey, SPACES, uuidAtEnd, wholeHistoryOf } from "../../database/key-space.js";
@@ -47,7 +47,7 @@ export const repairInPlace = async (store: Store, changeMicrosMax: number): Prom
   if (plan === undefined) return false;
   await removeOutdatedRows(store, gaps);
   await addFeedAndPurgeRows(store, plan.table, gaps);
-  await store.commit({ operations: [...plan.operations, ...removals, UNMENDED.write(undefined)] });
+  await store.commit({ operations: [...plan.operations, ...removals, UNREPAIRED.write(undefined)] });
   return true;
 };
 

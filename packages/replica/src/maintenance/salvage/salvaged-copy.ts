@@ -1,14 +1,14 @@
 import type { EntryLimits } from "@concordat/protocol";
 import type { Storage } from "@concordat/storage";
 import { withCurrent } from "../../database/current-database.js";
-import { DAMAGE, UNMENDED } from "../../database/damage.js";
+import { DAMAGE, UNREPAIRED } from "../../database/damage.js";
 import { Database } from "../../database/database.js";
 import { FORMER_ROWS, ROWS_DESCRIPTION } from "../../database/meta.js";
 import { storedEntryLimits } from "../../database/rows.js";
 import { systemRandom } from "../../runtime/system-ports.js";
 import { markSalvaged } from "./mark-salvaged.js";
-import { mendSalvaged } from "./mend-salvaged.js";
 import { mergeBackup } from "./merge-backup.js";
+import { repairSalvaged } from "./repair-salvaged.js";
 
 type Backups = Iterable<AsyncIterable<Uint8Array>>;
 
@@ -40,8 +40,8 @@ export const salvagedCopy = (storage: Storage, backups: Backups = []): Promise<S
 
 const makeReadable = async (copy: Storage, name: string, limits: EntryLimits, backups: Backups): Promise<void> => {
   const store = await copy.openStore(name);
-  const unmended = await UNMENDED.read(store);
-  if (unmended) await mendSalvaged({ store, limits, random: systemRandom }, unmended, false);
+  const unrepaired = await UNREPAIRED.read(store);
+  if (unrepaired) await repairSalvaged({ store, limits, random: systemRandom }, unrepaired, false);
   for (const backup of backups) {
     const scratch = await copy.openStore("backup");
     await mergeBackup((await Database.open(name, store, limits)) as Database, backup, scratch);

@@ -10,7 +10,7 @@ import type { EntryLimits } from "@concordat/protocol";
 import type { Operation, Store } from "@concordat/storage";
 import type { Random } from "../../api/ports.js";
 import { ACKNOWLEDGEMENTS } from "../../database/acknowledgements.js";
-import { DAMAGE, type Salvage, UNMENDED, type UnmendedSalvage } from "../../database/damage.js";
+import { DAMAGE, type Salvage, UNREPAIRED, type UnrepairedSalvage } from "../../database/damage.js";
 import { FEED_MARKS } from "../../database/feed-marks.js";
 import { INHERITED } from "../../database/inherited-writers.js";
 import { intactStateOf, type RecordSource } from "../../database/intact-state.js";
@@ -37,7 +37,7 @@ import { readSpareIdentity } from "../../database/spare-rows.js";
 import { UNCOVERED } from "../../database/uncovered-changes.js";
 import { isProcessFault } from "../../runtime/process-fault.js";
 import { NO_FEED } from "./mark-salvaged.js";
-import { mendServerTable } from "./mend-server-table.js";
+import { repairServerTable } from "./repair-server-table.js";
 
 export interface SalvagedStore {
   readonly store: Store;
@@ -55,14 +55,14 @@ const USEFUL = [ACKNOWLEDGEMENTS, INHERITED, UNCOVERED, RULES, DECLARED_HISTORY,
  * Turns salvaged rows into a database that can be opened. It removes the entries that cannot be decoded, restores the
  * metadata, and marks the database as damaged. The indexes stay incomplete.
  */
-export const mendSalvaged = async (
+export const repairSalvaged = async (
   { limits, random, store }: SalvagedStore,
-  found: UnmendedSalvage,
+  found: UnrepairedSalvage,
   isRepeated: boolean,
 ): Promise<void> => {
   // This throws for a newer format, whose records would all appear to be damaged.
   await hasFormat(store);
-  const { table, operations: ofTable } = await mendServerTable(store, random);
+  const { table, operations: ofTable } = await repairServerTable(store, random);
   const { totals, newestMicros, hasAllEntries } = await removeUndecodable({ limits, store, table }, found);
   const [storedTotals] = await store.getMany([TOTALS]);
   const counted = numberBytes(totals.liveEntries, totals.tombstones, totals.recordBytes);
@@ -97,13 +97,13 @@ export const mendSalvaged = async (
       SITE.write(site),
       LOSSES.write((await readable(store, LOSSES)) ?? spare?.losses),
       DAMAGE.write({ reason: found.reason, salvage }),
-      UNMENDED.write(undefined),
+      UNREPAIRED.write(undefined),
     ],
   });
 };
 
 /** Removes the entries that cannot be decoded, and describes the others. */
-const removeUndecodable = async (source: RecordSource, found: UnmendedSalvage) => {
+const removeUndecodable = async (source: RecordSource, found: UnrepairedSalvage) => {
   const totals = { ...NO_TOTALS };
   let newestMicros = 0;
   let { hasAllEntries } = found;
@@ -122,7 +122,7 @@ const removeUndecodable = async (source: RecordSource, found: UnmendedSalvage) =
     }
     if (removals.length === 0) continue;
     hasAllEntries = false;
-    await source.store.commit({ operations: [...removals, UNMENDED.write({ ...found, hasAllEntries })] });
+    await source.store.commit({ operations: [...removals, UNREPAIRED.write({ ...found, hasAllEntries })] });
   }
   return { totals, newestMicros, hasAllEntries };
 };
