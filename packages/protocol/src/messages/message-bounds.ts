@@ -39,3 +39,6 @@ export const PAGE_ROWS_MAX = 16_384;
 export const DIGEST_BYTES = 32;
 /** The size of a stream's checksum if both sides support `crc32`. */
 export const CRC32_BYTES = 4;
+/** The maximum number of ranges in one `Fetch` or `Fetched`, and of entries in one `Fetched`. */
+export const FETCH_ITEMS_MAX = 1_024;
+export const FETCHED_ENTRY_BYTES_MAX = 4 * 1024 * 1024;

@@ -37,6 +37,7 @@ import {
   type CursorScan,
   type DigestEntry,
   type DigestRange,
+  type Fetch,
   type HelloCertificates,
   type Message,
   RANGE_VERDICTS,
@@ -58,6 +59,8 @@ import {
   ERROR_MESSAGE_BYTES_MAX,
   FEATURE_BYTES_MAX,
   FEATURES_MAX,
+  FETCH_ITEMS_MAX,
+  FETCHED_ENTRY_BYTES_MAX,
   PAGE_ROWS_MAX,
   RANGE_DIGEST_BYTES,
   SIGNATURE_BYTES,
@@ -194,6 +197,14 @@ const digestEntry = array<DigestEntry>({
   ),
 });
 
+const uuidRanges = checked(
+  list(FETCH_ITEMS_MAX, "ranges", array<Fetch["ranges"][number]>({ first: entryUuid, last: entryUuid })),
+  (ranges) => {
+    if (ranges.some(({ first, last }, at) => first > last || first <= (ranges[at - 1]?.last ?? "")))
+      malformed("the ranges must ascend without being empty or overlapping");
+  },
+);
+
 const pullFields = { domainUuid, frozenDigest: optional(digest), rows, cursor: optional(cursor) };
 
 const pongFields = array<Omit<Extract<Message, { type: "pong" }>, "type">>(
@@ -245,6 +256,7 @@ export const MESSAGE_FIELDS: {
   follow: array({ ...pullFields, isQuiet: flag }, 4),
   wake: array({}),
   "vector-ranges": array({ ranges: vectorRanges }),
+  fetch: array({ ranges: uuidRanges }),
   pong,
   "domain-mismatch": array({ domainUuid }),
   "no-changes": array({}),
@@ -271,5 +283,12 @@ export const MESSAGE_FIELDS: {
   "range-verdicts": array({ verdicts: list(VECTOR_RANGES_MAX, "verdicts", rangeVerdict) }),
   "row-page": rowPage,
   "server-names": array({ names: serverNames }),
+  fetched: array({
+    isIntact: boolean,
+    unanswered: uuidRanges,
+    rows,
+    servers: checked(list(serversMax, "servers", serverUuid), requireDistinct),
+    entries: list(FETCH_ITEMS_MAX, "entries", binaryUpTo(FETCHED_ENTRY_BYTES_MAX)),
+  }),
   error: array({ code: text(ERROR_CODE_BYTES_MAX), message: cutText(ERROR_MESSAGE_BYTES_MAX), retryable: boolean }),
 };

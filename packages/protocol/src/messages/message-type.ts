@@ -17,6 +17,7 @@ export const MESSAGE_TYPES = {
   // The released test vectors use 9 as an unknown type.
   wake: 10,
   "vector-ranges": 11,
+  fetch: 12,
   pong: 16,
   "domain-mismatch": 17,
   "no-changes": 18,
@@ -34,6 +35,7 @@ export const MESSAGE_TYPES = {
   // The released test vectors use 30 as an unknown type.
   error: 31,
   "server-names": 32,
+  fetched: 33,
 } as const satisfies Record<Message["type"], number>;
 
 const TYPE_NAMES = new Map<number, Message["type"]>(

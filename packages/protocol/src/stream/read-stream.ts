@@ -41,7 +41,13 @@ export async function* readStream(source: StreamSource): AsyncGenerator<StreamSt
   let reached: FeedPlace = { sequence: 0, scanned: undefined };
   let pending: Chunk | undefined;
   for (;;) {
-    const message = await nextOf(source);
+    let message: Chunk | End;
+    try {
+      message = await nextOf(source);
+    } catch (error) {
+      if (pending && isEndWithheld(error)) yield { chunk: pending, end: undefined, isParted: false };
+      throw error;
+    }
     if (message.cursor.server !== supplier.serverUuid) throw badCursor(message.cursor, "belongs to a different server");
     if (message.type === "end") {
       checkEnd(message, begin, digest);
@@ -58,6 +64,10 @@ export async function* readStream(source: StreamSource): AsyncGenerator<StreamSt
     pending = message;
   }
 }
+
+/** Returns whether the supplier has sent everything except `End`, so that its last chunk is complete. */
+const isEndWithheld = (error: unknown): boolean =>
+  error instanceof ProtocolError && error.code === "peer_error" && Object(error.cause).code === "left_out";
 
 /** Returns whether the first record of `next` belongs to the same entry as the last record of `records`. */
 const isContinued = (records: PackedRecords, next: PackedRecords): boolean => {

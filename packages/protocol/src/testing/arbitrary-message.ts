@@ -76,6 +76,7 @@ export const arbitraryRequest: fc.Arbitrary<Message> = fc.oneof(
   fc.record({ type: type("subscribe") }),
   fc.record({ type: type("wake") }),
   fc.record({ type: type("vector-ranges"), ranges }),
+  fc.record({ type: type("fetch"), ranges: uuid<Uuid>().map((first) => [{ first, last: first }]) }),
   fc.record({ type: type("refresh"), cursor: optional(cursor) }),
   fc.record({ type: type("incremental"), ...pull }),
   fc.record({ type: type("follow"), ...pull, isQuiet: optional(fc.constant(true as const)) }),
