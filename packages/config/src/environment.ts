@@ -15,6 +15,7 @@ const overridable = [
   "read_only",
   "area_attribute",
   "search_index_mib",
+  "partial_results",
   acknowledgementKey,
 ] as const;
 

@@ -2,6 +2,7 @@
 
 export { isDayText } from "./api/date-value.js";
 export { offsetReader } from "./api/time-zone.js";
+export { expectComplete } from "./internals/damage-access.js";
 export { findInternals, internalsOf } from "./internals/internals-of.js";
 export { isBackwardCursor } from "./query/order-position.js";
 export { RELEASE } from "./runtime/release.js";

@@ -5,7 +5,7 @@ export const addAcknowledgeLoss = (program: Command): void => {
   const command = program
     .command("acknowledge-loss")
     .description(
-      "Clear the condition writes-lost on every node. Run this on a full node, even if a site lost the writes.",
+      "Clear the condition writes-lost on every node. Run this on a full node, even if a site lost the writes. With the ID of unreadable entries, allow backups without those entries.",
     )
     .argument("<ids...>", "The IDs of the losses, as `concordat doctor` prints them.");
   defineCommand(command, "concordat acknowledge-loss 3fa9c2d1", async ({ withDaemon }, _options, ids) => {

@@ -12,6 +12,7 @@ interface EntryPageJson {
   readonly entries: readonly EntryJson[];
   readonly next?: string;
   readonly total?: number;
+  readonly isIncomplete?: boolean;
 }
 
 export const addList = (entry: Command): void => {
@@ -60,12 +61,15 @@ export const addList = (entry: Command): void => {
       const { plan } = await withDaemon((daemon) => daemon.json<{ readonly plan: QueryPlan }>({ method: "GET", path }));
       return { json: [plan], lines: planLines(plan, kind) };
     }
-    const { entries, next, total } = await withDaemon((daemon) => daemon.json<EntryPageJson>({ method: "GET", path }));
+    const { entries, isIncomplete, next, total } = await withDaemon((daemon) =>
+      daemon.json<EntryPageJson>({ method: "GET", path }),
+    );
     const line = ({ uuid, attributes, unread }: EntryJson): string =>
       `${uuid}  ${jsonText(attributes)}${unreadText(unread)}`;
     const sorted = sort?.replace(/^-/, "") ?? (orderBy && firstAttribute(orderBy));
     const omitted = kind === undefined ? "are omitted" : "are omitted, unless the attribute is required";
     const notes = [
+      ...(isIncomplete ? ["The list may be incomplete, because disk damage has made some entries unreadable."] : []),
       ...(sorted === undefined || missing !== undefined
         ? []
         : [`Entries without ${sorted} ${omitted}. To list them too, add --missing last.`]),

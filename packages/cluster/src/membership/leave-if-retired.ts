@@ -15,8 +15,8 @@ export const leaveIfRetired = async (service: MembershipService, replica: Replic
   const isRetired = (): boolean => [service.site, replica.status().site].every((site) => site && isRetiring(site));
   if (!isRetired()) return false;
   // The damaged or replaced files are the last trace of lost writes, so keep them until an operator has seen the loss.
-  const { damage, losses } = replica.status();
-  if (damage || losses || (await holdsValues(replica))) return false;
+  const { damage, holes, losses } = replica.status();
+  if (damage || holes || losses || (await holdsValues(replica))) return false;
   // Compaction also removes the database from before the last refresh, which still has all of the site's data.
   const { kind } = await replica.compact();
   // Leave only while a full node is connected and can be notified, because members refuse connections from a node that

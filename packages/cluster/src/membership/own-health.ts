@@ -86,9 +86,10 @@ const WORKING: readonly LinkState[] = [
  * and problems with its links.
  */
 const embeddedConditions = (status: ReplicaStatus): readonly ReportedCondition[] => {
-  const { damage, losses = [], salvagedAtMicros, site } = status;
+  const { holes, losses = [], salvagedAtMicros, site } = status;
+  const damage = status.damage ?? holes;
   const ofDamage: ReportedCondition[] = damage
-    ? [{ code: "database-damaged", severity: "unready", message: damage.message, remedies: [] }]
+    ? [{ code: "database-damaged", severity: holes ? "degraded" : "unready", message: damage.message, remedies: [] }]
     : [];
   if (!damage && salvagedAtMicros !== undefined) {
     const message = "The database was damaged, and has been repaired. Check the disk, and then call compact().";

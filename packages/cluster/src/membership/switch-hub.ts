@@ -11,9 +11,9 @@ export const switchHub = async (
   logger: Logger,
   signal: AbortSignal,
 ): Promise<void> => {
-  const { damage, site } = replica.status();
+  const { damage, holes, site } = replica.status();
   // The copy would be a repair, and the links decide whether a repair may start without an operator.
-  if (damage) return;
+  if (damage || holes) return;
   const from = site?.follows;
   const failure = await replica.refresh({ from: origin, mayDiscard: false, signal }).then(
     (outcome) => (outcome.kind === "refreshed" ? undefined : outcome.kind),

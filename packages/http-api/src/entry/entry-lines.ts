@@ -1,13 +1,7 @@
 import { entryToJson, isoMicros, valueToJson } from "@concordat/json";
 import { PlainJson } from "@concordat/protocol";
-import {
-  type Entry,
-  type EntryVisitor,
-  entryMatcher,
-  type Replica,
-  ReplicaError,
-  visitEntries,
-} from "@concordat/replica";
+import { type Entry, type EntryVisitor, entryMatcher, type Replica, visitEntries } from "@concordat/replica";
+import { expectComplete } from "@concordat/replica/internal";
 import type { Filter } from "../filter/filter.js";
 import { filterCondition } from "../filter/filter-condition.js";
 import { queryProblem } from "../filter/filter-parameter.js";
@@ -29,8 +23,7 @@ export const entryLines = (
   uuids?: ReadonlySet<string>,
 ): AsyncGenerator<Uint8Array> => {
   // Fail before the stream starts, so that the client receives an error status.
-  const { damage } = replica.status();
-  if (damage) throw new ReplicaError("database_corrupt", damage.message);
+  expectComplete(replica);
   try {
     return matchingLines(replica, filter && entryMatcher(replica, filterCondition(filter)), uuids);
   } catch (error) {

@@ -1,5 +1,6 @@
 import type { Uuid } from "@concordat/crdt";
 import { type DeclaredKind, declaredKinds, type Entry, type Replica } from "@concordat/replica";
+import { expectComplete } from "@concordat/replica/internal";
 import type * as v from "valibot";
 import type { Filter } from "../filter/filter.js";
 import { decodeListCursor, encodeListCursor } from "./list-cursor.js";
@@ -36,6 +37,7 @@ export const kindPage = async (replica: Replica, cursor: string | undefined): Pr
 };
 
 const numbersOf = async (replica: Replica, declared: readonly DeclaredKind[]): Promise<KindPageJson> => {
+  expectComplete(replica);
   const total = replica.status().totals.liveEntries;
   const kinds = await Promise.all(declared.map(async ({ name, count }) => ({ kind: name, entries: await count() })));
   return { kinds, unnamed: Math.max(0, total - sumOf(kinds)), searched: total };
@@ -61,6 +63,7 @@ const indexedKinds = async (replica: Replica): Promise<KindPageJson | undefined>
 };
 
 const countedKinds = async (replica: Replica, after: Uuid | undefined): Promise<KindPageJson> => {
+  expectComplete(replica);
   const counts = new Map<string, number>();
   let unnamed = 0;
   let searched = 0;

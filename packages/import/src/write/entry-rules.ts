@@ -1,6 +1,7 @@
 import type { Json, JsonObject } from "@concordat/json";
 import { valueFromJson } from "@concordat/json";
 import { type DeclaredKind, declaredKinds, type Entry, type Replica, type Schema, type Uuid } from "@concordat/replica";
+import { expectComplete } from "@concordat/replica/internal";
 
 /**
  * The maximum number of values per query. The limit is needed because a query looks up all of its values again after
@@ -41,6 +42,8 @@ export class EntryRules {
 
   /** Uses an index to find the entries that have any of `values`, optionally within one kind. */
   async entriesWith(name: string, values: readonly Json[], kind?: DeclaredKind): Promise<readonly Entry[]> {
+    // With a partial result, the import would create duplicates.
+    expectComplete(this.replica);
     const found = new Map<Uuid, Entry>();
     for (let at = 0; at < values.length; at += QUERY_VALUES_MAX) {
       const some = values.slice(at, at + QUERY_VALUES_MAX).map((json) => valueFromJson(json, `/attributes/${name}`));

@@ -73,6 +73,9 @@ export const entryPageShape = shape({
   previous: v.exactOptional(
     v.pipe(v.string(), v.description("The cursor of the previous page. Absent on the first page.")),
   ),
+  isIncomplete: v.exactOptional(
+    v.pipe(v.boolean(), v.description("Present if disk damage may have removed matches. See `partial_results`.")),
+  ),
   searched: v.exactOptional(
     v.pipe(
       v.number(),

@@ -41,7 +41,7 @@ const OWN_FAILURES: Partial<Record<ProblemCode, { readonly detail: string; reado
   internal_error: { detail: "An internal error occurred. Check the node's log for the cause." },
   database_corrupt: {
     detail:
-      "This node's database is damaged, and rejects reads and writes until it has been repaired. Use another node, or retry later. `concordat doctor` shows what the repair needs.",
+      "This node's database is damaged, so the request cannot be answered until it has been repaired. Use another node, or retry later. `concordat doctor` shows what the repair needs.",
   },
   storage_failed: {
     detail: "A storage operation failed, so the request may not have been applied. Check the node's log for the cause.",

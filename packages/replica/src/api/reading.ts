@@ -30,6 +30,8 @@ export interface EntryPage<A = Attributes> {
   readonly entries: readonly Entry<A>[];
   /** Pass this as `after` to get the next page. It is `undefined` on the last page. */
   readonly next: Uuid | undefined;
+  /** Set if disk damage may have removed matches. Only a replica with `partialResults` returns such a page. */
+  readonly isIncomplete?: true;
 }
 
 /**

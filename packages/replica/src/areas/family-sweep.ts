@@ -2,7 +2,7 @@ import { type ChangeId, seenIn, type Uuid } from "@concordat/crdt";
 import { messageOf } from "../api/replica-error.js";
 import { ownChangeIn } from "../batch/own-change.js";
 import { WriteBatch } from "../batch/write-batch.js";
-import { withVisible } from "../database/combined-rows.js";
+import { withSurviving } from "../database/combined-rows.js";
 import type { Database } from "../database/database.js";
 import { entriesAfter, uuidAtEnd } from "../database/key-space.js";
 import type { ReplicaContext } from "../database/replica-context.js";
@@ -80,7 +80,7 @@ export class FamilySweep {
       const fingerprint = fingerprintOf(circumstances);
       if (!this.#isCurrent(circumstances) || (await FAMILIES_PLACED.read(database.store)) === fingerprint)
         return undefined;
-      const { rows, more } = await withVisible(database, (visible) => pageOf(visible, entriesAfter(after)));
+      const { rows, more } = await withSurviving(database, (visible) => pageOf(visible, entriesAfter(after)));
       const uuids = rows.map(({ key }) => uuidAtEnd(key));
       const batch = new WriteBatch(database);
       await moveChildren(batch, uuids, attribute, ownChangeIn(batch));

@@ -3,7 +3,9 @@ import { ByteArena, type UseValue } from "@concordat/storage";
 import { type CombinedRow, combinedRowOf } from "../database/combined-rows.js";
 import type { DeclaredMerges } from "../database/constraint-index.js";
 import type { Database } from "../database/database.js";
+import { isInHole, lostEntryError } from "../database/holes.js";
 import { combinedKey, derivedKey, entryKey } from "../database/key-space.js";
+import { isRecordUuid } from "../database/record-uuid.js";
 import { visibleEntry } from "../merge-type/visible-state.js";
 import { EntrySlot } from "./entry-slot.js";
 
@@ -32,6 +34,8 @@ export class BatchEntries {
   protected readonly combinedRows = new Map<Uuid, CombinedRow | undefined>();
   /** Maps each derived UUID that is no longer in use to the entry's real UUID, and other absent UUIDs to nothing. */
   readonly #former = new Map<Uuid, Uuid | undefined>();
+  /** Whether loading an entry in a hole fails. A local transaction must not mistake such an entry for an absent one. */
+  failsInHoles = false;
 
   constructor(readonly database: Database) {}
 
@@ -56,6 +60,7 @@ export class BatchEntries {
 
   /** Caches a row, unless the batch wrote that entry while the row was being read. */
   #take(uuid: Uuid, value: Uint8Array | undefined): undefined {
+    if (this.failsInHoles && !value && !isRecordUuid(uuid) && isInHole(this.database, uuid)) throw lostEntryError(uuid);
     if (!this.slots.has(uuid)) this.slots.set(uuid, new EntrySlot(this.database, value));
   }
 

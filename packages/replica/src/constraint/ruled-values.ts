@@ -14,6 +14,7 @@ import type { CreateHash } from "../api/ports.js";
 import { type RowSource, visibleRows } from "../database/combined-rows.js";
 import type { Constraints, DeclaredMerges, RowRules } from "../database/constraint-index.js";
 import type { Database } from "../database/database.js";
+import { isInHole } from "../database/holes.js";
 import { entryKey, SPACES } from "../database/key-space.js";
 import { storedEntryOf } from "../database/rows.js";
 import { visibleState } from "../merge-type/visible-state.js";
@@ -139,16 +140,19 @@ export const targetsOf = (references: readonly Reference[]): Set<Uuid> =>
 
 /**
  * Checks in a single read which of `uuids` belong to live entries, and returns those UUIDs. A site assumes that every
- * target exists, because the target may be outside the areas that it replicates.
+ * target exists, because the target may be outside the areas that it replicates. A target in a hole is assumed to
+ * exist too.
  */
 export const readTargets = async (
   database: Database,
   source: RowSource,
   uuids: ReadonlySet<Uuid>,
 ): Promise<ReadonlySet<Uuid>> => {
-  const all = [...uuids];
+  const all = database.holes ? [...uuids].filter((uuid) => !isInHole(database, uuid)) : [...uuids];
   if (all.length === 0 || database.site) return uuids;
   const rows = await visibleRows(database, source).getMany(all.map(entryKey));
   const kinds = rows.map((row) => row && readEntryKind(storedEntryOf(row).record));
-  return new Set(all.filter((_, at) => kinds[at] === "live"));
+  const live = new Set(uuids);
+  for (const [at, uuid] of all.entries()) if (kinds[at] !== "live") live.delete(uuid);
+  return live;
 };

@@ -10,6 +10,7 @@ import {
   type Store,
 } from "@concordat/storage";
 import { type HistoryTotals, withoutRecords } from "./history-rows.js";
+import { expectNoHoles, type Holes, isInHole, lostEntryError } from "./holes.js";
 import {
   behind,
   combinedKey,
@@ -60,20 +61,45 @@ export type RowSource = Pick<Snapshot, "getMany">;
 
 interface CombiningSource {
   readonly hasCombined: boolean;
+  readonly holes?: Holes | undefined;
   readonly store: Store;
   readonly state: { readonly history: HistoryTotals | undefined };
 }
 
-/** Wraps `source` so that reading a UUID returns the combined entry of all its creations. */
-export const visibleRows = (database: CombiningSource, source: RowSource = database.store): RowSource =>
-  database.hasCombined ? { getMany: (keys) => visibleMany(source, keys) } : source;
+/** Wraps `source` so that reading a UUID returns the combined entry of all its creations, and fails in a hole. */
+export const visibleRows = (database: CombiningSource, source: RowSource = database.store): RowSource => {
+  const combined: RowSource = database.hasCombined ? { getMany: (keys) => visibleMany(source, keys) } : source;
+  return database.holes ? failingInHoles(database.holes, combined) : combined;
+};
 
-/** Runs `read` on a new snapshot in which the creations of each UUID are combined. */
-export const withVisible = <T>(database: CombiningSource, read: (visible: Snapshot) => Promise<T>): Promise<T> =>
+const failingInHoles = (holes: Holes, source: RowSource): RowSource => ({
+  getMany: async (keys) => {
+    const values = await source.getMany(keys);
+    const absent = keys.filter((key, at) => values[at] === undefined && key[0] === SPACES.entry.byte);
+    const lost = absent.map((key) => uuidAtEnd(key)).find((uuid) => isInHole({ holes }, uuid));
+    if (lost) throw lostEntryError(lost);
+    return values;
+  },
+});
+
+/**
+ * Runs `read` on a new snapshot in which the creations of each UUID are combined.
+ *
+ * @throws ReplicaError `database_corrupt` if the database has holes.
+ */
+export const withVisible = <T>(database: CombiningSource, read: (visible: Snapshot) => Promise<T>): Promise<T> => {
+  // A hole may close after the snapshot has been taken, so the check must come first.
+  if (database.holes) expectNoHoles(database);
+  return withSnapshot(database.store, (snapshot) => read(visibleIn(database, snapshot)));
+};
+
+/** Like `withVisible`, for a caller that accepts that the entries in holes appear to be absent. */
+export const withSurviving = <T>(database: CombiningSource, read: (visible: Snapshot) => Promise<T>): Promise<T> =>
   withSnapshot(database.store, (snapshot) => read(visibleIn(database, snapshot)));
 
 /**
  * Wraps `stored` so that reads and scans return the combined entry of each UUID, and scans skip the history records.
+ * The caller must have checked for holes before it took the snapshot.
  */
 export const visibleIn = (database: CombiningSource, stored: Snapshot): Snapshot => {
   const snapshot = withoutRecords(database.state.history, stored);

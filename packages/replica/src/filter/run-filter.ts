@@ -14,6 +14,7 @@ export interface FilterOptions {
   readonly orderBy?: readonly SortKey[] | undefined;
   /** The names that totals are grouped by or computed of. */
   readonly names?: readonly string[];
+  readonly ignoresHoles?: boolean | undefined;
 }
 
 /**
@@ -23,7 +24,7 @@ export interface FilterOptions {
  */
 export const runFilter = async <T>(
   queries: Queries,
-  { kind, condition, orderBy = [], names = [] }: FilterOptions,
+  { kind, condition, orderBy = [], names = [], ignoresHoles }: FilterOptions,
   read: (query: FilteredQuery, constraints: Constraints, of: EntryKind | undefined) => Promise<T>,
 ): Promise<T> => {
   const run = async (context: QueryContext, hasIndexes: boolean): Promise<T> => {
@@ -40,6 +41,10 @@ export const runFilter = async <T>(
   // Listing all entries needs no index, so it still works while the indexes are broken or being rebuilt.
   const needsIndexes =
     kind !== undefined || orderBy.length > 0 || leavesOf(condition).some((leaf) => leaf.kind === "reference");
-  if (needsIndexes || queries.database.index.rows === "whole") return queries.byIndex((context) => run(context, true));
-  return queries.current((database) => readingEntries(database, (context) => run(context, false)));
+  if (needsIndexes || queries.database.index.rows === "whole")
+    return queries.byIndex((context) => run(context, true), ignoresHoles);
+  return queries.current(
+    (database) => readingEntries(database, (context) => run(context, false), ignoresHoles),
+    ignoresHoles,
+  );
 };

@@ -10,7 +10,7 @@ import type {
   PastEntry,
   PastOptions,
 } from "../api/history.js";
-import type { LiveResult, QueryPlan, Where } from "../api/query.js";
+import type { LiveResult, QueryPage, QueryPlan, Where } from "../api/query.js";
 import { asksForPast, HistoryReads } from "../history/read/history-reads.js";
 import { IndexedKindReader } from "../query/indexed-kind-reader.js";
 import type { KindQueryOptions } from "../query/parsed-query.js";
@@ -52,6 +52,11 @@ export class KindCalls extends IndexedKindReader<Queries> {
   override get(uuid: Uuid): Promise<Entry | undefined>;
   override get(uuid: Uuid, options?: PastOptions): Promise<PastEntry | Entry | undefined> {
     return asksForPast(options) ? new HistoryReads(this.source).get(uuid, options, this.kind) : super.get(uuid);
+  }
+
+  override query(options?: KindQueryOptions): Promise<QueryPage> {
+    const { kind, source } = this;
+    return source.isPartial ? source.partialQuery(options, kind) : source.query(options, kind);
   }
 
   history(uuid: Uuid, options?: HistoryOptions): Promise<HistoryPage> {

@@ -1,7 +1,8 @@
 import type { StorageError } from "@concordat/storage";
 import type { Replica } from "../api/replica.js";
+import { complete } from "../database/damage.js";
 import type { ReportedLoss } from "../maintenance/salvage/loss-reports.js";
-import { internalsOf } from "./internals-of.js";
+import { findInternals, internalsOf } from "./internals-of.js";
 
 /**
  * Resolves when damage is found in the open replica's database. The replica must then be reopened.
@@ -17,3 +18,9 @@ export const whenDamaged = (replica: Replica): Promise<StorageError> => internal
  */
 export const observeLosses = (replica: Replica, reported: readonly ReportedLoss[]): Promise<void> =>
   internalsOf(replica).lossReports.observe(reported);
+
+/** @throws ReplicaError `database_corrupt` if the replica's database is damaged or has holes. */
+export const expectComplete = (replica: Replica): void => {
+  const internals = findInternals(replica);
+  if (internals) complete(internals.queries.database);
+};

@@ -21,6 +21,8 @@ export interface EntryListOptions extends ListOrder {
   readonly condition?: FilterCondition | undefined;
   /** Whether to also return the total number of entries across all pages. */
   readonly total?: boolean | undefined;
+  /** Whether to list the surviving entries of a database with holes. The caller must mark the result as incomplete. */
+  readonly ignoresHoles?: boolean | undefined;
 }
 
 /** @internal */

@@ -2,7 +2,7 @@ import { UUID_BYTES, type Uuid } from "@concordat/crdt";
 import type { Snapshot } from "@concordat/storage";
 import type { Entry } from "../api/entry.js";
 import type { EntryKind } from "../api/entry-kinds.js";
-import { withVisible } from "../database/combined-rows.js";
+import { withSurviving, withVisible } from "../database/combined-rows.js";
 import type { Database } from "../database/database.js";
 import { entryKeyOfBytes } from "../database/key-space.js";
 import { storedViews } from "../read/entry-reader.js";
@@ -17,9 +17,17 @@ export interface QueryContext {
   readonly isReplaced?: ((uuid: Uuid) => boolean) | undefined;
 }
 
-/** Runs `read` on a snapshot of the latest commit. */
-export const readingEntries = <T>(database: Database, read: (context: QueryContext) => Promise<T>): Promise<T> =>
-  withVisible(database, (snapshot) =>
+/**
+ * Runs `read` on a snapshot of the latest commit.
+ *
+ * @param ignoresHoles whether to read the surviving entries of a database with holes, instead of failing.
+ */
+export const readingEntries = <T>(
+  database: Database,
+  read: (context: QueryContext) => Promise<T>,
+  ignoresHoles = false,
+): Promise<T> =>
+  (ignoresHoles ? withSurviving : withVisible)(database, (snapshot) =>
     read({ database, snapshot, viewsOf: (stored, of) => storedViews(database, snapshot, stored, of) }),
   );
 

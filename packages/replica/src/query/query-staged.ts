@@ -1,13 +1,13 @@
 import { type EntryState, elementKey, type Uuid, uuidToBytes } from "@concordat/crdt";
 import { encodeIndexed, type IndexedValue, indexedBytes } from "../constraint/indexed-values.js";
-import { withVisible } from "../database/combined-rows.js";
+import { withSurviving, withVisible } from "../database/combined-rows.js";
 import type { DeclaredMerges } from "../database/constraint-index.js";
 import type { Database } from "../database/database.js";
 import { entryKey } from "../database/key-space.js";
 import { unmaskedView } from "../read/entry-reader.js";
 import { hasSeveral, liveView } from "../view/entry-view.js";
 import { listedView } from "../view/kind-view.js";
-import { countEntries, onlyMatch } from "./index-answers.js";
+import { avoidsHoles, countEntries, onlyMatch } from "./index-answers.js";
 import { type MatchPage, mergePages } from "./match-page.js";
 import type { MatchSink } from "./match-sink.js";
 import { isMetByNone, matchesIn } from "./matching.js";
@@ -29,7 +29,12 @@ export const queryStaged = async (
   const isReplaced = (uuid: Uuid): boolean => written.has(uuid) || written.earlier.has(uuid);
   const { matches, reached } =
     (await onlyMatch(database, query)) ??
-    (await readingUnmasked(database, (context) => runQuery(context, query), isReplaced));
+    (await readingUnmasked(
+      database,
+      (context) => runQuery(context, query),
+      isReplaced,
+      database.holes && avoidsHoles(database, query),
+    ));
   const stored = { matches: matches.filter(({ entry }) => !isReplaced(entry.uuid)), reached };
   const staged = matchesIn(liveViews(database, written.soughtBy(query), query), query);
   return mergePages(stored, { matches: staged, reached: undefined }, query);
@@ -67,10 +72,13 @@ export const readingUnmasked = <T>(
   database: Database,
   read: (context: QueryContext) => Promise<T>,
   isReplaced?: QueryContext["isReplaced"],
+  ignoresHoles = false,
 ): Promise<T> => {
   const viewsOf: QueryContext["viewsOf"] = async (stored, of) =>
     stored.map((value) => unmaskedView(database, value, undefined, undefined, of));
-  return withVisible(database, (snapshot) => read({ database, snapshot, viewsOf, isReplaced }));
+  return (ignoresHoles ? withSurviving : withVisible)(database, (snapshot) =>
+    read({ database, snapshot, viewsOf, isReplaced }),
+  );
 };
 
 const liveViews = ({ index }: Database, states: readonly (EntryState | undefined)[], { of }: ParsedQuery) =>

@@ -5,7 +5,7 @@ import { columnName } from "../api/column.js";
 import { describedBy } from "../constraint/constraints.js";
 import { encodeIndexed, entriesOfRow, indexKeyOf, isMany } from "../constraint/indexed-values.js";
 import { hasValidator } from "../constraint/violations.js";
-import { withVisible } from "../database/combined-rows.js";
+import { withSurviving } from "../database/combined-rows.js";
 import type { Constraints, FormerKinds } from "../database/constraint-index.js";
 import type { Database } from "../database/database.js";
 import {
@@ -49,7 +49,7 @@ export interface AffectedPage extends Page {
 
 /** Reads the next entries that an index change has to convert, in UUID order. The caller must hold the write lock. */
 export const nextAffected = (database: Database, { affected, reached }: FormerKinds): Promise<AffectedPage> =>
-  withVisible(database, async (visible) => {
+  withSurviving(database, async (visible) => {
     const { index, state } = database;
     const keys = (affected ?? []).map((kind) =>
       indexKeyOf(columnName("member", kind), encodeIndexed(true), index.createHash),

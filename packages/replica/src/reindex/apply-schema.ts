@@ -3,7 +3,7 @@ import { readEntryKind, readLostUuid } from "@concordat/protocol";
 import { expectRoom, type KeyRange, type Row, type Snapshot, type Store } from "@concordat/storage";
 import { WriteBatch } from "../batch/write-batch.js";
 import { hasValidators } from "../constraint/constraints.js";
-import { withVisible } from "../database/combined-rows.js";
+import { withSurviving } from "../database/combined-rows.js";
 import { CommitBuilder } from "../database/commit-builder.js";
 import { NO_CONSTRAINTS } from "../database/constraint-index.js";
 import type { Database } from "../database/database.js";
@@ -180,7 +180,7 @@ const joinCreations = async (database: Database, signal: AbortSignal | undefined
 
 /** Yields the combined entry of each UUID, in pages. For most entries, only the attributes in `named` are decoded. */
 export async function* shownStates(database: Database, named: ReadonlySet<string>): AsyncGenerator<EntryState[]> {
-  const scan: Snapshot["scan"] = (range, limits) => withVisible(database, (visible) => visible.scan(range, limits));
+  const scan: Snapshot["scan"] = (range, limits) => withSurviving(database, (visible) => visible.scan(range, limits));
   for await (const rows of pagesOf({ scan }, ALL_ENTRIES))
     yield rows.map(({ value }) => stateOf(database, value, named));
 }

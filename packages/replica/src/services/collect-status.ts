@@ -2,9 +2,12 @@ import { plainRuv } from "../api/plain-ruv.js";
 import type { ReplicaStatus } from "../api/replica-status.js";
 import { damageMessage } from "../database/damage.js";
 import { historySettingsOf } from "../database/history-settings.js";
+import { HOLES_MESSAGE, type Holes } from "../database/holes.js";
 import { unacknowledged } from "../database/losses.js";
+import { isRecordUuid } from "../database/record-uuid.js";
 import { serverLimitOf } from "../lineage/server-limit.js";
 import { describeStampsAhead } from "../lineage/stamps-ahead.js";
+import { returnableBy } from "../replication/site/returned-entries.js";
 import type { Services } from "./services.js";
 
 /** Implements `Replica.status`. */
@@ -42,6 +45,7 @@ export const collectStatus = (services: Services): ReplicaStatus => {
     ...(site && { site }),
     ...(losses.length > 0 && { losses }),
     ...(damage && { damage: { message: damageMessage(damage), repair: links.repairOf(damage) } }),
+    ...(database.holes && !damage && { holes: describeHoles(services, database.holes) }),
     ...(services.salvagedAtMs !== undefined && { salvagedAtMicros: services.salvagedAtMs * 1_000 }),
     ...(services.memberLinks.awaitsFirstCopy() && { awaitsFirstCopy: true }),
     ...(checksums && { checksums }),
@@ -55,5 +59,24 @@ export const collectStatus = (services: Services): ReplicaStatus => {
     ...(services.waiting.current && { waitingWrites: services.waiting.current }),
     ...(services.schema.problem !== undefined && { indexProblem: services.schema.problem }),
     ...(ahead.kind !== "none" && { stampedAhead: describeStampsAhead(ahead, context.clock.wallMicros()) }),
+  };
+};
+
+const LISTED_UUIDS_MAX = 100;
+
+const describeHoles = ({ links }: Services, holes: Holes): NonNullable<ReplicaStatus["holes"]> => {
+  const { hasWriters } = links;
+  const sources = links.partners
+    .filter(({ type }) => type !== "allow-pull")
+    .filter(({ site }) => !site || (!hasWriters && returnableBy(site, holes).length > 0))
+    .map(({ origin }) => origin);
+  const uuids = holes.named.map(({ uuid }) => uuid).filter((uuid) => !isRecordUuid(uuid));
+  return {
+    id: holes.id,
+    message: HOLES_MESSAGE,
+    repair: links.canRepair ? "automatic" : "manual",
+    isAcknowledged: holes.isAcknowledged === true,
+    uuids: uuids.slice(0, LISTED_UUIDS_MAX),
+    sources,
   };
 };

@@ -114,6 +114,12 @@ export class LifeCycle {
     this.services.retention.checkFailed();
   }
 
+  /** Retries the work that has failed because entries were unreadable. */
+  observeHolesFilled(): void {
+    this.services.links.wake();
+    this.services.retention.checkFailed();
+  }
+
   observeCommit(state: DatabaseState): void {
     const { links, purging, served, waiting, writerWarnings } = this.services;
     links.observeCommit(state);

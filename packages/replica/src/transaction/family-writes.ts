@@ -5,6 +5,7 @@ import { parentOf, parentRulesOf } from "../areas/parents.js";
 import type { WriteBatch } from "../batch/write-batch.js";
 import { referrersOf } from "../constraint/dangling-references.js";
 import { isIn, placementOf } from "../database/area.js";
+import { expectNoHoles } from "../database/holes.js";
 
 /** The subset of a local transaction that is needed to apply the parent-child rules. */
 export interface FamilyTransaction {
@@ -90,6 +91,8 @@ const topmostAncestor = async (transaction: FamilyTransaction, entry: EntryState
 const deleteChildren = async (transaction: FamilyTransaction, roots: Set<Uuid>): Promise<void> => {
   const { batch, changeId, written } = transaction;
   const { database } = batch;
+  // A lost child would survive its parent.
+  expectNoHoles(database);
   const rights = database.site?.rights;
   let deleted = roots;
   // The reference rows do not yet reflect this transaction, or earlier transactions in the same commit.

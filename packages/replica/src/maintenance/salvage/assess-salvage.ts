@@ -14,11 +14,13 @@ import type { Salvage } from "../../database/damage.js";
 import type { Database } from "../../database/database.js";
 import { isHistoryRecord } from "../../database/history-record.js";
 import { mentionKeysOf } from "../../database/history-rows.js";
+import { type Holes, hasMissedPurge, unsharedChanges } from "../../database/holes.js";
 import { commitsBefore, MENTIONS, numberOfKey } from "../../database/key-space.js";
 import { ownChangesOf } from "../../database/own-changes.js";
 import { isBookkeeping } from "../../database/receipt.js";
 import { storedEntryOf } from "../../database/rows.js";
 import { feedPagesBetween, firstPageOf, withSnapshot } from "../../database/snapshot-reads.js";
+import { rangesOfUuids, subtractRanges } from "../../database/uuid-ranges.js";
 import { isWriterOf } from "../../database/writer-uuid.js";
 import { commitsAfter, historySince } from "../../lineage/own-history.js";
 import { NO_FEED } from "./mark-salvaged.js";
@@ -37,11 +39,28 @@ const NOTHING_LOST: Assessment = { unreadable: new Set(), isExact: true };
 
 export const isLossless = ({ isExact, unreadable }: Assessment): boolean => isExact && unreadable.size === 0;
 
+/** Assesses a database that is about to be replaced. Returns `undefined` if it is neither salvaged nor has holes. */
+export const assessDamage = async (database: Database, theirs: Ruv): Promise<Assessment | undefined> => {
+  const { damage, holes } = database;
+  return damage?.salvage
+    ? assessSalvage(database, damage.salvage, theirs)
+    : holes && assessHoles(database, holes, theirs);
+};
+
+const assessHoles = ({ site, state }: Database, holes: Holes, theirs: Ruv): Assessment => {
+  const awaited = unsharedChanges(holes, theirs);
+  const unreadable = new Set(holes.named.map(({ uuid }) => uuid));
+  // A removal that only this node has purged cannot be told from the damage, so the repair cannot keep it.
+  if (!site && hasMissedPurge(theirs, state.ruv)) return { unreadable, isExact: false };
+  if (awaited.length === 0) return NOTHING_LOST;
+  return { unreadable, awaited, isExact: subtractRanges(holes.ranges, rangesOfUuids(unreadable)).length === 0 };
+};
+
 /**
  * Finds the writes that are lost if a salvaged database is merged into a copy with the version vector `theirs`. The
  * change feed serves as the list of the entries that should exist.
  */
-export const assessSalvage = async (database: Database, salvage: Salvage, theirs: Ruv): Promise<Assessment> => {
+const assessSalvage = async (database: Database, salvage: Salvage, theirs: Ruv): Promise<Assessment> => {
   const { acknowledgements, state, store } = database;
   const lacking = [...claimedRows(theirs, state.ruv).keys()];
   // A deletion that only this node has purged looks like a gap, so the repair cannot keep it.

@@ -2,13 +2,13 @@ import type { EntryLimits } from "@concordat/protocol";
 import { type Storage, StorageError, type StorageRecovery, type Store } from "@concordat/storage";
 import type { Ports } from "../../api/ports.js";
 import { messageOf } from "../../api/replica-error.js";
-import { DAMAGE, UNREPAIRED } from "../../database/damage.js";
+import { DAMAGE, UNREPAIRED, type UnrepairedSalvage } from "../../database/damage.js";
 import { Database } from "../../database/database.js";
 import { hasFormat } from "../../database/meta.js";
 import { isProcessFault } from "../../runtime/process-fault.js";
 import { markSalvaged } from "./mark-salvaged.js";
 import { repairInPlace } from "./repair-in-place.js";
-import { repairSalvaged } from "./repair-salvaged.js";
+import { repairSalvaged, type SalvagedStore } from "./repair-salvaged.js";
 import { storingGaps } from "./salvage-gaps.js";
 
 export interface SalvageContext extends Pick<Ports, "clock" | "log" | "random"> {
@@ -24,19 +24,14 @@ export const openOrSalvage = async (
   name: string,
   limits: EntryLimits,
 ): Promise<Database | undefined> => {
-  const { clock, clockSkewMaxMs, log, random, storage } = context;
+  const { log, random, storage } = context;
   const { recovery } = storage;
   if (recovery === undefined) return Database.open(name, await storage.openStore(name), limits, random);
   const open = async (): Promise<Database | undefined> => {
     const store = await storage.openStore(name);
     try {
       const unrepaired = await UNREPAIRED.read(store);
-      if (unrepaired && (await repairInPlace(store, clock.wallMicros() + clockSkewMaxMs * 1_000)))
-        log.warn(
-          "database_repaired",
-          "No entry was damaged, so this node is repairing itself without a partner. Check the disk.",
-        );
-      else if (unrepaired) await repairSalvaged({ store, limits, random }, unrepaired, await isRepeated(recovery));
+      if (unrepaired) await repair({ ...context, limits, store }, unrepaired, await isRepeated(recovery));
       return await Database.open(name, store, limits, random).catch((error: unknown) => blameMetadata(store, error));
     } catch (error) {
       await store.close();
@@ -55,6 +50,22 @@ export const openOrSalvage = async (
     );
     return open();
   }
+};
+
+const repair = async (
+  context: SalvageContext & SalvagedStore,
+  found: UnrepairedSalvage,
+  isRepeated: boolean,
+): Promise<void> => {
+  const { clock, clockSkewMaxMs, log, random, store } = context;
+  const changeMicrosMax = clock.wallMicros() + clockSkewMaxMs * 1_000;
+  if (!(await repairInPlace(store, { changeMicrosMax, feedIntactAfter: found.feedIntactAfter, isRepeated, random })))
+    return repairSalvaged(context, found, isRepeated);
+  if (await DAMAGE.read(store)) return;
+  log.warn(
+    "database_repaired",
+    "No entry was damaged, so this node is repairing itself without a partner. Check the disk.",
+  );
 };
 
 const isRepeated = async (recovery: StorageRecovery): Promise<boolean> => {

@@ -1,17 +1,37 @@
-import { rowsEndingWith, type ServerTable, type ServerUuid, seenIn } from "@concordat/crdt";
-import { readEntry, readEntryKind, readLostUuid } from "@concordat/protocol";
+import { rowsEndingWith, type ServerTable, type ServerUuid, sameBytes, seenIn } from "@concordat/crdt";
+import { readEntry } from "@concordat/protocol";
 import type { KeyRange, Operation, Snapshot, Store } from "@concordat/storage";
+import type { Random } from "../../api/ports.js";
+import { ACKNOWLEDGEMENTS } from "../../database/acknowledgements.js";
 import { areaFeedOperation, readAreaFeed } from "../../database/area-feed-state.js";
-import { DAMAGE, UNREPAIRED } from "../../database/damage.js";
+import { DAMAGE, holesOperation, UNREPAIRED } from "../../database/damage.js";
+import { doubtfulKey } from "../../database/doubtful-rows.js";
 import { historyTotalsOperation, NO_HISTORY } from "../../database/history-rows.js";
+import type { Holes } from "../../database/holes.js";
 import { INHERITED } from "../../database/inherited-writers.js";
-import { ALL_ENTRIES, feedBetween, feedKey, SPACES, uuidAtEnd, wholeHistoryOf } from "../../database/key-space.js";
-import { FORMER_ROWS, type Meta, NO_TOTALS, ROWS_DESCRIPTION, readMeta } from "../../database/meta.js";
-import { NOT_IN_FEED, storedEntryOf } from "../../database/rows.js";
+import {
+  ALL_ENTRIES,
+  commitKey,
+  feedBetween,
+  feedKey,
+  numberOfKey,
+  SPACES,
+  uuidAtEnd,
+  wholeHistoryOf,
+} from "../../database/key-space.js";
+import {
+  FORMER_ROWS,
+  type Meta,
+  PURGED_SEQUENCE,
+  progressOperations,
+  ROWS_DESCRIPTION,
+  readMeta,
+} from "../../database/meta.js";
+import { COMMIT_NAME_BYTES, NOT_IN_FEED, storedEntryOf } from "../../database/rows.js";
 import {
   feedPagesBetween,
+  firstRowOf,
   freshPagesIn,
-  pagesOf,
   readHead,
   readTimes,
   removalsOfRows,
@@ -19,50 +39,100 @@ import {
 } from "../../database/snapshot-reads.js";
 import { readStoredRuv, type StoredRuv } from "../../database/stored-ruv.js";
 import { historySinceOperation } from "../../lineage/own-history.js";
+import { hexadecimal } from "../../runtime/hexadecimal.js";
 import { nodeKeyOf } from "../../runtime/node-key.js";
 import { purgeOperations } from "../../view/derived-rows.js";
 import { NO_FEED } from "./mark-salvaged.js";
+import { planHoles } from "./plan-holes.js";
 import { readGaps, touches } from "./salvage-gaps.js";
+import { type EntrySurvey, type SalvagedSnapshot, surveyEntries } from "./survey-entries.js";
+
+export interface RepairContext {
+  readonly random: Random;
+  /** The latest timestamp that does not count as being in the future. */
+  readonly changeMicrosMax: number;
+  readonly feedIntactAfter: number;
+  readonly isRepeated: boolean;
+}
 
 /**
- * Returns a salvaged database to service if it still has every entry. Otherwise, it changes nothing and returns false.
+ * Returns a salvaged database to service, with holes in place of any lost entries. If that is not safe, it changes
+ * nothing and returns false.
+ *
  * The database stays marked as salvaged until the last commit, so an interrupted repair starts over.
  *
  * Derived rows outside the gaps are not trusted either. Before the damage was found, a damaged key may have misdirected
  * the removal of an intact row.
- *
- * @param changeMicrosMax The latest timestamp that does not count as being in the future.
  */
-export const repairInPlace = async (store: Store, changeMicrosMax: number): Promise<boolean> => {
-  const found = await readGaps(store);
-  if (found === undefined || (await DAMAGE.read(store))) return false;
+export const repairInPlace = async (store: Store, context: RepairContext): Promise<boolean> => {
+  const [found, damage] = [await readGaps(store), await DAMAGE.read(store)];
+  if (found === undefined || (damage && !damage.holes)) return false;
   const { gaps, removals } = found;
   const plan = await withSnapshot(store, async (snapshot) => {
     const meta = await readMeta(snapshot);
-    if (meta === undefined || !(await hasAllEntries(snapshot, meta, gaps))) return undefined;
-    const stored = await readStoredRuv(snapshot);
-    const ofCommits = await planLostCommits(snapshot, { ...meta, ...stored }, gaps, changeMicrosMax);
-    return ofCommits && { table: stored.table, operations: [...ofCommits, ...(await planBuilds(snapshot, meta))] };
+    if (meta === undefined) return undefined;
+    const stored = { ...meta, ...(await readStoredRuv(snapshot)) };
+    const salvaged = { ...found, ...context, snapshot };
+    const survey = await surveyEntries(salvaged);
+    if (survey.hasCombined && touches(gaps, SPACES.together, SPACES.derived)) return undefined;
+    const ofEntries = await planLostEntries(salvaged, stored, survey, damage?.holes);
+    const ofHead = await planHead(salvaged, survey);
+    const ofCommits = await planLostCommits(snapshot, stored, gaps, context.changeMicrosMax);
+    return ofEntries && ofHead && ofCommits && { table: stored.table, first: [...ofEntries, ...ofHead], ofCommits };
   });
   if (plan === undefined) return false;
+  // The next steps remove the rows that describe the lost entries, so the holes must be durable first.
+  if (plan.first.length > 0) await store.commit({ operations: plan.first });
   await removeOutdatedRows(store, gaps);
   await addFeedAndPurgeRows(store, plan.table, gaps);
-  await store.commit({ operations: [...plan.operations, ...removals, UNREPAIRED.write(undefined)] });
+  const builds = await withSnapshot(store, planBuilds);
+  await store.commit({ operations: [...plan.ofCommits, ...builds, ...removals, UNREPAIRED.write(undefined)] });
   return true;
 };
 
-/** Compares the entries with the stored totals. The combined row of a UUID with several creations counts as an entry. */
-const hasAllEntries = async (snapshot: Snapshot, { totals }: Meta, gaps: readonly KeyRange[]): Promise<boolean> => {
-  const counted = { ...NO_TOTALS };
-  const mayLackCombined = touches(gaps, SPACES.together);
-  for await (const rows of pagesOf(snapshot, ALL_ENTRIES))
-    for (const { value } of rows) {
-      const { record } = storedEntryOf(value);
-      if (mayLackCombined && readLostUuid(record) !== undefined) return false;
-      counted[readEntryKind(record) === "live" ? "liveEntries" : "tombstones"] += 1;
-      counted.recordBytes += record.length;
-    }
-  return (["liveEntries", "tombstones", "recordBytes"] as const).every((name) => counted[name] === totals[name]);
+/** Compares the current entries with the stored totals, and returns the operations that turn the difference into holes. */
+const planLostEntries = async (
+  salvaged: SalvagedSnapshot & RepairContext,
+  meta: Meta & StoredRuv,
+  survey: EntrySurvey,
+  earlier: Holes | undefined,
+): Promise<Operation[] | undefined> => {
+  const { doubtful, totals } = survey;
+  const isWhole = (["liveEntries", "tombstones", "recordBytes"] as const).every(
+    (name) => totals[name] === meta.totals[name],
+  );
+  // If nothing is missing, the doubtful rows belong to entries that have been purged.
+  if (isWhole) return removalsOfRows(doubtful);
+  const holes = await planHoles(salvaged, meta, survey, earlier);
+  if (holes === undefined) return undefined;
+  return [
+    ...removalsOfRows(doubtful),
+    ...doubtful.map(({ key, value }) => ({ key: doubtfulKey(uuidAtEnd(key)), value })),
+    ...progressOperations(meta.clockMicros, totals),
+    holesOperation({ ...holes, id: hexadecimal(salvaged.random.bytes(4)), isRepeated: salvaged.isRepeated }),
+  ];
+};
+
+/**
+ * Returns the operations that replace the row of the newest commit, if that row is lost. It marks the end of the feed.
+ * Returns `undefined` if the end of the feed is lost too.
+ */
+const planHead = async (
+  { feedIntactAfter, gaps, random, snapshot }: SalvagedSnapshot & RepairContext,
+  { newestSequence }: EntrySurvey,
+): Promise<Operation[] | undefined> => {
+  // A gap that may have contained the newest commit also reaches into the next key space.
+  if (!touches(gaps, SPACES.derived)) return [];
+  if (feedIntactAfter === NO_FEED) return undefined;
+  const lastListed = await firstRowOf(snapshot, { ...SPACES.feed, reverse: true });
+  const sequence = Math.max(
+    newestSequence,
+    lastListed ? numberOfKey(lastListed.key) : 0,
+    (await PURGED_SEQUENCE.read(snapshot)) ?? 0,
+    (await ACKNOWLEDGEMENTS.read(snapshot))?.sent.sequence ?? 0,
+  );
+  const isLost = sequence > (await readHead(snapshot)).sequence;
+  return isLost ? [{ key: commitKey(sequence), value: random.bytes(COMMIT_NAME_BYTES) }] : [];
 };
 
 /**
@@ -86,7 +156,8 @@ const planLostCommits = async (
 };
 
 /** Returns the operations that mark all indexes as outdated. The replica builds them when it starts. */
-const planBuilds = async (snapshot: Snapshot, { totals }: Meta): Promise<Operation[]> => {
+const planBuilds = async (snapshot: Snapshot): Promise<Operation[]> => {
+  const { totals } = (await readMeta(snapshot)) as Meta;
   const [head, areaFeed] = [await readHead(snapshot), await readAreaFeed(snapshot)];
   return [
     ROWS_DESCRIPTION.write(undefined),
@@ -96,11 +167,13 @@ const planBuilds = async (snapshot: Snapshot, { totals }: Meta): Promise<Operati
   ];
 };
 
-/** Removes the rows that may be outdated. Any entries in the gaps came from the log, and are current. */
+/** Removes the rows that may be outdated. The remaining entries and the newest commit are current. */
 const removeOutdatedRows = async (store: Store, gaps: readonly KeyRange[]): Promise<void> => {
+  const headKey = commitKey((await withSnapshot(store, readHead)).sequence);
+  const isOutdated = (key: Uint8Array): boolean => key[0] !== SPACES.entry.byte && !sameBytes(key, headKey);
   for (const range of [...gaps, SPACES.purge])
     for await (const rows of freshPagesIn(store, range))
-      await store.commit({ operations: removalsOfRows(rows.filter(({ key }) => key[0] !== SPACES.entry.byte)) });
+      await store.commit({ operations: removalsOfRows(rows.filter(({ key }) => isOutdated(key))) });
   await withSnapshot(store, async (snapshot) => {
     for await (const rows of feedPagesBetween(snapshot, 0, NO_FEED - 1)) {
       const outdated = rows.filter(({ entry, sequence }) => !entry || storedEntryOf(entry).sequence !== sequence);

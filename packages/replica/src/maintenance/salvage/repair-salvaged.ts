@@ -11,10 +11,11 @@ import type { Operation, Store } from "@concordat/storage";
 import type { Random } from "../../api/ports.js";
 import { ACKNOWLEDGEMENTS } from "../../database/acknowledgements.js";
 import { DAMAGE, type Salvage, UNREPAIRED, type UnrepairedSalvage } from "../../database/damage.js";
+import { DOUBTFUL_ROWS } from "../../database/doubtful-rows.js";
 import { FEED_MARKS } from "../../database/feed-marks.js";
 import { INHERITED } from "../../database/inherited-writers.js";
 import { intactStateOf, type RecordSource } from "../../database/intact-state.js";
-import { ALL_ENTRIES, entryKey, numberBytes } from "../../database/key-space.js";
+import { ALL_ENTRIES, entryKey, numberBytes, uuidAtEnd } from "../../database/key-space.js";
 import { KNOWN_SUPPLIERS } from "../../database/known-suppliers.js";
 import { LOSSES } from "../../database/losses.js";
 import {
@@ -32,7 +33,7 @@ import { PULL_TIMES } from "../../database/pull-times.js";
 import { storedEntryOf } from "../../database/rows.js";
 import { DECLARED, DECLARED_HISTORY, RULES } from "../../database/rule-list.js";
 import { newServerUuid, SITE } from "../../database/site-state.js";
-import { freshPagesIn } from "../../database/snapshot-reads.js";
+import { freshPagesIn, removalsOfRows } from "../../database/snapshot-reads.js";
 import { readSpareIdentity } from "../../database/spare-rows.js";
 import { UNCOVERED } from "../../database/uncovered-changes.js";
 import { isProcessFault } from "../../runtime/process-fault.js";
@@ -62,6 +63,7 @@ export const repairSalvaged = async (
 ): Promise<void> => {
   // This throws for a newer format, whose records would all appear to be damaged.
   await hasFormat(store);
+  await reinstateDoubtfulRows(store);
   const { table, operations: ofTable } = await repairServerTable(store, random);
   const { totals, newestMicros, hasAllEntries } = await removeUndecodable({ limits, store, table }, found);
   const [storedTotals] = await store.getMany([TOTALS]);
@@ -100,6 +102,15 @@ export const repairSalvaged = async (
       UNREPAIRED.write(undefined),
     ],
   });
+};
+
+/** Puts back the entries that an earlier salvage has set aside, because they may have unsent changes. */
+const reinstateDoubtfulRows = async (store: Store): Promise<void> => {
+  for await (const rows of freshPagesIn(store, DOUBTFUL_ROWS)) {
+    const entries = rows.map(({ key, value }) => ({ key: entryKey(uuidAtEnd(key)), value }));
+    const stored = await store.getMany(entries.map(({ key }) => key));
+    await store.commit({ operations: [...removalsOfRows(rows), ...entries.filter((_, at) => !stored[at])] });
+  }
 };
 
 /** Removes the entries that cannot be decoded, and describes the others. */

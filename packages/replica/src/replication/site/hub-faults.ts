@@ -119,17 +119,17 @@ export class HubFaults {
     return follows !== undefined && follows !== origin && linkTo(follows) !== undefined;
   }
 
-  /** Returns the hub's fault if that fault has lasted for `switchAfterMs`, or if this site is out of service. */
+  /** Returns the hub's fault if that fault has lasted for `switchAfterMs`, or if this site is damaged. */
   #lastingFault(): HubFault | undefined {
     const { clock, database, live } = this.context;
-    const { damage, pullTimes, site } = database();
+    const { damage, holes, pullTimes, site } = database();
     const fault = site && this.#faultOf(site.follows);
     if (site === undefined || fault === undefined) {
       this.#observed = undefined;
       return undefined;
     }
-    // The delay only saves traffic, and a damaged site needs a new copy anyway.
-    if (damage) return fault;
+    // The delay only saves traffic, and a damaged site rejects requests until it has been repaired.
+    if (damage || holes) return fault;
     const pulledAtMicros = pullTimes.of(site.follows)?.wholeAtMicros ?? 0;
     // A failing hub may still complete pulls. If the hub was silent, a completed pull clears the fault.
     const name = `${site.follows} ${site.copiedAtMicros} ${fault === "silent" ? pulledAtMicros : fault}`;
@@ -144,7 +144,8 @@ export class HubFaults {
   #faultOf(hub: string): HubFault | undefined {
     const link = this.context.linkTo(hub);
     if (link === undefined) return undefined;
-    if (link.isCopyRefused && this.context.database().damage) return "silent";
+    const { damage, holes } = this.context.database();
+    if (link.isCopyRefused && (damage || holes)) return "silent";
     // The link reports the skew until its next attempt, even if the site's clock has been corrected in the meantime.
     const isOwnFault = link.isOwnFailure || (link.state === "clock-skew" && this.#isSkewCorrected(hub));
     if (isOwnFault || WORKING.has(link.state)) return this.#cannotStore.has(hub) ? "failing" : undefined;

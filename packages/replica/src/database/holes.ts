@@ -1,0 +1,97 @@
+import {
+  type ChangeId,
+  diffRuv,
+  type EntryState,
+  isUnseen,
+  type Ruv,
+  type ServerUuid,
+  seenIn,
+  type Uuid,
+} from "@concordat/crdt";
+import { ReplicaError } from "../api/replica-error.js";
+import { isInRanges, type UuidRanges } from "./uuid-ranges.js";
+
+/**
+ * The ranges of UUIDs in which disk damage has destroyed entries. The version vector is true for every stored entry, and
+ * for every UUID outside these ranges. See `docs/internals/design/repair.md`.
+ */
+export interface Holes {
+  /** The ID that `acknowledgeLoss` accepts. Further damage changes it. */
+  readonly id: string;
+  readonly ranges: UuidRanges;
+  /** For each server, a time that no change in a lost entry exceeds. */
+  readonly need: Readonly<Record<ServerUuid, number>>;
+  /** The database's clock at the time of the salvage. */
+  readonly sinceMicros: number;
+  /** The lost entries that surviving rows have named. */
+  readonly named: readonly LostEntry[];
+  /** The unique values of the lost entries. The field is absent if they are unknown. */
+  readonly claims?: LostClaims | undefined;
+  /** Whether the disk was also damaged within the day before. A full copy then waits for an operator. */
+  readonly isRepeated: boolean;
+  /** Set once an operator has allowed backups. */
+  readonly isAcknowledged?: true;
+}
+
+export interface LostEntry {
+  readonly uuid: Uuid;
+  /** The list of the entry's area in the area feed, if it is known. */
+  readonly list?: number;
+}
+
+export interface LostClaims {
+  /** The description of the schema under which the values were indexed, in hexadecimal. */
+  readonly schema: string;
+  /** The `ValueKey` of each value. */
+  readonly keys: readonly string[];
+}
+
+/** The maximum number of ranges, and of entries in one reply. It stays below the limit of a `Fetch` message. */
+export const HOLES_MAX = 1_000;
+
+/** A database with a larger version vector is replaced instead, because `need` must fit into one row and one reply. */
+export const HOLE_SERVERS_MAX = 20_000;
+
+export const HOLES_MESSAGE =
+  "Disk damage has made some entries unreadable. Until they have been repaired, this node rejects the requests that could depend on them.";
+
+interface WithHoles {
+  readonly holes?: Holes | undefined;
+}
+
+/** @throws ReplicaError `database_corrupt` if entries are missing. */
+export const expectNoHoles = ({ holes }: WithHoles): void => {
+  if (holes) throw new ReplicaError("database_corrupt", HOLES_MESSAGE);
+};
+
+/** Returns whether an entry may exist even if it is not stored. */
+export const isInHole = ({ holes }: WithHoles, uuid: Uuid): boolean =>
+  holes !== undefined && isInRanges(holes.ranges, uuid);
+
+export const lostEntryError = (uuid: Uuid): ReplicaError =>
+  new ReplicaError(
+    "database_corrupt",
+    `Entry ${uuid} may be among the entries that disk damage has made unreadable. Retry after the repair.`,
+    { entry: uuid },
+  );
+
+/** Returns whether a creation that is not stored may be a lost entry, or a part of one. */
+export const mayBeLost = ({ named, need, ranges }: Holes, { conflictOf, createdAt, uuid }: EntryState): boolean => {
+  const name = conflictOf ?? uuid;
+  if (!isInRanges(ranges, name)) return false;
+  return createdAt.ts <= (need[createdAt.server] ?? 0) || named.some((lost) => lost.uuid === name);
+};
+
+/** Returns the newest change of each server that may be lost, and that `theirs` does not cover. */
+export const unsharedChanges = ({ need }: Holes, theirs: Ruv): ChangeId[] =>
+  Object.entries(need)
+    .map(([server, ts]) => ({ server: server as ServerUuid, ts }))
+    .filter((change) => isUnseen(change, seenIn(theirs)));
+
+/** Returns whether `reader` has missed a deletion that `purger` has purged. */
+export const hasMissedPurge = (reader: Ruv, purger: Ruv): boolean =>
+  ["consumer-lags", "critical"].includes(diffRuv(reader, purger).kind);
+
+/** Returns whether the entries of a node with the version vector `theirs` are at least as new as the lost entries. */
+export const isProof = (holes: Holes, ours: Ruv, theirs: Ruv): boolean =>
+  theirs.size > 0 && unsharedChanges(holes, theirs).length === 0 && !hasMissedPurge(theirs, ours);
