@@ -24,6 +24,7 @@ const PARTS = {
   topologies: { times: 50, run: (rounds) => stressMembership(String(rounds)) },
   kills: { times: 200, run: (cycles) => pnpm("run", "chaos", "--cycles", String(cycles), "--cuts", String(cycles)) },
   damage: { times: 1_000, run: (trials) => pnpm("run", "damage", "--trials", String(trials)) },
+  holes: { times: 300, run: (runs) => testHoles(runs) },
   retention: { times: 300, run: (seeds) => testRetention("histories.property", "SEEDS", seeds) },
   renewals: { times: 300, run: (seeds) => testRetention("renewals.property", "SEEDS", seeds) },
   archive: { times: 100, run: (kills) => testRetention("archive-kills", "KILLS", kills) },
@@ -53,6 +54,15 @@ const testRetention = (name, setting, value) => {
   process.env[`CONCORDAT_RETENTION_${setting}`] = String(value);
   pnpm("--filter", "@concordat/node", "exec", "vitest", "run", `test/retention/${name}.test.ts`);
   delete process.env[`CONCORDAT_RETENTION_${setting}`];
+};
+
+/** Runs random histories with damaged entries, and a sixth as many next to a node of version 0.7.0. */
+const testHoles = (runs) => {
+  process.env.CONCORDAT_HOLES_RUNS = String(runs);
+  process.env.CONCORDAT_HOLES_RELEASED_RUNS = String(Math.ceil(runs / 6));
+  pnpm("--filter", "@concordat/node", "exec", "vitest", "run", "--retry=0", "test/damage/random-damage.test.ts");
+  delete process.env.CONCORDAT_HOLES_RUNS;
+  delete process.env.CONCORDAT_HOLES_RELEASED_RUNS;
 };
 
 /** Triggers every possible health condition on a site, and follows the remedy that the hub reports. */

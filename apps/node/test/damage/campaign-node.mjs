@@ -45,6 +45,11 @@ const calls = {
   },
   sell: (uuid) => replica.modify(uuid, { sold: { increment: 1 } }),
   get: async (uuids) => contentOf(await replica.getMany(uuids)),
+  getReadable: async (uuids) => {
+    const read = async (uuid) => (await replica.get(uuid)) ?? { uuid, attributes: {} };
+    const skipLost = (error) => (error.code === "database_corrupt" ? undefined : Promise.reject(error));
+    return contentOf(await Promise.all(uuids.map((uuid) => read(uuid).catch(skipLost))));
+  },
   query: async (customer) => contentOf((await replica.query({ where: { customer } })).entries),
   scan: async () => contentOf(await collect(replica.entries())),
   backup: async () => Buffer.concat(await collect(replica.backup())),

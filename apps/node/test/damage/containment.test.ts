@@ -1,6 +1,6 @@
 import { defineKinds, liveRows, type Uuid, visitEntries } from "@concordat/replica";
 import { expect, it } from "vitest";
-import { editDatabase, flipBitIn, offsetsOf } from "../testing/damaged-files.js";
+import { damageMetadata, editDatabase, flipBitIn, offsetsOf } from "../testing/damaged-files.js";
 import {
   CORRUPT,
   collect,
@@ -27,7 +27,7 @@ it.each(["reopen", "manual"])("a damaged replica answers no reader, writer or pa
   flipBitIn(hub.directory, "shared-7.");
   await expect(hub.entries()).rejects.toMatchObject({ code: "store_corrupt" });
   expect(await waiting).toMatchObject(CORRUPT);
-  if (repair === "manual") await hub.open();
+  if (repair === "manual") await hub.damage(damageMetadata);
 
   const { db } = hub;
   expect(db.status().damage?.repair).toBe(repair);
@@ -166,7 +166,7 @@ it("a site leaves a damaged hub for a healthy one", async () => {
   await hub.fill("shared");
   for (const node of [other, shop]) await meet(node, hub);
   await shop.fill("sale");
-  await hub.damage((directory) => flipBitIn(directory, "shared-7."));
+  await hub.disable("shared-7.");
   for (const node of [hub, other]) {
     node.link(shop);
     shop.link(node, { automaticRefresh: true });

@@ -17,7 +17,14 @@ import { type Content, Crash } from "./node-process.js";
 /** The outcomes that must never happen with checksums. */
 export const FAILURES = ["spread", "wrong backup", "wrong read", "silent loss", "crash loop", "unrepaired"] as const;
 
-export type Outcome = (typeof FAILURES)[number] | "crashed" | "reported" | "repaired" | "reported loss" | "converged";
+export type Outcome =
+  | (typeof FAILURES)[number]
+  | "crashed"
+  | "holes"
+  | "reported"
+  | "repaired"
+  | "reported loss"
+  | "converged";
 
 export interface TrialPlan {
   readonly cluster: PreparedCluster;
@@ -45,6 +52,8 @@ export class DamageTrial {
   /** The start that salvaged the database, if there was one, and whether the node then served without any help. */
   restart: { readonly durationMs: number; readonly isServing: boolean } | undefined;
   readonly #directory: string;
+  /** Whether the salvage has lost more than derived rows. */
+  #needsRepair = false;
   /** What reads must return. A repair may lose writes. */
   #expected = EVERYTHING;
   #isLossReported = false;
@@ -105,11 +114,20 @@ export class DamageTrial {
     const startMs = performance.now();
     await victim.call("open", join(this.#directory, "victim"));
     const durationMs = performance.now() - startMs;
-    const { damage, salvagedAtMicros } = await victim.call("status");
+    const { damage, holes, salvagedAtMicros } = await victim.call("status");
     if (salvagedAtMicros === undefined || this.restart) return;
     this.restart = { durationMs, isServing: damage === undefined };
-    const problems = damage ? [] : await victim.call("verify");
+    this.#needsRepair = damage !== undefined || holes !== undefined;
+    // The first problem of a node with holes is that it has holes.
+    const problems = damage ? [] : (await victim.call("verify")).slice(holes ? 1 : 0);
+    if (holes) await this.#readAroundHoles();
     if (problems.length > 0) this.#record("unrepaired", problems.join(" "));
+  }
+
+  async #readAroundHoles(): Promise<void> {
+    const found = await this.machines.victim.call("getReadable", Object.keys(EVERYTHING));
+    this.#record("holes", `${Object.keys(found).length} entries are readable`);
+    this.#judgeRead(found, found);
   }
 
   async #useVictim(): Promise<void> {
@@ -126,7 +144,7 @@ export class DamageTrial {
     for (const step of [...steps.slice(first), ...steps.slice(0, first)]) {
       await step().catch((error: unknown) => {
         // A salvaged node rejects reads until it has been repaired.
-        if (error instanceof Crash || !this.#needsRepair()) throw error;
+        if (error instanceof Crash || !this.#needsRepair) throw error;
         this.#record("reported", error);
       });
     }
@@ -154,15 +172,16 @@ export class DamageTrial {
     await victim.call("pullNow");
     if (cluster.role !== "site" && random.oneIn(3)) await partner.call("refresh").catch(() => undefined);
 
-    const needsRepair = this.#needsRepair();
+    const needsRepair = this.#needsRepair;
     const mayBeStuck = target === "small file" || (needsRepair && cluster.role === "sole hub");
     for (let poll = 0; poll < (mayBeStuck ? POLLS_MIN : POLLS_MAX); poll += 1) {
       await sleep(POLL_MS);
-      const { damage, losses, partners } = await victim.call("status");
+      const { damage, holes, losses, partners } = await victim.call("status");
       if (damage && !needsRepair) throw new Error("The node reports damage.");
       const states = [...partners, ...(await partner.call("status")).partners].map(({ state }) => state);
       // A scan would find the damage before replication does.
-      if (damage || (poll % POLLS_MIN < POLLS_MIN - 1 && states.some((state) => state !== "in-sync"))) continue;
+      if (damage || holes || (poll % POLLS_MIN < POLLS_MIN - 1 && states.some((state) => state !== "in-sync")))
+        continue;
       const held = await victim.call("scan");
       if (needsRepair) this.#expected = held;
       if (!isDeepStrictEqual(held, await partner.call("scan"))) continue;
@@ -180,7 +199,7 @@ export class DamageTrial {
     if (!Object.keys({ ...orders, ...REPLICATED }).every(isRight)) this.#record("spread", "orders are wrong or gone");
     if (![1, 2, 3].includes(product?.sold as number)) this.#record("spread", `the counter is ${product?.sold}`);
     const isConverged = this.outcomes.has("converged");
-    const canRecover = cluster.role !== "sole hub" || this.restart?.isServing;
+    const canRecover = cluster.role !== "sole hub" || (this.restart && !this.#needsRepair);
     if (!isConverged && target !== "small file" && canRecover) this.#record("unrepaired");
 
     const missing = Object.keys(EVERYTHING).length - 1 - Object.keys(orders).length;
@@ -188,11 +207,6 @@ export class DamageTrial {
     if (await partner.call("hasSeen", cluster.token)) this.#record("spread", "the partner claims writes that it lacks");
     if (isConverged)
       this.#record(this.#isLossReported ? "reported loss" : "silent loss", `${missing} orders are missing`);
-  }
-
-  /** A node that has repaired itself is held to the same standard as an undamaged node. */
-  #needsRepair(): boolean {
-    return this.restart?.isServing === false;
   }
 
   #record(outcome: Outcome, detail: unknown = ""): void {

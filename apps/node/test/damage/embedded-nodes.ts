@@ -7,7 +7,7 @@ import * as replica from "@concordat/replica";
 import type { Storage } from "@concordat/storage";
 import * as lmdb from "@concordat/storage-lmdb";
 import { afterAll, beforeAll, expect, onTestFinished } from "vitest";
-import { flipBitIn, WITHOUT_CHECKSUMS } from "../testing/damaged-files.js";
+import { damageMetadata, flipBitIn, WITHOUT_CHECKSUMS } from "../testing/damaged-files.js";
 import { eventually } from "../testing/eventually.js";
 import { type ReleasedSyncLibrary, syncLibraryOf, unpackProgram } from "../testing/released-program.js";
 
@@ -77,6 +77,19 @@ export class EmbeddedNode {
   /** Restarts the replica with one flipped bit in every row that contains `text`. */
   spoil(text: string): Promise<void> {
     return this.damage((directory) => flipBitIn(directory, text));
+  }
+
+  /** Like `spoil`, but also damages the metadata, so that the replica is out of service until it has been repaired. */
+  disable(text: string): Promise<void> {
+    return this.damage((directory) => {
+      flipBitIn(directory, text);
+      damageMetadata(directory);
+    });
+  }
+
+  get isRepaired(): boolean {
+    const { damage, holes } = this.db.status();
+    return damage === undefined && holes === undefined;
   }
 
   /** Returns an unopened node with a copy of this closed node's files. */

@@ -15,6 +15,8 @@ interface Calls {
   create(content: Content): void;
   sell(uuid: string): void;
   get(uuids: readonly string[]): Content;
+  /** Omits the entries whose read reports damage. An absent entry has no attributes. */
+  getReadable(uuids: readonly string[]): Content;
   query(customer: string): Content;
   scan(): Content;
   backup(): Uint8Array;

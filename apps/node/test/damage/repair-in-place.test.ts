@@ -7,7 +7,7 @@ import { expect, it } from "vitest";
 import { campaignTimeoutMs } from "../../../../vitest.defaults.js";
 import { Random } from "../fuzz/random.js";
 import { editDatabase } from "../testing/damaged-files.js";
-import { DAY_MS, EmbeddedNode, expectSameEntries, meet, SHOP, useReleasedLibrary } from "./embedded-nodes.js";
+import { CORRUPT, DAY_MS, EmbeddedNode, expectSameEntries, meet, SHOP, useReleasedLibrary } from "./embedded-nodes.js";
 import { damageFile } from "./file-damage.js";
 
 useReleasedLibrary("0.7.0");
@@ -151,7 +151,7 @@ it("does not serve an older version of a damaged entry, even if the totals match
   const uuid = (await node.fill("entry")).sort()[10] as Uuid;
   for (const name of ["older value", "newer value"]) await (await node.open()).db.modify(uuid, { name });
   await node.spoil("newer value");
-  expect(node.db.status().damage).toBeDefined();
+  await expect(node.db.get(uuid)).rejects.toMatchObject(CORRUPT);
 });
 
 it("does not mistake lost commit records for a fork, even after a purge has dropped the earlier records", async () => {
@@ -226,7 +226,7 @@ it("repairs a directory that version 0.7.0 has salvaged", async () => {
   await expectSameEntries(hub, node);
 });
 
-it("serves after random damage only if nothing is lost", {
+it("counts as repaired after random damage only if nothing is lost", {
   timeout: campaignTimeoutMs(CONCORDAT_REPAIR_TRIALS),
 }, async () => {
   const { hub, expectWhole } = await prepareChain(100);
@@ -235,8 +235,8 @@ it("serves after random damage only if nothing is lost", {
     const node = hub.copy();
     const harm = damageFile(node.directory, "database", false, Random.ofCase(Number(CONCORDAT_REPAIR_SEED), trial));
     try {
-      const { damage, salvagedAtMicros } = (await node.open()).db.status();
-      const outcome = damage ? "waiting" : salvagedAtMicros ? "repaired" : "harmless";
+      const { salvagedAtMicros } = (await node.open()).db.status();
+      const outcome = !node.isRepaired ? "waiting" : salvagedAtMicros ? "repaired" : "harmless";
       counts[outcome] += 1;
       if (outcome === "repaired") await expectWhole(node);
     } catch (cause) {

@@ -6,7 +6,7 @@ import { openUnmaintained, type SiteOptions, salvagedCopy, type Uuid } from "@co
 import { type Storage, StorageError } from "@concordat/storage";
 import { lmdbStorage } from "@concordat/storage-lmdb";
 import { describe, expect, it } from "vitest";
-import { databaseFile, editDatabase, flipBitIn } from "../testing/damaged-files.js";
+import { damageMetadata, databaseFile, editDatabase, flipBitIn } from "../testing/damaged-files.js";
 import {
   collect,
   DAY_MS,
@@ -42,12 +42,14 @@ const withUnsentWrites = async (site?: SiteOptions, version: Version = "0.6.0", 
 };
 
 describe.each([
-  ["a full node", undefined],
-  ["a site", SHOP],
-])("%s", (_, site) => {
+  ["a full node with holes", undefined, "spoil"],
+  ["a site with holes", SHOP, "spoil"],
+  ["a full node that is out of service", undefined, "disable"],
+  ["a site that is out of service", SHOP, "disable"],
+] as const)("%s", (_, site, harm) => {
   it("loses nothing if the partner has the damaged entry, and its writes can be awaited and purged", async () => {
     const { hub, node, own, token, totals } = await withUnsentWrites(site);
-    await node.spoil("shared-7.");
+    await node[harm]("shared-7.");
     await meet(node, hub);
     expect(await totals()).toEqual({ entries: 38, sold: 25 });
     expect(node.db.status().losses).toBeUndefined();
@@ -66,10 +68,10 @@ describe.each([
     for (const one of [hub, node, third]) one.aheadMs = days * DAY_MS;
     await meet(third, hub);
     await hub.db.purge();
-    await node.spoil("own-7.");
+    await node[harm]("own-7.");
 
     const ends = [hub.link(node, { type: "allow-pull" }), node.link(hub, { type: "pull", automaticRefresh: true })];
-    await until(() => !node.db.status().damage);
+    await until(() => node.isRepaired);
     for (const end of ends) end();
     await node.open();
     expect(await node.db.unsent()).toMatchObject({ entries: 21 });
@@ -98,7 +100,7 @@ describe.each([
     ["own-7.", 37],
   ])("corrects the timestamps of a clock that was ahead, after damage to %s", async (text, entries) => {
     const { hub, node, totals } = await withUnsentWrites(site, "0.6.0", DAY_MS);
-    await node.spoil(text);
+    await node[harm](text);
     await meet(node, hub);
     expect(await totals()).toEqual({ entries, sold: 25 });
     await expectSameEntries(hub, node);
@@ -106,7 +108,7 @@ describe.each([
 
   it("reports a loss until a full node acknowledges it, and keeps the damaged files until a compaction", async () => {
     const { hub, node } = await withUnsentWrites(site, "current");
-    await node.spoil("own-7.");
+    await node[harm]("own-7.");
     await meet(node, hub);
     const originals = () => readdirSync(node.directory).filter((name) => name.includes(".damaged-"));
     expect(originals()).toHaveLength(1);
@@ -133,57 +135,60 @@ describe.each([
   });
 });
 
-it.each(["store_full", "store_io"] as const)(
-  "a repair loses nothing more if the disk fails with %s at any step",
-  async (code) => {
-    const { hub, node, totals } = await withUnsentWrites(SHOP);
-    await Promise.all([hub.db.close(), node.db.close()]);
-    flipBitIn(node.directory, "own-7.");
-    for (let allowed = 0, hasFailed = true; hasFailed; allowed += 1) {
-      const [failing, partner] = [node.copy(), await hub.copy().open()];
-      let left = allowed;
-      let crashed: EmbeddedNode | undefined;
-      const step = (): void => {
-        left -= 1;
-        if (left >= 0) return;
-        // A crash leaves the files as they are at this moment, without any cleanup.
-        if (code === "store_io") crashed ??= failing.copy();
-        throw new StorageError(code, "The test has stopped the disk.");
+it.each([
+  ["store_full", "holes"],
+  ["store_io", "holes"],
+  ["store_full", "damaged metadata"],
+  ["store_io", "damaged metadata"],
+] as const)("a repair loses nothing more if the disk fails with %s at any step, with %s", async (code, harm) => {
+  const { hub, node, totals } = await withUnsentWrites(SHOP);
+  await Promise.all([hub.db.close(), node.db.close()]);
+  flipBitIn(node.directory, "own-7.");
+  if (harm !== "holes") damageMetadata(node.directory);
+  for (let allowed = 0, hasFailed = true; hasFailed; allowed += 1) {
+    const [failing, partner] = [node.copy(), await hub.copy().open()];
+    let left = allowed;
+    let crashed: EmbeddedNode | undefined;
+    const step = (): void => {
+      left -= 1;
+      if (left >= 0) return;
+      // A crash leaves the files as they are at this moment, without any cleanup.
+      if (code === "store_io") crashed ??= failing.copy();
+      throw new StorageError(code, "The test has stopped the disk.");
+    };
+    const failable =
+      <A extends unknown[], R>(call: (...args: A) => Promise<R>) =>
+      async (...args: A): Promise<R> => {
+        step();
+        return call(...args);
       };
-      const failable =
-        <A extends unknown[], R>(call: (...args: A) => Promise<R>) =>
-        async (...args: A): Promise<R> => {
-          step();
-          return call(...args);
-        };
-      failing.wrap = (storage) => {
-        const openStore = storage.openStore.bind(storage);
-        storage.makeCurrent = failable(storage.makeCurrent.bind(storage));
-        storage.drop = failable(storage.drop.bind(storage));
-        storage.openStore = async (name) => {
-          const store = await openStore(name);
-          return Object.assign(store, { commit: failable(store.commit.bind(store)) });
-        };
-        return storage;
+    failing.wrap = (storage) => {
+      const openStore = storage.openStore.bind(storage);
+      storage.makeCurrent = failable(storage.makeCurrent.bind(storage));
+      storage.drop = failable(storage.drop.bind(storage));
+      storage.openStore = async (name) => {
+        const store = await openStore(name);
+        return Object.assign(store, { commit: failable(store.commit.bind(store)) });
       };
-      const end = partner.link(failing, { type: "allow-pull" });
-      try {
-        (await failing.open()).link(partner, { automaticRepair: false });
-        await failing.db.refresh();
-      } catch (error) {
-        expect(error).toMatchObject({ code });
-      }
-      hasFailed = left < 0;
-      await failing.db?.close();
-      end();
-      const restarted = await (crashed ?? failing.copy()).open();
-      await meet(restarted, partner);
-      expect(await totals(partner), `step ${allowed}`).toEqual({ entries: 37, sold: 25 });
-      expect(restarted.db.status().losses, `step ${allowed}`).toHaveLength(1);
-      await expectSameEntries(partner, restarted);
+      return storage;
+    };
+    const end = partner.link(failing, { type: "allow-pull" });
+    try {
+      (await failing.open()).link(partner, { automaticRepair: false });
+      await failing.db.refresh();
+    } catch (error) {
+      expect(error).toMatchObject({ code });
     }
-  },
-);
+    hasFailed = left < 0;
+    await failing.db?.close();
+    end();
+    const restarted = await (crashed ?? failing.copy()).open();
+    await meet(restarted, partner);
+    expect(await totals(partner), `step ${allowed}`).toEqual({ entries: 37, sold: 25 });
+    expect(restarted.db.status().losses, `step ${allowed}`).toHaveLength(1);
+    await expectSameEntries(partner, restarted);
+  }
+});
 
 it("a repair keeps no history record of a lost increment, which a revert would subtract", async () => {
   const hub = await new EmbeddedNode("hub").open();
@@ -231,7 +236,7 @@ it("a node waits for an operator after the second damage within a day", async ()
   await node.spoil("shared-7.");
   const end = node.link(hub, { automaticRefresh: true });
   await until(() => node.db.status().partners[0]?.state === "refresh-required");
-  expect(node.db.status().damage?.repair).toBe("manual");
+  expect(node.db.status().holes?.repair).toBe("manual");
   expect(await node.db.refresh()).toMatchObject({ kind: "refreshed" });
   end();
   await meet(node, hub);
@@ -291,7 +296,7 @@ it.each(["healthy", "offline", "damaged"])("a damaged site is repaired at once i
   for (const one of [hub, other]) one.link(node);
   node.link(hub, state === "offline" ? { connect: () => Promise.reject(new Error("The hub is offline.")) } : {});
   node.link(other);
-  await until(() => !node.db.status().damage);
+  await until(() => node.isRepaired);
   expect(node.db.status().site?.follows).toBe((state === "healthy" ? hub : other).origin);
-  expect(await node.db.count()).toBe(38);
+  await until(async () => (await node.db.count()) === 38);
 });

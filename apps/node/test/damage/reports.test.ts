@@ -4,6 +4,7 @@ import { cpSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { ServerTable } from "@concordat/crdt";
 import { defineKinds, type Uuid } from "@concordat/replica";
+import { internalsOf } from "@concordat/replica/internal";
 import { ByteArena } from "@concordat/storage";
 import { afterEach, expect, it, vi } from "vitest";
 import { databaseFile, flipBitIn } from "../testing/damaged-files.js";
@@ -90,6 +91,27 @@ it("ends a loss when a site has delivered the write again", async () => {
   expect(await node.db.count()).toBe(60);
 });
 
+it("ends a site's loss on the site and on its hub, once another hub has delivered the write", async () => {
+  const { hub, node: other } = await startPair();
+  const shop = await new EmbeddedNode("shop", "current", {}, SHOP).open();
+  await meet(shop, other);
+  await shop.fill("sale");
+  await meet(shop, other);
+  await shop.spoil("sale-7.");
+  await meet(shop, hub);
+  const report = (origin = "shop") =>
+    internalsOf(hub.db).lossReports.observe(internalsOf(shop.db).lossReports.reported.map((id) => ({ id, origin })));
+  await report();
+  for (const { db } of [shop, hub]) expect(db.status().losses).toHaveLength(1);
+  await meet(other, hub);
+  await meet(shop, hub);
+  expect(shop.db.status().losses).toBeUndefined();
+  await report("another shop");
+  expect(hub.db.status().losses).toHaveLength(1);
+  await report();
+  expect(hub.db.status().losses).toBeUndefined();
+});
+
 it("stops listing an entry as missing once it has been entered again", async () => {
   const { hub, node } = await startPair();
   const [uuid] = (await node.fill("own")) as [Uuid];
@@ -102,7 +124,7 @@ it("stops listing an entry as missing once it has been entered again", async () 
 
 it("does not call a repair automatic while the only partner is damaged too", async () => {
   const { hub, node } = await startPair();
-  for (const one of [hub, node]) await one.spoil("shared-7.");
+  for (const one of [hub, node]) await one.disable("shared-7.");
   node.link(hub, { automaticRefresh: true });
   await until(() => node.db.status().partners[0]?.message.includes("waiting for a repair"));
   expect(node.db.status()).toMatchObject({
@@ -113,7 +135,7 @@ it("does not call a repair automatic while the only partner is damaged too", asy
 
 it("a site reports a hub that is waiting for a repair", async () => {
   const { hub, node } = await startPair(new EmbeddedNode("shop", "current", {}, SHOP));
-  await hub.spoil("shared-7.");
+  await hub.disable("shared-7.");
   hub.link(node);
   node.link(hub);
   await until(() => node.db.status().partners[0]?.message.includes("waiting for a repair"));

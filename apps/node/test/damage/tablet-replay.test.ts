@@ -2,7 +2,6 @@ import { memoryClientStorage, openClient } from "@concordat/client";
 import { defineKinds, type KindReplica } from "@concordat/replica";
 import { createSync } from "@concordat/sync";
 import { expect, it, onTestFinished } from "vitest";
-import { flipBitIn } from "../testing/damaged-files.js";
 import { EmbeddedNode, expectSameEntries, meet, useReleasedLibrary } from "./embedded-nodes.js";
 
 useReleasedLibrary();
@@ -13,11 +12,18 @@ const kinds = defineKinds({
   order: { area, name: { type: "string" } },
 });
 
-it.each(["order-2.", "green tea", "coffee"])(
-  "a tablet replays the writes that a repair has lost with %s, and each counts once",
-  async (text) => {
-    const hub = await new EmbeddedNode("hub", "0.6.0", { kinds, attributes: {} }).open();
-    const node = await new EmbeddedNode("node", "current", { kinds, attributes: {} }).open();
+it.each([
+  ["order-2.", "0.6.0", "disable"],
+  ["green tea", "0.6.0", "disable"],
+  ["coffee", "0.6.0", "disable"],
+  ["order-2.", "current", "spoil"],
+  ["green tea", "current", "spoil"],
+  ["coffee", "current", "spoil"],
+] as const)(
+  "a tablet replays the writes that a repair has lost with %s, and each counts once (hub: %s, %s)",
+  async (text, version, harm) => {
+    const hub = await new EmbeddedNode("hub", version, { kinds, attributes: {} }).open();
+    const node = await new EmbeddedNode("node", "current", { kinds, attributes: {}, partialResults: true }).open();
     const typed = ({ db }: EmbeddedNode) => db as unknown as KindReplica<typeof kinds>;
     const tea = await typed(hub).kinds.product.create({ area: "north", name: "green tea", sold: 0 });
     await typed(hub).kinds.product.create({ area: "north", name: "coffee", sold: 0 });
@@ -47,7 +53,7 @@ it.each(["order-2.", "green tea", "coffee"])(
     for (const number of [1, 2, 3, 4]) await sell(number);
     await tablet.sync();
 
-    await node.damage((directory) => flipBitIn(directory, text));
+    await node[harm](text);
     handle = serve();
     await expect(tablet.sync()).rejects.toThrow();
     await sell(5);

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { dataOf, flipBitIn } from "../testing/damaged-files.js";
+import { damageMetadata, dataOf, flipBitIn } from "../testing/damaged-files.js";
 import { eventually } from "../testing/eventually.js";
 import type { TestNode } from "../testing/node.js";
 import type { Situation } from "./follow-remedy.js";
@@ -19,6 +19,7 @@ const damagedWithBackup = (isRunning: boolean) => async (): Promise<Situation> =
   const backup = join(node.directory, "kept.concordat");
   await node.json("backup", backup);
   await damage(node, "precious");
+  damageMetadata(dataOf(node));
   if (isRunning) await node.start();
   return { ...situation, words: { FILE: backup } };
 };

@@ -87,7 +87,9 @@ const arriveAt = async (node: TestNode, receipts: readonly string[]): Promise<vo
 };
 
 const isRepaired = async (node: TestNode): Promise<boolean> =>
-  (await node.status()).conditions?.every(({ severity }) => severity !== "unready") ?? true;
+  (await node.status()).conditions?.every(
+    ({ code, partner, severity }) => severity !== "unready" && (code !== "database-damaged" || partner !== undefined),
+  ) ?? true;
 
 const startHubs = async () => {
   const [main, spare] = await createPair();

@@ -34,6 +34,9 @@ export const flipBitIn = (directory: string, text: string): void =>
     for (const at of offsetsOf(bytes, text)) bytes.writeUInt8(bytes.readUInt8(at) ^ 1, at);
   });
 
+/** Damages the spare copy of the node's identity. That loses no data, but takes the node out of service until a repair. */
+export const damageMetadata = (directory: string): void => flipBitIn(directory, '{"domainUuid"');
+
 /** Zeroes the disk sectors that contain `text`. */
 export const zeroSectorOf = (directory: string, text: string): void =>
   editDatabase(directory, (bytes) => {
