@@ -1,5 +1,7 @@
 // Destroys single entries, and checks what a node answers while it has holes, and from whom it takes the entries back.
 
+import { memoryStorage } from "@concordat/storage";
+import { type DiscardedEntry } from "@concordat/replica";
 import { Readable } from "node:stream";
 import type { Uuid } from "@concordat/crdt";
 import { defineKinds, type KindReplica, type SiteOptions } from "@concordat/replica";
@@ -133,6 +135,50 @@ it.each([
   await expectSameEntries(hub, node);
 });
 
+it("creates entries whose random UUIDs fall into a wide hole", async () => {
+  const { hub, node } = await startPair(SHOP);
+  await node.fill("own", 1);
+  // The site cannot name these 11 entries, because they arrived in a copy.
+  await node.spoil("shared-1");
+  for (const uuid of await node.fill("sale")) await node.db.modify(uuid, { sold: { increment: 1 } });
+  await meet(node, hub);
+  expect(await hub.db.count()).toBe(41);
+  await expectSameEntries(hub, node);
+});
+
+it("counts each increment once if a writer continues after its counter has returned", async () => {
+  const { hub, node, shared } = await startPair(SHOP);
+  await node.db.modify(shared[0], { sold: { increment: 3 } });
+  await meet(node, hub);
+  await node.spoil("shared-0.");
+  await meet(node, hub);
+  await node.db.modify(shared[0], { sold: { increment: 1 } });
+  await meet(node, hub);
+  expect((await hub.db.get(shared[0]))?.attributes.sold).toBe(4);
+});
+
+it("a restore on one node repairs two full nodes without proof, and keeps the readable writes of both", async () => {
+  const discarded: DiscardedEntry[] = [];
+  const onDiscard = async (entries: AsyncIterable<DiscardedEntry>) => void discarded.push(...(await collect(entries)));
+  const [hub, node] = [
+    await new EmbeddedNode("hub", "current", { onDiscard }).open(),
+    await new EmbeddedNode("node").open(),
+  ];
+  await hub.fill("shared");
+  await meet(node, hub);
+  const backup = Readable.from(await collect(hub.db.backup()));
+  for (const one of [hub, node]) {
+    await one.fill("unsent", 1);
+    await one.spoil("unsent-0.");
+    await one.fill("later", 5);
+  }
+  await hub.db.restore({ backup, discardLocalChanges: true });
+  for (const { attributes, uuid } of discarded) await hub.db.create(attributes, { uuid });
+  await meet(node, hub);
+  expect(await hub.db.count()).toBe(30);
+  await expectSameEntries(hub, node);
+});
+
 it("fetches entries that need several replies", async () => {
   const { hub, node } = await startPair();
   for (const filler of "abc") await hub.db.create({ name: "large entry", text: filler.repeat(1_500_000) });
@@ -189,6 +235,7 @@ it.each([
   await until(() => /repair/.test(node.db.status().partners[0]?.message ?? ""));
   expect(await node.db.count()).toBe(site ? 21 : 20);
   expect(await node.db.waitFor(token, { timeoutMs: 0 })).toMatchObject({ kind: "timeout" });
+  expect(await hub.db.waitUntilSent({ token, timeoutMs: 0 })).toEqual({ kind: "timeout" });
   expect(await node.db.refresh()).toMatchObject({ kind: "refused" });
   await expect(hub.db.get(shared[0])).rejects.toMatchObject(CORRUPT);
 });
@@ -211,10 +258,13 @@ it("a backup needs an acknowledgement, and records the holes", async () => {
   const { hub, node, shared } = await startPair();
   await node.spoil("shared-0.");
   await node.db.acknowledgeLoss(node.db.status().holes?.id ?? "");
-  const backup = Readable.from(await collect((await node.open()).db.backup()));
-  const restored = await new EmbeddedNode("restored").open();
-  await restored.db.restore({ backup });
-  await expect(restored.db.get(shared[0])).rejects.toMatchObject(CORRUPT);
+  const backup = await collect((await node.open()).db.backup());
+  const restored = new EmbeddedNode("restored");
+  const inMemory = new EmbeddedNode("memory", "current", { storage: memoryStorage() });
+  for (const one of [restored, inMemory, new EmbeddedNode("released", "0.7.0")]) {
+    await (await one.open()).db.restore({ backup: Readable.from(backup) });
+    await expect(one.db.get(shared[0]), one.name).rejects.toMatchObject(CORRUPT);
+  }
   await meet(restored, hub);
   await expectSameEntries(hub, restored);
 });

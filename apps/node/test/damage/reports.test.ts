@@ -152,6 +152,15 @@ it("clears a failure of retention with the repair", async () => {
   await until(() => node.db.status().retention?.[0]?.state !== "failed");
 });
 
+it("keeps the node ID by which retention recognizes a supplier", async () => {
+  const { hub, node } = await startPair();
+  const nodeId = () => internalsOf(node.db).queries.database.suppliers.nodeId;
+  const before = nodeId();
+  await node.disable("shared-7.");
+  await meet(node, hub);
+  expect(nodeId()).toBe(before);
+});
+
 it("names the newest database if CURRENT is damaged", async () => {
   const { node } = await startPair(new EmbeddedNode("node", "current", { keepReplacedDatabase: true }));
   await node.fill("own");

@@ -152,7 +152,7 @@ export const readTargets = async (
   if (all.length === 0 || database.site) return uuids;
   const rows = await visibleRows(database, source).getMany(all.map(entryKey));
   const kinds = rows.map((row) => row && readEntryKind(storedEntryOf(row).record));
-  const live = new Set(uuids);
-  for (const [at, uuid] of all.entries()) if (kinds[at] !== "live") live.delete(uuid);
+  const live = new Set(all.filter((_, at) => kinds[at] === "live"));
+  if (all.length < uuids.size) for (const uuid of uuids) if (!all.includes(uuid)) live.add(uuid);
   return live;
 };

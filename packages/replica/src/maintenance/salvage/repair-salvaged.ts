@@ -47,10 +47,18 @@ export interface SalvagedStore {
 }
 
 /** The rows that a repair does not need. They are removed, because they may be outdated or undecodable. */
-const DISPENSABLE = [FEED_MARKS, PULL_TIMES, KNOWN_SUPPLIERS, LOWER_LIMITS, PARTNER_REPORTS];
+const DISPENSABLE = [FEED_MARKS, PULL_TIMES, LOWER_LIMITS, PARTNER_REPORTS];
 
 /** The rows that a repair uses if they can be decoded. */
-const USEFUL = [ACKNOWLEDGEMENTS, INHERITED, UNCOVERED, RULES, DECLARED_HISTORY, ...Object.values(DECLARED)];
+const USEFUL = [
+  ACKNOWLEDGEMENTS,
+  INHERITED,
+  KNOWN_SUPPLIERS,
+  UNCOVERED,
+  RULES,
+  DECLARED_HISTORY,
+  ...Object.values(DECLARED),
+];
 
 /**
  * Turns salvaged rows into a database that can be opened. It removes the entries that cannot be decoded, restores the
