@@ -794,7 +794,6 @@ importers:
       asn1js:
         specifier: 4.0.0
         version: 4.0.0
-    devDependencies:
       pkijs:
         specifier: 4.0.0
         version: 4.0.0(asn1js@4.0.0)

@@ -14,5 +14,5 @@ const writeNotices = {
     }),
 };
 
-/** PKI.js is a development dependency, so the build contains a copy of it, from which the global engine is removed. */
-export default defineConfig({ ...library, esbuildPlugins: [withoutPkijsEngine, writeNotices] });
+/** The build contains a copy of PKI.js, from which the global engine is removed. */
+export default defineConfig({ ...library, noExternal: ["pkijs"], esbuildPlugins: [withoutPkijsEngine, writeNotices] });
