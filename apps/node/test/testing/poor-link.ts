@@ -18,17 +18,22 @@ const PACKET_BYTES = 1_400;
 
 /** Moves the listener of a stopped node behind a relay, which starts without any limit. */
 export const behindPoorLink = async (node: TestNode): Promise<PoorLink> => {
+  const port = await freePort();
+  const bindAddress = new RegExp(`^bindaddress = ".*:${node.port}"`, "m");
+  await node.editConfig((text) => text.replace(bindAddress, `bindaddress = "127.0.0.1:${port}"`));
+  return startPoorLink(node.port, port);
+};
+
+/** Relays connections between two loopback ports until the test ends. */
+export const startPoorLink = async (fromPort: number, toPort: number): Promise<PoorLink> => {
   const link = {
     bytesPerSecond: Number.POSITIVE_INFINITY,
     breaksAfterBytes: Number.POSITIVE_INFINITY,
     carriedBytes: 0,
   };
-  const port = await freePort();
-  const bindAddress = new RegExp(`^bindaddress = ".*:${node.port}"`, "m");
-  await node.editConfig((text) => text.replace(bindAddress, `bindaddress = "127.0.0.1:${port}"`));
   const [upload, download] = [directionOf(link), directionOf(link)];
   const relay = createServer((near) => {
-    const far = connect(port, "127.0.0.1");
+    const far = connect(toPort, "127.0.0.1");
     for (const socket of [near, far]) socket.on("error", () => undefined);
     void upload(near, far)
       .catch(() => undefined)
@@ -37,7 +42,7 @@ export const behindPoorLink = async (node: TestNode): Promise<PoorLink> => {
       .catch(() => undefined)
       .finally(() => near.end());
   });
-  await once(relay.listen(node.port, "127.0.0.1"), "listening");
+  await once(relay.listen(fromPort, "127.0.0.1"), "listening");
   onTestFinished(() => void relay.close());
   return link;
 };
