@@ -28,6 +28,10 @@ it.each(seeds(CONCORDAT_HOLES_RELEASED_RUNS))(
   (seed) => (seed % 2 === 0 ? runHistory(seed, "hubs", seed % 4 === 0 ? "h1" : "h2") : runHistory(seed, "sole", "s1")),
 );
 
+it("keeps the current entries between two gaps that one old page spans", () => runHistory(1_030, "mesh"));
+
+it("ignores an empty row from the unused space of a damaged page", () => runHistory(82_015, "chain"));
+
 const runHistory = async (seed: number, topology: Topology, released?: string): Promise<void> => {
   const random = Random.ofCase(seed, released ? 1 : 0);
   const cluster = new ManualCluster(topology, random, released);

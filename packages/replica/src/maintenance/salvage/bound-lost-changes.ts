@@ -14,7 +14,7 @@ import { firstRowOf, pagesOf } from "../../database/snapshot-reads.js";
 import type { StoredRuv } from "../../database/stored-ruv.js";
 import { UNCOVERED } from "../../database/uncovered-changes.js";
 import { nodeKeyOf } from "../../runtime/node-key.js";
-import { touches } from "./salvage-gaps.js";
+import { isUnproven, touches } from "./salvage-gaps.js";
 import type { SalvagedSnapshot } from "./survey-entries.js";
 
 /**
@@ -57,14 +57,16 @@ interface LaterCommit {
 
 /** Finds the first commit of a local writer that ends after the feed number `sequence`. */
 const findLaterCommit = async (
-  { gaps, snapshot }: SalvagedSnapshot,
+  salvaged: SalvagedSnapshot,
   writerIndex: number,
   sequence: number,
 ): Promise<LaterCommit | undefined> => {
+  const { gaps, snapshot } = salvaged;
   const range = wholeHistoryOf(writerIndex);
   let [recordedSince, previousMicros] = [0, 0];
   for await (const rows of pagesOf(snapshot, range))
     for (const { key, value } of rows) {
+      if (isUnproven(salvaged, key)) continue;
       const commit = tsOfHistoryKey(key) > 0 ? ownCommitOf(key, value) : undefined;
       if (commit === undefined) recordedSince = readNumber(value, 0);
       else if (commit.sequence <= sequence) previousMicros = commit.lineage.at;

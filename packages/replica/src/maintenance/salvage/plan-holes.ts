@@ -38,8 +38,8 @@ export const planHoles = async (
   const isExplained = live >= 0 && tombstones >= 0 && live + tombstones > 0 && survey.ranges.length > 0;
   // A database without any entry would be mistaken for that of a new node.
   if (!isExplained || totals.recordBytes === 0 || meta.ruv.size > HOLE_SERVERS_MAX) return undefined;
-  if (listed.size > HOLES_MAX || (await touchesCombined(salvaged.snapshot, survey.ranges))) return undefined;
   if (touches(salvaged.gaps, SPACES.together)) return undefined;
+  if (listed.size > HOLES_MAX || (await touchesCombined(salvaged.snapshot, survey.ranges))) return undefined;
   const named = await nameLostEntries(salvaged, survey);
   const ranges = named.length === live + tombstones ? rangesOfUuids(named.map(({ uuid }) => uuid)) : survey.ranges;
   const found: FoundHoles = {

@@ -107,7 +107,9 @@ const planLostEntries = async (
   if (holes === undefined) return undefined;
   return [
     ...removalsOfRows(doubtful),
-    ...doubtful.map(({ key, value }) => ({ key: doubtfulKey(uuidAtEnd(key)), value })),
+    ...doubtful
+      .filter(({ value }) => value.length > 0)
+      .map(({ key, value }) => ({ key: doubtfulKey(uuidAtEnd(key)), value })),
     ...progressOperations(meta.clockMicros, totals),
     holesOperation({ ...holes, id: hexadecimal(salvaged.random.bytes(4)), isRepeated: salvaged.isRepeated }),
   ];
@@ -131,8 +133,9 @@ const planHead = async (
     (await PURGED_SEQUENCE.read(snapshot)) ?? 0,
     (await ACKNOWLEDGEMENTS.read(snapshot))?.sent.sequence ?? 0,
   );
-  const isLost = sequence > (await readHead(snapshot)).sequence;
-  return isLost ? [{ key: commitKey(sequence), value: random.bytes(COMMIT_NAME_BYTES) }] : [];
+  const head = await readHead(snapshot);
+  if (sequence <= head.sequence && head.commit.length === COMMIT_NAME_BYTES) return [];
+  return [{ key: commitKey(Math.max(sequence, head.sequence)), value: random.bytes(COMMIT_NAME_BYTES) }];
 };
 
 /**

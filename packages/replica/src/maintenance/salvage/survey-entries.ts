@@ -47,8 +47,10 @@ export const surveyEntries = async (salvaged: SalvagedSnapshot): Promise<EntrySu
   for await (const rows of pagesOf(snapshot, ALL_ENTRIES))
     for (const row of rows) {
       const [uuid, { record, sequence }] = [uuidAtEnd(row.key), storedEntryOf(row.value)];
-      hasCombined ||= readLostUuid(record) !== undefined;
-      if (isUnproven(salvaged, row.key) && !isLastChange(uuid, sequence)) {
+      // The unused space of a damaged page can contain the key of an entry with an empty value.
+      const isEmpty = row.value.length === 0;
+      hasCombined ||= !isEmpty && readLostUuid(record) !== undefined;
+      if (isUnproven(salvaged, row.key) && (isEmpty || !isLastChange(uuid, sequence))) {
         doubtful.push(row);
         continue;
       }
@@ -67,6 +69,7 @@ const readFeedNumbers = async (snapshot: Snapshot, ranges: UuidRanges): Promise<
   const numbers = new Map<Uuid, number>();
   for await (const rows of ranges.length > 0 ? pagesOf(snapshot, SPACES.feed) : [])
     for (const { key, value } of rows) {
+      if (value.length !== UUID_BYTES) continue;
       const uuid = uuidFromBytes<Uuid>(value);
       if (isInRanges(ranges, uuid)) numbers.set(uuid, numberOfKey(key));
     }
