@@ -47,7 +47,7 @@ export const surveyEntries = async (salvaged: SalvagedSnapshot): Promise<EntrySu
   for await (const rows of pagesOf(snapshot, ALL_ENTRIES))
     for (const row of rows) {
       const [uuid, { record, sequence }] = [uuidAtEnd(row.key), storedEntryOf(row.value)];
-      // The unused space of a damaged page can contain the key of an entry with an empty value.
+      // The storage may put an empty value just before the real one, and it can remain in the unused space of a page.
       const isEmpty = row.value.length === 0;
       hasCombined ||= !isEmpty && readLostUuid(record) !== undefined;
       if (isUnproven(salvaged, row.key) && (isEmpty || !isLastChange(uuid, sequence))) {
