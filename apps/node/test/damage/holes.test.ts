@@ -1,11 +1,9 @@
 // Destroys single entries, and checks what a node answers while it has holes, and from whom it takes the entries back.
 
-import { memoryStorage } from "@concordat/storage";
-import { type DiscardedEntry } from "@concordat/replica";
 import { Readable } from "node:stream";
 import type { Uuid } from "@concordat/crdt";
-import { defineKinds, type KindReplica, type SiteOptions } from "@concordat/replica";
-import { StorageError } from "@concordat/storage";
+import { type DiscardedEntry, defineKinds, type KindReplica, type SiteOptions } from "@concordat/replica";
+import { memoryStorage, StorageError } from "@concordat/storage";
 import { expect, it } from "vitest";
 import {
   CORRUPT,
