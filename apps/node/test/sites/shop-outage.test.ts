@@ -5,6 +5,7 @@ import { randomBytes } from "node:crypto";
 import { rm } from "node:fs/promises";
 import { fileURLToPath } from "node:url";
 import { defineKinds, memoryClientStorage, openClient } from "@concordat/client";
+import type { Uuid } from "@concordat/crdt";
 import { expect, onTestFinished, test } from "vitest";
 import { CLI } from "../testing/command.js";
 import { dataOf, flipBitIn } from "../testing/damaged-files.js";
@@ -89,7 +90,7 @@ test("every sale and photo of an offline shop with a damaged row arrives once, o
     });
     return result;
   };
-  const oldSale = await headquarters.node.put({ kind: "sale", area: SHOP, title: "Sale of last spring" });
+  const oldSale = (await headquarters.node.put({ kind: "sale", area: SHOP, title: "Sale of last spring" })) as Uuid;
   await sell("Before the outage", 1);
   await tablet.sync();
   for (const { node } of hubs) await holdsItsPart(shop.node, node);
