@@ -24,8 +24,9 @@ test("writes and pulls have the same outcomes and store the same rows with and w
       expect(general.problems).toEqual([]);
       for (const outcome of general.outcomes) codes.add(outcome.split(" ")[0]);
     }),
-    // In the example, the two runs number the servers in a different order.
-    { numRuns: RUNS + 1, examples: [[843_199_306]] },
+    // In the first example, the two runs number the servers in a different order. In the second, a site creates a
+    // deleted entry again, and gives it away in the same commit.
+    { numRuns: RUNS + 2, examples: [[843_199_306], [-186_678_118]] },
   );
   for (const code of ["committed", "invalid_change", "entry_invalid", "unique_violation", "area_not_writable"])
     expect(codes).toContain(code);
