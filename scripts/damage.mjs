@@ -3,7 +3,7 @@ import { install } from "./lib/build.mjs";
 import { pnpm } from "./lib/pnpm.mjs";
 
 /**
- * Damages the files of stopped and running nodes at random. See docs/internals/design/damaged-files.md.
+ * Damages the files of stopped and running nodes at random. See docs/internals/damaged-files.md.
  *
  *     npm run damage -- --trials 1000 --seed 7             sets the number of trials (the default is 24) and the seed
  *     npm run damage -- --first 123 --trials 1 --verbose   repeats one trial, and prints its events

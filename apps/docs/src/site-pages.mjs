@@ -23,14 +23,18 @@ const pageAt = (path, group) => {
   return { path, route, group, title: heading.replaceAll("`", "") };
 };
 
-/** Returns the pages of the manual, ordered and grouped as in its table of contents. */
-const manual = () =>
-  readFileSync(join(ROOT, "docs/README.md"), "utf8")
+/**
+ * Returns the pages of a folder, ordered and grouped as in its table of contents.
+ *
+ * @type {(folder: string) => SitePage[]}
+ */
+const contentsOf = (folder) =>
+  readFileSync(join(ROOT, folder, "README.md"), "utf8")
     .split(/^##+ /m)
     .slice(1)
     .flatMap((section) =>
       [...section.matchAll(/\]\(([^)]+\.md)\)/g)].map(([, link]) =>
-        pageAt(join(ROOT, "docs", link), section.slice(0, section.indexOf("\n"))),
+        pageAt(join(ROOT, folder, link), section.slice(0, section.indexOf("\n"))),
       ),
     );
 
@@ -48,7 +52,8 @@ const readmesIn = (parent, group) =>
  */
 export const SITE_PAGES = [
   { ...pageAt(join(ROOT, "README.md"), "Getting started"), title: "What is Concordat?" },
-  ...manual(),
+  ...contentsOf("docs"),
+  ...contentsOf("docs/internals"),
   ...readmesIn("examples", "Examples"),
   ...readmesIn("packages", "Packages"),
   ...readmesIn("apps", "Packages"),

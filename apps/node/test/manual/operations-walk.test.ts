@@ -13,17 +13,18 @@ const GUIDES = [
   "guides/monitoring",
   "guides/backup-and-recovery",
   "guides/administration",
-  "runbooks/certificates",
-  "runbooks/erasure",
   "runbooks/members",
-  "runbooks/verification",
+  "runbooks/data",
 ];
 
-/** The commands in these guides. Commands in shell sessions are excluded, because the package tests run them. */
+/**
+ * The commands in these guides. The package tests run the commands in shell sessions, and resolve the conflict of the
+ * cluster tutorial, so those commands are excluded.
+ */
 const shown = GUIDES.flatMap((guide) => {
   const page = textOfFile(`docs/${guide}.md`).replace(/<!-- shell session -->.*<!-- end of shell session -->/s, "");
   const blocks = page.match(/^```sh\n.*?^```$/gms) ?? [];
-  return [...blocks.join("\n").matchAll(/^(concordat .*?)(?: +# .*)?$/gm)].map(([, line = ""]) => line);
+  return [...blocks.join("\n").matchAll(/^(concordat (?!conflicts ).*?)(?: +# .*)?$/gm)].map(([, line = ""]) => line);
 });
 
 const readiness = async ({ socketPath }: TestNode): Promise<number> =>

@@ -36,11 +36,12 @@ const anchorsIn = (text: string): string[] =>
 
 // generated-files.test.ts checks the generated parts: commands, routes, problems, codes and metrics.
 
-it("the table of contents lists every page", () => {
-  const contents = textOf("README.md");
+it("the tables of contents list every page", () => {
+  const isListed = (name: string): boolean =>
+    textOf("README.md").includes(`](${name})`) ||
+    textOf("internals/README.md").includes(`](${name.replace(/^internals\//, "")})`);
   // The other pages directly in docs/ exist only to redirect the links that released versions print.
-  const missing = files.filter((name) => name.includes("/") && !contents.includes(`](${name})`));
-  expect(missing).toEqual([]);
+  expect(files.filter((name) => name.includes("/") && !isListed(name))).toEqual([]);
 });
 
 it.each([

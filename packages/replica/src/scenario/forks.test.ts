@@ -140,7 +140,7 @@ describe("a disk that was rolled back", () => {
     await refreshFrom(c, a, { discardLocalChanges: true });
   });
 
-  test("fork recovery updates version vectors as shown in the timeline in docs/internals/data-model.md", async () => {
+  test("fork recovery updates version vectors as shown in the timeline in docs/internals/recovery.md", async () => {
     const seen = ({ replica }: TestNode, server: ServerUuid) => replica.status().ruv.get(server)?.seen ?? 0;
     const forkPoint = seen(a, former);
     await forgetAfter(() => a.replica.create({ title: "b" }));
