@@ -68,11 +68,13 @@ export const createIssuer = ({ url, tillUrl, tokenSeconds }) => {
       },
     },
   };
+  // Earlier keys stay published, because a sign-out presents an ID token that may be older than the restart.
+  const keys = [];
   let server;
   return {
     start: async () => {
-      const key = generateKeyPairSync("ec", { namedCurve: "P-256" }).privateKey.export({ format: "jwk" });
-      const provider = new Provider(url, { ...settings, jwks: { keys: [key] } });
+      keys.unshift(generateKeyPairSync("ec", { namedCurve: "P-256" }).privateKey.export({ format: "jwk" }));
+      const provider = new Provider(url, { ...settings, jwks: { keys } });
       provider.use((context, next) => (context.path.startsWith("/interaction/") ? signIn(provider, context) : next()));
       server = createServer(provider.callback()).listen(Number(new URL(url).port), "127.0.0.1");
       await once(server, "listening");

@@ -1,10 +1,11 @@
 import { openClient } from "./concordat.js";
 
-export const openSession = async ({ issuer, clientId, scope, kinds }) => {
+export const openSession = async ({ issuer, clientId, scope, kinds, userClaim = "sub", extraQueryParams }) => {
   const auth = new oidc.UserManager({
     authority: issuer,
     client_id: clientId,
     scope,
+    extraQueryParams,
     redirect_uri: `${location.origin}/`,
     post_logout_redirect_uri: `${location.origin}/`,
     // After a sign-out during an outage, the issuer's cookie would sign the next person in as the previous user.
@@ -31,9 +32,10 @@ export const openSession = async ({ issuer, clientId, scope, kinds }) => {
         .catch((error) => (error.error === "invalid_grant" ? auth.removeUser() : Promise.reject(error)));
       return renewed?.access_token;
     });
-  const db = await openClient({ url: "/sync", user: profile.sub, kinds, accessToken });
+  const db = await openClient({ url: "/sync", user: profile[userClaim], kinds, accessToken });
 
   const signOut = async () => {
+    const idToken = (await auth.getUser())?.id_token;
     await exclusively(() => auth.removeUser());
     // Unsent writes stay on the device until their user signs in again. The token is removed in either case.
     await db
@@ -41,10 +43,11 @@ export const openSession = async ({ issuer, clientId, scope, kinds }) => {
       .catch((error) => (error.code === "unsent_writes" ? db.close() : Promise.reject(error)));
     // Reading the issuer's keys shows whether it is reachable, so that the browser does not end up on an error page.
     auth.metadataService.resetSigningKeys();
-    await auth.metadataService.getSigningKeys().then(
-      () => auth.signoutRedirect(),
-      () => location.reload(),
-    );
+    await auth.metadataService
+      .getSigningKeys()
+      .then(() => auth.signoutRedirect({ client_id: clientId, id_token_hint: idToken }))
+      // The issuer is unreachable, or has no end_session_endpoint.
+      .catch(() => location.reload());
   };
   return { db, profile, signIn, signOut };
 };

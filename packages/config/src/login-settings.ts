@@ -6,6 +6,8 @@ export interface ClaimRule {
   readonly claim?: string | readonly string[] | undefined;
   /** A value of the claim. It may contain one `*`, which stands for one or more characters. */
   readonly match?: string | undefined;
+  /** Also compares `match` with the keys of an object. A key whose value is `false`, `null`, 0 or `""` does not count. */
+  readonly matchKeys?: boolean | undefined;
   /** The areas to read. After a literal prefix, an area may end in `{user}`, or in `{match}` for the text of the `*`. */
   readonly reads?: readonly string[] | undefined;
   /** The areas to read and write, in the same notation as `reads`. */
@@ -17,11 +19,16 @@ export interface ClaimRule {
 }
 
 /** Determines which access tokens are valid. */
-export interface LoginSettings {
+export interface LoginSettings<Audience extends string | readonly string[] = string> {
   /** The identity provider's URL. It must equal the claim `iss` exactly. */
   readonly issuer: string;
   /** The name of this application at the issuer. It must equal one value of the claim `aud` exactly. */
-  readonly audience: string;
+  readonly audience: Audience;
+  /**
+   * The claim that must equal the audience, such as `"client_id"`, for an issuer whose access tokens have no `aud`. If
+   * a token has `aud` anyway, `aud` must match too, and the token must declare that it is an access token.
+   */
+  readonly audienceClaim?: string | undefined;
   /** The URL of a JSON Web Key Set, or the path of a file with one. By default, OpenID Connect Discovery finds it. */
   readonly keys?: string | undefined;
   /** The claim that equals the client's `user`. Users must be unable to edit it. The default is `"sub"`. */
@@ -58,17 +65,20 @@ const CLAIM_PATH = "must be the name of a claim, or an array of names for a nest
 
 /** Validates the settings for both `server.toml` and `jwtRights`. */
 export function* loginFaults(settings: Unchecked<LoginSettings>): Generator<LoginFault> {
-  const { issuer, keys, offlineGraceMs, userClaim } = settings;
+  const { audience, audienceClaim, issuer, keys, offlineGraceMs, userClaim } = settings;
   const invalid = (key: keyof LoginSettings, demand: string): LoginFault => invalidValue(key, demand, settings[key]);
-  for (const key of ["issuer", "audience", ...(keys === undefined ? [] : (["keys"] as const))] as const)
+  for (const key of ["issuer", ...(keys === undefined ? [] : (["keys"] as const))] as const)
     if (!isName(settings[key])) yield invalid(key, "must be a non-empty string");
+  if (!isOneOrMoreNames(audience)) yield invalid("audience", "must be a non-empty string, or an array of them");
+  if (audienceClaim !== undefined && (!isName(audienceClaim) || audienceClaim === "aud"))
+    yield invalid("audienceClaim", 'must be the name of a claim other than "aud"');
   if (isName(issuer) && keys === undefined) {
     if (!isSecureUrl(issuer)) yield invalid("issuer", SECURE_URL);
     else if (/[?#]|\/\.well-known\//.test(issuer))
       yield invalid("issuer", "must not have a query, a fragment or the path of the discovery document");
   }
   if (isName(keys) && !isKeyFile(keys) && !isSecureUrl(keys)) yield invalid("keys", SECURE_URL);
-  if (userClaim !== undefined && !isClaimPath(userClaim)) yield invalid("userClaim", CLAIM_PATH);
+  if (userClaim !== undefined && !isOneOrMoreNames(userClaim)) yield invalid("userClaim", CLAIM_PATH);
   if (offlineGraceMs === undefined) return;
   if (!Number.isSafeInteger(offlineGraceMs) || Number(offlineGraceMs) < 0)
     yield invalid("offlineGraceMs", "must be a non-negative integer");
@@ -85,9 +95,11 @@ export function* ruleFaults(rules: Readonly<Record<string, Unchecked<ClaimRule>>
     for (const fault of [...matchFaults(settings), ...grantFaults(settings, patterns)]) yield { rule, ...fault };
 }
 
-function* matchFaults({ claim, match }: Unchecked<ClaimRule>): Generator<LoginFault> {
-  if (claim === undefined && match === undefined) return;
-  if (!isClaimPath(claim)) yield invalidValue("claim", CLAIM_PATH, claim);
+function* matchFaults({ claim, match, matchKeys }: Unchecked<ClaimRule>): Generator<LoginFault> {
+  if (matchKeys !== undefined && typeof matchKeys !== "boolean")
+    yield invalidValue("matchKeys", "must be true or false", matchKeys);
+  if (claim === undefined && match === undefined && !matchKeys) return;
+  if (!isOneOrMoreNames(claim)) yield invalidValue("claim", CLAIM_PATH, claim);
   if (!isName(match) || match.split("*").length > 2)
     yield invalidValue("match", 'must be a value of the claim, as a string with at most one "*"', match);
 }
@@ -133,4 +145,4 @@ const isName = (value: unknown): value is string => typeof value === "string" &&
 
 const isNameList = (value: unknown): value is string[] => Array.isArray(value) && value.every(isName);
 
-const isClaimPath = (value: unknown): boolean => isName(value) || (isNameList(value) && value.length > 0);
+const isOneOrMoreNames = (value: unknown): boolean => isName(value) || (isNameList(value) && value.length > 0);

@@ -38,13 +38,32 @@ test("[sync] resolves its paths and durations", () => {
   });
 });
 
+test("[sync] accepts several audiences, and plain HTTP on any address if that is allowed", () => {
+  const sync = { bindaddress: "0.0.0.0:80", allow_plain_http: true, audience: ["till", "pos"], audience_claim: "cid" };
+  expect(parse(sync, { match_keys: true })).toMatchObject({
+    config: {
+      sync: {
+        audience: "till",
+        audiences: ["till", "pos"],
+        audienceClaim: "cid",
+        rights: { clerk: { matchKeys: true } },
+      },
+    },
+  });
+});
+
 test.for<readonly [object, object, string]>([
   [{ bindaddress: undefined }, {}, "missing_key"],
   [{ bindaddress: "0.0.0.0:443" }, {}, "tls_required"],
   [{ bindaddress: "127.0.0.1:8443" }, {}, "address_conflict"],
   [{ tls_cert: "cert.pem" }, {}, "missing_key"],
   [{ audience: undefined }, {}, "missing_key"],
-  [{ audience: "" }, {}, "invalid_value"],
+  ...["", [], ["till", ""]].map((audience) => [{ audience }, {}, "invalid_value"] as const),
+  [{ audience_claim: "aud" }, {}, "invalid_value"],
+  [{ bindaddress: "0.0.0.0:80", allow_plain_http: false }, {}, "tls_required"],
+  [{ allow_plain_http: true, issuer: "http://idm.example.com" }, {}, "invalid_value"],
+  [{ allow_plain_http: true, keys: "http://idm.example.com/keys" }, {}, "invalid_value"],
+  [{}, { match_keys: "yes" }, "invalid_value"],
   [{ issuer: "http://idm.example.com" }, {}, "invalid_value"],
   [{ issuer: "https://idm.example.com?realm=1" }, {}, "invalid_value"],
   [{ keys: "http://127.0.0.1.example.com/keys" }, {}, "invalid_value"],

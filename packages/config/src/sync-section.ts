@@ -11,8 +11,10 @@ const KEYS = [
   "bindaddress",
   "tls_cert",
   "tls_key",
+  "allow_plain_http",
   "issuer",
   "audience",
+  "audience_claim",
   "keys",
   "user_claim",
   "offline_grace",
@@ -20,11 +22,13 @@ const KEYS = [
   "rights",
 ];
 
-const RULE_FIELDS = ["claim", "match", "reads", "writes", "kinds", "readOnlyKinds"] as const;
+const RULE_FIELDS = ["claim", "match", "matchKeys", "reads", "writes", "kinds", "readOnlyKinds"] as const;
 
 const TOML_KEYS: Partial<Record<LoginFault["key"], string>> = {
+  audienceClaim: "audience_claim",
   userClaim: "user_claim",
   offlineGraceMs: "offline_grace",
+  matchKeys: "match_keys",
   readOnlyKinds: "read_only_kinds",
 };
 
@@ -46,6 +50,7 @@ export const readSync = (
   const login = {
     issuer: table.any("issuer"),
     audience: table.any("audience"),
+    audienceClaim: table.any("audience_claim"),
     keys: keys !== undefined && isKeyFile(keys) ? readPath(table, "keys", base) : keys,
     userClaim: table.any("user_claim"),
     offlineGraceMs: table.parsed("offline_grace", parseDuration, "invalid_duration", "not a valid duration", help)?.ms,
@@ -57,7 +62,14 @@ export const readSync = (
     if (at?.has(key)) at.wrong(key, "invalid_value", `${key} ${problem}`);
     else at?.require(key, key === "rights" ? "add a table such as [sync.rights.staff]" : `${key} ${problem}`);
   }
-  return { ...readListener(table, base, taken), page: readPath(table, "page", base), ...login, rights } as SyncConfig;
+  return {
+    ...readListener(table, base, taken),
+    page: readPath(table, "page", base),
+    ...login,
+    // Released applications read `audience` as a string.
+    ...(Array.isArray(login.audience) && { audience: login.audience[0], audiences: login.audience }),
+    rights,
+  } as SyncConfig;
 };
 
 const readRule = (name: string, table: TableReader | undefined): [string, Record<string, unknown>][] => {
@@ -70,18 +82,19 @@ const readListener = (table: TableReader, base: PathBase, taken: readonly (BindA
   table.require("bindaddress", 'add the address that browsers connect to, as in bindaddress = "0.0.0.0:443"');
   const bindAddress = readBindAddress(table);
   const hasTls = table.has("tls_cert") || table.has("tls_key");
-  if (bindAddress && !hasTls && !isLoopbackHost(bindAddress.host))
+  const allowPlainHttp = table.boolean("allow_plain_http");
+  if (bindAddress && !hasTls && !allowPlainHttp && !isLoopbackHost(bindAddress.host))
     table.wrong(
       "bindaddress",
       "tls_required",
       `[sync] needs TLS, because ${bindAddress.host} is not a loopback address`,
       {
-        help: "add tls_cert and tls_key to [sync], or listen on 127.0.0.1 behind a proxy",
+        help: "add tls_cert and tls_key to [sync], or set allow_plain_http = true if only a proxy that terminates TLS can reach this address",
       },
     );
   if (bindAddress && taken.some((other) => other && addressesOverlap(bindAddress, other)))
     table.wrong("bindaddress", "address_conflict", "the data API or replication already listens on this address", {
       help: "give [sync] a port of its own",
     });
-  return { bindAddress, tls: hasTls ? readTls(table, base) : undefined };
+  return { bindAddress, allowPlainHttp, tls: hasTls ? readTls(table, base) : undefined };
 };

@@ -1,4 +1,6 @@
 export { readKeyFile } from "./login/key-source.js";
 export { Login } from "./login/login.js";
 export { Refusal } from "./login/refusal.js";
+export { acceptsGzip } from "./parts/encode-response.js";
+export { GzipEncoder } from "./parts/gzip-encoder.js";
 export { SyncProblem } from "./request/sync-problem.js";

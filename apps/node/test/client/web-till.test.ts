@@ -103,4 +103,25 @@ it.runIf(hasChromium)("sales arrive after a renewal, a key rotation, an outage a
   await signIn("ann");
   await expect.poll(() => node.export()).toContain("Cake");
   expect(new Set((await node.run("history", "--json")).stdout.match(/user (ann|bob)/g))).toEqual(new Set(["user ann"]));
+
+  // The next issuer has no end_session_endpoint, and the page passes the module's optional settings.
+  await context.route("**/openid-configuration", async (route) => {
+    const response = await route.fetch();
+    await route.fulfill({ response, json: { ...(await response.json()), end_session_endpoint: undefined } });
+  });
+  const settings = {
+    issuer: url,
+    clientId: "till",
+    scope: "openid",
+    userClaim: "shop",
+    extraQueryParams: { audience: "pos" },
+  };
+  await context.route("**/settings.json", (route) => route.fulfill({ json: settings }));
+  await page
+    .evaluate('navigator.locks.request("token", () => new Promise(() => location.reload()))')
+    .catch(() => undefined);
+  await page.getByText('the client was opened for "7"').waitFor();
+  await Promise.all([page.waitForEvent("load"), click("Sign out")]);
+  expect(await page.getByRole("heading", { name: "ann" }).count()).toBe(0);
+  await Promise.all([page.waitForRequest(/audience=pos/), click("Sign in")]);
 });

@@ -1,8 +1,9 @@
 import { execFileSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { cp, mkdir, rename, rm, symlink, writeFile } from "node:fs/promises";
-import { join } from "node:path";
-import { expect, it } from "vitest";
+import { connect } from "node:net";
+import { dirname, join } from "node:path";
+import { expect, it, onTestFinished } from "vitest";
 import { fetchOnce } from "../testing/http.js";
 import { createNode } from "../testing/nodes.js";
 import { configureSync } from "../testing/sync-node.js";
@@ -29,6 +30,70 @@ it("the page is served for GET and HEAD, and is revalidated with an ETag", async
   expect(await revalidate()).toMatchObject({ status: 200, body: "" });
   for (const route of ["/", "/orders/7?code=a.b", "/ui"])
     expect((await fetchOnce({ port, path: route })).body).toBe("<h1>Till</h1>");
+});
+
+it("a path gets its file, its directory's index, or the root's index if the request accepts HTML", async () => {
+  const { node, port, www } = await configureSync(await createNode());
+  const files = ["admin/index.html", ".well-known/acme-challenge/a", ".well-known/.env", "admin/.well-known/a"];
+  for (const name of files) {
+    await mkdir(dirname(join(www, name)), { recursive: true });
+    await writeFile(join(www, name), name);
+  }
+  await node.start();
+  const [html, home] = ["text/html,*/*;q=0.8", "<h1>Till</h1>"];
+  for (const [path, accept, expected] of [
+    ["/admin/", "*/*", "admin/index.html"],
+    ["/admin", html, "admin/index.html"],
+    ["/", "application/json", home],
+    ["/staff/a.b", html, home],
+    ["/staff/a.b", "*/*", 404],
+    ["/staff/7", "application/json", 404],
+    ["/staff/7", "text/html;q=0, */*", 404],
+    ["/.well-known/acme-challenge/a", "*/*", ".well-known/acme-challenge/a"],
+    ["/.well-known/missing", html, 404],
+    ["/.well-known/.env", html, 404],
+    ["/.well-known/..%2f..%2fserver.toml", html, 404],
+    ["/admin/.well-known/a", html, 404],
+  ] as const) {
+    const { body, status } = await fetchOnce({ port, path, headers: { accept } });
+    expect(status === 200 ? body : status, `${path} for ${accept}`).toBe(expected);
+  }
+});
+
+it("text is compressed, and other files are not", async () => {
+  const { node, port, www } = await configureSync(await createNode());
+  const text = randomBytes(50_000).toString("hex");
+  for (const name of ["app.js", "logo.png"]) await writeFile(join(www, name), text);
+  await node.start();
+  const get = (name: string, headers = {}) => fetch(`http://127.0.0.1:${port}/${name}`, { headers });
+  const [script, image] = [await get("app.js"), await get("logo.png")];
+  expect([script, image].map(({ headers }) => headers.get("content-encoding"))).toEqual(["gzip", null]);
+  expect([await script.text(), await image.text()]).toEqual([text, text]);
+  expect((await get("app.js", { "if-none-match": script.headers.get("etag") })).status).toBe(304);
+});
+
+it("a request without a token cannot keep its connection open with an endless body", async () => {
+  const { node, port } = await configureSync(await createNode());
+  await node.start();
+  const sendUntilClosed = async (target: string, framing: string): Promise<void> => {
+    const socket = connect(port, "127.0.0.1").on("error", () => undefined);
+    socket.resume().write(`${target} HTTP/1.1\r\nhost: localhost\r\n${framing}\r\n\r\n`);
+    const timer = setInterval(() => socket.write("1\r\nx\r\n"), 20);
+    onTestFinished(() => clearInterval(timer));
+    await expect.poll(() => socket.destroyed, { message: `${target} with ${framing}`, timeout: 20_000 }).toBe(true);
+  };
+  const targets = [
+    "GET /",
+    "HEAD /",
+    "GET /missing.js",
+    "GET /sync",
+    "OPTIONS /sync",
+    "POST /sync",
+    "PUT /",
+    "TRACE /",
+  ];
+  const framings = ["transfer-encoding: chunked", "content-length: 9000000000"];
+  await Promise.all(targets.flatMap((target) => framings.map((framing) => sendUntilClosed(target, framing))));
 });
 
 it("only regular, visible files inside the page are served", async () => {

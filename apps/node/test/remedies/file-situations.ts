@@ -13,6 +13,7 @@ import { CLI, runProcess } from "../testing/command.js";
 import { createWithoutChecksums, dataOf } from "../testing/damaged-files.js";
 import type { TestNode } from "../testing/node.js";
 import { createNode, createPair } from "../testing/nodes.js";
+import { configureSync } from "../testing/sync-node.js";
 import type { Situation } from "./follow-remedy.js";
 import { strangers, synced } from "./link-situations.js";
 import { joined } from "./member-situations.js";
@@ -137,6 +138,15 @@ export const FILE_SITUATIONS: Readonly<Record<FileCode, Plants>> = {
       const situation = await misconfigured('log_level = "info"', 'log_level = "debug"');
       await situation.node.start();
       return situation;
+    },
+  ],
+  "sync-plain-http": [
+    async () => {
+      const plain = "allow_plain_http = true";
+      const { node } = await configureSync(await createNode(), plain);
+      await node.start();
+      const tls = 'tls_cert = "data/identity.pem"\ntls_key = "data/identity.pem"';
+      return { node, acts: { "edit-configuration": () => node.editConfig((text) => text.replace(plain, tls)) } };
     },
   ],
   "storage-memory": [

@@ -12,7 +12,7 @@ const REJOINED: Way = {
 
 /** Returns findings for settings that are valid but usually indicate a mistake. */
 export const configFindings = ({ config, isRemoved, role }: PartnersOfFiles): Found[] => {
-  const { logLevel, storage, replication } = config;
+  const { logLevel, storage, replication, sync } = config;
   const all: Found[] = [];
   if (logLevel === "trace" || logLevel === "debug") {
     const remedy = oneWay(doing("edit-configuration", 'set log_level = "info"'), run("reload"));
@@ -27,6 +27,13 @@ export const configFindings = ({ config, isRemoved, role }: PartnersOfFiles): Fo
       run("restore", kept, "--discard-local-changes"),
     );
     all.push(found("storage-memory", "storage", 'The storage type is "memory".', remedy));
+  }
+  if (sync?.allowPlainHttp && sync.tls === undefined) {
+    const address = formatAddress(sync.bindAddress);
+    const words =
+      "unless only a proxy can reach the address, replace allow_plain_http in [sync] with tls_cert and tls_key";
+    const remedy = oneWay(doing("edit-configuration", words), RESTART);
+    all.push(found("sync-plain-http", address, `[sync] serves plain HTTP on ${address}.`, remedy));
   }
   if (replication === undefined) return all;
 

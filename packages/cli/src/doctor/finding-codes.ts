@@ -10,6 +10,7 @@ const OF_FILES = {
   "config-not-loaded": noteworthy("The node is still running with an earlier version of the configuration file."),
   "no-partners": noteworthy("No other node has a copy of this node's data, so a disk failure would lose it."),
   "log-level-verbose": noteworthy("The log grows quickly and slows the node down."),
+  "sync-plain-http": noteworthy("Access tokens and data travel unencrypted between the proxy and this node."),
   "storage-memory": degrading("All data is lost when the process exits."),
   "daemon-not-running": degrading("The node is not serving clients or replicating."),
   "daemon-denied": degrading("This user cannot access the daemon, so only the files were checked."),

@@ -22,6 +22,7 @@ test.for([
   [404, false, "server_error", "createSync"],
   [413, false, "request_too_large", "too large"],
   [429, true, "server_busy", "too many"],
+  [431, false, "server_error", "access token"],
   [502, true, "offline", "cannot reach"],
   [503, false, "server_busy", "not available"],
   [504, false, "offline", "in time"],

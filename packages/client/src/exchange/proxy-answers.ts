@@ -12,6 +12,7 @@ const MEANINGS: Readonly<Record<number, Meaning>> = {
   403: ["unauthorized", "Access is not allowed. Sign in again."],
   413: ["request_too_large", "The request is too large. Raise the proxy's limit to 1 MB."],
   429: ["server_busy", "There are too many requests. Try again later."],
+  431: ["server_error", "The access token or the cookies are too large. Make the issuer send fewer claims."],
   502: ["offline", "The proxy cannot reach the server. Try again later."],
   503: ["server_busy", "The server is not available. Try again later."],
   504: ["offline", "The server did not answer in time. Try again later."],

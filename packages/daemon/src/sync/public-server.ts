@@ -54,7 +54,7 @@ const guard = (server: Server, connections: ConnectionLimit): void => {
   server.on("clientError", (error, socket) =>
     runningBySocket.get(socket) ? socket.destroy() : rejectUnread(error, socket),
   );
-  server.prependListener("request", ({ socket, url = "" }, response) => {
+  server.prependListener("request", ({ headers, method, socket, url = "" }, response) => {
     const count = (step: number): number => {
       const running = (runningBySocket.get(socket) ?? 0) + step;
       runningBySocket.set(socket, running);
@@ -62,6 +62,9 @@ const guard = (server: Server, connections: ConnectionLimit): void => {
     };
     if (count(1) > PIPELINED_MAX) socket.destroy();
     response.once("close", () => count(-1));
+    // The HTTP library limits an unread body for all other methods. Node.js would discard this one without a limit.
+    const hasBody = "transfer-encoding" in headers || Number(headers["content-length"]) > 0;
+    if (hasBody && (method === "GET" || method === "HEAD")) response.setHeader("connection", "close");
     // Headers that are set here also reach the errors of the HTTP layer.
     response
       .setHeader("x-content-type-options", "nosniff")

@@ -4,10 +4,17 @@ import { access, open, realpath, stat } from "node:fs/promises";
 import { extname, join, relative, sep } from "node:path";
 import type { Config } from "@concordat/config";
 import { Mutex } from "@concordat/replica/portable";
+import { acceptsGzip, GzipEncoder } from "@concordat/sync/internal";
 import { getMimeType } from "hono/utils/mime";
 import { contains, resolvePage } from "./page-directory.js";
 
 const CHUNK_BYTES = 32 * 1024;
+/** A smaller file fits into one packet anyway. */
+const COMPRESSED_BYTES_MIN = 1_024;
+const COMPRESSIBLE_TYPE = /^text\/|[/+](javascript|json|wasm|xml)\b/;
+
+/** The only directory with a leading dot that is served (RFC 8615). */
+const WELL_KNOWN = ".well-known";
 
 interface PageFile {
   readonly path: string;
@@ -28,43 +35,74 @@ export class StaticPage {
   constructor(private readonly configFile: string) {}
 
   /** Returns `undefined` unless the request names a file of the page. */
-  async respond({ headers: asked, method, signal, url }: Request, config: Config): Promise<Response | undefined> {
+  async respond(request: Request, config: Config): Promise<Response | undefined> {
+    const { headers: asked, method, signal } = request;
     if (method !== "GET" && method !== "HEAD") return undefined;
-    const find = async () => (signal.aborted ? undefined : findFile(new URL(url).pathname, config, this.configFile));
+    const find = async () => (signal.aborted ? undefined : findFile(request, config, this.configFile));
     const file = await this.#disk.run(find).catch(() => undefined);
     if (file === undefined) return undefined;
-    const caching = { etag: file.etag, "cache-control": "no-cache" };
+    const isCompressed = file.size >= COMPRESSED_BYTES_MIN && COMPRESSIBLE_TYPE.test(file.type) && acceptsGzip(request);
+    const etag = isCompressed ? `W/${file.etag}` : file.etag;
+    const caching = { etag, "cache-control": "no-cache", vary: "accept, accept-encoding" };
     if (asked.get("if-none-match")?.includes(file.etag)) return new Response(null, { status: 304, headers: caching });
-    const headers = { ...caching, "content-type": file.type, "content-length": String(file.size) };
-    return new Response(method === "HEAD" ? null : this.#stream(file), { headers });
+    const encoding = isCompressed ? { "content-encoding": "gzip" } : { "content-length": String(file.size) };
+    const body = method === "HEAD" ? null : this.#stream(file, isCompressed ? new GzipEncoder() : undefined);
+    return new Response(body, { headers: { ...caching, ...encoding, "content-type": file.type } });
   }
 
-  #stream(file: PageFile): ReadableStream<Uint8Array> {
+  #stream(file: PageFile, gzip: GzipEncoder | undefined): ReadableStream<Uint8Array> {
     let position = 0;
     const pull = async (controller: ReadableStreamDefaultController<Uint8Array>): Promise<void> => {
-      if (position === file.size) return controller.close();
+      if (position === file.size) {
+        if (gzip) controller.enqueue(gzip.finish());
+        return controller.close();
+      }
       const chunk = await this.#disk.run(() => readChunk(file, position));
       position += chunk.length;
-      controller.enqueue(chunk);
+      controller.enqueue(gzip?.encode(chunk) ?? chunk);
     };
     return new ReadableStream({ pull }, { highWaterMark: 0 });
   }
 }
 
-const findFile = async (pathname: string, config: Config, configFile: string): Promise<PageFile | undefined> => {
-  const names = decodeURIComponent(pathname).split("/");
-  if (config.sync?.page === undefined || names.some(isHidden)) return undefined;
+const findFile = async (
+  { headers, url }: Request,
+  config: Config,
+  configFile: string,
+): Promise<PageFile | undefined> => {
+  const names = decodeURIComponent(new URL(url).pathname).split("/").slice(1);
+  if (config.sync?.page === undefined || !isPublic(names)) return undefined;
   // The directory is resolved for each request, because a deployment may replace a symbolic link.
   const root = await resolvePage(config.sync.page, config);
-  const named = join(root, ...(extname(names.at(-1) ?? "") === "" ? ["index.html"] : names));
+  const fallback = isRoute(names, headers.get("accept") ?? "*/*") ? [["index.html"]] : [];
+  for (const candidate of [names, [...names, "index.html"], ...fallback]) {
+    const file = await describeFile(root, join(root, ...candidate), configFile).catch(() => undefined);
+    if (file) return file;
+  }
+  return undefined;
+};
+
+/**
+ * Returns whether a path without a file is a route of a single-page application. Browsers request scripts with a
+ * wildcard in `accept`, so a wildcard counts only for a path without an extension.
+ */
+const isRoute = (names: readonly string[], accept: string): boolean =>
+  names[0] !== WELL_KNOWN &&
+  (/\btext\/html\b(?!\s*;\s*q=0(\.0*)?\s*(,|$))/i.test(accept) ||
+    (accept === "*/*" && extname(names.at(-1) ?? "") === ""));
+
+const describeFile = async (root: string, named: string, configFile: string): Promise<PageFile | undefined> => {
   const path = await realpath(named);
-  if (!contains(root, path) || relative(root, path).split(sep).some(isHidden)) return undefined;
+  if (!contains(root, path) || !isPublic(relative(root, path).split(sep))) return undefined;
   if (path === (await realpath(configFile).catch(() => undefined))) return undefined;
   await access(path, constants.R_OK);
   const stats = await stat(path);
-  const type = getMimeType(named) ?? "application/octet-stream";
+  // Apple requires this file to be JSON, and to have no extension.
+  const type = getMimeType(named.replace(/apple-app-site-association$/, "$&.json")) ?? "application/octet-stream";
   return stats.isFile() ? { path, type, size: stats.size, etag: etagOf(stats) } : undefined;
 };
+
+const isPublic = (names: readonly string[]): boolean => !names.slice(names[0] === WELL_KNOWN ? 1 : 0).some(isHidden);
 
 /** On Windows, a backslash separates names, and a colon selects a drive or an alternate data stream. */
 const isHidden = (name: string): boolean => /^\.|\\/.test(name) || (sep !== "/" && name.includes(":"));

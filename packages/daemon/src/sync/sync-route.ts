@@ -28,7 +28,7 @@ export class SyncRoute {
   ) {
     const { logger, replica, stopping } = parts;
     const onWarning = (message: string): void => logger.warn({ event: "issuer_keys_failed" }, message);
-    this.#login = new Login(settings, { clock: systemClock, directory, onWarning, signal: stopping });
+    this.#login = new Login(loginSettings(settings), { clock: systemClock, directory, onWarning, signal: stopping });
     // The parser cannot apply this default, because the cluster's sites may already use another attribute.
     if (areaAttributeOf(replica) === undefined) replica.adjust({ area: AREA });
   }
@@ -45,7 +45,7 @@ export class SyncRoute {
       this.#running = undefined;
     }
     this.settings = next;
-    this.#login.configure(next);
+    this.#login.configure(loginSettings(next));
   }
 
   /** @param onUser is called as soon as the request's token has been accepted. */
@@ -93,6 +93,8 @@ export class SyncRoute {
     }
   }
 }
+
+const loginSettings = (sync: SyncConfig) => ({ ...sync, audience: sync.audiences ?? sync.audience });
 
 const namedKinds = ({ rights }: SyncConfig): string[] =>
   [

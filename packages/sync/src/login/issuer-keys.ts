@@ -1,9 +1,8 @@
-import type { LoginSettings } from "@concordat/config";
 import { isKeyFile } from "@concordat/config/internal";
 import type { Clock } from "@concordat/replica";
 import { AbortScope, messageOf } from "@concordat/replica/portable";
 import type { PublicKey } from "./key-set.js";
-import { fetchKeys, loadKeys, Outage, saveKeys } from "./key-source.js";
+import { fetchKeys, type KeySource, loadKeys, Outage, saveKeys } from "./key-source.js";
 import { Refusal } from "./refusal.js";
 
 /** A key that the issuer has withdrawn stays valid for at most this long. */
@@ -42,7 +41,7 @@ export class IssuerKeys {
   #issuerOffsetMs: number | undefined;
 
   constructor(
-    private readonly settings: LoginSettings,
+    private readonly settings: KeySource,
     private readonly context: LoginContext,
   ) {
     this.#lifetime = new AbortScope([context.signal]);

@@ -6,7 +6,7 @@ import type { Rights } from "../request/sync-options.js";
 import { Login, type LoginRules } from "./login.js";
 
 /** Options for `jwtRights`. */
-export interface JwtRightsOptions<All> extends LoginSettings {
+export interface JwtRightsOptions<All> extends LoginSettings<string | readonly string[]> {
   /**
    * The rules by name, or a function from a verified token's claims to the user's rights. A user who gets no rights is
    * `unauthorized`.
@@ -69,6 +69,7 @@ const printWarning = (message: string): void => console.warn(message);
 const OPTIONS = {
   issuer: true,
   audience: true,
+  audienceClaim: true,
   keys: true,
   userClaim: true,
   offlineGraceMs: true,
@@ -79,7 +80,15 @@ const OPTIONS = {
   clock: true,
 };
 
-const RULE_OPTIONS = { claim: true, match: true, reads: true, writes: true, kinds: true, readOnlyKinds: true };
+const RULE_OPTIONS = {
+  claim: true,
+  match: true,
+  matchKeys: true,
+  reads: true,
+  writes: true,
+  kinds: true,
+  readOnlyKinds: true,
+};
 
 const checkOptions = <All>(options: JwtRightsOptions<All>): void => {
   expectMembers(options, "options");

@@ -40,7 +40,9 @@ export const importKeySet = async (set: unknown): Promise<PublicKey[]> => {
   const listed: JWK[] = isRecord(set) && Array.isArray(set.keys) ? set.keys.filter(isRecord) : [];
   const keys: PublicKey[] = [];
   for (const jwk of listed) {
-    const select = createLocalJWKSet({ keys: [jwk] });
+    // RFC 7517 permits "sign" next to "verify", but Web Crypto cannot import a public key for signing.
+    const canVerify = Array.isArray(jwk.key_ops) && jwk.key_ops.includes("verify");
+    const select = createLocalJWKSet({ keys: [canVerify ? { ...jwk, key_ops: ["verify"] } : jwk] });
     for (const alg of ALGORITHMS) {
       const key = await select({ alg }).catch(() => undefined);
       const { modulusLength = RSA_BITS_MIN } = Object(key?.algorithm);

@@ -22,6 +22,9 @@ const SAVED = v.object({
 /** A failure to reach the issuer. Any other error means that the issuer has answered. */
 export class Outage extends Error {}
 
+/** The settings that determine where the keys come from. */
+export type KeySource = Pick<LoginSettings, "issuer" | "keys">;
+
 export interface FetchedKeys {
   readonly keys: readonly PublicKey[];
   /** The time according to the issuer's response. It only explains refusals, and never decides on a token. */
@@ -39,7 +42,7 @@ const importKeys = async (set: unknown): Promise<PublicKey[]> => (await import("
 export const readKeyFile = async (path: string): Promise<PublicKey[]> => importKeys(parseJson(await readFile(path)));
 
 /** Gets the issuer's current keys. Throws an `Outage` if the issuer is unreachable. */
-export const fetchKeys = async ({ issuer, keys }: LoginSettings, signal: AbortSignal): Promise<FetchedKeys> => {
+export const fetchKeys = async ({ issuer, keys }: KeySource, signal: AbortSignal): Promise<FetchedKeys> => {
   if (keys !== undefined && isKeyFile(keys)) return { keys: await readKeyFile(keys) };
   const { headers, json } = await getJson(keys ?? (await discoverKeys(issuer, signal)), signal);
   const issuerTimeMs = Date.parse(headers.get("date") ?? "") + 1_000 * Number(headers.get("age"));
@@ -98,10 +101,7 @@ const parseJson = (bytes: Uint8Array): unknown => {
 };
 
 /** Returns the keys that `saveKeys` has saved, unless they come from another issuer or another URL. */
-export const loadKeys = async (
-  directory: string,
-  { issuer, keys: url }: LoginSettings,
-): Promise<SavedKeys | undefined> => {
+export const loadKeys = async (directory: string, { issuer, keys: url }: KeySource): Promise<SavedKeys | undefined> => {
   const unreadable = { code: "bad_configuration", remedy: "Delete the file." } as const;
   const saved = await readKeptFile(join(directory, SAVED_FILE), "issuerKeys", v.parser(SAVED), unreadable);
   return saved?.issuer === issuer && saved.url === url
@@ -111,7 +111,7 @@ export const loadKeys = async (
 
 export const saveKeys = async (
   directory: string,
-  { issuer, keys: url }: LoginSettings,
+  { issuer, keys: url }: KeySource,
   { fetchedAtMs, keys }: SavedKeys,
 ): Promise<void> => {
   await mkdir(directory, { recursive: true, mode: 0o700 });

@@ -28,6 +28,61 @@ test("only a current access token of the issuer for this audience is accepted", 
     expect(await judge(issuer.token(claims, header)), JSON.stringify([claims, header])).toBe(outcome);
 });
 
+test("another claim can carry the audience, but admits no ID token and no token for somebody else", async () => {
+  const { issuer, judge, login, settings } = await loginWorld({
+    audience: ["till", "pos"],
+    audienceClaim: "client_id",
+  });
+  const cases: readonly (readonly [outcome: string, claims: object, typ?: string])[] = [
+    ["ok", { client_id: "till", token_use: "access" }],
+    ["ok", { client_id: "pos" }],
+    ["ok", { client_id: "till", aud: "pos", token_use: "access" }],
+    ["ok", { client_id: "till", aud: "pos" }, "at+jwt"],
+    ["401 audience", {}],
+    ["401 audience", { client_id: "wiki" }],
+    ["401 audience", { client_id: "wiki", aud: "till" }, "at+jwt"],
+    ["401 audience", { client_id: "till", aud: "wiki", token_use: "access" }],
+    ["401 token_type", { aud: "till", token_use: "id" }],
+    ["401 token_type", { client_id: "till", token_use: "id" }],
+    ["401 token_type", { client_id: "till", aud: "till" }, "JWT"],
+  ];
+  for (const [outcome, claims, typ] of cases)
+    expect(await judge(issuer.token({ aud: undefined, ...claims }, { typ })), JSON.stringify(claims)).toBe(outcome);
+
+  const waiting = requestWith(issuer.token({ aud: undefined, client_id: "till" }));
+  expect(await judge(waiting)).toBe("ok");
+  login.configure({ ...settings, audienceClaim: undefined });
+  expect([await judge(waiting), await judge(issuer.token({ aud: "pos" }))]).toEqual(["401 audience", "ok"]);
+});
+
+test("a claim that is withheld or unreadable is named, even if another rule matches", async () => {
+  const rights = { CLERK, group: { ...CLERK, claim: "groups" }, nested: { ...CLERK, claim: ["realm", "roles"] } };
+  const { issuer, judge, login } = await loginWorld({ rights });
+  for (const [name, claims] of [
+    ["groups", { _claim_names: { groups: "source" } }],
+    ["groups", { hasgroups: true }],
+    ["groups", { groups: { shop_8: {} } }],
+    ["groups", { groups: 2 ** 60 }],
+    ["realm", { _claim_names: { realm: "source" } }],
+    ["realm", { realm: '{"roles":["shop_8"]}' }],
+  ] as const)
+    await expect(login.rightsOf(requestWith(issuer.token(claims)))).rejects.toMatchObject({
+      reason: "unreadable_claim",
+      message: expect.stringContaining(`"${name}"`),
+    });
+  for (const claims of [{ _claim_names: { address: "source" } }, { realm: null }, { realm: [] }, { realm: {} }])
+    expect(await judge(issuer.token(claims))).toBe("ok");
+});
+
+test("a key that is published for signing and verifying is used", async () => {
+  const { issuer, judge, pass } = await loginWorld();
+  issuer.keys = [signingKey("second")];
+  const keys = issuer.keySet.keys.map((key) => ({ ...key, key_ops: ["sign", "verify"] }));
+  issuer.fault = (response) => response.end(JSON.stringify({ issuer: issuer.url, jwks_uri: issuer.url, keys }));
+  await pass(600_000);
+  expect(await judge(issuer.token())).toBe("ok");
+});
+
 test("unsigned, wrongly signed and misplaced tokens are rejected", async () => {
   const { issuer, judge } = await loginWorld();
   const unsigned = (alg: string): string => issuer.token({}, { alg }).replace(/\.[^.]*$/, "");

@@ -16,7 +16,7 @@ const EVIDENCE_MS = 600_000;
 
 type GivenRights = Omit<Rights<Claims>, "user"> | undefined;
 
-export interface LoginRules extends LoginSettings {
+export interface LoginRules extends LoginSettings<string | readonly string[]> {
   readonly rights: Readonly<Record<string, ClaimRule>> | ((claims: Claims) => GivenRights | Promise<GivenRights>);
 }
 
@@ -53,10 +53,12 @@ export class Login {
 
   /** Replaces the settings. The new rules also apply to the requests that are waiting for changes. */
   configure(next: LoginRules): void {
-    const { audience, issuer, keys } = this.settings;
+    const { audience, audienceClaim, issuer, keys } = this.settings;
     const isSameSource = next.issuer === issuer && next.keys === keys;
+    const isSameAudience =
+      JSON.stringify([next.audience, next.audienceClaim]) === JSON.stringify([audience, audienceClaim]);
     this.settings = next;
-    if (!isSameSource || next.audience !== audience) this.#admitted = new WeakMap();
+    if (!isSameSource || !isSameAudience) this.#admitted = new WeakMap();
     if (isSameSource) this.#keys.refresh();
     else {
       this.#keys.close();

@@ -14,6 +14,7 @@ export type RefusalReason =
   | "clock"
   | "no_user"
   | "no_rule"
+  | "unreadable_claim"
   | "keys_unavailable";
 
 /** The rejection of a request's access token. The message goes to the client, and never contains the token. */

@@ -9,16 +9,28 @@ import { Device, SyncWorld } from "../testing/sync-world.js";
 const KINDS = ["project", "salary"] as const;
 const AREAS = ["all", "shop-7", "shop-all", "shop-{user}", "shop-ann", "shop-true", "user-ann", "user-bob"];
 const PAIRS = AREAS.flatMap((area) => KINDS.map((kind) => ({ area, kind })));
-const PATHS = { scope: "scope", dotted: "realm.roles", nested: ["realm", "roles"] };
+const PATHS = { scope: "scope", scp: "scp", dotted: "realm.roles", nested: ["realm", "roles"] };
 
-const value = fc.constantFrom<unknown>("s7", "s7s", "s", "sall", "all", "s{user}", "s7 all", 7, true, null, { s7: 1 });
-const claim = fc.oneof(value, fc.array(value, { minLength: 1, maxLength: 4 }));
-const anyClaims = fc.record({ scope: claim, dotted: claim, nested: claim });
+const value = fc.constantFrom<unknown>("s7", "s7s", "s", "sall", "all", "s{user}", "s7 all", 7, true);
+const oddValue = fc.oneof(
+  fc.constantFrom<unknown>(null, 2 ** 53, [], ["s7"], {}, { s7: {} }, { s7: false, sall: 1 }),
+  fc.jsonValue({ maxDepth: 1 }),
+);
+const element = fc.oneof({ arbitrary: value, weight: 2 }, oddValue);
+const claim = fc.oneof(element, fc.array(element, { maxLength: 4 }));
+const anyClaims = fc.record({
+  scope: claim,
+  scp: claim,
+  dotted: claim,
+  nested: claim,
+  withheld: fc.option(fc.constantFrom("scope", "scp", "dotted", "nested"), { freq: 2 }),
+});
 const areas = fc.subarray(["all", "shop-7", "shop-{match}", "user-{user}"], { maxLength: 2 });
 const anyRule = fc
   .record({
-    source: fc.constantFrom("scope", "dotted", "nested", undefined),
+    source: fc.constantFrom("scope", "scp", "dotted", "nested", undefined),
     match: fc.constantFrom("*", "s*", "s*s", "s7", "7", "true"),
+    matchKeys: fc.boolean(),
     reads: areas,
     writes: areas,
     all: fc.shuffledSubarray([...KINDS], { minLength: 1 }),
@@ -36,12 +48,28 @@ const anyRule = fc
 
 type Generated<A> = A extends fc.Arbitrary<infer T> ? T : never;
 
-const capturesOf = ({ match, source }: Generated<typeof anyRule>, claims: Generated<typeof anyClaims>): string[] => {
-  if (source === undefined) return [""];
+/** Returns the values that a rule can read, or `undefined` if the token must be rejected. */
+const valuesOf = (
+  { matchKeys, source }: Generated<typeof anyRule>,
+  claims: Generated<typeof anyClaims>,
+): string[] | undefined => {
+  if (source === undefined) return [];
   const found = claims[source];
-  const values = source === "scope" && typeof found === "string" ? found.split(" ") : [found].flat();
-  const pattern = new RegExp(`^${match.replace("*", "(.+)")}$`);
-  return values.flatMap((one) => (typeof one === "object" ? [] : (pattern.exec(`${one}`)?.at(-1) ?? [])));
+  if (source === claims.withheld) return undefined;
+  if (typeof found === "string") return source.startsWith("sc") ? found.split(" ") : [found];
+  const elements = Array.isArray(found) ? found : found === null ? [] : [found];
+  const readable = elements.flatMap((one): string[][] => {
+    if (one === null || Array.isArray(one) || (typeof one === "number" && Math.abs(one) >= 2 ** 53)) return [];
+    if (typeof one !== "object") return [[`${one}`]];
+    return matchKeys ? [Object.keys(one).filter((key) => ![false, null, 0, ""].includes(one[key]))] : [];
+  });
+  return elements.length > 0 && readable.length === 0 ? undefined : readable.flat();
+};
+
+const capturesOf = (rule: Generated<typeof anyRule>, claims: Generated<typeof anyClaims>): string[] => {
+  if (rule.source === undefined) return [""];
+  const pattern = new RegExp(`^${rule.match.replace("*", "(.+)")}$`);
+  return (valuesOf(rule, claims) ?? []).flatMap((one) => pattern.exec(one)?.at(-1) ?? []);
 };
 
 const namesArea = (patterns: readonly string[], capture: string, area: string): boolean =>
@@ -67,9 +95,9 @@ test("a user reads and writes exactly the pairs of area and kind that some match
 
       const running = new AbortController();
       const rights = Object.fromEntries(
-        rules.map(({ match, source, ...rule }, at) => [
+        rules.map(({ match, matchKeys, source, ...rule }, at) => [
           at,
-          { ...rule, ...(source && { claim: PATHS[source], match }) },
+          { ...rule, ...(source && { claim: PATHS[source], match, matchKeys }) },
         ]),
       );
       const rightsOf = jwtRights({ issuer: issuer.url, audience: "till", rights, signal: running.signal });
@@ -77,15 +105,19 @@ test("a user reads and writes exactly the pairs of area and kind that some match
       try {
         const { db: server } = await world.addNode();
         for (const { area, kind } of PAIRS) await server.kinds[kind].create({ area });
+        const sent = { ...claims, ...(claims.withheld && { [claims.withheld]: undefined }) };
         const token = issuer.token({
-          scope: claims.scope,
-          "realm.roles": claims.dotted,
-          realm: { roles: claims.nested },
+          scope: sent.scope,
+          scp: sent.scp,
+          "realm.roles": sent.dotted,
+          realm: { roles: sent.nested },
+          ...(claims.withheld && { _claim_names: { [String([PATHS[claims.withheld]].flat()[0])]: "source" } }),
         });
         const client = await new Device(world, "ann").openTab({ accessToken: () => token });
         for (const { area, kind } of PAIRS) await client.kinds[kind].create({ area });
-        if (matched.length === 0) {
+        if (matched.length === 0 || rules.some((rule) => valuesOf(rule, claims) === undefined)) {
           await expect(client.sync()).rejects.toMatchObject({ code: "unauthorized" });
+          expect(client.status()).toMatchObject({ unsent: PAIRS.length, rejected: [] });
           return;
         }
         await client.sync();
