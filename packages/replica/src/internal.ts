@@ -6,4 +6,4 @@ export { expectComplete } from "./internals/damage-access.js";
 export { findInternals, internalsOf } from "./internals/internals-of.js";
 export { isBackwardCursor } from "./query/order-position.js";
 export { RELEASE } from "./runtime/release.js";
-export { isUnused } from "./transaction/entry-transaction.js";
+export { entryToWrite, isUnused } from "./transaction/entry-transaction.js";

@@ -2,6 +2,7 @@ import { sameBytes, type Uuid, type Value } from "@concordat/crdt";
 import { Problem, valueFromJson, valueToJson } from "@concordat/json";
 import { encodeValue } from "@concordat/protocol";
 import type { Transaction } from "@concordat/replica";
+import { entryToWrite } from "@concordat/replica/internal";
 
 /** The values that an entry must have for a write to apply. `undefined` means that the attribute must be absent. */
 export type ExpectedValues = Readonly<Record<string, Value | undefined>>;
@@ -14,7 +15,7 @@ export type ExpectedValues = Readonly<Record<string, Value | undefined>>;
  * @throws Problem `invalid_body`, if a name is a path into one of the entry's attributes
  */
 export const expectValues = async (transaction: Transaction, uuid: Uuid, expected: ExpectedValues): Promise<void> => {
-  const attributes = (await transaction.get(uuid))?.attributes;
+  const attributes = (await entryToWrite(transaction, uuid))?.attributes;
   if (attributes === undefined) return;
   for (const [attribute, value] of Object.entries(expected)) {
     expectNoPath(attributes, attribute);

@@ -23,6 +23,7 @@ import {
   recoverDiscarded,
   type Transaction,
 } from "@concordat/replica";
+import { entryToWrite } from "@concordat/replica/internal";
 import { writerOf } from "../actor/request-actor.js";
 import { demandPrecondition, entityTag, type Precondition, versionsIn } from "./entity-tag.js";
 import { type ExpectedValues, expectValues } from "./expected-values.js";
@@ -145,7 +146,7 @@ export const applyOperation = async (transaction: Transaction, operation: EntryO
       // If `seen` contains values, the client has read the entry, so the entry once existed. If the entry is missing
       // now, it may have been deleted and purged.
       const mustExist = seen !== undefined && Object.keys(seen).length > 0 && !again;
-      if (seen && (mustExist || (await transaction.get(uuid)))) {
+      if (seen && (mustExist || (await entryToWrite(transaction, uuid)))) {
         const removed = mapMembers<Value, undefined>(seen, () => undefined);
         await transaction.modify(uuid, { ...removed, ...attributes }, { seen, areValues: true });
         return { uuid, outcome: "replaced" };
@@ -173,19 +174,21 @@ const checkPrecondition = async (
   { op, uuid }: EntryOperation & Addressed,
   precondition: Precondition,
 ): Promise<void> => {
-  const found = await transaction.lookup(uuid);
-  if (found.kind === "tombstone" || (found.kind === "absent" && op !== "put")) return;
-  if (found.kind === "absent") return demandPrecondition(precondition, undefined);
+  const entry = await entryToWrite(transaction, uuid);
+  if (entry === undefined) {
+    const isCreation = op === "put" && (await transaction.lookup(uuid)).kind === "absent";
+    return isCreation ? demandPrecondition(precondition, undefined) : undefined;
+  }
   const current = new Set<string>();
   for (const version of versionsIn(precondition)) if (await transaction.isAt(uuid, version)) current.add(version);
-  demandPrecondition(precondition, found.entry, (version) => current.has(version));
+  demandPrecondition(precondition, entry, (version) => current.has(version));
 };
 
 const patchChanges = async (
   transaction: Transaction,
   { uuid, attributes, pointer }: EntryOperation & { readonly op: "patch" },
 ): Promise<AttributeChanges> => {
-  const entry = await transaction.get(uuid);
+  const entry = await entryToWrite(transaction, uuid);
   const current = entry?.attributes ?? {};
   const changes = Object.entries(attributes).map(([name, patch]): [string, AttributeChange] => {
     if (patch === null) return [name, undefined];
