@@ -7,6 +7,7 @@ import {
   type Uuid,
   type WatchEntries,
 } from "@concordat/replica/portable";
+import { copying } from "@concordat/replica/portable/internal";
 import { ClientError } from "./api/client-error.js";
 import type { FileCalls } from "./files/file-calls.js";
 import type { DraftKind } from "./write/draft.js";
@@ -52,7 +53,7 @@ export class ClientKindCalls extends KindReader<MemorySource> {
     type Calls = Readonly<Record<Name, (...given: unknown[]) => Promise<unknown>>>;
     const call = (...given: unknown[]) =>
       this.context.writer.transact(({ kinds }) => (kinds[this.kind.name] as Calls)[name](...given));
-    return call as DraftKind[Name];
+    return copying(call) as DraftKind[Name];
   }
 }
 

@@ -1,6 +1,8 @@
 // Exports for sibling packages that also run in a browser. They may change in any release.
 
+export { copying, copyOf } from "./api/copy-of.js";
 export { declaresFiles, unindexedKindsOf } from "./api/entry-kinds.js";
 export { FILE_BYTES_MAX, type FileDescriptor, type StoredFile } from "./api/file-value.js";
 export { setOwn } from "./merge-type/visible-value.js";
 export { PlainMutex } from "./runtime/mutex.js";
+export { isUnreadable, withoutSubstitutes } from "./transaction/substitutes.js";

@@ -52,8 +52,9 @@ export const expectOnlyOptions = <T extends object>(options: T | undefined, know
   expectKnownOptions(options, known);
   for (const name in options) {
     if (Object.hasOwn(known, name) || options[name] === undefined) continue;
-    const message = `Unknown option ${JSON.stringify(name)}. Valid options are: ${Object.keys(known).join(", ")}.`;
-    throw new ReplicaError("invalid_argument", message);
+    const valid = Object.keys(known).join(", ");
+    const remedy = valid ? `Valid options are: ${valid}.` : "This call takes no options.";
+    throw new ReplicaError("invalid_argument", `Unknown option ${JSON.stringify(name)}. ${remedy}`);
   }
 };
 

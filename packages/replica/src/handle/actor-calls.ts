@@ -1,4 +1,5 @@
 import { expectOnlyOptions } from "../api/arguments.js";
+import { copying, copyOf, shallowCopyOf } from "../api/copy-of.js";
 import type { EntryKind, EntryKinds } from "../api/entry-kinds.js";
 import type { Replica } from "../api/replica.js";
 import type { Transaction, TransactOptions } from "../api/transaction.js";
@@ -43,10 +44,17 @@ export const actorCalls = (services: ActorServices, actor: string): ActorCalls =
   /** Runs `start` once the unique constraints of `kind`, or of all kinds, can be checked. */
   const whenIndexed = <T>(kind: string | undefined, start: () => Promise<T>): Promise<T> =>
     (services.closing.aborted ? undefined : services.schema.uniqueBuild.delayOf(kind))?.then(start) ?? start();
+  /** Runs one write in its own transaction. The caller has copied the arguments, because the transaction starts later. */
   const write = async <T>(
     work: (transaction: ApplicationTransaction & Transaction) => Promise<T>,
     kind?: string,
-  ): Promise<T> => (await whenIndexed(kind, () => writable().transact(work, asActor))).result;
+  ): Promise<T> => {
+    const alone: typeof work = (transaction) => {
+      transaction.hasOwnArguments = true;
+      return work(transaction);
+    };
+    return (await whenIndexed(kind, () => writable().transact(alone, asActor))).result;
+  };
   const callsOf = (kind: EntryKind): KindCalls => new KindCalls(kind, queries, (work) => write(work, kind.name));
 
   let kinds: [EntryKinds | undefined, Readonly<Record<string, KindCalls>>] = [undefined, {}];
@@ -58,23 +66,28 @@ export const actorCalls = (services: ActorServices, actor: string): ActorCalls =
       return kinds[1];
     },
     writes: {
-      create: (attributes, options) =>
+      create: copying((attributes, options) =>
         write(
           (transaction) => transaction.create(attributes, options),
           typeof attributes?.kind === "string" ? attributes.kind : undefined,
         ),
-      modify: (uuid, changes, options) => write((transaction) => transaction.modify(uuid, changes, options)),
-      delete: (uuid, options) => write((transaction) => transaction.delete(uuid, options)),
-      transact: async (work, options) =>
-        whenIndexed(undefined, () => writable().transact(work, { actor: actorOf(options) })),
-      resolveConflict: async (id, resolution, options) =>
+      ),
+      modify: copying((uuid, changes, options) => write((transaction) => transaction.modify(uuid, changes, options))),
+      delete: copying((uuid, options) => write((transaction) => transaction.delete(uuid, options))),
+      transact: async (work, given) => {
+        const options = copyOf(given);
+        return whenIndexed(undefined, () => writable().transact(work, { actor: actorOf(options) }));
+      },
+      resolveConflict: copying(async (id, resolution, options) =>
         whenIndexed(undefined, () =>
           writable().transact((transaction) => resolveConflict(transaction, id, resolution), {
             actor: actorOf(options),
             readsStore: true,
           }),
         ),
-      revert: async (filter, options = {}) => {
+      ),
+      revert: async (givenFilter, given = {}) => {
+        const [filter, options] = [copyOf(givenFilter), shallowCopyOf(given)];
         const read = queries.current.bind(queries);
         return whenIndexed(undefined, () =>
           revert({ writing: writer.context, writable, read, actor: actorWith(actor, options?.by) }, filter, options),

@@ -1,5 +1,6 @@
 import type { Uuid } from "@concordat/crdt";
 import { expectMembers } from "../api/arguments.js";
+import { copying } from "../api/copy-of.js";
 import type { AttributeChanges, Entry } from "../api/entry.js";
 import type { EntryKind } from "../api/entry-kinds.js";
 import type {
@@ -36,11 +37,11 @@ export class KindCalls extends IndexedKindReader<Queries> {
   readonly delete = this.#alone("delete");
   readonly save = this.#alone("save");
 
-  readonly modifyAll = async (where: Where, changes: AttributeChanges, options?: unknown): Promise<number> => {
+  readonly modifyAll = copying(async (where: Where, changes: AttributeChanges, options?: unknown): Promise<number> => {
     const batchSize = batchSizeOf(options);
     if (batchSize === undefined) return this.#alone("modifyAll")(where, changes);
-    return this.#inBatches(where, batchSize, (writer, uuid) => writer.modify(uuid, changes));
-  };
+    return this.#inBatches(where, batchSize, (writer, uuid) => writer.modifyExactly(uuid, changes));
+  });
 
   readonly deleteAll = async (where: Where, options?: unknown): Promise<number> => {
     const batchSize = batchSizeOf(options);
@@ -98,6 +99,6 @@ export class KindCalls extends IndexedKindReader<Queries> {
   #alone<Name extends keyof EntryKindWriter>(name: Name): EntryKindWriter[Name] {
     type Calls = Readonly<Record<Name, (...given: unknown[]) => Promise<unknown>>>;
     const call = (...given: unknown[]) => this.write(({ kinds }) => (kinds[this.kind.name] as Calls)[name](...given));
-    return call as EntryKindWriter[Name];
+    return copying(call) as EntryKindWriter[Name];
   }
 }

@@ -1,5 +1,6 @@
 import type { Uuid } from "@concordat/crdt";
 import { expectKnownOptions } from "../api/arguments.js";
+import { copyOf } from "../api/copy-of.js";
 import type { Entry } from "../api/entry.js";
 import { storedValue } from "../api/given-value.js";
 import { isDecodable } from "../constraint/ordered-value.js";
@@ -44,8 +45,9 @@ export class IndexedKindReader<S extends QuerySource> extends KindReader<S> {
   protected override async outermost(
     end: "min" | "max",
     attribute: string,
-    options: TotalOptions = {},
+    given: TotalOptions = {},
   ): Promise<Outermost> {
+    const options = copyOf(given);
     expectKnownOptions(options, TOTAL_OPTIONS);
     const { by, where, search, searchIn } = options;
     const fromAll = (): Promise<Outermost> => super.outermost(end, attribute, options);

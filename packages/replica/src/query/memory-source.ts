@@ -1,5 +1,6 @@
 import { type Uuid, uuidToBytes } from "@concordat/crdt";
 import { uuidArgument } from "../api/arguments.js";
+import { copyOf } from "../api/copy-of.js";
 import type { Entry } from "../api/entry.js";
 import type { EntryKind, EntryKinds } from "../api/entry-kinds.js";
 import type { LiveResult } from "../api/query.js";
@@ -54,6 +55,10 @@ export class MemorySource extends QuerySource {
     return { declared: this.declared } as Constraints;
   }
 
+  override released<T>(entries: T): T {
+    return copyOf(entries);
+  }
+
   async get(uuid: Uuid): Promise<Entry | undefined> {
     return this.entries.get(uuidArgument(uuid));
   }
@@ -102,7 +107,7 @@ export class MemorySource extends QuerySource {
         this.scan(query, [], () => new GroupTree(totals.attribute, totals.by)),
       );
       told = totals.rowsOf(all);
-      return before && isSame(before, told) ? undefined : told;
+      return before && isSame(before, told) ? undefined : copyOf(told);
     });
   }
 

@@ -1,5 +1,6 @@
 import type { Value } from "@concordat/crdt";
 import { expectKnownOptions, expectOnlyOptions } from "../api/arguments.js";
+import { copyOf } from "../api/copy-of.js";
 import type { EntryKind } from "../api/entry-kinds.js";
 import { withDates } from "../api/given-value.js";
 import { isRecord } from "../api/is-record.js";
@@ -76,7 +77,7 @@ export class TotalsQuery {
 
   #visible(attribute: string | undefined, value: Value | undefined): Value | undefined {
     const isDate = attribute !== undefined && this.kind.schema[attribute]?.type === "date";
-    return isDate && value !== undefined ? withDates(value) : value;
+    return copyOf(isDate && value !== undefined ? withDates(value) : value);
   }
 }
 

@@ -28,8 +28,9 @@ export const entryView = (state: LiveEntry, merges: DeclaredMerges, mask: Mask =
   const view: Entry = {
     uuid: state.uuid,
     ...content,
-    createdAt: state.createdAt,
-    modifiedAt: newestChangeOfEntry(withoutMarks(state) ?? state),
+    // In a transaction, the change IDs belong to states that are yet to be stored.
+    createdAt: { ...state.createdAt },
+    modifiedAt: { ...newestChangeOfEntry(withoutMarks(state) ?? state) },
     conflictOf: state.conflictOf,
     version: entryVersion(state, withheldVersion(mask, content)),
     hidden: [...mask.keys()].sort(),
@@ -70,7 +71,7 @@ const hiddenView = ({ attributes }: LiveEntry, mask: Mask, merges: DeclaredMerge
 
 export const lookupView = (state: EntryState | undefined, merges: DeclaredMerges, mask: Mask = NO_MASK): Lookup => {
   if (state === undefined) return { kind: "absent" };
-  if (state.kind === "tombstone") return { kind: "tombstone", deletedAt: deletedAtOf(state) };
+  if (state.kind === "tombstone") return { kind: "tombstone", deletedAt: { ...deletedAtOf(state) } };
   const entry = entryView(state, merges, mask);
   const visible = maskedAttributes(state.attributes, mask, merges);
   // For each attribute, find the change that wrote its visible value, or else its hidden value.
@@ -78,7 +79,7 @@ export const lookupView = (state: EntryState | undefined, merges: DeclaredMerges
   for (const name of [entry.attributes, entry.hiddenValues ?? {}, entry.unread].flatMap(Object.keys)) {
     const stored = state.attributes.get(name) ?? {};
     const change = newestChangeOf(visibleState(visible.get(name) ?? {}, merges.get(name))) ?? newestChangeOf(stored);
-    if (change) setOwn(written, name, change.ts === DEFAULT_MICROS ? state.createdAt : change);
+    if (change) setOwn(written, name, { ...(change.ts === DEFAULT_MICROS ? state.createdAt : change) });
   }
   return { kind: "live", entry: { ...entry, written } };
 };

@@ -1,5 +1,6 @@
 import type { Value } from "@concordat/crdt";
 import { hiddenProperty } from "@concordat/storage/internal";
+import { copyOf } from "../api/copy-of.js";
 import type { Attributes, Entry, UnreadAttribute } from "../api/entry.js";
 import { type EntryAttribute, type EntryKind, KIND } from "../api/entry-kinds.js";
 import { storedValue } from "../api/given-value.js";
@@ -32,7 +33,7 @@ export const kindView = (entry: Entry, kind: EntryKind): Entry | undefined => {
  */
 export const setVisible = (attributes: Record<string, Value>, attribute: EntryAttribute, value: Value | undefined) => {
   const { absent, name, visible } = attribute;
-  const own = value === undefined && absent !== undefined ? visible(absent) : value;
+  const own = value === undefined && absent !== undefined ? visible(copyOf(absent)) : value;
   if (own === undefined) return;
   setOwn(attributes, name, own);
   if (value === undefined && attribute.default === undefined)
@@ -56,13 +57,10 @@ export const withoutPlaceholders = (attributes: Attributes): Attributes => {
   return Object.fromEntries(Object.entries(attributes).filter(([name]) => !placeholders.includes(name)));
 };
 
-/** The `included` object of an entry whose related entries have not been loaded. */
-export const NONE_INCLUDED = {};
-
 /** Returns an entry as it appears in query results, or `undefined` if it is not of the queried kind. */
 export const listedView = (entry: Entry | undefined, of: EntryKind | undefined): Entry | undefined => {
   const view = entry && of ? kindView(entry, of) : entry;
-  return view && of ? Object.assign(view, { included: NONE_INCLUDED }) : view;
+  return view && of ? Object.assign(view, { included: {} }) : view;
 };
 
 export const isOfKind = (entry: Entry, kind: EntryKind): boolean => isNamed(kind, ownOf(valuesOf(entry), KIND));

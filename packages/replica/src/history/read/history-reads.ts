@@ -1,5 +1,6 @@
 import type { Uuid, Value } from "@concordat/crdt";
 import { expectMembers, expectOnlyOptions, uuidArgument } from "../../api/arguments.js";
+import { copyOf } from "../../api/copy-of.js";
 import type { Attributes } from "../../api/entry.js";
 import { type EntryKind, KIND } from "../../api/entry-kinds.js";
 import { storedValue } from "../../api/given-value.js";
@@ -53,7 +54,7 @@ export class HistoryReads {
   }
 
   async history(options: HistoryOptions = {}): Promise<HistoryPage> {
-    const query = parseHistoryQuery(options);
+    const query = parseHistoryQuery(copyOf(options));
     return this.#read((log) => listHistory(log, query));
   }
 
@@ -63,7 +64,7 @@ export class HistoryReads {
    */
   async historyOfKind(uuid: Uuid, options: HistoryOptions = {}, of: EntryKind): Promise<HistoryPage> {
     expectMembers(options, "options");
-    const query = parseHistoryQuery({ ...options, entry: uuidArgument(uuid) });
+    const query = parseHistoryQuery({ ...copyOf(options), entry: uuidArgument(uuid) });
     return this.#read(async (log) => {
       const { rules } = await readEntryOutline(log, uuidArgument(uuid));
       if (rules.kind !== of.name) return { transactions: [], next: undefined };
@@ -76,7 +77,8 @@ export class HistoryReads {
     });
   }
 
-  async deletedEntries(options: DeletedEntriesOptions = {}, of?: EntryKind): Promise<DeletedEntriesPage> {
+  async deletedEntries(given: DeletedEntriesOptions = {}, of?: EntryKind): Promise<DeletedEntriesPage> {
+    const options = copyOf(given);
     expectMembers(options, "options");
     const page = await this.#read((log) => listDeletedEntries(log, of ? { ...options, kind: of.name } : options));
     if (of === undefined) return page;

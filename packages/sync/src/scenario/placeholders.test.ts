@@ -1,0 +1,110 @@
+// An old version of an application reads a value that it cannot use, or a required value that is missing, and gets a
+// placeholder or the default. Saving the form must not store that substitute.
+
+import { defineKinds, type KindReplica, type Kinds, type Uuid } from "@concordat/replica";
+import { describe, expect, onTestFinished, test } from "vitest";
+import { Device, SyncWorld } from "../testing/sync-world.js";
+
+const shared = { area: { type: "string" }, code: { type: "string", unique: true }, note: { type: "string" } } as const;
+const OLD = defineKinds({
+  task: {
+    ...shared,
+    quantity: { type: "integer", required: true },
+    weight: { type: "integer", default: 1 },
+    height: { type: "integer" },
+    sizes: { merge: "set", type: "integer", default: [] },
+    due: { type: "date", required: true },
+  },
+});
+const NEW = defineKinds({
+  task: {
+    ...shared,
+    quantity: { type: "number" },
+    weight: { type: "number" },
+    height: { type: "number" },
+    sizes: { merge: "set", type: "number" },
+    due: { type: "date" },
+  },
+});
+const STORED = { area: "north", code: "a", quantity: 2.5, weight: 1.5, height: 0.5, sizes: [1.5] };
+
+type OldKind = KindReplica<typeof OLD>["kinds"]["task"];
+
+/** Creates an entry with the new schema, and returns the old version's API for it on a replica or on a client. */
+const setUp = async (side: "replica" | "client") => {
+  const world = new SyncWorld({ replica: { kinds: NEW, area: "area" } });
+  onTestFinished(() => world.close());
+  const node = await world.addNode();
+  const taskOf = <All extends Kinds>() => (node.db as unknown as KindReplica<All>).kinds;
+  const id = await taskOf<typeof NEW>().task.create(STORED);
+  world.grant("ann", ["north"], { kinds: ["task"] });
+  const client = await new Device(world, "ann").openTab({ kinds: OLD });
+  await client.sync();
+  if (side === "replica") await node.restart(OLD);
+  const old = (side === "client" ? client.kinds.task : taskOf<typeof OLD>().task) as OldKind;
+  const stored = async (): Promise<unknown> => {
+    if (side === "client") await client.sync();
+    const { kind: _, ...attributes } = (await node.db.get(id))?.attributes ?? {};
+    return attributes;
+  };
+  const form = { ...(await old.get(id))?.attributes, height: undefined } as never as Parameters<OldKind["save"]>[0];
+  return { world, client, node, id, old, form, stored };
+};
+
+type Write = (old: OldKind, id: Uuid, form: Parameters<OldKind["save"]>[0]) => Promise<unknown>;
+
+const WRITES: readonly (readonly ["replica" | "client", string, Write])[] = [
+  ["replica", "put", (old, id, form) => old.put(id, form)],
+  ["replica", "save", (old, _, form) => old.save(form)],
+  ["replica", "modify", (old, id, form) => old.modify(id, form)],
+  ["client", "modify", (old, id, form) => old.modify(id, form)],
+];
+
+describe.for(WRITES)("on a %s, %s", ([side, method, write]) => {
+  test("ignores the substitutes that are written back with other attributes", async () => {
+    const { client, form, id, old, stored } = await setUp(side);
+    expect(form).toMatchObject({ quantity: 0, weight: 1, sizes: [], due: new Date(0) });
+    await write(old, id, { ...form, note: "urgent" });
+    expect([await stored(), client.status().rejected]).toEqual([{ ...STORED, note: "urgent" }, []]);
+  });
+
+  // `save` always names its key too.
+  if (method === "save") return;
+
+  test("stores a placeholder that is written alone", async () => {
+    const { id, old, stored } = await setUp(side);
+    await write(old, id, { due: new Date(0) } as never);
+    expect(new Date(Object(await stored()).due)).toEqual(new Date(0));
+  });
+});
+
+test("a replica repairs unreadable values with a write that names only those attributes", async () => {
+  const { id, old, stored } = await setUp("replica");
+  await old.modify(id, { quantity: 0, weight: 3 });
+  expect(await stored()).toMatchObject({ quantity: 0, weight: 3 });
+});
+
+test.for(["replica", "client"] as const)("modifyAll on a %s stores a placeholder like any value", async (side) => {
+  const { old, stored } = await setUp(side);
+  await old.modifyAll({}, { due: new Date(0), note: "migrated" });
+  expect(await stored()).toHaveProperty("due");
+});
+
+test.for([{ quantity: 3, note: "more" }, { quantity: 0 }, { weight: 2 }, { height: undefined }, { sizes: [2] }])(
+  "a client's edit %j of a value that it cannot read is rejected",
+  async (edit) => {
+    const { client, id, old, stored } = await setUp("client");
+    await old.modify(id, edit);
+    expect([await stored(), client.status().rejected]).toMatchObject([STORED, [{ code: "version_mismatch" }]]);
+  },
+);
+
+test("a server stores a client's value that equals the server's own placeholder", async () => {
+  const { id, node, stored, world } = await setUp("client");
+  await node.restart(OLD);
+  const page = await new Device(world, "ann").openTab({ kinds: NEW });
+  await page.sync();
+  await page.kinds.task.modify(id, { due: new Date(0), note: "meant" });
+  await page.sync();
+  expect(await stored()).toHaveProperty("due");
+});
