@@ -13,6 +13,7 @@ import { makeArchive } from "./make-archive.js";
 import { makeCluster } from "./make-cluster.js";
 import { concordat, runConcordat, startServer, stopServer } from "./make-commands.js";
 import type { MadeDatabase } from "./make-database.js";
+import { makeFiles } from "./make-files.js";
 import { makeHistory } from "./make-history.js";
 import { makeNodeFiles } from "./make-node-files.js";
 import { makeSync } from "./make-sync.js";
@@ -70,6 +71,9 @@ const showNode = async (directory: string, deleted: readonly string[]): Promise<
 
 write("sync.json", await makeSync(folder("sync-node")));
 archive("sync-node");
+
+write("files.json", await makeFiles(folder("files-nodes")));
+archive("files-nodes");
 
 write("cluster.json", await makeCluster(folder("cluster")));
 archive("cluster");

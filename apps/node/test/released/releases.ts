@@ -1,5 +1,14 @@
 /** The commits that are treated as releases. Their data is stored in this folder. */
-export const RELEASES = ["06b3216", "8a97856", "bba23fc", "700e82c", "8500a0a", "262a7a6", "bc1cb67"] as const;
+export const RELEASES = [
+  "06b3216",
+  "8a97856",
+  "bba23fc",
+  "700e82c",
+  "8500a0a",
+  "262a7a6",
+  "bc1cb67",
+  "d8bd058",
+] as const;
 
 /**
  * The releases that support sites, outbound-only nodes and a shared schema. Each of these releases has a cluster
@@ -15,6 +24,9 @@ export const CLIENT_RELEASES = RELEASES.slice(RELEASES.indexOf("262a7a6"));
 
 /** The releases with row checksums, archives and encrypted backups. Each of them has a node fixture with all three. */
 export const ARCHIVE_RELEASES = RELEASES.slice(RELEASES.indexOf("bc1cb67"));
+
+/** The releases with files and holes. Each of them has a fixture with a file, an unsent upload and a hole. */
+export const FILE_RELEASES = RELEASES.slice(RELEASES.indexOf("d8bd058"));
 
 /** The releases from before sites, outbound-only nodes and the shared schema. */
 export const EARLY_RELEASES = RELEASES.slice(0, RELEASES.indexOf("700e82c"));
