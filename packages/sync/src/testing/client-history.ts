@@ -59,7 +59,13 @@ const applyEdit = async ({ kinds }: ClientTransaction<Board>, { edit, pick, team
   else await kinds.task.delete(uuid);
 };
 
-const expectOffline = (error: unknown) => expect(error).toMatchObject({ code: "offline" });
+/** A node that is behind holds a transaction back while other clients may resend the writes that it needs. */
+const isHeldBack = (error: unknown): boolean => String(error).includes("yet to resend");
+
+const expectOffline = (error: unknown) => isHeldBack(error) || expect(error).toMatchObject({ code: "offline" });
+
+/** Longer than a node holds a transaction back. */
+const RESEND_WAIT_MS = 300_001;
 
 /** Runs random steps on nodes and devices, and checks the outcome. */
 export class ClientHistory {
@@ -133,14 +139,14 @@ export class ClientHistory {
         await this.#write(member, tab, { edit: "none", pick: 0, team: "north" });
         this.#route(member, [step.node]);
         member.device.responseLengthMax = 12_000;
-        for (let at = 0; at < 30; at += 1) await tab.sync().catch(expectOffline);
+        for (let at = 0; at < 30; at += 1) await this.#syncPatiently(tab).catch(expectOffline);
         return expect([tab.status().unsent, await tab.kinds.task.count({ status: "audited" })]).toEqual([0, 24]);
       }
       case "in turn": {
         const tab = member.tabs[0] as Client<Board>;
         for (let at = 0; at < 105; at += 1) await this.#write(member, tab, { edit: "none", pick: 0, team: "north" });
         this.#route(member, step.nodes, 100);
-        await tab.sync().catch(expectOffline);
+        await this.#syncPatiently(tab).catch(expectOffline);
         return expect(tab.status().unsent).toBe(0);
       }
       case "hours":
@@ -229,13 +235,22 @@ export class ClientHistory {
     }
   }
 
+  /** Syncs a tab, and lets the time pass if a transaction is held back. */
+  async #syncPatiently(tab: Client<Board>, waits = this.world.nodes.length): Promise<void> {
+    await tab.sync().catch((error: unknown) => {
+      if (waits === 0 || !isHeldBack(error)) throw error;
+      this.world.nowMs += RESEND_WAIT_MS;
+      return this.#syncPatiently(tab, waits - 1);
+    });
+  }
+
   async #settle(): Promise<void> {
     await this.world.deliverDelayed();
     for (const _round of [1, 2]) {
       await this.world.meet();
       for (const member of this.members) {
         this.#route(member, [0]);
-        await Promise.all(member.tabs.map((tab) => tab.sync()));
+        await Promise.all(member.tabs.map((tab) => this.#syncPatiently(tab)));
       }
     }
   }

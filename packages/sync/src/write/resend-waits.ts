@@ -1,0 +1,75 @@
+import type { Clock, Entry } from "@concordat/replica";
+import { decodeToken } from "@concordat/replica/sync";
+
+/** How long a client's transactions may wait for the other clients. A till cannot send any later sale meanwhile. */
+const WAIT_MICROS = 300_000_000;
+
+/** Limits the memory for the clients, and for the resent transactions. The oldest are forgotten first. */
+const REMEMBERED_MAX = 10_000;
+
+/** A client that has seen writes which this node lacks. */
+interface Wait {
+  /** When the node noticed that it was behind the client. */
+  readonly noticedMicros: number;
+  /** The time of the newest write that the client had seen. */
+  readonly seenMicros: number;
+  /** When the node first held back a transaction of the client. */
+  heldMicros?: number;
+}
+
+/**
+ * Decides whether a transaction that has failed should wait for other clients. After a restore or a failover, clients
+ * resend their transactions in any order, so one client's edit can arrive before the order that another client created.
+ */
+export class ResendWaits {
+  readonly #waitsByClient = new Map<string, Wait>();
+  /** The commit times of the resent transactions. */
+  readonly #resentMicros = new Set<number>();
+
+  constructor(private readonly clock: Clock) {}
+
+  /** Records that this node lacks writes that a client's token stands for. */
+  observeBehind(client: string, token: string): Wait {
+    const known = this.#waitsByClient.get(client);
+    // A client that alternates between nodes must not prolong its wait forever.
+    if (known?.heldMicros !== undefined && this.#elapsedSince(known.heldMicros) < 2 * WAIT_MICROS) return known;
+    const wait = { noticedMicros: this.clock.wallMicros(), seenMicros: newestIn(token) };
+    forgetOldest(this.#waitsByClient.set(client, wait));
+    return wait;
+  }
+
+  observeResent(commitMicros: number): void {
+    forgetOldest(this.#resentMicros.add(commitMicros));
+  }
+
+  /**
+   * Returns whether to hold back a transaction that needs an entry or a value which this node lacks. All transactions
+   * of a client share one wait.
+   *
+   * @param token the token that confirmed the transaction, if the client is resending it.
+   * @param changed the entry, if the node has it with another value than the transaction needs.
+   */
+  holds(client: string, token: string | undefined, changed: Entry | undefined): boolean {
+    const wait = this.#waitsByClient.get(client) ?? (token && this.observeBehind(client, token));
+    if (!wait) return false;
+    const sinceMicros = wait.heldMicros ?? (token ? this.clock.wallMicros() : wait.noticedMicros);
+    // Somebody has edited the entry since the client saw it, which is an ordinary conflict.
+    const changedMicros = changed?.modifiedAt.ts ?? 0;
+    const isConflict = changedMicros > wait.seenMicros && !this.#resentMicros.has(changedMicros);
+    if (isConflict || this.#elapsedSince(sinceMicros) >= WAIT_MICROS) return false;
+    wait.heldMicros ??= this.clock.wallMicros();
+    return true;
+  }
+
+  /** A clock that is set back must not prolong a wait. */
+  #elapsedSince(micros: number): number {
+    return Math.abs(this.clock.wallMicros() - micros);
+  }
+}
+
+const newestIn = (token: string): number => decodeToken(token).reduce((newest, { seen }) => Math.max(newest, seen), 0);
+
+const forgetOldest = <Key>(items: Map<Key, unknown> | Set<Key>): void => {
+  const [oldest] = items.keys();
+  if (items.size > REMEMBERED_MAX) items.delete(oldest as Key);
+};
