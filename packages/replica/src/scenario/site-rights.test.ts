@@ -278,9 +278,10 @@ describe("a restore", () => {
     await expect(restore(north, backup)).rejects.toMatchObject(REJECTED);
   });
 
-  test("a new, empty node can restore a site's backup", async () => {
+  test.for([{}, { area: "area" }])("a new, empty node with the options %o can restore a site's backup", async (set) => {
     const { north } = await openShops();
     const replacement = await testNode("north");
+    replacement.replica.adjust(set);
     await restore(replacement, await backupOf(north));
     expect(replacement.replica.status().site?.writes).toEqual(["north"]);
     await replacement.replica.close();
