@@ -1,11 +1,11 @@
 // Tests the `concordat` command against the data directory of an application, which runs in the test's process.
 import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { chmodSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { request } from "node:http";
 import { join } from "node:path";
 import { faultyStorage, type Storage } from "@concordat/storage";
-import { expect, it, onTestFinished } from "vitest";
+import { expect, it, onTestFinished, vi } from "vitest";
 import { freePort } from "./testing/free-port.js";
 import { DIST, loadCopy } from "./testing/package-copy.js";
 import { temporaryFolder } from "./testing/temporary-folder.js";
@@ -122,6 +122,46 @@ it("invites a node once the application has called serve, and moves the identity
   const restored = await library.sharedReplica({ directory: empty, kinds })();
   onTestFinished(() => restored.close());
   expect(await library.serve(restored, { directory: empty, origin })).toMatchObject({ certificate });
+});
+
+it("moves a site to a cold spare while headquarters is unreachable", async () => {
+  const area = { type: "string", index: true } as const;
+  const options = { kinds: library.defineKinds({ order: { area } }), area: "area" };
+  const hq = await library.openReplica({ storage: library.memoryStorage(), ...options });
+  onTestFinished(() => hq.close());
+  const hqOptions = { directory: temporaryFolder(), origin: `repl://127.0.0.1:${await freePort()}` };
+  const hqNode = await library.serve(hq, hqOptions);
+  const startShop = async (directory: string) => {
+    const db = await library.sharedReplica({ directory, ...options })();
+    onTestFinished(() => db.close());
+    return { db, ...(await library.serve(db, { directory, memberFile: join(temporaryFolder(), "shop.member") })) };
+  };
+  const { attempt, run } = await startApplication();
+  const [first, spare] = [temporaryFolder(), temporaryFolder()];
+  const old = await startShop(first);
+  await old.members.join(await hqNode.members.invite({ name: "shop-7", reads: ["shop-7"], writes: ["shop-7"] }));
+  await hqNode.close();
+  await old.db.kinds.order.create({ area: "shop-7" });
+  await run("backup copy --with-identity", first);
+  await old.db.close();
+
+  // The application has been tried on the spare, so the spare has an empty database.
+  await (await startShop(spare)).db.close();
+  expect(await attempt("restore copy --with-identity", spare)).toMatchObject({ exitCode: 0 });
+  await (await startShop(spare)).db.kinds.order.create({ area: "shop-7" });
+  await library.serve(hq, hqOptions);
+  await expect.poll(() => hq.kinds.order.count(), { timeout: 60_000 }).toBe(2);
+});
+
+it("says why commands cannot reach an application in a directory that all users can write to", async () => {
+  const { db, directory, errorOf, getDb } = await startApplication();
+  await db.close();
+  chmodSync(directory, 0o777);
+  const warn = vi.spyOn(process, "emitWarning").mockImplementation(() => undefined);
+  onTestFinished(() => warn.mockRestore());
+  await getDb();
+  expect(warn.mock.calls).toEqual([[expect.stringContaining("0777"), { code: "admin_unavailable" }]]);
+  for (const line of ["backup copy", "status"]) expect((await errorOf(line)).message).toContain("0777");
 });
 
 it("writes no backup without the requested identity, if a stopped application keeps its keys elsewhere", async () => {

@@ -169,7 +169,7 @@ const refuseOpenDirectory = async (directory: string): Promise<void> => {
   if ((effectiveMode(mode) & 0o002) === 0 || (mode & 0o1000) !== 0) return;
   throw new IdentityError(
     "key_file_permissions",
-    `${directory} is writable by all users, so anyone could replace the private key in it. Run: chmod o-w ${shellWord(directory)}`,
+    `${directory} is writable by all users, so anyone could replace the private key in it. If the directory belongs to another user, use a subdirectory. Otherwise, run: chmod o-w ${shellWord(directory)}`,
   );
 };
 

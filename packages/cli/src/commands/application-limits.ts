@@ -1,4 +1,5 @@
-import { CommandError, codeOf, EXIT_CODE } from "@concordat/system";
+import { join } from "node:path";
+import { CommandError, codeOf, describeFailure, EXIT_CODE } from "@concordat/system";
 
 const USE_PROCESS_MANAGER = "Start and stop the application in the usual way.";
 const USE_OPTIONS = "An application has no configuration file. Change the options in its code, and restart it.";
@@ -34,9 +35,21 @@ export const expectApplicationCommand = (command: string, directory: string): vo
   );
 };
 
-/** Replaces the errors that mean, for an application, that its replica is not on the network. */
-export const explainForApplication = (error: unknown): unknown =>
-  codeOf(error) === "replication_not_configured" ? notServed(error) : error;
+/** Replaces the errors that have another cause in an application than in a daemon. */
+export const explainForApplication = async (error: unknown, directory: string): Promise<unknown> => {
+  const code = codeOf(error);
+  if (code === "replication_not_configured") return notServed(error);
+  if (code !== "daemon_not_running" && code !== "storage_locked") return error;
+  const { checkAdminSocket } = await import("@concordat/daemon/internal");
+  const obstacle = await checkAdminSocket(join(directory, "concordat.sock")).catch((cause: unknown) => cause);
+  if (!(obstacle instanceof CommandError && obstacle.code === "admin_directory_writable")) return error;
+  return new CommandError(`The application cannot accept commands. ${obstacle.message}`, {
+    exitCode: describeFailure(error).exitCode,
+    relayedCode: code,
+    remedy: `${obstacle.remedy}\nThen restart the application.`,
+    cause: error,
+  });
+};
 
 const notServed = (cause: unknown): CommandError =>
   new CommandError("This command needs a running application that has called serve().", {

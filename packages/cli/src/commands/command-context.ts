@@ -1,6 +1,13 @@
 import type { Command, CommandUnknownOpts, OptionValues } from "@commander-js/extra-typings";
 import type { Config } from "@concordat/config";
-import { giveToOwner, loadConfig, namedFile, readConfigFile, readRunningConfig } from "@concordat/daemon/files";
+import {
+  findOwner,
+  giveToOwner,
+  loadConfig,
+  namedFile,
+  readConfigFile,
+  readRunningConfig,
+} from "@concordat/daemon/files";
 import type { Replica } from "@concordat/replica";
 import { CommandError, describeFailure, EXIT_CODE, type ExitCode, type Failure } from "@concordat/system";
 import { type DaemonClient, withDaemon } from "../client/daemon-client.js";
@@ -97,23 +104,31 @@ const perform = async (
       }
     },
   };
+  // Commands are often run as root, but the node must be able to read the resulting files as its own user.
+  const findDirectory = async (): Promise<string | undefined> => {
+    if (process.getuid?.() !== 0) return undefined;
+    return isApplication ? file : readDbPath(file);
+  };
+  const known = await findDirectory();
+  const owner = known === undefined ? undefined : await findOwner(known);
   try {
     expectWholeArguments(typed);
     const answer = await work(context);
     return typeof answer === "number" ? answer : await tell(terminal, answer);
   } catch (error) {
-    const failure = describeFailure(isApplication ? explainForApplication(error) : error);
+    const failure = describeFailure(isApplication ? await explainForApplication(error, file) : error);
     printFailure(terminal, failure);
     return failure.exitCode;
   } finally {
-    // Commands are often run as root, but the node must be able to read the resulting files as its own user.
-    if (process.getuid?.() === 0) await (isApplication ? giveToOwner(file) : giveFilesToOwner(file));
+    // The command may have created the configuration file.
+    const directory = known ?? (await findDirectory());
+    if (directory !== undefined) await giveToOwner(directory, owner);
   }
 };
 
-const giveFilesToOwner = async (file: string): Promise<void> => {
+const readDbPath = async (file: string): Promise<string | undefined> => {
   const read = await readConfigFile(file).catch(() => undefined);
-  if (read?.ok) await giveToOwner(read.config.dbPath);
+  return read?.ok ? read.config.dbPath : undefined;
 };
 
 const configOf = async (file: string, terminal: Terminal): Promise<Config> => {

@@ -3,11 +3,12 @@ import { mkdtemp, rename, rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { loggerOfPort } from "@concordat/cluster/internal";
 import type { HttpServer } from "@concordat/http-api/server";
-import type { Log, Replica, ReplicaOptions } from "@concordat/replica";
+import { type Log, type Replica, type ReplicaOptions, SILENT_LOG } from "@concordat/replica";
 import { internalsOf } from "@concordat/replica/internal";
-import { messageOf, onAbort } from "@concordat/replica/portable";
+import { onAbort } from "@concordat/replica/portable";
 import type { Storage } from "@concordat/storage";
 import { systemAbilities } from "@concordat/storage/operating-system";
+import { describeFailure } from "@concordat/system";
 import { socketAddress } from "@concordat/system/internal";
 import { DiscardedFiles } from "../database/discarded-files.js";
 import { DiskSpace } from "../database/disk-space.js";
@@ -32,8 +33,13 @@ export const prepareAdmin = async (directory: string, log: Log): Promise<Embedde
   const discardedFiles = await DiscardedFiles.in(directory);
   const room = new DiskSpace(directory, () => performance.now());
   const path = join(directory, "concordat.sock");
-  const warn = (error: unknown): void =>
-    log.warn("admin_unavailable", `Commands cannot reach this application. ${messageOf(error)}`, { path });
+  const warn = (error: unknown): void => {
+    const { message, remedy = "" } = describeFailure(error);
+    const text = `Commands cannot reach this application. ${message} ${remedy}`.trim();
+    // Without this warning, an application that has no log would learn of the problem only when a backup fails.
+    if (log === SILENT_LOG) process.emitWarning(text, { code: "admin_unavailable" });
+    else log.warn("admin_unavailable", text, { path });
+  };
 
   const listen = async (replica: Replica): Promise<void> => {
     let api: Promise<Fetch> | undefined;

@@ -1,14 +1,42 @@
-import { lchown, readdir, stat } from "node:fs/promises";
+import type { Stats } from "node:fs";
+import { lchown, lstat, readdir, stat } from "node:fs/promises";
 import { join } from "node:path";
 
+type Owner = Pick<Stats, "gid" | "uid">;
+
+/** The files that identify the node's user. A node that uses PostgreSQL has only the last one. */
+const OWNED_FILES = ["LOCK", "CURRENT", "identity.pem"];
+
+/** Some file systems round the time of a change down. */
+const TIME_TOLERANCE_MS = 1_000;
+
 /**
- * When running as root, changes the ownership of everything in `directory` to the directory's owner, because the node
- * runs as that user and has to open the files. Does nothing when running as any other user.
+ * Returns the user that the node in `directory` runs as, or `undefined` if only root owns anything there. The owner of
+ * the database counts first, because the root of a mounted volume often belongs to root.
  */
-export const giveToOwner = async (directory: string): Promise<void> => {
+export const findOwner = async (directory: string): Promise<Owner | undefined> => {
+  const candidates = [...OWNED_FILES.map((name) => lstat(join(directory, name))), stat(directory)];
+  const found = await Promise.all(candidates.map((one) => one.catch(() => undefined)));
+  return found.find((one) => one !== undefined && one.uid !== 0);
+};
+
+/**
+ * Gives root's files in `directory` to the node's user, who has to open them. Does nothing unless this process runs as
+ * root.
+ *
+ * @param known the result of `findOwner` from before the command, which may have replaced the user's files.
+ */
+export const giveToOwner = async (directory: string, known?: Owner): Promise<void> => {
   if (process.getuid?.() !== 0) return;
-  const owner = await stat(directory).catch(() => undefined);
-  if (owner === undefined || owner.uid === 0) return;
-  for (const name of await readdir(directory, { recursive: true }).catch(() => []))
-    await lchown(join(directory, name), owner.uid, owner.gid).catch(() => undefined);
+  const owner = known ?? (await findOwner(directory));
+  if (owner === undefined) return;
+  // The root of a volume may have other files of root, so only the files of this command are given away there.
+  const isOwnDirectory = (await stat(directory).catch(() => undefined))?.uid === owner.uid;
+  const sinceMs = isOwnDirectory ? 0 : performance.timeOrigin - TIME_TOLERANCE_MS;
+  for (const name of await readdir(directory, { recursive: true }).catch(() => [])) {
+    const path = join(directory, name);
+    const { ctimeMs = 0, uid } = (await lstat(path).catch(() => undefined)) ?? {};
+    if (uid !== 0 || ctimeMs < sinceMs || name.startsWith("lost+found")) continue;
+    await lchown(path, owner.uid, owner.gid).catch(() => undefined);
+  }
 };

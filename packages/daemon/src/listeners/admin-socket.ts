@@ -12,6 +12,7 @@ import {
   readPipeFile,
   writePipeFile,
 } from "@concordat/system/sockets";
+import { findOwner } from "../files/give-to-owner.js";
 
 /**
  * Prepares `path` for listening by creating its directory with mode 0700 and removing a stale socket.
@@ -90,14 +91,16 @@ export const isAdminDirectoryOpen = async (path: string): Promise<boolean> =>
  * directory such as /tmp is safe, because only the owner can remove the socket.
  */
 const refuseOpenDirectory = async (directory: string): Promise<void> => {
-  const { mode } = await stat(directory);
+  const { mode, uid } = await stat(directory);
   if ((effectiveMode(mode) & 0o002) === 0 || (mode & 0o1000) !== 0) return;
+  const isOwnDirectory = uid === ((await findOwner(directory))?.uid ?? process.getuid?.() ?? uid);
   throw new CommandError(
     `Any user can replace the admin socket, because ${directory} has permissions ${octal(mode)}.`,
     {
       exitCode: EXIT_CODE.denied,
       code: "admin_directory_writable",
-      remedy: `Run: chmod o-w ${shellWord(directory)}`,
+      // Without the permission, a node that does not own the directory could no longer write to it.
+      remedy: `Run: chmod ${isOwnDirectory ? "o-w" : "+t"} ${shellWord(directory)}`,
     },
   );
 };
