@@ -14,7 +14,7 @@ const replica = await openReplica({
 });
 
 const origin = `repl://127.0.0.1:${replicationPort}`;
-const served = await serve(replica, { directory: `data/${name}`, origin });
+const served = await serve(replica, { directory: `data/${name}`, memberFile: `members/${name}`, origin });
 
 // Every node needs the other nodes' certificates. In this example, they are exchanged through a shared folder.
 await mkdir("nodes", { recursive: true });

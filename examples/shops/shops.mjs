@@ -19,15 +19,18 @@ const until = async (/** @type {() => Promise<unknown>} */ isSo) => {
   while (!(await isSo())) await sleep(20);
 };
 
+// The member file lies outside the data, so that a node notices if its data is missing.
+const filesOf = (/** @type {string} */ name) => ({ directory: `data/${name}`, memberFile: `members/${name}` });
+
 const hq = await open("hq");
-const { members } = await serve(hq, { directory: "data/hq", origin: `repl://127.0.0.1:${port}` });
+const { members } = await serve(hq, { ...filesOf("hq"), origin: `repl://127.0.0.1:${port}` });
 const tea = await hq.kinds.product.create({ area: "all", title: "Tea", price: 480 });
 await hq.kinds.salary.create({ name: "manager", amount: 420_000 });
 
 const openShop = async (/** @type {string} */ name) => {
   const token = await members.invite({ name, reads: ["all", name], writes: [name] });
   const replica = await open(name);
-  const link = await serve(replica, { directory: `data/${name}` }); // without an origin, the shop only connects outbound
+  const link = await serve(replica, filesOf(name)); // without an origin, the shop only connects outbound
   await link.members.join(token);
   return { replica, link, ...replica.kinds };
 };
@@ -38,7 +41,7 @@ say(`North has ${await north.product.count()} product and ${await north.salary.c
 await north.link.close();
 const sold = await north.order.create({ product: tea, quantity: 2 }); // the order is created in the shop's own area
 say(`North takes an order while offline, in the area ${(await north.order.get(sold))?.attributes.area}.`);
-await serve(north.replica, { directory: "data/north" });
+await serve(north.replica, filesOf("north"));
 await until(() => hq.kinds.order.get(sold));
 say(
   `North is back online. Headquarters has ${await hq.kinds.order.count()} order, and south has ${await south.order.count()}.`,

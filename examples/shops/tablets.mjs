@@ -19,7 +19,7 @@ const kinds = defineKinds({
 const startNode = async (name, origin) => {
   const directory = `data/tablets-${name}`;
   const db = await openReplica({ storage: lmdbStorage(directory), kinds });
-  const { members } = await serve(db, { directory, origin });
+  const { members } = await serve(db, { directory, memberFile: `members/tablets-${name}`, origin });
   return { db, members };
 };
 

@@ -23,7 +23,8 @@ const kinds = defineKinds({
 });
 
 const shop = await openReplica({ storage: lmdbStorage(`data/${name}`), kinds });
-const { members } = await serve(shop, { directory: `data/${name}`, origin: `repl://127.0.0.1:${replicationPort}` });
+const origin = `repl://127.0.0.1:${replicationPort}`;
+const { members } = await serve(shop, { directory: `data/${name}`, memberFile: `members/${name}`, origin });
 if (token) await members.join(token);
 
 const sell = (/** @type {{ number: string, sku: string, quantity: number }} */ { number, sku, quantity }) =>

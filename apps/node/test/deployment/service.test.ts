@@ -78,6 +78,10 @@ const runUnit = (name: "ExecStart" | "ExecReload", node: TestNode) => {
 };
 
 describe("the systemd unit file", () => {
+  it("lets the node write its member file next to the configuration", () => {
+    expect(setting("ReadWritePaths")).toContain("/etc/concordat");
+  });
+
   /** The systemd version that introduced each setting, for settings newer than version 240. */
   const SINCE: Readonly<Record<string, number>> = {
     ProtectHostname: 242,

@@ -5,6 +5,7 @@ import { type PostgresServer, startPostgres } from "@concordat/storage-postgres/
 import { afterAll, afterEach, describe, expect, it } from "vitest";
 import { RELEASES } from "../released/releases.js";
 import { CLI } from "../testing/command.js";
+import { dataOf } from "../testing/damaged-files.js";
 import { eventually } from "../testing/eventually.js";
 import { expectFilesToSurvive } from "../testing/file-life-cycle.js";
 import { fetchOnce } from "../testing/http.js";
@@ -60,6 +61,22 @@ describe.runIf(server !== undefined)("a node on PostgreSQL", () => {
     const { stdout } = await node.run("entry", "list", "--json", "--limit", "10000");
     expect([...acknowledged].filter((uuid) => !stdout.includes(uuid))).toEqual([]);
     expect(await node.run("verify")).toMatchObject({ exitCode: 0, stdout: expect.stringContaining("intact") });
+  });
+
+  it.for(["database", "db_path"])("does not start without its %s once it has replicated", async (lost) => {
+    const schema = newSchema();
+    const hub = await createNode(onPostgres(running, schema));
+    await hub.start();
+    await startShop(hub, "shop-7");
+    const product = await hub.put({ area: "all", title: "Tea" });
+    await hub.json("backup", "hub.backup");
+    await hub.stop();
+    if (lost === "db_path") await rm(dataOf(hub), { recursive: true });
+    else await hub.editConfig((text) => text.replace(schema, newSchema()));
+    await expect(hub.start()).rejects.toMatchObject({ code: "data_missing", exitCode: 78 });
+    await hub.json("restore", "hub.backup");
+    await hub.start();
+    expect(await hub.has(product)).toBe(true);
   });
 
   it("refreshes from a node on LMDB, replicates both ways, and resumes after the PostgreSQL server restarts", async () => {

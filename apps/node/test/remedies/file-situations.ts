@@ -1,6 +1,6 @@
 import { execFile } from "node:child_process";
 import { once } from "node:events";
-import { appendFile, chmod, chown, cp, readFile, rename, rm, writeFile } from "node:fs/promises";
+import { appendFile, chmod, chown, cp, mkdir, readFile, rename, rm, writeFile } from "node:fs/promises";
 import { createServer } from "node:net";
 import { join } from "node:path";
 import { promisify } from "node:util";
@@ -92,6 +92,18 @@ const discarded = async (): Promise<Situation> => {
   return situation;
 };
 
+/** Sets up a stopped member whose data directory has been moved away, and which has a backup with its identity. */
+const unmounted = async (): Promise<Situation> => {
+  const { node: other, others, precious = [] } = await joined();
+  const [node] = others;
+  const [backup, volume] = [join(node.directory, "node.backup"), join(node.directory, "volume")];
+  await node.json("backup", backup, "--with-identity");
+  await node.stop();
+  await rename(dataOf(node), volume);
+  const mount = () => rename(volume, dataOf(node));
+  return { node, others: [other], precious, words: { FILE: backup }, acts: { "replace-file": mount } };
+};
+
 type FileCode = Exclude<keyof typeof FINDINGS, keyof typeof CONDITION_KINDS>;
 
 export const FILE_SITUATIONS: Readonly<Record<FileCode, Plants>> = {
@@ -128,7 +140,7 @@ export const FILE_SITUATIONS: Readonly<Record<FileCode, Plants>> = {
       const { node, others, ...rest } = await joined();
       const [partner] = others;
       await partner.stop();
-      await rm(join(partner.directory, "data"), { recursive: true });
+      for (const name of ["data", "server.toml.member"]) await rm(join(partner.directory, name), { recursive: true });
       await partner.start();
       return { ...rest, node: partner, others: [node] };
     },
@@ -184,6 +196,14 @@ export const FILE_SITUATIONS: Readonly<Record<FileCode, Plants>> = {
       await situation.node.stop();
       await situation.node.loseDatabase();
       return situation;
+    },
+  ],
+  "data-missing": [unmounted, unmounted, unmounted, async () => ({ node: (await unmounted()).node })],
+  "data-unprotected": [
+    async () => {
+      // A directory in the place of the temporary file makes the write fail, even for root.
+      const situation = await joined(([node]) => mkdir(`${node.configFile}.member.tmp`));
+      return { ...situation, acts: { "replace-file": () => writeFile(`${situation.node.configFile}.member`, "") } };
     },
   ],
   "database-unreachable": [

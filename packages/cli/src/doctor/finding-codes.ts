@@ -16,6 +16,12 @@ const OF_FILES = {
   "daemon-denied": degrading("This user cannot access the daemon, so only the files were checked."),
   "database-in-use": degrading("Another process has the database open, and nothing is listening on adminbindpath."),
   "database-missing": degrading("The database does not exist yet. The daemon creates an empty one when it starts."),
+  "data-missing": degrading(
+    "The daemon will not start, because writes to an empty database would reach no other node.",
+  ),
+  "data-unprotected": noteworthy(
+    "If the data volume is missing, the node starts with an empty database, and confirms writes that are then lost.",
+  ),
   "database-unreachable": degrading(
     "The node cannot start because its database server is unreachable or refuses the connection.",
   ),

@@ -1,4 +1,4 @@
-import { resolve } from "node:path";
+import { resolve, sep } from "node:path";
 import { type BindAddress, isCaller, isLoopbackHost, type Origin, parseBindAddress } from "@concordat/config";
 import { isCaller as isCallerName, profileOf } from "@concordat/membership";
 import { type Log, type Replica, ReplicaError, SILENT_LOG } from "@concordat/replica";
@@ -7,6 +7,7 @@ import { misspelt } from "@concordat/replica/text";
 import { ensureDirectory } from "@concordat/storage/durable-files";
 import { CommandError } from "@concordat/system";
 import { hostName } from "../files/host-name.js";
+import { isSubstitute, MemberFileKeeper, readMemberFile } from "../files/member-file.js";
 import { loggerOfPort } from "../log/log-of-port.js";
 import { RecentWarnings } from "../log/recent-warnings.js";
 import { readMembership } from "../membership/membership-file.js";
@@ -37,6 +38,11 @@ export interface ServeOptions {
    * the loopback interface if the origin is a loopback address, and on all interfaces otherwise.
    */
   readonly bindAddress?: string | undefined;
+  /**
+   * A file outside the data volume, which `serve` writes once this node has replicated. If the file exists but the
+   * replica is a new database, `serve` fails instead of starting a new cluster. Delete the file before you join again.
+   */
+  readonly memberFile?: string | undefined;
   readonly log?: Log | undefined;
 }
 
@@ -65,6 +71,7 @@ const SERVE_CHECKS: OptionChecks<ServeOptions> = {
   origin: PARSED_STRING,
   partners: { takes: "an array", accepts: Array.isArray },
   bindAddress: PARSED_STRING,
+  memberFile: { takes: "the path of a file", accepts: (value) => typeof value === "string" && value !== "" },
   log: {
     takes: "an object with the methods debug, info, warn and error",
     accepts: (value) => Object.keys(SILENT_LOG).some((level) => typeof Object(value)[level] === "function"),
@@ -83,11 +90,13 @@ const RENEW_BEFORE_MS = 30 * 24 * 3_600_000;
  * import { lmdbStorage, openReplica, serve } from "concordat";
  *
  * const replica = await openReplica({ storage: lmdbStorage("./data") });
- * const { members } = await serve(replica, { directory: "./data", origin: "repl://localhost:8444" });
+ * const options = { directory: "./data", memberFile: "./node.member", origin: "repl://localhost:8444" };
+ * const { members } = await serve(replica, options);
  * console.log(await members.invite()); // A token that lets another node join.
  * ```
  *
  * @throws ReplicaError with the code `invalid_argument` if an option is invalid or the address is unavailable
+ * @throws ReplicaError with the code `data_missing` if `memberFile` exists, but the replica is a new database
  * @throws IdentityError if the key or certificate cannot be loaded
  */
 export const serve = async (replica: Replica, options: ServeOptions): Promise<ServedReplica> => {
@@ -95,6 +104,8 @@ export const serve = async (replica: Replica, options: ServeOptions): Promise<Se
   const origin = await ownOrigin(options);
   const partners = partnerConfigs(options.partners ?? [], origin);
   const bindAddress = bindAddressOf(options, origin);
+  const memberFile = options.memberFile && resolve(options.memberFile);
+  if (memberFile) await expectMemberData(replica, memberFile, options.directory, origin);
   const warnings = new RecentWarnings();
   const logger = warnings.watching(loggerOfPort(options.log ?? SILENT_LOG));
   await ensureDirectory(resolve(options.directory));
@@ -103,7 +114,8 @@ export const serve = async (replica: Replica, options: ServeOptions): Promise<Se
   const { readOnly } = replica.status();
   const network = await NodeNetwork.open({ replication, readOnly, directory: options.directory, logger });
   const { membership, certificates, partners: links } = network;
-  const close = (): Promise<void> => network.close();
+  let keeper: MemberFileKeeper | undefined;
+  const close = async (): Promise<void> => void (await Promise.all([keeper?.close(), network.close()]));
   const assertOpen = (): void => {
     if (network.isClosed) throw new ReplicaError("closed", "This node has been closed. Call serve() again.");
   };
@@ -118,7 +130,15 @@ export const serve = async (replica: Replica, options: ServeOptions): Promise<Se
     network.startDialling();
     replica.setPartners(links.replace(membership.partnersBeside(partners)));
     await network.start({ warnings });
-    rememberServedNode(replica, { network, directory: resolve(options.directory) });
+    if (memberFile)
+      keeper = new MemberFileKeeper({
+        file: memberFile,
+        replica,
+        origin: () => (isCaller(origin) ? undefined : origin.text),
+        onUnprotected: (message, err) => logger.warn({ event: "member_file_unwritten", err }, message),
+      });
+    await keeper?.check();
+    rememberServedNode(replica, { network, directory: resolve(options.directory), keeper });
   } catch (error) {
     await close();
     throw error;
@@ -163,6 +183,20 @@ const expectArguments = (replica: Replica, options: ServeOptions): void => {
     const hint = meant === undefined ? "" : ` Did you mean ${JSON.stringify(meant)}?`;
     log.warn("option_ignored", `serve() has no option ${JSON.stringify(option)}, and ignores it.${hint}`, { option });
   }
+};
+
+/** Rejects a new database in the place of a member's database, before any file is created. */
+const expectMemberData = async (replica: Replica, file: string, directory: string, origin: Origin): Promise<void> => {
+  if (file.startsWith(resolve(directory) + sep))
+    throw new ReplicaError(
+      "invalid_argument",
+      `The memberFile ${file} would be lost together with the directory ${directory}. Choose a path outside the data volume.`,
+    );
+  if (!isSubstitute(replica, await readMemberFile(file, isCaller(origin) ? undefined : origin.text))) return;
+  throw new ReplicaError(
+    "data_missing",
+    `This node belongs to a cluster, but its storage has only a new database. Mount the volume, or restore a backup. To join again or to start empty, delete ${file}.`,
+  );
 };
 
 /**

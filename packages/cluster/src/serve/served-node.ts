@@ -1,6 +1,7 @@
 import type { Replica } from "@concordat/replica";
 import { internalsOf } from "@concordat/replica/internal";
 import { hiddenProperty } from "@concordat/storage/internal";
+import type { MemberFileKeeper } from "../files/member-file.js";
 import type { NodeNetwork } from "../network/node-network.js";
 
 /** The network that `serve` has opened for a replica. */
@@ -8,6 +9,7 @@ export interface ServedNode {
   readonly network: NodeNetwork;
   /** The directory of the node's identity. */
   readonly directory: string;
+  readonly keeper: MemberFileKeeper | undefined;
 }
 
 /** This is a property of the internals, because all views of a replica share them. */

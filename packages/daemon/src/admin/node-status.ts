@@ -41,6 +41,7 @@ export interface NodeDescription {
   readonly sync?: NodeFacts["sync"];
   readonly watch: Pick<FileWatch, "issues"> | undefined;
   readonly discardedFiles: Pick<DiscardedFiles, "paths">;
+  readonly memberFile: { readonly unwritten: string | undefined } | undefined;
 }
 
 /** The response of `GET /v1/status`, and the output of `concordat status --json`. */
@@ -58,6 +59,7 @@ export const nodeStatus = ({ replica, refused, node }: NodeStatusSources, detail
   const { partners, ...status } = statusJson(replica.status(), node.version, factsOf(node, refusedConnections), detail);
   const { certificates } = node;
   const discardedFiles = node.discardedFiles.paths;
+  const unwrittenMemberFile = node.memberFile?.unwritten;
   const renewal = certificates && renewalJson(certificates);
   return {
     ...status,
@@ -69,6 +71,7 @@ export const nodeStatus = ({ replica, refused, node }: NodeStatusSources, detail
     ...(renewal && { renewal }),
     ...(certificates?.hasLearned && { learnedCertificatesFile: certificates.partners.path }),
     ...(discardedFiles.length > 0 && { discardedFiles }),
+    ...(unwrittenMemberFile && { unwrittenMemberFile }),
     partners: partners.map((partner) => ({ ...partner, ...certificatesOf(certificates, partner.origin) })),
     refusedConnections: refusedConnections.map(refusedJson),
   };

@@ -1,10 +1,11 @@
-import { mkdir, stat, writeFile } from "node:fs/promises";
+import { mkdir, rm, stat, writeFile } from "node:fs/promises";
 import { dirname, resolve } from "node:path";
 import { nodeIdentity } from "@concordat/cluster/certificates";
 import { type Config, ConfigError, parseConfig, type RenderConfigOptions, renderConfig } from "@concordat/config";
 import type { Identity } from "@concordat/identity";
 import { CommandError, codeOf, EXIT_CODE } from "@concordat/system";
 import { machineOptions } from "../files/config-file.js";
+import { memberFileOf } from "../files/member-file-path.js";
 
 /**
  * Creates a new node. Writes its configuration to `file`, readable only by the owner, and creates its identity in the
@@ -31,6 +32,8 @@ export const initializeNode = async (
   await writeFile(file, text, { flag: "wx", mode: 0o600 }).catch((error: unknown) => {
     throw codeOf(error) === "EEXIST" ? existing(file) : error;
   });
+  // A member file without a configuration was left by a node that no longer exists.
+  await rm(memberFileOf(file), { force: true });
   return { config: parsed.config, identity };
 };
 

@@ -1,3 +1,4 @@
+import { nodeIdentity } from "@concordat/cluster/certificates";
 import type { Config } from "@concordat/config";
 import { type RestoreOptions, type RestoreOutcome, restoreStorage } from "@concordat/replica";
 import { DiscardedFiles } from "./discarded-files.js";
@@ -12,8 +13,8 @@ export interface RestoreNodeOptions extends RestoreOptions {
 export const restoreNode = async (
   config: Config,
   { onKept, ...options }: RestoreNodeOptions,
-): Promise<RestoreOutcome> =>
-  restoreStorage({
+): Promise<RestoreOutcome> => {
+  const outcome = await restoreStorage({
     ...options,
     storage: await nodeStorage(config),
     onDiscard: async (entries) => {
@@ -21,3 +22,8 @@ export const restoreNode = async (
       onKept(kept.path, kept.entries);
     },
   });
+  // Without any file, db_path would look like an empty mount point, and a member would not start.
+  if (outcome.kind === "restored" && config.storage.type === "postgres" && config.replication)
+    await nodeIdentity(config);
+  return outcome;
+};

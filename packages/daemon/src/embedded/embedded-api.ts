@@ -108,6 +108,7 @@ const readStatus = ({ directory, discardedFiles, replica, room }: EmbeddedNode, 
     certificates,
     membership,
     discardedFiles,
+    memberFile: findServedNode(replica)?.keeper,
     clients: undefined,
     watch: undefined,
   };
