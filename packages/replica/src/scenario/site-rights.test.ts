@@ -280,8 +280,7 @@ describe("a restore", () => {
 
   test.for([{}, { area: "area" }])("a new, empty node with the options %o can restore a site's backup", async (set) => {
     const { north } = await openShops();
-    const replacement = await testNode("north");
-    replacement.replica.adjust(set);
+    const replacement = await testNode("north", set);
     await restore(replacement, await backupOf(north));
     expect(replacement.replica.status().site?.writes).toEqual(["north"]);
     await replacement.replica.close();

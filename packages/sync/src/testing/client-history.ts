@@ -62,7 +62,9 @@ const applyEdit = async ({ kinds }: ClientTransaction<Board>, { edit, pick, team
 /** A node that is behind holds a transaction back while other clients may resend the writes that it needs. */
 const isHeldBack = (error: unknown): boolean => String(error).includes("yet to resend");
 
-const expectOffline = (error: unknown) => isHeldBack(error) || expect(error).toMatchObject({ code: "offline" });
+const expectOffline = (error: unknown): void => {
+  if (!isHeldBack(error)) expect(error).toMatchObject({ code: "offline" });
+};
 
 /** Longer than a node holds a transaction back. */
 const RESEND_WAIT_MS = 300_001;
