@@ -38,10 +38,13 @@ describe.each(FILE_RELEASES)("files and holes stored by release %s", (release) =
     const db = await openNode("intact");
     const handle = createSync(db, FILE_SYNC_OPTIONS);
     const storage = memoryClientStorage();
-    const rows = Object.entries(stored.rows).map(
-      ([key, row]) => [key, typeof row === "string" ? row : Uint8Array.from(row)] as [string, string],
-    );
-    await (await storage.open(stored.storeName)).write(new Map(rows), { key: "", value: undefined });
+    for (const [name, store] of Object.entries(stored.stores)) {
+      const rows = Object.entries(store).map(
+        ([key, row]) =>
+          [key, typeof row === "string" ? row : new Uint8Array(Buffer.from(row.base64, "base64"))] as const,
+      );
+      await (await storage.open(name)).write(new Map(rows) as Map<string, string>, { key: "", value: undefined });
+    }
     const page = await openClient({
       ...FILE_CLIENT_OPTIONS,
       storage,

@@ -20,13 +20,13 @@ export const makeFiles = async (directory: string): Promise<StoredFiles> => {
 
   const handle = createSync(intact, FILE_SYNC_OPTIONS);
   const memory = memoryClientStorage();
-  let storeName = "";
+  const storeNames = new Set<string>();
   let isOffline = false;
   const client = await openClient({
     ...FILE_CLIENT_OPTIONS,
     storage: {
       open: (name) => {
-        storeName = name;
+        storeNames.add(name);
         return memory.open(name);
       },
     },
@@ -53,9 +53,17 @@ export const makeFiles = async (directory: string): Promise<StoredFiles> => {
   await rejects(reopened.get(lost), { code: "database_corrupt" });
   await reopened.close();
 
-  const stored: ReadonlyMap<string, string | Uint8Array> = await (await memory.open(storeName)).read();
-  const rows = Object.fromEntries([...stored].map(([key, row]) => [key, typeof row === "string" ? row : [...row]]));
-  return { shownAt: new Date().toISOString(), uuids: { uploaded, unsent, lost }, storeName, rows };
+  const stores: Record<string, StoredFiles["stores"][string]> = {};
+  for (const name of storeNames) {
+    const rows: ReadonlyMap<string, string | Uint8Array> = await (await memory.open(name)).read();
+    stores[name] = Object.fromEntries(
+      [...rows].map(([key, row]) => [
+        key,
+        typeof row === "string" ? row : { base64: Buffer.from(row).toString("base64") },
+      ]),
+    );
+  }
+  return { shownAt: new Date().toISOString(), uuids: { uploaded, unsent, lost }, stores };
 };
 
 /** Flips one bit in every row of a closed database that contains `text`. */

@@ -20,7 +20,6 @@ export interface StoredFiles {
   /** The time of the last write. Tests set their clock to it. */
   readonly shownAt: string;
   readonly uuids: Readonly<Record<"uploaded" | "unsent" | "lost", Uuid>>;
-  readonly storeName: string;
-  /** The rows of the client's storage. A row of bytes is a list of numbers. */
-  readonly rows: Readonly<Record<string, string | readonly number[]>>;
+  /** The rows of each of the client's stores. */
+  readonly stores: Readonly<Record<string, Readonly<Record<string, string | { readonly base64: string }>>>>;
 }

@@ -86,6 +86,8 @@ const link = (from: Replica, to: Replica, fromName: string, toName: string): (()
       void to.accept(far);
       return near;
     },
+    // The status reads this option. Its default would call the getter below, which asks for the status again.
+    automaticRepair: true,
     // This is a getter because either replica may receive data over another connection before the link reads the value.
     get automaticRefresh() {
       return isEmpty(from) && yieldsTo(from, to);
