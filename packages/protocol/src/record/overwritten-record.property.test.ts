@@ -91,3 +91,44 @@ test("overwrittenRecord returns the same record as mergeEntry, even if the serve
   );
   expect(Math.min(...Object.values(counts)), JSON.stringify(counts)).toBeGreaterThan(100);
 });
+
+test("overwrittenRecord merges later totals of counters as mergeEntry does", () => {
+  const total = fc.record({ ts: fc.nat(3), increments: fc.nat(100_000), decrements: fc.nat(300) });
+  const totals = fc.array(fc.tuple(fc.constantFrom(...SERVERS), total), { minLength: 1, maxLength: 6 });
+  const raises = fc.array(fc.record({ at: fc.nat(), laterBy: fc.constantFrom(-1, 0, 1, 2, 2 ** 40), total }), {
+    minLength: 1,
+    maxLength: 2,
+  });
+  const counters = fc.dictionary(fc.constantFrom("a", "mail", "zz"), fc.tuple(totals, raises), { minKeys: 1 });
+  let raised = 0;
+  fc.assert(
+    fc.property(arbitraryEntry, counters, fc.array(arbitraryWrite, { maxLength: 1 }), (entry, counters, others) => {
+      const stored = new Map(entry.attributes);
+      const received = new Map(writesTo(entry, others).attributes);
+      for (const [name, [rows, changes]] of Object.entries(counters)) {
+        stored.set(name, { counter: { totals: new Map(rows) } });
+        const later = changes.map(({ at, laterBy, total }) => {
+          // One change in seven is by a server that may have no total yet.
+          const [server, { ts }] = rows[at % rows.length] as (typeof rows)[number];
+          const writer = at % 7 === 6 ? (SERVERS[0] as typeof server) : server;
+          return [writer, { ...total, ts: Math.max(ts + laterBy, 0) }] as const;
+        });
+        received.set(name, { counter: { totals: new Map(later) } });
+      }
+      const live = { ...entry, kind: "live", conflictOf: undefined } as const;
+      const record = encodeEntry({ ...live, attributes: stored }, indexOfServer);
+      const sent = encodeEntry({ ...live, attributes: received }, (server) => THEIRS.indexOf(server));
+      const writes = { record: sent, indexOf: fromTheirs };
+      const found = overwrittenRecord(record, writes, new Set());
+      if (found === undefined) return;
+      raised += 1;
+      const expected = merged(readEntry(record, SERVERS), readEntry(sent, THEIRS));
+      expect(expected && sameBytes(found, encodeEntry(expected, indexOfServer))).toBe(true);
+      const excepted = new Set(Object.keys(counters));
+      expect(overwrittenRecord(record, writes, excepted)).toBeUndefined();
+      expect(overwrittenRecord(record, writes, excepted, undefined, () => true)).toEqual(found);
+    }),
+    { numRuns: 300 },
+  );
+  expect(raised).toBeGreaterThan(20);
+});

@@ -1,7 +1,9 @@
 import { type ByteWriter, writtenBytes } from "../messagepack/byte-writer.js";
+import { itemEnd } from "../messagepack/item-end.js";
 import { compareUtf8 } from "../messagepack/utf8.js";
 import { WireReader } from "../messagepack/wire-reader.js";
 import { PlainRecord } from "./plain-record.js";
+import { type RaisedTotal, raisedTotals } from "./raised-totals.js";
 
 /** A record received from a partner, with the mapping for its server table. */
 export interface IncomingWrites {
@@ -12,20 +14,22 @@ export interface IncomingWrites {
 
 /**
  * Merges `writes` into the entry in `record` without decoding either. This works in the common case, where each write
- * sets a register to one value and the writer had seen the previous value. Otherwise the function returns `undefined`,
- * and the caller must use `mergeEntry`.
+ * either sets a register to one value and the writer had seen the previous value, or raises a server's existing total
+ * in a counter. Otherwise the function returns `undefined`, and the caller must use `mergeEntry`.
  *
  * Without this fast path, a pull is about a sixth slower.
  *
  * @param record A record with the same UUID. Both records must be validated.
  * @param excepted The attributes for which the fast path must not be used.
  * @param isHarmless Allows the fast path for one write to an excepted attribute, given the old and the new encoded value.
+ * @param isHarmlessCounter Allows the fast path for the increments of an excepted attribute.
  */
 export const overwrittenRecord = (
   record: Uint8Array,
   writes: IncomingWrites,
   excepted: ReadonlySet<string>,
   isHarmless?: (name: string, before: Uint8Array | undefined, after: Uint8Array) => boolean,
+  isHarmlessCounter?: (name: string) => boolean,
 ): Uint8Array | undefined => {
   const ours = new PlainRecord(record);
   const theirs = new PlainRecord(writes.record);
@@ -35,13 +39,25 @@ export const overwrittenRecord = (
   const writesCount = theirs.attributes();
   if (count === undefined || !writesCount) return undefined;
   const attributesStart = ours.reader.at;
-  const places: Place[] = [];
+  const places: (Place | RaisedTotal)[] = [];
   let left = count;
   let added = 0;
-  while (places.length < writesCount) {
+  for (let writesLeft = writesCount; writesLeft > 0; writesLeft -= 1) {
     const start = theirs.reader.at;
     const name = theirs.next()?.text;
-    if (name === undefined || !theirs.hasValue) return undefined;
+    if (name === undefined) {
+      const counter = theirs.otherName();
+      if (excepted.has(counter) && !isHarmlessCounter?.(counter)) return undefined;
+      const passed = seekOther(ours, counter, left);
+      const raised = passed && raisedTotals(record, ours.reader.at, writes.record, theirs.reader.at, writes.indexOf);
+      if (!raised) return undefined;
+      places.push(...raised);
+      left -= passed;
+      skipState(ours);
+      skipState(theirs);
+      continue;
+    }
+    if (!theirs.hasValue) return undefined;
     const valueAt = theirs.reader.at;
     const context = theirs.value();
     const write = {
@@ -83,13 +99,31 @@ export const overwrittenRecord = (
     writer.raw(record, 0, mapStart);
     writer.map(count + added);
     let copied = attributesStart;
-    for (const { from, to, write } of places) {
-      writer.raw(record, copied, from);
-      copyWrite(writer, writes, write);
-      copied = to;
+    for (const place of places) {
+      writer.raw(record, copied, place.from);
+      if ("write" in place) copyWrite(writer, writes, place.write);
+      else writer.raw(writes.record, place.start, place.end);
+      copied = place.to;
     }
     writer.raw(record, copied);
   });
+};
+
+/**
+ * Advances to the state of the attribute `name`, which must not be a plain register. Returns how many attributes that
+ * passed, including this one, or 0 if it is not among the next `left` attributes.
+ */
+const seekOther = (entry: PlainRecord, name: string, left: number): number => {
+  for (let passed = 1; passed <= left; passed += 1) {
+    if (entry.next() !== undefined) entry.value();
+    else if (entry.otherName() === name) return passed;
+    else skipState(entry);
+  }
+  return 0;
+};
+
+const skipState = ({ reader }: PlainRecord): void => {
+  reader.at = itemEnd(reader.bytes, reader.at, reader.end);
 };
 
 /** The byte range from `from` to `to` that a write replaces. */

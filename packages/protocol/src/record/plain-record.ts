@@ -82,11 +82,17 @@ export class PlainRecord {
   /** Skips an attribute that `next` could not read, and returns its name. */
   other(): string {
     const { reader } = this;
-    const start = reader.knownText();
-    const name = decodeName(reader.bytes, start, reader.at);
+    const name = this.otherName();
     reader.at = itemEnd(reader.bytes, reader.at, reader.end);
-    this.#place += 1;
     return name;
+  }
+
+  /** Reads the name of an attribute that `next` could not read. The caller must then read the attribute's state. */
+  otherName(): string {
+    const { reader } = this;
+    const start = reader.knownText();
+    this.#place += 1;
+    return decodeName(reader.bytes, start, reader.at);
   }
 
   /** Reads a change ID. Most attributes repeat the previous change ID, which is then not decoded again. */

@@ -1,10 +1,19 @@
-import { type ChangeId, type ServerList, type ServerUuid, type Uuid, uuidFromBytes, type Value } from "@concordat/crdt";
+import {
+  type AttributeState,
+  type ChangeId,
+  type ServerList,
+  type ServerUuid,
+  type Uuid,
+  uuidFromBytes,
+  type Value,
+} from "@concordat/crdt";
 import { malformed } from "../messagepack/malformed.js";
 import { takeValue } from "../messagepack/read-value.js";
 import { isText } from "../messagepack/token.js";
 import { decodeSeen } from "../messagepack/utf8.js";
 import { viewOf } from "../messagepack/views.js";
 import type { WireReader } from "../messagepack/wire-reader.js";
+import { takeAttribute } from "./decode-entry.js";
 import { ENTRY_UUID_OFFSET } from "./entry-record.js";
 import { PlainRecord } from "./plain-record.js";
 import type { AttributeName } from "./recurring-attributes.js";
@@ -40,6 +49,13 @@ export interface PlainEntrySink {
    * @internal
    */
   removalStamp?(changeIds: readonly ChangeId[]): void;
+  /**
+   * Receives the decoded state of any other attribute, such as a counter. If a sink has this method and `removalStamp`,
+   * it receives every live entry that has no UUID conflict. The state's values are views of the record.
+   *
+   * @internal
+   */
+  state?(name: string, state: AttributeState): void;
 }
 
 /** Decodes a validated record including its values. Returns `undefined` unless the entry is plain. */
@@ -79,7 +95,10 @@ export const readPlainEntryTo = (
     if (name === undefined || !entry.hasValue) {
       if (sink.removalStamp === undefined) return false;
       if (name) entry.end();
-      else if (!readRemovalStampTo(sink, servers, reader)) return false;
+      else if (!readRemovalStampTo(sink, servers, reader)) {
+        if (sink.state === undefined) return false;
+        sink.state(entry.otherName(), takeAttribute(reader, servers));
+      }
       continue;
     }
     if (entry.micros !== changeId.ts || entry.server !== server) {

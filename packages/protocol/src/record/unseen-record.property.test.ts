@@ -18,13 +18,25 @@ const plain = (entry: EntryState): EntryState => {
   return { ...entry, conflictOf: undefined, attributes: new Map(attributes) } as EntryState;
 };
 
+/** Keeps only one merge type of each attribute, so that sets, maps and counters can be sent in part. */
+const unmixed = (entry: EntryState): EntryState => {
+  const attributes = [...entry.attributes].map(([name, state], at) => {
+    const types = Object.entries(state).filter(([, part]) => part !== undefined);
+    return [name, Object.fromEntries([types[at % types.length] ?? []])] as const;
+  });
+  return { ...entry, conflictOf: undefined, attributes: new Map(attributes) } as EntryState;
+};
+
 const NOTHING = new Uint8Array();
 
 const expectAsUnseenPart = (state: EntryState, micros: readonly number[]): string => {
   const record = encodeEntry(state, indexOfServer);
   const seen: Seen = (server) => micros[indexOfServer(server)] ?? 0;
   const found = unseenRecord(record, micros);
-  if (found === "not-plain") return found;
+  if (found === "not-plain") {
+    expect(state.kind === "tombstone" || state.conflictOf !== undefined).toBe(true);
+    return found;
+  }
   const part = unseenPart(readEntry(record, SERVERS), seen);
   const expected = part ? encodeEntry(part, indexOfServer) : NOTHING;
   expect(sameBytes(found === "nothing" ? NOTHING : found, expected)).toBe(true);
@@ -32,11 +44,11 @@ const expectAsUnseenPart = (state: EntryState, micros: readonly number[]): strin
   return found === "nothing" ? found : "a part";
 };
 
-test("unseenRecord returns the encoded result of unseenPart, or reports that the entry is not plain", () => {
+test("unseenRecord returns the encoded result of unseenPart, unless the entry is deleted or has a UUID conflict", () => {
   const counts = new Map<string, number>();
   fc.assert(
     fc.property(arbitraryEntry, fc.array(seenMicros, { minLength: 10, maxLength: 10 }), (entry, seen) => {
-      for (const state of [entry, plain(entry)]) {
+      for (const state of [entry, { ...entry, conflictOf: undefined }, plain(entry), unmixed(entry)]) {
         for (const micros of seen) {
           const kind = expectAsUnseenPart(state, micros);
           counts.set(kind, (counts.get(kind) ?? 0) + 1);

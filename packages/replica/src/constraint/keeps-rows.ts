@@ -24,6 +24,16 @@ export const keepsRows = (
     return before ? check(before) === check(after) : !isRequired && check(after);
   });
 
+/**
+ * Returns whether changing a counter from one safe integer to another is certain to change no derived row.
+ *
+ * @param name one of `Constraints.named`.
+ */
+export const incrementsKeepRows = (constraints: Constraints, name: string): boolean =>
+  WRITE_PLANS.areEnabled &&
+  !constraints.ruling.has(name) &&
+  checksOf(constraints, name).every(({ isFreeCounter }) => isFreeCounter);
+
 /** Like `keepsRows`, but for the decoded states of any attribute. */
 export const keepsRowsOf = (
   constraints: Constraints,
@@ -37,6 +47,9 @@ export const keepsRowsOf = (
   return has !== undefined && (before === undefined || had !== undefined) && keepsRows(constraints, name, had, has);
 };
 
+/** The types that accept every safe integer. */
+const ANY_INTEGER: readonly unknown[] = [undefined, "integer", "number", "json"];
+
 /** Compiles each distinct declaration of an attribute. A declaration has no `check` if it needs the decoded entry. */
 const checksOf = cachedByPair(({ declared, schema }: Constraints, name: string) => {
   const all = [schema, ...[...declared.byName.values()].map(({ stored }) => stored)];
@@ -44,8 +57,9 @@ const checksOf = cachedByPair(({ declared, schema }: Constraints, name: string) 
     .flatMap((one) => rulesOf(one, name) ?? [])
     .map((rules) => {
       const check = rules.validate ? undefined : typeCheckOf(rules);
-      const key = check && `${rules.type} ${rules.format} ${rules.required}`;
-      return [key, { check, isRequired: rules.required === true }] as const;
+      const isFreeCounter = rules.merge === "counter" && !rules.validate && ANY_INTEGER.includes(rules.type);
+      const key = check ? `${rules.type} ${rules.format} ${rules.required}` : isFreeCounter;
+      return [key, { check, isFreeCounter, isRequired: rules.required === true }] as const;
     });
   return [...new Map(checks).values()];
 });

@@ -1,6 +1,7 @@
 import {
   type AttributeState,
   counterValue,
+  type ElementKey,
   elementBytes,
   registerOf,
   type ShownNamed,
@@ -106,18 +107,30 @@ export const mergeInEntry = (
   name: string,
   merges: DeclaredMerges,
 ): DeclaredMerge => {
+  if (!merges.ofKinds?.names.has(name)) return merges.get(name);
+  const named = attributes.get(KIND);
+  return mergeInKind(attributes.get(name), name, merges, named && visibleValue(named, merges.get(KIND)));
+};
+
+/** Like `mergeInEntry`, for one attribute of an entry whose `kind` attribute has the value `named`. */
+export const mergeInKind = (
+  state: AttributeState | undefined,
+  name: string,
+  merges: DeclaredMerges,
+  named: Value | undefined,
+): DeclaredMerge => {
   const { ofKinds } = merges;
   const declared = merges.get(name);
   if (declared !== undefined || !ofKinds?.names.has(name)) return declared;
-  const state = attributes.get(name);
   if (state === undefined || (state.register === undefined && isAlone(state, undefined))) return undefined;
+  const rules = kindNamed(ofKinds.entryKinds, named)?.byStored.get(name)?.rules;
+  if (rules?.merge === "counter" && !(state.counter && state.register)) return undefined;
   if (shownNamed(visibleState(state, undefined))) return undefined;
-  const rules = kindOfEntry(attributes, { entryKinds: ofKinds.entryKinds, merges })?.byStored.get(name)?.rules;
   if (rules?.merge === "set" || rules?.merge === "map") {
     const value = visibleValue(state, rules.merge);
     return value !== undefined && fitsType(value, rules) ? rules.merge : undefined;
   }
-  if (rules?.merge !== "counter" || !state.counter || !state.register) return undefined;
+  if (rules?.merge !== "counter") return undefined;
   const parts = statesOf(state);
   const hidesIncrements = isLeft(parts, "counter") && visibleType(parts, undefined) === "register";
   const plain = parts.plain[0]?.value;
@@ -151,7 +164,8 @@ const readingOf = (
 };
 
 const elementsView = (state: AttributeState): Value[] | undefined => {
-  const present = [...(state.set?.elements ?? [])].filter(([, element]) => element.present).map(([key]) => key);
+  const present: ElementKey[] = [];
+  for (const [key, element] of state.set?.elements ?? []) if (element.present) present.push(key);
   return present.length === 0 ? undefined : present.sort().map((key) => readValue(elementBytes(key)));
 };
 

@@ -59,9 +59,9 @@ const entry: fc.Arbitrary<LiveEntry> = fc
   }));
 
 const shownByView = (state: LiveEntry): boolean =>
-  isPlainEntry(state) && [...state.attributes.keys()].every((name) => !/[\uD800-\uFFFF]/.test(name));
+  state.conflictOf === undefined && [...state.attributes.keys()].every((name) => !/[\uD800-\uFFFF]/.test(name));
 
-test("the fast path matches full decoding for plain entries, and returns undefined for other entries", () => {
+test("the fast path matches full decoding, unless the entry has a UUID conflict or names that sort differently", () => {
   // As in a store's buffer, the record is preceded by other bytes, and followed by leftover bytes from a longer record.
   const buffer = new Uint8Array(64 * 1024).fill(0x81);
   let plainOnes = 0;
@@ -85,7 +85,6 @@ test("the fast path matches full decoding for plain entries, and returns undefin
     }),
   );
   expect(plainOnes).toBeGreaterThan(20);
-  expect(plainOnes).toBeLessThan(900);
 });
 
 test("an entry with a removal stamp stays on the fast path, even after concurrent removals", () => {

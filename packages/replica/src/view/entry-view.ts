@@ -16,6 +16,7 @@ import { readValue } from "@concordat/protocol";
 import type { Attributes, Entry, EntryContent, Lookup, UnreadAttribute } from "../api/entry.js";
 import { withDates } from "../api/given-value.js";
 import { isDefinedKind } from "../api/merge-kind.js";
+import type { AttributeSchema } from "../api/schema.js";
 import { type Mask, maskedAttributes, NO_MASK } from "../constraint/mask.js";
 import type { DeclaredMerges } from "../database/constraint-index.js";
 import { isAlone, visibleState } from "../merge-type/visible-state.js";
@@ -50,11 +51,14 @@ export const hasSeveral = (state: AttributeState): boolean =>
 
 const newestMatchingIn =
   ({ attributes }: LiveEntry): NewestMatching =>
-  ({ rules, stored }) => {
-    const state = attributes.get(stored);
-    const visible = state && !isDefinedKind(rules.merge) ? stateFor(state, rules) : undefined;
-    return visible && visibleValue(visible, undefined);
-  };
+  ({ rules, stored }) =>
+    newestMatchingOf(attributes.get(stored), rules);
+
+/** Returns the newest written value of an attribute that is valid under a kind's rules. */
+export const newestMatchingOf = (state: AttributeState | undefined, rules: AttributeSchema): Value | undefined => {
+  const visible = state && !isDefinedKind(rules.merge) ? stateFor(state, rules) : undefined;
+  return visible && visibleValue(visible, undefined);
+};
 
 export const withheldOf = ({ attributes }: LiveEntry, merges: DeclaredMerges, mask: Mask): string =>
   withheldVersion(mask, contentView(attributes, merges));

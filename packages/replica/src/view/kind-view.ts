@@ -89,7 +89,7 @@ export const ownOf = (values: Attributes, name: string): Value | undefined =>
   Object.hasOwn(values, name) ? values[name] : undefined;
 
 /** Converts a value for the application, or returns `undefined` if it does not match the attribute's type. */
-const visibleOf = (value: Value | undefined, { visible }: EntryAttribute): Value | undefined =>
+export const visibleOf = (value: Value | undefined, { visible }: EntryAttribute): Value | undefined =>
   value === undefined ? undefined : visible(storedValue(value));
 
 export const unreadValue = (value: Value): UnreadAttribute => ({ merge: "x.concordat/value", versions: [value] });

@@ -23,7 +23,7 @@ export class ReadPlan {
   readonly #recent: RegisterRules[] = [];
 
   private constructor(
-    private readonly merges: DeclaredMerges,
+    readonly merges: DeclaredMerges,
     readonly kind: EntryKind | undefined,
   ) {
     this.attributes = [...(kind?.attributes.values() ?? [])];
@@ -45,7 +45,7 @@ export class ReadPlan {
     const { text, sortsAsBytes } = name;
     const attribute = kind?.byStored.get(text);
     const isSet = merges.ofKinds?.sets.has(text) && (kind === undefined || attribute?.rules.merge === "set");
-    const isSimple = sortsAsBytes && !isSet && typeof merges.get(text) !== "string";
+    const isSimple = sortsAsBytes && !isSet && attribute?.rules.merge !== "map" && typeof merges.get(text) !== "string";
     const rules = { name, attribute, isDate: merges.dates?.has(text) === true, isSimple };
     if (position < POSITIONS_MAX) this.#recent[position] = rules;
     return rules;

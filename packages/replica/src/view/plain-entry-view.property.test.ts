@@ -1,0 +1,174 @@
+// Generates entries whose attributes mix every merge type, concurrent values, removals and hidden notes, and that may
+// have been created twice. Under every schema, the fast reader must return what the general reader returns.
+import {
+  ASSIGNED,
+  type AttributeState,
+  COUNTED,
+  elementKey,
+  FOLLOWS,
+  JOINT,
+  type LiveEntry,
+  mergeRegisters,
+  type NamedKind,
+  type ServerUuid,
+  STANDING,
+  type Uuid,
+  type Value,
+  writtenRegister,
+} from "@concordat/crdt";
+import { encodeEntry, encodeValue, readEntry } from "@concordat/protocol";
+import fc from "fast-check";
+import { expect, test } from "vitest";
+import { entryKindsOf } from "../api/entry-kinds.js";
+import { constraintsOf } from "../constraint/constraints.js";
+import { visibleEntry } from "../merge-type/visible-state.js";
+import { max } from "../testing/custom-merge-types.js";
+import { entryView } from "./entry-view.js";
+import { kindView, listedView } from "./kind-view.js";
+import { plainEntryView } from "./plain-entry-view.js";
+
+const SERVERS = ["22222222-2222-4222-8222-222222222222", "11111111-1111-4111-8111-111111111111"] as ServerUuid[];
+const UUID = "66666666-6666-4666-8666-666666666666" as Uuid;
+const TIME = "2026-01-02T03:04:05.000Z";
+
+/** The second kind stands for another version of the application, which has changed the types and the merge types. */
+const KINDS = entryKindsOf(
+  {
+    order: {
+      title: { type: "string", required: true },
+      count: { merge: "counter" },
+      tags: { type: "string", merge: "set", default: [] },
+      notes: { type: "integer", merge: "map" },
+      days: { type: "date", merge: "set" },
+      best: { merge: max },
+    },
+    other: {
+      title: { type: "integer", default: 7 },
+      count: { type: "number" },
+      tags: { type: "json" },
+      notes: { type: "string", merge: "set" },
+      days: { type: "date" },
+    },
+  },
+  "order",
+);
+
+const SCHEMAS = [{}, { more: { merge: "counter" }, when: { type: "date" } }, { tags: { merge: "set" } }] as const;
+const MERGES = SCHEMAS.map((schema) => constraintsOf(schema, "earliest", KINDS).merges);
+
+const changeId = fc.record({ ts: fc.integer({ min: 10, max: 14 }), server: fc.constantFrom(...SERVERS) });
+const scalar = fc.constantFrom<Value>("a", "b", 1, -2, 2.5, TIME);
+const value = fc.oneof(scalar, fc.constantFrom<Value>(["a"], ["b", 1], [TIME], { a: 1 }, { b: "a" }, {}));
+
+/** Generates a register with one value, a removal, or two concurrent versions. */
+const registerOf = (values: fc.Arbitrary<Value>) => {
+  const bytes = fc.option(values.map(encodeValue), { nil: undefined });
+  return fc.tuple(changeId, bytes, bytes, fc.nat(3)).map(([{ ts, server }, first, second, shape]) => {
+    const rival = { ts: ts - 1, server: SERVERS.find((other) => other !== server) as ServerUuid };
+    const earlier = writtenRegister(undefined, rival, second);
+    const written = writtenRegister(shape === 0 ? earlier : undefined, { ts, server }, first);
+    return shape === 1 ? mergeRegisters(earlier, written) : written;
+  });
+};
+
+const mapOf = <K, V>(key: fc.Arbitrary<K>, item: fc.Arbitrary<V>) =>
+  fc.array(fc.tuple(key, item), { minLength: 1, maxLength: 3 }).map((pairs) => new Map(pairs));
+
+const named = (kind: NamedKind, values: fc.Arbitrary<Value>) =>
+  registerOf(values).map((register) => ({ named: new Map([[kind, register]]) }));
+
+const element = fc.record({ changeId, present: fc.boolean() });
+const total = fc.record({ ts: fc.integer({ min: 10, max: 14 }), increments: fc.nat(9), decrements: fc.nat(9) });
+const rows = fc.constantFrom<Value>([["+till", 1, 3]], [["-a", 2, -1]], "malformed");
+
+const part: fc.Arbitrary<AttributeState> = fc.oneof(
+  registerOf(value).map((register) => ({ register })),
+  mapOf(scalar.map(encodeValue).map(elementKey), element).map((elements) => ({ set: { elements } })),
+  mapOf(fc.constantFrom("a", "b"), registerOf(scalar)).map((keys) => ({ map: { keys } })),
+  mapOf(fc.constantFrom(...SERVERS), total).map((totals) => ({ counter: { totals } })),
+);
+
+const note: fc.Arbitrary<AttributeState> = fc.oneof(
+  named(JOINT, fc.tuple(fc.constantFrom(0, 11, 12, 13), fc.nat(3))),
+  named(COUNTED, rows),
+  named(ASSIGNED, rows),
+  named(FOLLOWS, scalar),
+  named(STANDING, fc.constant([["a", 12, 9, SERVERS[0] as string, false]])),
+  named(max.name as NamedKind, scalar),
+);
+
+const attribute: fc.Arbitrary<AttributeState> = fc
+  .oneof(
+    { weight: 4, arbitrary: fc.tuple(part) },
+    { weight: 2, arbitrary: fc.tuple(part, note) },
+    { weight: 1, arbitrary: fc.tuple(part, part, note) },
+    { weight: 1, arbitrary: fc.tuple(part, part) },
+    { weight: 1, arbitrary: fc.tuple(note) },
+  )
+  .map((parts) => Object.assign({}, ...parts));
+
+const attributes = fc
+  .tuple(
+    mapOf(fc.constantFrom("title", "count", "tags", "notes", "days", "best", "more", "when"), attribute),
+    fc.constantFrom("order", "other", undefined),
+  )
+  .map(([states, kind]) => {
+    const register = writtenRegister(undefined, { ts: 5, server: SERVERS[0] as ServerUuid }, encodeValue(kind ?? ""));
+    return kind === undefined ? states : new Map([...states, ["kind", { register }]]);
+  });
+
+const creations = fc.array(attributes, { minLength: 1, maxLength: 2 }).map((all) =>
+  all.map(
+    (states, at): LiveEntry => ({
+      kind: "live",
+      uuid: UUID,
+      createdAt: { ts: 4 + at, server: SERVERS[at] as ServerUuid },
+      conflictOf: at === 0 ? undefined : UUID,
+      attributes: states,
+    }),
+  ),
+);
+
+test("the fast reader equals the general reader for every merge type, conflict and changed type", () => {
+  let reads = 0;
+  let fastReads = 0;
+  fc.assert(
+    fc.property(fc.array(creations, { minLength: 10, maxLength: 10 }), (entries) => {
+      for (const [entry, merges] of entries.flatMap((entry) => MERGES.map((merges) => [entry, merges] as const))) {
+        const record = encodeEntry(visibleEntry(entry, merges) as LiveEntry, (server) => SERVERS.indexOf(server));
+        const general = entryView(readEntry(record, SERVERS) as LiveEntry, merges);
+        const buffer = record.slice();
+        const untyped = plainEntryView(merges, SERVERS, buffer);
+        buffer.fill(0xc1);
+        if (untyped !== undefined) {
+          expect(untyped).toStrictEqual(general);
+          expect(Object.keys(untyped?.attributes ?? {})).toEqual(Object.keys(general.attributes));
+        }
+        for (const kind of KINDS.byName.values()) {
+          if (untyped) expect(kindView(untyped, kind)).toStrictEqual(kindView(general, kind));
+          const typed = plainEntryView(merges, SERVERS, record, 0, record.length, undefined, kind);
+          reads += 1;
+          if (typed === undefined) continue;
+          fastReads += 1;
+          expect(typed ?? undefined).toStrictEqual(listedView(general, kind));
+        }
+      }
+    }),
+  );
+  expect(fastReads).toBeGreaterThan(0.7 * reads);
+});
+
+test("a counter that a hundred writers have changed stays on the fast path", () => {
+  const servers = Array.from(
+    { length: 100 },
+    (_, at) => `${String(at).padStart(8, "0")}${UUID.slice(8)}` as ServerUuid,
+  );
+  const totals = new Map(servers.map((server, at) => [server, { ts: 20 + at, increments: 3, decrements: 1 }]));
+  const createdAt = { ts: 4, server: servers[0] as ServerUuid };
+  const attributes = new Map([["count", { counter: { totals } }]]);
+  const state: LiveEntry = { kind: "live", uuid: UUID, createdAt, conflictOf: undefined, attributes };
+  const record = encodeEntry(state, (server) => servers.indexOf(server));
+  const [merges] = MERGES as [(typeof MERGES)[number]];
+  expect(plainEntryView(merges, servers, record)).toStrictEqual(entryView(state, merges));
+  expect(plainEntryView(merges, servers, record)?.attributes).toEqual({ count: 200 });
+});
