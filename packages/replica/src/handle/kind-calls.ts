@@ -19,6 +19,7 @@ import type { Queries } from "../query/queries.js";
 import type { TotalsOptions, TotalsRow } from "../query/totals-query.js";
 import { batchSizeOf } from "../transaction/batch-size.js";
 import { writeInBatches } from "../transaction/batched-write.js";
+import { expectAlone } from "../transaction/expected-values.js";
 import type { ApplicationTransaction, EntryKindWriter } from "../transaction/kind-writer.js";
 
 /** Implements `replica.kinds.NAME`. Each write runs in its own transaction. */
@@ -36,6 +37,7 @@ export class KindCalls extends IndexedKindReader<Queries> {
   readonly modify = this.#alone("modify");
   readonly delete = this.#alone("delete");
   readonly save = this.#alone("save");
+  readonly expect = expectAlone;
 
   readonly modifyAll = copying(async (where: Where, changes: AttributeChanges, options?: unknown): Promise<number> => {
     const batchSize = batchSizeOf(options);

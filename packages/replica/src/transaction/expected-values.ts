@@ -1,0 +1,57 @@
+import { elementKey, type Value } from "@concordat/crdt";
+import { encodeValue } from "@concordat/protocol";
+import { expectMembers, ofAttribute } from "../api/arguments.js";
+import type { AttributeChanges, Entry } from "../api/entry.js";
+import type { EntryAttribute, EntryKind } from "../api/entry-kinds.js";
+import { isDefinedKind } from "../api/merge-kind.js";
+import { ReplicaError } from "../api/replica-error.js";
+import { storedChange } from "../api/stored-change.js";
+import { unknownAttribute } from "../query/parsed-query.js";
+import { acceptedOf } from "../view/kind-view.js";
+
+const EMPTY: Readonly<Record<string, Value>> = { set: [], map: {}, counter: 0 };
+
+/**
+ * Checks the condition of an `expect` call, for the library, the client and the sync route.
+ *
+ * @param values the values as a read returns them, by declared name.
+ * @throws ReplicaError `version_mismatch` or `invalid_change`.
+ */
+export const expectValues = (entry: Entry, kind: EntryKind, values: AttributeChanges): void => {
+  expectMembers(values, "values");
+  for (const [name, expected] of Object.entries(values)) {
+    const attribute = kind.attributes.get(name);
+    if (attribute === undefined) throw unknownAttribute(kind, name, "invalid_change");
+    if (attribute.rules.type === "file" || isDefinedKind(attribute.rules.merge))
+      throw new ReplicaError(
+        "invalid_change",
+        `expect cannot compare "${name}", because it is a file or has a custom merge type. Use another attribute.`,
+      );
+    if (ofAttribute(name, () => keyOf(acceptedOf(entry, attribute), attribute) === keyOf(expected, attribute)))
+      continue;
+    throw new ReplicaError(
+      "version_mismatch",
+      `Attribute "${name}" of entry ${entry.uuid} does not have the expected value. Read the entry again.`,
+      { entry: entry.uuid, attribute: name },
+    );
+  }
+};
+
+/** Implements `expect` outside a transaction, where a condition would protect no write. */
+export const expectAlone = (): Promise<never> =>
+  Promise.reject(
+    new ReplicaError(
+      "invalid_argument",
+      "expect has no effect outside a transaction. Call it in transact(), together with the writes that depend on it.",
+    ),
+  );
+
+/** Returns a string that is equal for two values if a read cannot tell them apart. */
+const keyOf = (given: AttributeChanges[string], { absent, rules }: EntryAttribute): string => {
+  const instead = absent === undefined ? EMPTY[rules.merge as string] : absent;
+  // Validators do not run, because a value that a read has returned is already transformed.
+  const value = given === undefined ? instead : storedChange(given, rules, (_, part) => part);
+  if (value === undefined) return "";
+  const parts = rules.merge === "set" && Array.isArray(value) ? value : [value];
+  return JSON.stringify([...new Set(parts.map((part) => elementKey(encodeValue(part as Value))))].sort());
+};
