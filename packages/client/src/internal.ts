@@ -1,3 +1,4 @@
 // Exports for sibling packages. They may change in any release.
 
+export { ENTRY_HASH_LENGTH, entryHashesOf } from "./api/entry-hashes.js";
 export { FILE_LABEL_LENGTH_MAX, type FileAnswer, OPAQUE_TYPE, servedTypeOf } from "./api/file-messages.js";

@@ -7,7 +7,7 @@ import {
   type Uuid,
   type WatchEntries,
 } from "@concordat/replica/portable";
-import { copying } from "@concordat/replica/portable/internal";
+import { copying, expectAlone } from "@concordat/replica/portable/internal";
 import { ClientError } from "./api/client-error.js";
 import type { FileCalls } from "./files/file-calls.js";
 import type { DraftKind } from "./write/draft.js";
@@ -33,6 +33,7 @@ export class ClientKindCalls extends KindReader<MemorySource> {
   readonly create = this.#alone("create");
   readonly modify = this.#alone("modify");
   readonly delete = this.#alone("delete");
+  readonly expect = expectAlone;
   readonly modifyAll = unbatched(this.#alone("modifyAll"));
   readonly deleteAll = unbatched(this.#alone("deleteAll"));
 

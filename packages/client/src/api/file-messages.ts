@@ -15,5 +15,5 @@ export const servedTypeOf = (type: string): string => INLINE_TYPE.exec(type.toLo
 export interface FileAnswer {
   /** Confirms a write. After a check, the token is absent if the file still has to be sent. */
   readonly token?: string | undefined;
-  readonly rejected?: Pick<RejectionReason, "code"> | undefined;
+  readonly rejected?: Pick<RejectionReason, "code" | "reason"> | undefined;
 }

@@ -163,7 +163,7 @@ export class UploadQueue {
     return this.#replace(upload, (current) => {
       if (!rejected) return [uploadRow({ ...current, token: token as string })];
       if (rejected.code === "entry_not_found" && current.deletedMicros !== undefined) return [];
-      return [[REJECTED + upload.nonce, storedRejection(upload, { code: rejected.code, entry, concerns })]];
+      return [[REJECTED + upload.nonce, storedRejection(upload, { ...rejected, entry, concerns })]];
     });
   }
 

@@ -2,9 +2,12 @@ import type { Operation } from "../api/messages.js";
 import type { LocalTransaction } from "../local/stored-rows.js";
 
 /*
- * A transaction depends on an earlier transaction if it overwrites the same register or map key, or if it uses an entry
- * that the earlier transaction creates.
+ * A transaction depends on an earlier transaction if it overwrites the same register or map key, has a condition on that
+ * register, or uses an entry that the earlier transaction creates.
  */
+
+/** Returns whether a transaction has anything but conditions. */
+export const hasWrites = (operations: readonly Operation[]): boolean => operations.some((one) => !one.isCondition);
 
 /** Returns a string for each register and map key that an operation overwrites. */
 const overwrittenBy = ({ changes, uuid }: Operation): string[] =>
@@ -22,8 +25,10 @@ export const usedBy = ({ changes, uuid }: Operation): unknown[] => [
   }),
 ];
 
-const providedBy = (operation: Operation): string[] =>
-  operation.op === "create" ? [operation.uuid] : overwrittenBy(operation);
+const providedBy = (operation: Operation): string[] => {
+  if (operation.isCondition) return [];
+  return operation.op === "create" ? [operation.uuid] : overwrittenBy(operation);
+};
 
 /** Divides transactions into groups that do not depend on each other, and keeps their order. */
 export const dependentGroups = <T extends LocalTransaction>(transactions: readonly T[]): [T, ...T[]][] => {

@@ -2,6 +2,7 @@ import type { EntryKinds, Uuid } from "@concordat/replica/portable";
 import type { FileDescriptor } from "@concordat/replica/portable/internal";
 import type { Operation } from "../api/messages.js";
 import type { Upload } from "../local/stored-rows.js";
+import { hasWrites } from "./dependencies.js";
 
 /** A write to a file attribute. */
 export interface FileChange {
@@ -26,20 +27,27 @@ export const fileChangeOf = ({ operations }: Upload): FileChange => {
   return { ...(changes[stored] as unknown as Pick<FileChange, "seen" | "value">), kind, uuid, stored };
 };
 
-/** Moves each write to a file out of the planned transactions, into an upload of its own. */
-export const splitOffUploads = (
-  plan: readonly (readonly Operation[])[],
-  kinds: EntryKinds,
-): Readonly<Record<"transactions" | "uploads", Operation[][]>> => {
-  const uploads: Operation[][] = [];
+/** A transaction or an upload that a retry queues. */
+export interface RetryStep {
+  readonly operations: readonly Operation[];
+  readonly isUpload?: true;
+}
+
+/** Moves each write to a file out of the planned transactions, into an upload that directly follows its transaction. */
+export const splitOffUploads = (plan: readonly (readonly Operation[])[], kinds: EntryKinds): RetryStep[] => {
+  const uploads: RetryStep[] = [];
   const withoutFiles = (operation: Operation): Operation[] => {
-    const { kind, op, uuid } = operation;
+    const { isCondition, kind, op, uuid } = operation;
+    if (isCondition) return [operation];
     const others = Object.entries(operation.changes).filter(([stored, change]) => {
       const isFile = kinds.byName.get(kind)?.stored[stored]?.type === "file";
-      if (isFile) uploads.push([{ op: "modify", kind, uuid, changes: { [stored]: change } }]);
+      if (isFile)
+        uploads.push({ operations: [{ op: "modify", kind, uuid, changes: { [stored]: change } }], isUpload: true });
       return !isFile;
     });
     return op === "modify" && others.length === 0 ? [] : [{ ...operation, changes: Object.fromEntries(others) }];
   };
-  return { transactions: plan.map((one) => one.flatMap(withoutFiles)).filter((one) => one.length > 0), uploads };
+  return plan
+    .flatMap((one) => [{ operations: one.flatMap(withoutFiles) }, ...uploads.splice(0)])
+    .filter(({ operations }) => hasWrites(operations));
 };

@@ -1,6 +1,6 @@
 import { FILE_LABEL_LENGTH_MAX, OPAQUE_TYPE, servedTypeOf } from "@concordat/client/internal";
 import type { StoredFile } from "@concordat/replica/portable/internal";
-import { descriptorOf } from "../parts/file-descriptor.js";
+import { descriptorOf } from "../request/delivered-values.js";
 
 export interface FileResponse {
   readonly status: number;

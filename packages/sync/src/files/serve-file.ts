@@ -12,12 +12,14 @@ import {
 import { FILE_BYTES_MAX, type StoredFile } from "@concordat/replica/portable/internal";
 import { streamOf } from "../parts/encode-response.js";
 import { CHUNK_BYTES } from "../parts/entry-texts.js";
-import { descriptorOf } from "../parts/file-descriptor.js";
+import { descriptorOf } from "../request/delivered-values.js";
 import { declaredBytesOf, readBody } from "../request/open-requests.js";
 import { SyncProblem } from "../request/sync-problem.js";
 import type { UserRights } from "../request/user-rights.js";
 import { expectAllowed, writesOf } from "../write/apply-operations.js";
+import { hashedUuid } from "../write/hashed-uuid.js";
 import { CheckFailure, Rejection, rejectionOf } from "../write/rejection.js";
+import type { ReportRejection } from "../write/rejection-reporter.js";
 import { coversToken, expectReplicated, type WaitContext } from "../write/replication-waits.js";
 import { type FileRequest, invalidFileRequest } from "./file-request.js";
 import { fileResponse } from "./file-response.js";
@@ -40,6 +42,7 @@ export interface FileContext extends WaitContext {
   readonly authorize: () => Promise<UserRights>;
   /** Counts a file of this size against the memory limits, or throws. */
   readonly reserve: (bytes: number) => void;
+  readonly reportRejection: ReportRejection;
 }
 
 /** Reads, writes or deletes the file in one attribute of an entry, within the user's rights to that entry. */
@@ -50,12 +53,16 @@ export const serveFile = async (context: FileContext, asked: FileRequest, known:
     sending.abort();
     return Response.json({ type: "concordat-sync", ...body }, { status, headers: { "cache-control": "no-store" } });
   };
+  const isRead = request.method === "GET" || request.method === "HEAD";
   try {
-    if (request.method === "GET" || request.method === "HEAD") return await sendFile(context, asked, rights);
+    if (isRead) return await sendFile(context, asked, rights);
     return answer(await writeFile(context, asked, rights), 200);
   } catch (error) {
-    if (error instanceof Rejection) return answer({ rejected: { code: error.code } }, STATUSES[error.code] ?? 422);
-    throw error instanceof CheckFailure ? error.cause : error;
+    if (!(error instanceof Rejection)) throw error instanceof CheckFailure ? error.cause : error;
+    const [{ code, reason }, { entry, stored: attribute, written }, { user }] = [error, asked, rights];
+    const id = hashedUuid("rejection", user, entry, attribute, written?.sha256 ?? "");
+    if (!isRead) await context.reportRejection({ id, user, code, reason, entry, attribute, writes: [] });
+    return answer({ rejected: { code, reason } }, STATUSES[code] ?? 422);
   }
 };
 
@@ -118,7 +125,7 @@ const commitFile = async (context: FileContext, asked: FileRequest, file: Stored
       const found = findFile(await transaction.get(asked.entry), asked, rights);
       if (!checkWrite(found, { written }, rights, context.request)) return;
       await writesOf(transaction, found.kind).modify(asked.entry, { [found.attribute.name]: file });
-      await expectAllowed(rights, { before: found.entry, after: await transaction.get(asked.entry) });
+      await expectAllowed({ rights, transaction }, { before: found.entry, after: await transaction.get(asked.entry) });
     });
   } catch (error) {
     throw rejectionOf(error) ?? error;

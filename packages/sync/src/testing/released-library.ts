@@ -10,8 +10,16 @@ const RELEASES = new URL("../../../../apps/node/test/released/", import.meta.url
 /** The release's bundle does not contain `lmdb`. */
 const DEPENDENCIES = new URL("../../../storage-lmdb/node_modules", import.meta.url);
 
+const loaded = new Map<string, Promise<Library>>();
+
 /** Loads the client, the sync route and the replica of a release. The default is version 0.6.0. */
-export const loadReleasedLibrary = async (release = "262a7a6"): Promise<Library> => {
+export const loadReleasedLibrary = (release = "262a7a6"): Promise<Library> => {
+  const library = loaded.get(release) ?? unpack(release);
+  loaded.set(release, library);
+  return library;
+};
+
+const unpack = async (release: string): Promise<Library> => {
   const directory = mkdtempSync(join(tmpdir(), "concordat-test-"));
   try {
     unpackFolder(new URL(`${release}/program.br`, RELEASES), directory);

@@ -34,7 +34,7 @@ const DRY_RUN = new Error("The dry run is complete.");
  */
 export const answersForAny = async (
   replica: Replica,
-  client: Pick<WriteContext, "by" | "rights">,
+  client: Pick<WriteContext, "acceptsDeleted" | "by" | "rights">,
   failing: ReceivedWrite,
   later: readonly ReceivedWrite[],
 ): Promise<boolean> => {
@@ -61,7 +61,7 @@ const answersFor = async (context: WriteContext, received: ReceivedWrite): Promi
       const effect = await applyOperation({ ...context, write, at }, operation);
       if (effect === undefined) continue;
       wasAsked = true;
-      await expectAllowed(context.rights, effect);
+      await expectAllowed(context, effect);
     } catch (error) {
       if (error instanceof CheckFailure) hasFailed = true;
       else if (rejectionOf(error) === undefined) throw error;

@@ -1,0 +1,36 @@
+import { type EntryKinds, KIND, type MemoryEntries, type Uuid } from "@concordat/replica/portable";
+import { entryHashesOf } from "../api/entry-hashes.js";
+import type { Upload } from "../local/stored-rows.js";
+import { fileChangeOf } from "./file-change.js";
+
+interface DeletionContext {
+  readonly kinds: EntryKinds;
+  /** The entries as they were before the deleting transaction. */
+  readonly visible: MemoryEntries;
+  readonly uploads: readonly Upload[];
+}
+
+/**
+ * Returns the `seen` of a deletion. It names every kind to which the deletion can cascade, even if the user sees no
+ * such child. The server checks only those kinds, so an old page can still delete a parent that has newer child kinds.
+ */
+export const seenHashesOf = (
+  { kinds, uploads, visible }: DeletionContext,
+  kind: string,
+  deleted: readonly Uuid[],
+): Record<string, string> => {
+  const seen = new Map([[kind, ""]]);
+  for (const parent of seen.keys())
+    for (const child of kinds.byName.get(parent)?.referrers.values() ?? [])
+      if (kinds.byName.get(child.kind)?.schema[child.attribute]?.belongs === "cascade") seen.set(child.kind, "");
+  const changes = uploads.map(fileChangeOf);
+  for (const { attributes, uuid } of deleted.flatMap((one) => visible.get(one) ?? [])) {
+    // The server may still have the file that an upload replaces.
+    const replaced = changes.flatMap((one) =>
+      one.uuid === uuid && one.seen ? entryHashesOf(uuid, { [one.stored]: { ...one.seen } }).slice(1) : [],
+    );
+    const name = attributes[KIND] as string;
+    seen.set(name, [seen.get(name), ...entryHashesOf(uuid, attributes), ...replaced].join(""));
+  }
+  return Object.fromEntries(seen);
+};

@@ -1,0 +1,78 @@
+import { ENTRY_HASH_LENGTH, entryHashesOf } from "@concordat/client/internal";
+import type { Operation } from "@concordat/client/protocol";
+import { valueFromJson } from "@concordat/json/portable";
+import type { Entry, Transaction } from "@concordat/replica";
+import { type EntryKind, KIND, kindNamed, storedValue } from "@concordat/replica/portable";
+import { expectValues } from "@concordat/replica/portable/internal";
+import { coversChange, deletedValuesOf, type EntryEffect } from "@concordat/replica/sync";
+import { deliveredValuesOf } from "../request/delivered-values.js";
+import type { Layout, UserRights } from "../request/user-rights.js";
+import { Rejection, rejectionOf } from "./rejection.js";
+
+export interface ConditionContext {
+  readonly transaction: Transaction;
+  readonly rights: UserRights;
+  /** Whether another node is known to have accepted the transaction. */
+  readonly wasAccepted?: boolean;
+}
+
+/**
+ * Checks a condition from `expect`, which needs only the right to read its entry.
+ *
+ * @throws Rejection
+ */
+export const checkCondition = async (context: ConditionContext, operation: Operation): Promise<void> => {
+  const { rights, transaction, wasAccepted } = context;
+  const { changes, uuid } = operation;
+  const [kind, entry] = [rights.kindNamed(operation.kind), await transaction.get(uuid)];
+  // After an incomplete pull, the entry may already reflect this transaction's own deletion or writes.
+  if (wasAccepted && rights.mayRead(await deletedValuesOf(transaction, uuid))) return;
+  if (!kind || !entry || !rights.mayRead(entry.attributes) || kindOf(entry, rights.layout) !== kind)
+    throw new Rejection("entry_not_found");
+  if (wasAccepted && !coversChange(transaction, entry.modifiedAt)) return;
+  for (const [stored, change] of Object.entries(changes)) {
+    const name = kind.byStored.get(stored)?.name;
+    try {
+      if (name === undefined || change.merge !== "register") throw new Rejection("invalid_change");
+      expectValues(entry, kind, { [name]: change.value === undefined ? undefined : valueFromJson(change.value, "") });
+    } catch (error) {
+      throw rejectionOf(error, uuid, { stored }) ?? error;
+    }
+  }
+};
+
+/**
+ * Checks that a transaction deletes no entry and no value that its user has not seen. Only the kinds that its deletions
+ * name in `seen` are checked.
+ *
+ * @throws Rejection `version_mismatch`.
+ */
+export const checkDeletions = (
+  operations: readonly Operation[],
+  effects: readonly EntryEffect[],
+  layout: Layout,
+): void => {
+  const seenByKind = new Map<string, Set<string>>();
+  for (const [kind, joined] of operations.flatMap(({ seen = {} }) => Object.entries(seen))) {
+    const seen = seenByKind.get(kind) ?? new Set<string>();
+    for (let at = 0; at < joined.length; at += ENTRY_HASH_LENGTH) seen.add(joined.slice(at, at + ENTRY_HASH_LENGTH));
+    seenByKind.set(kind, seen);
+  }
+  for (const deleted of effects.flatMap(({ before, after }) => (before && !after ? before : []))) {
+    const kind = kindOf(deleted, layout) as EntryKind;
+    const seen = seenByKind.get(kind.name);
+    if (!seen || hashesOf(deleted, kind, layout).every((hash) => seen.has(hash))) continue;
+    // A rejection can name only an entry that the transaction refers to, so a child is represented by its ancestor.
+    const causes = operations.filter((one) => Object.hasOwn(one.seen ?? {}, kind.name)).map(({ uuid }) => uuid);
+    throw new Rejection("version_mismatch", causes.length === 1 ? causes[0] : deleted.uuid);
+  }
+};
+
+export const kindOf = ({ attributes }: Entry, { kinds }: Layout): EntryKind | undefined =>
+  kindNamed(kinds, attributes[KIND]);
+
+/** Returns the hashes that a client computes for its copy of an entry. */
+const hashesOf = (entry: Entry, kind: EntryKind, { areaAttribute }: Layout): string[] => {
+  const values = deliveredValuesOf(entry, kind).map(([stored, value]) => [stored, storedValue(value)]);
+  return entryHashesOf(entry.uuid, { ...Object.fromEntries(values), [areaAttribute]: entry.attributes[areaAttribute] });
+};
