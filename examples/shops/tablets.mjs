@@ -47,6 +47,8 @@ const shutdown = new AbortController();
 const sync = createSync(shop.db, {
   // A real shop would check a session here, without asking headquarters.
   rightsOf: () => ({ user: "staff", reads: ["north"], writes: ["north"], kinds: ["stock", "sale"] }),
+  // A sale that was made offline is kept even if its product has been deleted meanwhile.
+  deletedReferences: "accept",
   signal: shutdown.signal,
 });
 

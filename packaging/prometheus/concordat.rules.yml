@@ -86,6 +86,16 @@ groups:
           summary: "{{ $labels.instance }}: old entries are not being removed ({{ $labels.code }})"
           description: "Run concordat retention on the node to see why."
 
+      # The second line covers the first rejection with a code, because its series starts at 1.
+      - alert: ConcordatClientWritesRejected
+        expr: >
+          increase(concordat_sync_rejections_total[15m]) > 0
+          or (concordat_sync_rejections_total unless last_over_time(concordat_sync_rejections_total[1d] offset 15m))
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }}: writes from clients were rejected ({{ $labels.code }})"
+          description: "The writes exist only on the users' devices. Search the node's log for sync_rejected to find the users."
+
       # A node exits and is restarted after storage_failed or another fatal error.
       - alert: ConcordatRestarts
         expr: changes(process_start_time_seconds{job=~".*concordat.*"}[1h]) > 2

@@ -19,6 +19,7 @@ const KEYS = [
   "user_claim",
   "offline_grace",
   "page",
+  "deleted_references",
   "rights",
 ];
 
@@ -65,6 +66,7 @@ export const readSync = (
   return {
     ...readListener(table, base, taken),
     page: readPath(table, "page", base),
+    deletedReferences: table.choice("deleted_references", ["accept", "reject"]),
     ...login,
     // Released applications read `audience` as a string.
     ...(Array.isArray(login.audience) && { audience: login.audience[0], audiences: login.audience }),

@@ -81,6 +81,30 @@ it("refusals are counted by reason, and no part of a token is logged", async () 
   }
 });
 
+it("a rejected write is logged without its values, and deleted_references keeps a sale", async () => {
+  const { metrics, node, openTablet, outcomeOf } = await serving();
+  const product = await node.put({ kind: "product", area: "all" });
+  await expect.poll(outcomeOf).toBe("ok");
+  const tablet = await openTablet();
+  await tablet.kinds.sale.create({ area: "shop-7", title: "a private value", product });
+  await node.remove(product);
+  await tablet.sync();
+  expect(await node.daemon.logged("sync_rejected")).toMatchObject({
+    user: "ann",
+    code: "entry_not_found",
+    attribute: "product",
+    kinds: ["sale"],
+  });
+  expect(node.daemon.stderr).not.toContain("a private value");
+  expect(await metrics()).toContain('concordat_sync_rejections_total{code="entry_not_found"} 1');
+
+  await node.editConfig((text) => text.replace("[sync]", '[sync]\ndeleted_references = "accept"'));
+  await node.reload();
+  await tablet.retry(tablet.status().rejected[0]?.id as string);
+  await tablet.sync();
+  expect([tablet.status().rejected, await tablet.kinds.sale.count()]).toEqual([[], 1]);
+});
+
 it("/sync allows every origin even in errors, and answers before it has read the body", async () => {
   const { issuer, port } = await serving();
   const json = { "content-type": "application/json", "content-length": "9000000" };

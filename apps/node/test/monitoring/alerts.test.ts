@@ -84,6 +84,14 @@ describe.runIf(promtool !== undefined)("Prometheus alerts", () => {
     await fires([up, ...healthy, sample("concordat_condition", 1, labels)], "ConcordatRetentionStopped");
   });
 
+  it("fires ConcordatClientWritesRejected for a recent rejection, even for the first one", async () => {
+    const series = labelled("concordat_sync_rejections_total", { ...target, code: "not_allowed" });
+    const node = seriesOf([up, ...healthy]);
+    for (const values of ["_x55 1x5", "1x55 2x5"])
+      await firesOf([...node, { series, values }], "ConcordatClientWritesRejected");
+    await firesOf([...node, { series, values: "_x20 1x40" }]);
+  });
+
   it("fires ConcordatDown if a node is down or no node is being scraped", async () => {
     await fires([sample("up", 0)], "ConcordatDown");
     await fires([sample("node_load1", 1)], "ConcordatDown");

@@ -11,7 +11,7 @@ const area = { type: "string", index: true } as const;
 
 export const TILL_KINDS = defineKinds({
   product: { area, title: { type: "string" } },
-  sale: { area, title: { type: "string" }, signature: { type: "file" } },
+  sale: { area, title: { type: "string" }, signature: { type: "file" }, product: { reference: "product" } },
 });
 
 export const applyKinds = async (node: TestNode, kinds: object = TILL_KINDS): Promise<void> => {

@@ -3,7 +3,7 @@ import type { NodeFacts } from "@concordat/http-api/json";
 import { areaAttributeOf, type KindReplica, type Kinds, type Replica, systemClock } from "@concordat/replica";
 import { AbortScope, AREA } from "@concordat/replica/portable";
 import { kindsInForce } from "@concordat/replica/sync";
-import { createSync, type Rights } from "@concordat/sync";
+import { createSync, type Rights, type SyncRejection } from "@concordat/sync";
 import { Login, Refusal, SyncProblem } from "@concordat/sync/internal";
 import type { Logger } from "../log/logger.js";
 
@@ -12,6 +12,7 @@ export interface SyncParts {
   readonly logger: Logger;
   readonly stopping: AbortSignal;
   readonly onRefusal: (reason: string) => void;
+  readonly onRejection: (code: string) => void;
 }
 
 /** Serves `/sync` under the rules in `server.toml`, with the kinds of the shared schema. */
@@ -40,7 +41,8 @@ export class SyncRoute {
   }
 
   configure(next: SyncConfig): void {
-    if (JSON.stringify(namedKinds(next)) !== JSON.stringify(namedKinds(this.settings))) {
+    const keyOf = (settings: SyncConfig): string => JSON.stringify([namedKinds(settings), settings.deletedReferences]);
+    if (keyOf(next) !== keyOf(this.settings)) {
       this.#running?.scope.abort();
       this.#running = undefined;
     }
@@ -72,11 +74,26 @@ export class SyncRoute {
     const handle = createSync(replica as KindReplica<Kinds>, {
       rightsOf: (request) => this.#rightsOf(request),
       kinds: namedKinds(this.settings),
+      deletedReferences: this.settings.deletedReferences,
       signal: scope.signal,
+      onRejection: (rejection) => this.#logRejection(rejection),
       onWarning: (message) => logger.warn({ event: "sync_warning" }, message),
       onError: (err) => logger.error({ event: "sync_failed", err }, "failed to serve a client"),
     });
     return { handle, scope };
+  }
+
+  /** Logs only names that the schema declares, because anything else that a client sends may be personal data. */
+  #logRejection({ attribute: stored = "", code, entry, id, user, writes }: SyncRejection): void {
+    const { logger, onRejection, replica } = this.parts;
+    const declared = [...kindsInForce(replica).byName.values()];
+    const kinds = declared.map(({ name }) => name).filter((name) => writes.some(({ kind }) => kind === name));
+    const attribute = declared.some(({ byStored }) => byStored.has(stored)) ? stored : undefined;
+    onRejection(code);
+    logger.warn(
+      { event: "sync_rejected", id, user, code, entry, attribute, kinds },
+      "rejected a client's write, which stays on the user's device",
+    );
   }
 
   async #rightsOf(request: Request): Promise<Rights<Kinds>> {
