@@ -12,7 +12,10 @@ export interface ClientStore {
    * @internal
    */
   readonly acceptsBytes?: boolean;
-  /** Returns the existing rows for `keys`, or all rows if `keys` is omitted. The rows come from one snapshot. */
+  /**
+   * Returns the existing rows for `keys`, or all rows if `keys` is omitted. The rows come from one snapshot. If the value
+   * of a row is permanently unreadable, treat it as the empty string, here and in `write`. The client then repairs its data.
+   */
   read(keys?: readonly string[]): Promise<ReadonlyMap<string, string>>;
   /**
    * Writes all rows atomically if the row `expected.key` has the value `expected.value` (compare and swap). In both

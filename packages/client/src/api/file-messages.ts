@@ -16,4 +16,6 @@ export interface FileAnswer {
   /** Confirms a write. After a check, the token is absent if the file still has to be sent. */
   readonly token?: string | undefined;
   readonly rejected?: Pick<RejectionReason, "code" | "reason"> | undefined;
+  /** After a check of a confirmed upload, whether this node lacks that upload. */
+  readonly isLost?: boolean | undefined;
 }

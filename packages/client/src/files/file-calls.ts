@@ -12,7 +12,7 @@ import { ClientError } from "../api/client-error.js";
 import { FILE_LABEL_LENGTH_MAX, OPAQUE_TYPE, servedTypeOf } from "../api/file-messages.js";
 import { sha256 as portableSha256 } from "../api/sha256.js";
 import { existingEntry } from "../write/draft.js";
-import type { FileChange } from "../write/file-change.js";
+import { type FileChange, fileChangeOf, operationOf, writesSameFile } from "../write/file-change.js";
 import type { LocalWriter } from "../write/local-writer.js";
 import type { KeptFile } from "./file-store.js";
 import type { UploadContext } from "./upload-queue.js";
@@ -35,7 +35,7 @@ export class FileCalls {
   readonly #lanes = Array.from({ length: DOWNLOADS_MAX }, () => new PlainMutex());
 
   constructor(
-    private readonly context: Pick<UploadContext, "clock" | "route" | "store" | "visible">,
+    private readonly context: Pick<UploadContext, "clock" | "route" | "state" | "store" | "visible">,
     private readonly writer: LocalWriter,
   ) {}
 
@@ -55,7 +55,10 @@ export class FileCalls {
   delete(kind: EntryKind, uuid: Uuid, name: string): Promise<void> {
     return this.writer.upload(async (queue) => {
       const removal = this.#removalOf(kind, uuid, name);
-      if (removal.seen) await queue(removal);
+      const upload = { operations: [operationOf(removal)] };
+      // The removal takes the place of a rejected file, so that a retry sends the rest of its item.
+      if (removal.seen || this.context.state.rejections().some((one) => writesSameFile(one, upload)))
+        await queue(removal);
     });
   }
 
@@ -68,6 +71,18 @@ export class FileCalls {
     const read = () => this.context.store.read(file).then((bytes) => bytes && blobOf(bytes, type));
     const lane = this.#lanes[sha256.charCodeAt(0) % DOWNLOADS_MAX] as PlainMutex;
     return (await read()) ?? lane.run(async () => (await read()) ?? this.#download(file, type));
+  }
+
+  async getRejected(file: Pick<FileDescriptor, "sha256">): Promise<Blob | undefined> {
+    const { state, store } = this.context;
+    if (typeof file?.sha256 !== "string")
+      throw invalid("getRejectedFile needs a file's descriptor. Pass a value from the changes of a rejected write.");
+    const changes = state.rejections().flatMap((one) => (one.operations.length === 1 ? fileChangeOf(one) : []));
+    const change = changes.find(({ value }) => value?.sha256 === file.sha256);
+    if (change?.value === undefined) return undefined;
+    const { stored, uuid, value } = change;
+    const bytes = await store.read({ sha256: value.sha256, size: value.size, uuid, stored });
+    return bytes && blobOf(bytes, value.type);
   }
 
   async #download(file: KeptFile, type: string): Promise<Blob | undefined> {

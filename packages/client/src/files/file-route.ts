@@ -14,6 +14,17 @@ const BYTES_PER_MS = 8;
 /** Servers refuse long URLs. The token grows with the number of the cluster's writers, and is left out beyond this. */
 const TOKEN_LENGTH_MAX = 4_000;
 
+/** The statuses of an expired log-in and of a busy or full server, which say nothing about the file. */
+const TEMPORARY_STATUSES = [401, 429, 503, 507];
+
+export interface WriteOptions {
+  /** The token with which a node has confirmed the write before. */
+  readonly confirmed: string | undefined;
+  readonly signal: AbortSignal;
+  /** Is called if the server refuses the request for a reason that concerns all uploads. */
+  readonly onRefusal: () => Promise<void>;
+}
+
 export interface FileReply {
   readonly response: Response;
   readonly bytes: Uint8Array;
@@ -32,20 +43,27 @@ export class FileRoute {
   ) {}
 
   /** Writes or removes a file. With `"check"`, only asks whether the write would be accepted, or has been applied. */
-  async write(change: FileChange, content: Uint8Array | "check" | undefined): Promise<FileAnswer> {
+  async write(
+    change: FileChange,
+    content: Uint8Array | "check" | undefined,
+    options: WriteOptions,
+  ): Promise<FileAnswer> {
+    const { confirmed, onRefusal, signal } = options;
     const { seen, value } = change;
     const body = content === "check" ? undefined : content;
     const query = {
       ...(value && { name: value.name, sha256: value.sha256 }),
       ...(content === "check" && { check: "" }),
+      ...(confirmed && confirmed.length <= TOKEN_LENGTH_MAX && { confirmed }),
     };
     const headers = { ...(seen && { "if-match": `"${seen.sha256}"` }), ...(value && { "content-type": value.type }) };
     const reply = await this.request(
       change,
       body?.length ?? 0,
-      { method: value ? "PUT" : "DELETE", headers, body },
+      { method: value ? "PUT" : "DELETE", headers, body, signal },
       query,
     );
+    if (TEMPORARY_STATUSES.includes(reply.response.status)) await onRefusal();
     return body && reply.response.status === 413 ? { rejected: { code: "entry_too_large" } } : this.answerOf(reply);
   }
 
@@ -58,14 +76,19 @@ export class FileRoute {
   async request(
     { stored: file, uuid: entry }: Pick<FileChange, "stored" | "uuid">,
     size: number,
-    init: { readonly method: string; readonly headers?: object; readonly body?: unknown },
+    init: {
+      readonly method: string;
+      readonly headers?: object;
+      readonly body?: unknown;
+      readonly signal?: AbortSignal;
+    },
     more?: object,
   ): Promise<FileReply> {
     const { accessToken, clock, fetch, url } = this.endpoint;
     const { token } = this.state.reached;
     const query = new URLSearchParams({ entry, file, user: this.user, ...more });
     if (token && token.length <= TOKEN_LENGTH_MAX) query.set("token", token);
-    const scope = new AbortScope([this.closing]);
+    const scope = new AbortScope([this.closing, init.signal]);
     const send = (authorization: object): Promise<Response> => {
       // The browser's HTTP cache would keep a file after a log-out.
       const whole = {

@@ -4,7 +4,7 @@ import type { ClientPorts } from "../api/client.js";
 import { asClientError, closedError } from "../api/client-error.js";
 import type { ClientStore } from "../api/client-storage.js";
 import type { LocalState } from "../local/local-state.js";
-import { throwStorageError } from "../local/shared-rows.js";
+import { parseRow, throwStorageError } from "../local/shared-rows.js";
 import { REJECTED, UPLOAD } from "../local/stored-rows.js";
 import type { VisibleEntries } from "../local/visible-entries.js";
 
@@ -28,6 +28,7 @@ export interface FileStoreContext {
   readonly open: () => Promise<ClientStore>;
   readonly state: LocalState;
   readonly visible: VisibleEntries;
+  readonly kinds: EntryKinds;
   readonly clock: ClientPorts["clock"];
   readonly cacheBytesMax: number;
 }
@@ -44,8 +45,9 @@ export class FileStore {
   constructor(private readonly context: FileStoreContext) {}
 
   /** Sweeps now, and whenever a change in any tab may have made a file unnecessary. */
-  keepSwept({ byName }: EntryKinds): void {
+  keepSwept(): void {
     const { state, visible } = this.context;
+    const { byName } = this.context.kinds;
     visible.watch((_, kinds) => kinds?.some((kind) => byName.get(kind as string)?.hasFiles) && this.sweep());
     state.listen(
       (former) => [...former.keys()].some((key) => key.startsWith(REJECTED) || key.startsWith(UPLOAD)) && this.sweep(),
@@ -55,8 +57,11 @@ export class FileStore {
 
   async read(file: KeptFile): Promise<Uint8Array | undefined> {
     const row = (await readRow(await this.opened(), file.sha256)) as string | Uint8Array | undefined;
-    if (row !== undefined) void this.sweep(file);
-    return typeof row === "string" ? bytesOfBase64(row) : row;
+    const bytes = typeof row === "string" ? bytesOfBase64(row) : row;
+    // A file that the browser can no longer read is empty.
+    if (bytes?.length !== file.size) return undefined;
+    void this.sweep(file);
+    return bytes;
   }
 
   /** Stores a file. If the device is full, a claimed file displaces the whole cache. */
@@ -131,13 +136,30 @@ export class FileStore {
     const changes = operations.flatMap((one) => Object.values(one.changes));
     const unsent = new Set(changes.map((change) => Object(change).value?.sha256));
     let cachedBytes = 0;
-    const isNeeded = ({ claimedMicros, sha256, size, stored, uuid }: KeptFile): boolean => {
-      if (unsent.has(sha256) || (claimedMicros && claimedMicros > clock.wallMicros() - CLAIM_MICROS)) return true;
-      if (Object(visible.get(uuid)?.attributes[stored]).sha256 !== sha256) return false;
+    let holders: ReadonlyMap<unknown, Holder> | undefined;
+    const ifNeeded = (file: KeptFile): KeptFile | [] => {
+      const { claimedMicros, sha256, size, stored, uuid } = file;
+      if (unsent.has(sha256) || (claimedMicros && claimedMicros > clock.wallMicros() - CLAIM_MICROS)) return file;
+      const isHeld = Object(visible.get(uuid)?.attributes[stored]).sha256 === sha256;
+      // The index names only one entry, but another entry may have the same file.
+      if (!isHeld) holders ??= this.#holders();
+      const holder = isHeld ? file : holders?.get(sha256);
+      if (holder === undefined) return [];
       cachedBytes += size;
-      return cachedBytes <= cacheBytesMax;
+      return cachedBytes <= cacheBytesMax ? { ...file, ...holder } : [];
     };
-    return [...files].reverse().filter(isNeeded).reverse();
+    return [...files].reverse().flatMap(ifNeeded).reverse();
+  }
+
+  /** Returns one visible entry for each file, by hash. */
+  #holders(): Map<unknown, Holder> {
+    const { kinds, visible } = this.context;
+    const holders = new Map<unknown, Holder>();
+    for (const [kind, { attributes }] of kinds.byName)
+      for (const { rules, stored } of attributes.values())
+        for (const entry of rules.type === "file" ? visible.ofKind(kind) : [])
+          holders.set(Object(entry.attributes[stored]).sha256, { uuid: entry.uuid, stored });
+    return holders;
   }
 
   /** Atomically keeps only the files that `choose` returns. Starts again if another tab has written first. */
@@ -148,12 +170,13 @@ export class FileStore {
   ): Promise<void> {
     for (let isWritten = false; !isWritten; ) {
       const value = await readRow(store, INDEX);
-      const { files: listed = [], revision = 0 }: { files?: KeptFile[]; revision?: number } = JSON.parse(value ?? "{}");
+      const { files: listed, revision = 0 } =
+        (parseRow(value ?? '{"files":[]}') as Index) ?? (await rebuildIndex(store));
       const files = await choose(listed);
       if (files === undefined) return;
       const rows = new Map<string, unknown>(listed.map(({ sha256 }) => [sha256, undefined]));
       for (const { sha256 } of files) rows.delete(sha256);
-      if (added && files.includes(added.file))
+      if (added && files.some(({ sha256 }) => sha256 === added.file.sha256))
         rows.set(added.file.sha256, store.acceptsBytes ? added.bytes : base64Of(added.bytes));
       rows.set(INDEX, JSON.stringify({ revision: revision + 1, files }));
       isWritten = await store.write(rows as Map<string, string>, { key: INDEX, value }).catch(throwStorageError);
@@ -161,10 +184,25 @@ export class FileStore {
   }
 }
 
+type Holder = Pick<KeptFile, "stored" | "uuid">;
+
 interface NewFile {
   readonly file: KeptFile;
   readonly bytes: Uint8Array;
 }
+
+interface Index {
+  readonly files: readonly KeptFile[];
+  readonly revision?: number;
+}
+
+/** Lists the stored files after the index was lost. The next sweep finds their entries. */
+const rebuildIndex = async (store: ClientStore): Promise<Index> => {
+  const rows = [...(await store.read().catch(throwStorageError))].filter(([key]) => key !== INDEX);
+  const sizeOf = (row: string | Uint8Array): number =>
+    (typeof row === "string" ? bytesOfBase64(row) : row)?.length ?? 0;
+  return { files: rows.map(([sha256, row]) => ({ sha256, size: sizeOf(row), uuid: "" as Uuid, stored: "" })) };
+};
 
 const readRow = async (store: ClientStore, key: string): Promise<string | undefined> =>
   (await store.read([key]).catch(throwStorageError)).get(key);

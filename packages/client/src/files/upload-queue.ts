@@ -3,17 +3,11 @@ import { PlainMutex } from "@concordat/replica/portable/internal";
 import type { ClientPorts } from "../api/client.js";
 import { asClientError, type ClientError } from "../api/client-error.js";
 import type { FileAnswer } from "../api/file-messages.js";
-import { backoffMs, type SyncLoop } from "../exchange/sync-loop.js";
+import { backoffMs, HELD_POLL_MS, type SyncLoop } from "../exchange/sync-loop.js";
 import type { LocalState } from "../local/local-state.js";
-import {
-  type LocalTransaction,
-  REJECTED,
-  storedRejection,
-  UPLOAD,
-  type Upload,
-  uploadRow,
-} from "../local/stored-rows.js";
-import { type FileChange, fileChangeOf, operationOf } from "../write/file-change.js";
+import { REFUSALS, UPLOAD, type Upload, uploadRow } from "../local/stored-rows.js";
+import { fileChangeOf, writesSameFile } from "../write/file-change.js";
+import { createsEntry, precedes, type UploadOrder } from "../write/upload-order.js";
 import type { FileRoute } from "./file-route.js";
 import type { FileStore } from "./file-store.js";
 
@@ -23,24 +17,29 @@ const RETRY_MS_MAX = 120_000;
 /** How long a tab waits for another tab's upload. The largest upload times out at about the same time. */
 const PATIENCE_MS = 600_000;
 
+/** After this many attempts, a replaced file is no longer sent for the sake of the transactions that wait for it. */
+const ATTEMPTS_BEFORE_SKIPPING = 3;
+
 export interface UploadContext extends ClientPorts {
   readonly state: LocalState;
   readonly visible: MemoryEntries;
   readonly store: FileStore;
   readonly route: FileRoute;
   readonly loop: SyncLoop;
+  readonly order: UploadOrder;
   readonly closing: AbortSignal;
 }
 
-type RowUpdates = (readonly [string, unknown])[];
+type RowUpdates = Iterable<readonly [string, unknown]>;
 
-/** Sends the queued files one at a time, independently of the outbox, so that no transaction waits for a file. */
+/** Sends the queued files one at a time, alongside the outbox. `UploadOrder` decides which transactions wait. */
 export class UploadQueue {
   /** Why the last attempt has failed. */
   problem: ClientError | undefined;
   readonly #mutex = new PlainMutex();
   readonly #changed = new CommitSignal();
   #pausing = new AbortScope([]);
+  #sending: { readonly upload: Upload; readonly scope: AbortScope } | undefined;
 
   constructor(private readonly context: UploadContext) {
     const { loop, state } = context;
@@ -50,6 +49,8 @@ export class UploadQueue {
       if (state.uploads.length !== length) this.wake();
       ({ length } = state.uploads);
       if (length === 0) this.problem = undefined;
+      // Some tab has given up on the file that is being sent, so the connection is needed for other requests.
+      if (this.#sending && !this.#unsent(this.#sending.upload)) this.#sending.scope.abort();
       this.#changed.notify();
     });
     loop.problemChanged.listen(() => this.wake());
@@ -82,107 +83,138 @@ export class UploadQueue {
     this.#changed.notify();
   }
 
-  /** Resolves once all current uploads have been rejected, or are reflected in the cached entries. */
+  /** Implements `Client.sync`. Resolves once all current transactions and uploads are rejected or in the cache. */
   async flush(): Promise<void> {
     const { loop, state } = this.context;
-    const newestMicros = state.uploads.at(-1)?.madeMicros ?? 0;
-    while (state.uploads.some(({ madeMicros }) => madeMicros <= newestMicros))
-      await (this.#next() ? this.#sendNext() : loop.sync());
+    // The sync reports a failure to read the store.
+    await state.refresh().catch(() => undefined);
+    const waiting = () => [...state.uploads, ...state.pending()];
+    const newestMicros = waiting().reduce((newest, { madeMicros }) => Math.max(newest, madeMicros), -1);
+    await loop.sync();
+    // A confirmed upload can return to the queue during these syncs.
+    while (waiting().some(({ confirmed, madeMicros }) => confirmed || madeMicros <= newestMicros))
+      await (this.#next() ? this.#sendWhileSyncing() : loop.sync());
+  }
+
+  /** Without `autoSync`, nothing else would notice that a slow upload delays other transactions. */
+  async #sendWhileSyncing(): Promise<void> {
+    const { clock, closing, loop, order } = this.context;
+    const scope = new AbortScope([closing]);
+    const poll = async (): Promise<void> => {
+      while (!scope.signal.aborted) {
+        await clock.sleep(HELD_POLL_MS, scope.signal);
+        if (!scope.signal.aborted && order.firstHold()) await loop.sync().catch(() => undefined);
+      }
+    };
+    void poll();
+    await this.#sendNext().finally(() => scope.abort());
   }
 
   /**
    * Chooses among the uploads whose preceding transactions are settled. The upload with the fewest attempts comes first,
-   * so that a file that keeps failing does not block the others.
+   * so that a file that keeps failing does not block the others. Among those, a file that holds up the outbox comes first.
    */
   #next(): Upload | undefined {
-    const { state } = this.context;
+    const { order, state } = this.context;
     const { reached, uploads } = state;
     // The next request needs a token that covers the previous upload.
     if (uploads.length === 0 || reached.token === undefined || uploads.some(({ token }) => token)) return undefined;
     const pending = state.pending(reached.last);
-    const isDue = (upload: Upload): boolean => {
-      const change = fileChangeOf(upload);
-      const precedes = (one: LocalTransaction): boolean =>
-        one.madeMicros <= (upload.deletedMicros ?? upload.madeMicros) || createsEntryOf(one, change);
-      return !pending.some(precedes) && this.#uploadsOf(change)[0] === upload;
-    };
-    return [...uploads].sort((one, other) => (one.attempts ?? 0) - (other.attempts ?? 0)).find(isDue);
+    const isDue = (upload: Upload): boolean =>
+      !pending.some((one) => precedes(one, upload)) && uploads.find((one) => writesSameFile(one, upload)) === upload;
+    return [...new Set([...(order.firstHold()?.uploads ?? []), ...uploads])]
+      .sort((one, other) => (one.attempts ?? 0) - (other.attempts ?? 0))
+      .find(isDue);
   }
 
   #sendNext(): Promise<void> {
     const { closing, loop, state, store } = this.context;
     return this.#mutex.run(async () => {
       let release: (() => void) | undefined;
+      const scope = new AbortScope([]);
       try {
         release = await (await store.opened()).lock?.(PATIENCE_MS, closing);
         await state.refresh();
         const upload = this.#next();
-        if (upload) await this.#send(upload);
+        this.#sending = upload && { upload, scope };
+        if (upload) await this.#send(upload, scope.signal);
         this.problem = undefined;
       } catch (cause) {
-        this.problem = asClientError(cause);
-        throw this.problem;
+        this.problem = scope.signal.aborted ? undefined : asClientError(cause);
+        if (this.problem) throw this.problem;
       } finally {
+        this.#sending = undefined;
         release?.();
         loop.problemChanged.notify();
       }
     });
   }
 
-  async #send(upload: Upload): Promise<void> {
-    const { route, state, store, visible } = this.context;
+  async #send(upload: Upload, signal: AbortSignal): Promise<void> {
+    const { order, route, state, store, visible } = this.context;
     const change = fileChangeOf(upload);
-    const { seen, stored, uuid, value } = change;
+    const { stored, uuid, value } = change;
     if (!visible.get(uuid)) {
       if (upload.deletedMicros !== undefined && !state.head.isCleared) return this.#replace(upload, () => []);
-      if (state.rejections().some((one) => createsEntryOf(one, change)))
+      if (state.rejections().some((one) => createsEntry(one, uuid)))
         return this.#settle(upload, { rejected: { code: "entry_not_found" } });
     }
+    await this.#recordRefusal(false);
+    const confirmed = upload.confirmed?.token;
+    const options = { confirmed, signal, onRefusal: () => this.#recordRefusal(true) };
     // The response to an earlier attempt may have been lost. A browser also misses a refusal that arrives while it is
     // still sending, so ask without the body first.
-    const checked = upload.attempts ? await route.write(change, "check") : {};
+    const checked = upload.attempts || confirmed ? await route.write(change, "check", options) : {};
     if (checked.token || checked.rejected) return this.#settle(upload, checked);
-    if (this.#uploadsOf(change).length > 1) {
-      // The user has replaced the file before it arrived. The replacement is based on what this upload was based on.
-      const rebased = (next: Upload) =>
-        uploadRow({ ...next, operations: [operationOf({ ...fileChangeOf(next), seen })] });
-      return this.#replace(upload, () => this.#uploadsOf(change).slice(1, 2).map(rebased));
-    }
+    // An older server cannot tell a lost file from a file that somebody has removed.
+    if (confirmed && !checked.isLost) return this.#replace(upload, () => []);
     const bytes = value && (await store.read({ sha256: value.sha256, size: value.size, uuid, stored }));
-    if (value && !bytes) return this.#settle(upload, { rejected: { code: "file_lost" } });
-    const attempts = (upload.attempts ?? 0) + 1;
-    // Send the file even if the device is full, because the file is safer on the server.
-    await this.#replace(upload, (current) => [uploadRow({ ...current, attempts })]).catch((error: unknown) => {
-      if (asClientError(error).code !== "storage_full") throw error;
-    });
-    await this.#settle(upload, await route.write(change, bytes));
+    const [isLost, attempts] = [value && !bytes, upload.attempts ?? 0];
+    const replacement = order.replacementOf(upload);
+    // A transaction between two versions of a file may need the first version, if that version can be delivered.
+    const isNeeded = (next: Upload): boolean =>
+      !isLost &&
+      attempts < ATTEMPTS_BEFORE_SKIPPING &&
+      state.pending(state.reached.last).some((one) => precedes(one, next));
+    if (replacement && !isNeeded(replacement)) return this.#replace(upload, (current) => order.rowsOfRemoval(current));
+    if (isLost) return this.#settle(upload, { rejected: { code: "file_lost" } });
+    await this.#replace(upload, (current) => [uploadRow({ ...current, attempts: attempts + 1 })]).catch(unlessFull);
+    await this.#settle(upload, await route.write(change, bytes, options));
   }
 
   #settle(upload: Upload, { rejected, token }: FileAnswer): Promise<void> {
-    const { stored: concerns, uuid: entry } = fileChangeOf(upload);
     return this.#replace(upload, (current) => {
       if (!rejected) return [uploadRow({ ...current, token: token as string })];
       if (rejected.code === "entry_not_found" && current.deletedMicros !== undefined) return [];
-      return [[REJECTED + upload.nonce, storedRejection(upload, { ...rejected, entry, concerns })]];
+      return this.context.order.rowsOfRejection([current], rejected);
     });
+  }
+
+  /** Tells all tabs that a server has refused an upload temporarily, or that the next attempt has started. */
+  #recordRefusal(isCurrent: boolean): Promise<void> {
+    const { state } = this.context;
+    const rows = (): RowUpdates =>
+      isCurrent || state.refusals.isCurrent
+        ? [[REFUSALS, { count: state.refusals.count + Number(isCurrent), isCurrent }]]
+        : [];
+    return state.update(() => new Map(rows())).catch(unlessFull);
   }
 
   /** Replaces the row of an upload with other rows, unless another tab has settled that upload. */
-  #replace({ nonce }: Upload, rowsOf: (current: Upload) => RowUpdates): Promise<void> {
-    const { state } = this.context;
-    return state.update(() => {
-      const current = state.uploads.find((one) => one.nonce === nonce && !one.token);
-      return new Map(current && [[UPLOAD + nonce, undefined], ...rowsOf(current)]);
+  #replace(upload: Upload, rowsOf: (current: Upload) => RowUpdates): Promise<void> {
+    return this.context.state.update(() => {
+      const current = this.#unsent(upload);
+      return new Map(current && [[UPLOAD + upload.nonce, undefined], ...rowsOf(current)]);
     });
   }
 
-  /** Returns the uploads for the same attribute of the same entry, oldest first. */
-  #uploadsOf({ stored, uuid }: FileChange): Upload[] {
-    return this.context.state.uploads.filter(
-      (one) => one.operations[0]?.uuid === uuid && fileChangeOf(one).stored === stored,
-    );
+  /** Returns the current state of an upload that is still waiting to be confirmed. */
+  #unsent({ nonce }: Upload): Upload | undefined {
+    return this.context.state.uploads.find((one) => one.nonce === nonce && !one.token);
   }
 }
 
-const createsEntryOf = ({ operations }: LocalTransaction, change: FileChange): boolean =>
-  operations.some(({ op, uuid }) => op === "create" && uuid === change.uuid);
+/** A file is sent even if the device is full, because the file is safer on the server. */
+const unlessFull = (error: unknown): void => {
+  if (asClientError(error).code !== "storage_full") throw error;
+};

@@ -6,6 +6,13 @@ import type { ClientStore } from "../api/client-storage.js";
 /** A map from row keys to JSON-serializable values. `undefined` represents a missing row. */
 export type Rows = ReadonlyMap<string, unknown>;
 
+/** The contents of a store that has lost some values. */
+export interface Damage {
+  readonly readable: Rows;
+  /** The keys of the rows whose values are lost. */
+  readonly lost: readonly string[];
+}
+
 /**
  * The key of the row that every write updates with a compare-and-swap. Other tabs also use this row to find out which
  * rows they need to reload.
@@ -24,6 +31,9 @@ interface Revision {
 /** The size limit of the journal. A tab reloads all rows if it has missed writes that are no longer in the journal. */
 const JOURNAL_KEYS_MAX = 128;
 
+/** A store that is still damaged after this many repairs in a row is treated as broken. */
+const REPAIRS_MAX = 3;
+
 /**
  * An in-memory copy of all rows in a store that is shared with other tabs. Each update is computed from the in-memory
  * copy, and is recomputed if another tab has written first (optimistic concurrency). No tab ever waits for another.
@@ -34,11 +44,15 @@ export class SharedRows {
   #revision: string | undefined;
   #isClosed = false;
 
-  /** @param onChange receives the previous values of the rows that have changed. */
+  /**
+   * @param onChange receives the previous values of the rows that have changed.
+   * @param repair returns the row updates that replace or remove all lost rows.
+   */
   constructor(
     private readonly store: ClientStore,
     private readonly randomId: () => string,
     private readonly onChange: (former: Rows) => void,
+    private readonly repair: (damage: Damage) => Rows,
   ) {}
 
   get rows(): Rows {
@@ -80,15 +94,20 @@ export class SharedRows {
     const before = parseRevision(this.#revision);
     const journal = before ? [...before.journal, [before.id, [...rows.keys()]] as const] : [];
     while (journal.flatMap(([, keys]) => keys).length > JOURNAL_KEYS_MAX) journal.shift();
-    const revision = JSON.stringify({ id: this.randomId(), journal });
-    const texts = new Map<string, string | undefined>([...rows].map(([key, value]) => [key, JSON.stringify(value)]));
-    const expected = { key: REVISION, value: this.#revision };
-    if (!(await this.store.write(texts.set(REVISION, revision), expected).catch(throwStorageError))) return false;
-    this.#apply(rows, revision);
-    return true;
+    const revision = await this.#swap(rows, journal, this.#revision);
+    if (revision !== undefined) this.#apply(rows, revision);
+    return revision !== undefined;
   }
 
-  async #refresh(): Promise<void> {
+  /** Writes rows if the store has the revision `value`, and returns the new revision. */
+  async #swap(rows: Rows, journal: Revision["journal"], value: string | undefined): Promise<string | undefined> {
+    const revision = JSON.stringify({ id: this.randomId(), journal });
+    const texts = new Map<string, string | undefined>([...rows].map(([key, row]) => [key, JSON.stringify(row)]));
+    const written = this.store.write(texts.set(REVISION, revision), { key: REVISION, value });
+    return (await written.catch(throwStorageError)) ? revision : undefined;
+  }
+
+  async #refresh(repairs = 0): Promise<void> {
     const read = (keys?: readonly string[]) => this.store.read(keys).catch(throwStorageError);
     const own = parseRevision(this.#revision);
     const revision = own && (await read([REVISION])).get(REVISION);
@@ -100,8 +119,14 @@ export class SharedRows {
     // Another tab has written between the two reads, so the list of keys is incomplete.
     if (keys && found.get(REVISION) !== revision) return this.#refresh();
     const changed = keys ?? [...new Set([...this.#rows.keys(), ...found.keys()])].filter((key) => key !== REVISION);
-    const parsed = (text: string | undefined): unknown => (text === undefined ? undefined : JSON.parse(text));
-    this.#apply(new Map(changed.map((key) => [key, parsed(found.get(key))])), found.get(REVISION));
+    const { lost, readable } = parseRows(found);
+    if (lost.length === 0)
+      return this.#apply(new Map(changed.map((key) => [key, readable.get(key)])), found.get(REVISION));
+    if (repairs === REPAIRS_MAX) throwStorageError(new Error(`the row "${lost[0]}" cannot be read.`));
+    const all = keys ? await read() : found;
+    // Without a journal, every tab reads all rows again.
+    await this.#swap(this.repair(parseRows(all)), [], all.get(REVISION));
+    return this.#refresh(repairs + 1);
   }
 
   #apply(rows: Rows, revision: string | undefined): void {
@@ -115,7 +140,25 @@ export class SharedRows {
   }
 }
 
-const parseRevision = (text: string | undefined): Revision | undefined => (text ? JSON.parse(text) : undefined);
+/** Returns `undefined` for a row that is missing or lost. */
+export const parseRow = (text: string | undefined): unknown => {
+  try {
+    return text === undefined ? undefined : JSON.parse(text);
+  } catch {
+    return undefined;
+  }
+};
+
+const parseRevision = (text: string | undefined) => parseRow(text) as Revision | undefined;
+
+/** A lost revision needs no repair, because the next write replaces it. */
+const parseRows = (texts: ReadonlyMap<string, string>): Damage => {
+  const rows = [...texts].filter(([key]) => key !== REVISION).map(([key, text]) => [key, parseRow(text)] as const);
+  return {
+    readable: new Map(rows.filter(([, value]) => value !== undefined)),
+    lost: rows.filter(([, value]) => value === undefined).map(([key]) => key),
+  };
+};
 
 /** Converts an error from a storage adapter to a `ClientError`, and throws it. */
 export const throwStorageError = (cause: unknown): never => {

@@ -1,9 +1,10 @@
 import type { Operation } from "../api/messages.js";
-import type { LocalTransaction } from "../local/stored-rows.js";
+import { type LocalTransaction, type StoredRejection, UPLOAD } from "../local/stored-rows.js";
 
 /*
  * A transaction depends on an earlier transaction if it overwrites the same register or map key, has a condition on that
- * register, or uses an entry that the earlier transaction creates.
+ * register, or uses an entry that the earlier transaction creates. It also depends on the uploads that it has waited
+ * for.
  */
 
 /** Returns whether a transaction has anything but conditions. */
@@ -31,17 +32,18 @@ const providedBy = (operation: Operation): string[] => {
 };
 
 /** Divides transactions into groups that do not depend on each other, and keeps their order. */
-export const dependentGroups = <T extends LocalTransaction>(transactions: readonly T[]): [T, ...T[]][] => {
+export const dependentGroups = <T extends StoredRejection>(transactions: readonly T[]): [T, ...T[]][] => {
   const providers = new Map<unknown, number>();
   // This is a union-find structure, in which the root of a group is its oldest transaction.
   const parents = transactions.map((_, at) => at);
   const rootOf = (at: number): number => (parents[at] === at ? at : rootOf(parents[at] as number));
-  for (const [at, { operations }] of transactions.entries()) {
-    for (const needed of [...operations.flatMap(usedBy), ...operations.flatMap(overwrittenBy)]) {
+  for (const [at, { nonce, operations, waitedFor = [] }] of transactions.entries()) {
+    const awaited = waitedFor.map((upload) => UPLOAD + upload);
+    for (const needed of [...operations.flatMap(usedBy), ...operations.flatMap(overwrittenBy), ...awaited]) {
       const roots = [at, providers.get(needed) ?? at].map(rootOf);
       parents[Math.max(...roots)] = Math.min(...roots);
     }
-    for (const provided of operations.flatMap(providedBy)) providers.set(provided, at);
+    for (const provided of [...operations.flatMap(providedBy), UPLOAD + nonce]) providers.set(provided, at);
   }
   const groups = transactions.map((): T[] => []);
   for (const [at, one] of transactions.entries()) groups[rootOf(at)]?.push(one);

@@ -1,7 +1,7 @@
 import type { EntryKinds, Uuid } from "@concordat/replica/portable";
 import type { FileDescriptor } from "@concordat/replica/portable/internal";
 import type { Operation } from "../api/messages.js";
-import type { Upload } from "../local/stored-rows.js";
+import type { LocalTransaction } from "../local/stored-rows.js";
 import { hasWrites } from "./dependencies.js";
 
 /** A write to a file attribute. */
@@ -14,6 +14,8 @@ export interface FileChange {
   readonly seen?: FileDescriptor | undefined;
 }
 
+type Written = Pick<LocalTransaction, "operations">;
+
 export const operationOf = ({ kind, seen, stored, uuid, value }: FileChange): Operation => ({
   op: "modify",
   kind,
@@ -21,11 +23,17 @@ export const operationOf = ({ kind, seen, stored, uuid, value }: FileChange): Op
   changes: { [stored]: { merge: "register", value, seen } },
 });
 
-export const fileChangeOf = ({ operations }: Upload): FileChange => {
+export const fileChangeOf = ({ operations }: Written): FileChange => {
   const { changes, kind, uuid } = operations[0] as Operation;
   const [stored] = Object.keys(changes) as [string];
   return { ...(changes[stored] as unknown as Pick<FileChange, "seen" | "value">), kind, uuid, stored };
 };
+
+/** Returns whether `one` writes the attribute of `upload`. Only another upload can do that. */
+export const writesSameFile = (one: Written, upload: Written): boolean =>
+  one.operations.some(
+    ({ changes, uuid }) => uuid === upload.operations[0]?.uuid && Object.hasOwn(changes, fileChangeOf(upload).stored),
+  );
 
 /** A transaction or an upload that a retry queues. */
 export interface RetryStep {

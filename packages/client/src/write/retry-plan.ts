@@ -11,7 +11,7 @@ interface PlannedOperation extends Operation {
   readonly changes: Record<string, ValueChange>;
 }
 
-/** Maps an operation to its transaction, if that transaction has a precondition that the operation must not escape. */
+/** Maps an operation to its transaction, if that transaction has a condition or must follow an upload. */
 type Guards = ReadonlyMap<Operation, readonly Operation[]>;
 
 /**
@@ -30,7 +30,7 @@ export const retryPlan = (
   const planned = (operations: readonly Operation[]): PlannedOperation[] =>
     operations.filter(({ uuid }) => !abandoned.has(uuid)).map((one) => ({ ...one, changes: { ...one.changes } }));
   const transactions = group.map(({ operations }) => planned(operations));
-  const guarded = transactions.filter((one) => one.some(({ isCondition }) => isCondition));
+  const guarded = transactions.filter((one, at) => group[at]?.waitedFor || one.some(({ isCondition }) => isCondition));
   const guards: Guards = new Map(guarded.flatMap((own) => own.map((one) => [one, own])));
 
   // An amendment that needs nothing from the group comes first. It may create a parent, or free a unique value.
@@ -62,7 +62,7 @@ export const retryPlan = (
 
 /**
  * Moves the changes to an attribute into the first write to its entry. They stay in place if they refer to a later
- * entry, or if they would pass a condition.
+ * entry, or if they would pass a condition or an upload.
  */
 const writeFinalValueFirst = (all: readonly PlannedOperation[], guards: Guards, uuid: Uuid, name: string): void => {
   const first = all.find((one) => one.uuid === uuid && !one.isCondition);

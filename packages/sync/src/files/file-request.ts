@@ -9,6 +9,8 @@ export interface FileRequest {
   readonly stored: string;
   readonly user: string | undefined;
   readonly token: string | undefined;
+  /** The token with which a node has confirmed this write before. */
+  readonly confirmed: string | undefined;
   /** The file that a `PUT` writes. */
   readonly written: { readonly name: string; readonly type: string; readonly sha256: string | undefined } | undefined;
   /** Whether the request only asks what the write would do. It then has no body. */
@@ -24,6 +26,7 @@ export const parseFileRequest = ({ headers, method, url }: Request): FileRequest
   if (!["GET", "HEAD", "PUT", "DELETE"].includes(method)) return undefined;
   const {
     check,
+    confirmed,
     entry: uuid = "",
     file,
     name = "",
@@ -37,7 +40,7 @@ export const parseFileRequest = ({ headers, method, url }: Request): FileRequest
   if (Math.max(name.length, type.length) > FILE_LABEL_LENGTH_MAX)
     throw invalidFileRequest(`The name and the type must not exceed ${FILE_LABEL_LENGTH_MAX} characters.`);
   const written = method === "PUT" ? { name, type, sha256 } : undefined;
-  return { entry, stored: file, user, token, written, isCheck: check !== undefined };
+  return { entry, stored: file, user, token, confirmed, written, isCheck: check !== undefined };
 };
 
 export const invalidFileRequest = (problem: string): SyncProblem =>

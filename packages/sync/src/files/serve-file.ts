@@ -1,6 +1,6 @@
 import type { FileAnswer } from "@concordat/client/internal";
 import type { RejectionCode } from "@concordat/client/protocol";
-import { actingAs, type Clock, type Entry } from "@concordat/replica";
+import { actingAs, type ChangeId, type Clock, type Entry } from "@concordat/replica";
 import {
   type AbortScope,
   acceptedOf,
@@ -10,6 +10,7 @@ import {
   kindNamed,
 } from "@concordat/replica/portable";
 import { FILE_BYTES_MAX, type StoredFile } from "@concordat/replica/portable/internal";
+import { tokenOfChange, wasRolledBack } from "@concordat/replica/sync";
 import { streamOf } from "../parts/encode-response.js";
 import { CHUNK_BYTES } from "../parts/entry-texts.js";
 import { descriptorOf } from "../request/delivered-values.js";
@@ -21,6 +22,7 @@ import { hashedUuid } from "../write/hashed-uuid.js";
 import { CheckFailure, Rejection, rejectionOf } from "../write/rejection.js";
 import type { ReportRejection } from "../write/rejection-reporter.js";
 import { coversToken, expectReplicated, type WaitContext } from "../write/replication-waits.js";
+import { hasMark } from "../write/token-marks.js";
 import { type FileRequest, invalidFileRequest } from "./file-request.js";
 import { fileResponse } from "./file-response.js";
 
@@ -43,6 +45,7 @@ export interface FileContext extends WaitContext {
   /** Counts a file of this size against the memory limits, or throws. */
   readonly reserve: (bytes: number) => void;
   readonly reportRejection: ReportRejection;
+  readonly onError: (error: unknown) => void;
 }
 
 /** Reads, writes or deletes the file in one attribute of an entry, within the user's rights to that entry. */
@@ -58,6 +61,11 @@ export const serveFile = async (context: FileContext, asked: FileRequest, known:
     if (isRead) return await sendFile(context, asked, rights);
     return answer(await writeFile(context, asked, rights), 200);
   } catch (error) {
+    if (!isRead && Object(error).name === "StorageError") {
+      context.onError(error);
+      // With this status, the client keeps the upload queued for as long as the disk is full or failing.
+      throw new SyncProblem("server_busy", "The server cannot store the file at the moment. Try again later.");
+    }
     if (!(error instanceof Rejection)) throw error instanceof CheckFailure ? error.cause : error;
     const [{ code, reason }, { entry, stored: attribute, written }, { user }] = [error, asked, rights];
     const id = hashedUuid("rejection", user, entry, attribute, written?.sha256 ?? "");
@@ -69,6 +77,8 @@ export const serveFile = async (context: FileContext, asked: FileRequest, known:
 /** Waits for the writes that the client has seen on other nodes. Returns the user's current rights if it had to wait. */
 const waitForToken = async (context: FileContext, { token }: FileRequest): Promise<UserRights | undefined> => {
   if (!token || (await coversToken(context, token, 0))) return undefined;
+  // A sync request has already waited in vain, and the client is resending what this node lacks.
+  if (hasMark(token, "waited", context.replica)) return undefined;
   if (await coversToken(context, token, context.replicationTimeoutMs)) return context.authorize();
   throw new SyncProblem("server_busy", "This node does not have the client's latest changes yet. Try again later.");
 };
@@ -92,14 +102,18 @@ function* slicesOf(bytes: Uint8Array): Generator<Uint8Array> {
 
 const writeFile = async (context: FileContext, asked: FileRequest, rights: UserRights): Promise<FileAnswer> => {
   const { replica, request } = context;
+  // Somebody may have replaced or removed the file since this node received it.
+  if (asked.confirmed && (await coversToken(context, asked.confirmed, 0))) return { token: asked.confirmed };
   // The entry is not kept in a variable, because its file would stay in memory during the upload.
   const isDue = await replica
     .get(asked.entry)
     .then((entry) => checkWrite(findFile(entry, asked, rights), asked, rights, request));
-  if (isDue && asked.isCheck) return {};
-  if (isDue) await commitFile(context, asked, asked.written && (await receiveFile(context, asked.written)));
+  if (isDue && asked.isCheck) return asked.confirmed ? { isLost: true } : {};
+  const change =
+    isDue && (await commitFile(context, asked, asked.written && (await receiveFile(context, asked.written))));
   if (context.waitForReplication) await expectReplicated(context);
-  return { token: replica.token() };
+  // A token for this change alone later shows whether another node has received the upload.
+  return { token: change ? tokenOfChange(change) : replica.token() };
 };
 
 const receiveFile = async (
@@ -115,18 +129,24 @@ const receiveFile = async (
 };
 
 /** Checks the write again, because the rights and the entry may have changed during the upload, and commits it. */
-const commitFile = async (context: FileContext, asked: FileRequest, file: StoredFile | undefined): Promise<void> => {
+const commitFile = async (
+  context: FileContext,
+  asked: FileRequest,
+  file: StoredFile | undefined,
+): Promise<ChangeId | undefined> => {
   const written = file && descriptorOf(file);
   if (asked.written?.sha256 !== undefined && asked.written.sha256 !== written?.sha256)
     throw invalidFileRequest("The body does not have the declared hash. Check that no proxy or middleware changes it.");
   const rights = await context.authorize();
   try {
-    await actingAs(context.replica, `user ${rights.user}`).transact(async (transaction) => {
+    const { changeId } = await actingAs(context.replica, `user ${rights.user}`).transact(async (transaction) => {
       const found = findFile(await transaction.get(asked.entry), asked, rights);
       if (!checkWrite(found, { written }, rights, context.request)) return;
+      if (asked.confirmed && (await wasRolledBack(transaction, asked.confirmed))) throw new Rejection("rolled_back");
       await writesOf(transaction, found.kind).modify(asked.entry, { [found.attribute.name]: file });
       await expectAllowed({ rights, transaction }, { before: found.entry, after: await transaction.get(asked.entry) });
     });
+    return changeId;
   } catch (error) {
     throw rejectionOf(error) ?? error;
   }

@@ -261,7 +261,7 @@ describe("allows", () => {
   });
 });
 
-describe.for(["262a7a6", "bc1cb67"])("the release %s", (release) => {
+describe.for(["262a7a6", "bc1cb67", "d8bd058"])("the release %s", (release) => {
   test("enforces a condition as a server, and accepts a deletion", async () => {
     const { world, id, device, db } = await setUp();
     const node = await world.addNode({ library: await loadReleasedLibrary(release) });

@@ -2,7 +2,7 @@ import type { ClientOptions } from "@concordat/client";
 import { defineKinds, type KindReplica, type Uuid } from "@concordat/replica";
 import { onTestFinished } from "vitest";
 import { KINDS } from "./board-kinds.js";
-import { Device, SyncWorld, type TestNode, type WorldOptions } from "./sync-world.js";
+import { Device, type Library, SyncWorld, type TestNode, type WorldOptions } from "./sync-world.js";
 
 /** The task board, with a photo in each comment. */
 const kinds = defineKinds({ ...KINDS, comment: { ...KINDS.comment, photo: { type: "file", stored: "image" } } });
@@ -22,7 +22,7 @@ class Camera extends Device {
   /** Handles a file request. `deliver` passes the request to the device's node. */
   intercept = (deliver: () => Promise<Response>, _method: string): Promise<Response> => deliver();
 
-  open(options: Partial<ClientOptions<typeof kinds>> = {}) {
+  open(options: Partial<ClientOptions<typeof kinds>> = {}, library?: Library) {
     const fetch: Device["fetch"] = async (url, init) => {
       if (init.method === "POST") return this.fetch(url, init);
       const request = new Request(url, { ...init, headers: { ...init.headers, "x-session": this.session } });
@@ -30,7 +30,7 @@ class Camera extends Device {
       this.requests.push(method);
       return this.intercept(() => this.node?.handle(request) ?? Promise.reject(new TypeError("offline")), method);
     };
-    return this.openTab({ kinds, fetch, ...options });
+    return this.openTab({ kinds, fetch, ...options }, library);
   }
 
   openStore(prefix = "concordat files") {
