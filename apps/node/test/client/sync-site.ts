@@ -7,7 +7,7 @@ import type { Client, ClientStatus, Uuid } from "@concordat/client";
 import { channelPair } from "@concordat/protocol";
 import { defineKinds, type KindReplica, openReplica } from "@concordat/replica";
 import { memoryStorage } from "@concordat/storage";
-import { createSync } from "@concordat/sync";
+import { createSync, type Rights } from "@concordat/sync";
 import { type HttpBindings, serve } from "@hono/node-server";
 import { expect } from "vitest";
 import { bundleForm } from "./form-page.js";
@@ -131,8 +131,11 @@ export class SyncSite {
       rightsOf: ({ url }) => {
         const user = this.lines.get(new URL(url).pathname)?.session ?? "";
         const areas = this.areas.get(user);
-        return areas && { user, reads: areas, writes: areas, kinds: ["task", "comment"] };
+        const allows: Rights<typeof kinds>["allows"] = ({ before }) =>
+          Object(before?.attributes).status !== "submitted";
+        return areas && { user, reads: areas, writes: areas, kinds: ["task", "comment"], allows };
       },
+      onRejection: () => undefined,
     });
     return { db, sync };
   }

@@ -1,6 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
 import { connect } from "node:tls";
+import type { Uuid } from "@concordat/client";
 import { createIdentity, saveIdentity } from "@concordat/identity";
 import { expect, it } from "vitest";
 import { signingKey } from "../../../../scripts/testing/test-issuer.js";
@@ -83,7 +84,7 @@ it("refusals are counted by reason, and no part of a token is logged", async () 
 
 it("a rejected write is logged without its values, and deleted_references keeps a sale", async () => {
   const { metrics, node, openTablet, outcomeOf } = await serving();
-  const product = await node.put({ kind: "product", area: "all" });
+  const product = (await node.put({ kind: "product", area: "all" })) as Uuid;
   await expect.poll(outcomeOf).toBe("ok");
   const tablet = await openTablet();
   await tablet.kinds.sale.create({ area: "shop-7", title: "a private value", product });
