@@ -5,7 +5,7 @@ import { COMMAND_GROUPS } from "./command-list.js";
 export const PROGRAM_DESCRIPTION = "Run and operate a node of Concordat, a multi-writer replicated database.";
 
 /** The minimum width of the name column, so that the groups with short names line up with each other. */
-const NAME_COLUMNS_MIN = 14;
+const NAME_COLUMNS_MIN = 18;
 
 /** Returns the text of `concordat --help`. */
 export const programHelp = (): string => {

@@ -8,6 +8,17 @@ import { runCommand, startCommand } from "../testing/command.js";
 import { eventually } from "../testing/eventually.js";
 import { createNode, createPair, createSyncedPair } from "../testing/nodes.js";
 
+it("accepts Kanidm's name for the option that selects the configuration", async () => {
+  const { directory } = await createNode();
+  await writeFile(join(directory, "other.toml"), "db_path = 7\n");
+  expect((await runCommand(["configtest"], { cwd: directory })).exitCode).toBe(0);
+  for (const option of [["--config-path", "other.toml"], ["--config-path=other.toml"]])
+    expect(await runCommand(["configtest", ...option], { cwd: directory })).toMatchObject({
+      exitCode: 78,
+      stderr: expect.stringContaining("other.toml"),
+    });
+});
+
 describe("configtest rejects configurations that the server would reject", () => {
   it("rejects a socket path that is a directory, and a database path that is a file", async () => {
     const node = await createNode();

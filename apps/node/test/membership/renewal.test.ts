@@ -147,6 +147,7 @@ it("both nodes report the problem if a partner has missed or rejected a certific
 
   // Pin the certificate manually, as the remedy says.
   const certificate = await a.certificate();
+  expect(answer.stdout).toBe(`certificate: "${certificate}"\n`);
   await b.editConfig((text) => text.replace(/^partner_cert = ".*"/m, `partner_cert = "${certificate}"`));
   expect((await b.run("reload")).exitCode).toBe(0);
   await inSync(a, b);
@@ -156,6 +157,9 @@ it("both nodes report the problem if a partner has missed or rejected a certific
   const made = await a.json<Answer>("renew-replication-certificate");
   expect(made.renewal?.waitingFor).toEqual([b.origin]);
   expect(await a.certificate()).toBe(certificate);
+  const pending = await a.run("renew-replication-certificate");
+  const { successor } = await a.json<{ successor: string }>("show-replication-certificate");
+  expect(pending.stdout).toBe(`certificate: "${successor}"\n`);
   const now = await a.json<Answer>("renew-replication-certificate", "--now");
   expect(now.renewal).toBeUndefined();
   expect(await a.certificate()).toBe(now.certificate);

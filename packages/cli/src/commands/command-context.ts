@@ -55,8 +55,11 @@ export const defineCommand = <Values extends unknown[], Options extends OptionVa
   );
   // An empty value is treated as unset, as it is for the other CONCORDAT_ variables.
   if (process.env.CONCORDAT_CONFIG !== "") config.env("CONCORDAT_CONFIG");
+  // This is Kanidm's name for the option.
+  command.on("option:config-path", (file: string) => command.setOptionValueWithSource("config", file, "cli"));
   command
     .addOption(config.default("server.toml"))
+    .addOption(command.createOption("--config-path <file>").hideHelp())
     .option("--json", "Print data as JSON, and errors as one line of JSON.")
     .addHelpText("after", exampleHelp(example))
     .showHelpAfterError(`Run \`${typedName(command)} --help\` to see its arguments and options.`)

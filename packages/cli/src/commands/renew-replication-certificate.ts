@@ -27,10 +27,10 @@ export const addRenewCertificate = (program: Command): void => {
     const running = await withMembers(context, (daemon) => renew(daemon, now)).catch((error: unknown) => {
       if (!isNotRunning(error)) throw error;
     });
-    if (running) return { json: [running], says: sentences(running, true) };
+    if (running) return { json: [running], lines: certificateLines(running), says: sentences(running, true) };
     const { renewStopped } = await import("@concordat/daemon/certificates");
     const answer = await renewStopped(await context.loadConfig(), now);
-    return { json: [answer], says: sentences(answer, false) };
+    return { json: [answer], lines: certificateLines(answer), says: sentences(answer, false) };
   });
 };
 
@@ -42,6 +42,12 @@ const renew = async (daemon: DaemonClient, now: boolean): Promise<RenewalAnswer>
     answer = await daemon.json<RenewalAnswer>({ method: "GET", path: PATH });
   }
   return answer;
+};
+
+/** Returns the new certificate in Kanidm's format. An older daemon does not send it until the node has switched. */
+const certificateLines = ({ certificate, renewal, successor }: RenewalAnswer): string[] => {
+  const renewed = renewal === undefined ? certificate : successor;
+  return renewed === undefined ? [] : [`certificate: "${renewed}"`];
 };
 
 const sentences = ({ fingerprintSha256, renewal }: RenewalAnswer, isRunning: boolean): string[] => {

@@ -9,12 +9,15 @@ export interface RenewalAnswer {
   readonly fingerprintSha256: string;
   /** The renewal in progress. It is absent once the node has switched to the new certificate. */
   readonly renewal?: RenewalJson;
+  /** The new certificate of the renewal in progress. */
+  readonly successor?: string;
 }
 
 export const renewalAnswer = (certificates: NodeCertificates): RenewalAnswer => {
   const { base64, fingerprintSha256 } = certificates.identity.certificate;
   const renewal = renewalJson(certificates);
-  return { certificate: base64, fingerprintSha256, ...(renewal && { renewal }) };
+  const successor = certificates.renewal.progress?.successor.base64;
+  return { certificate: base64, fingerprintSha256, ...(renewal && { renewal }), ...(successor && { successor }) };
 };
 
 /** Describes the renewal in progress, or returns `undefined` if no renewal is running. */
