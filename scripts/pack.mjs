@@ -8,8 +8,8 @@ import { mkdirSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { install, node } from "./lib/build.mjs";
-import { npm } from "./lib/npm.mjs";
 import { pnpm } from "./lib/pnpm.mjs";
+import { packConcordat } from "./lib/staged-package.mjs";
 import { withDependencies, workspacePackages } from "./lib/workspace.mjs";
 
 const { values, positionals } = parseArgs({
@@ -35,13 +35,6 @@ const filters = names.map((name) => `--filter=${name}`);
 
 const tarballOf = (name) => `${name.slice(1).replace("/", "-")}-${packages.get(name).manifest.version}.tgz`;
 
-const packConcordat = () => {
-  const args = ["pack", "--silent", "--ignore-scripts", "--pack-destination", directory];
-  const { status, stdout } = npm(args, ["ignore", "pipe", "inherit"]);
-  if (status !== 0) process.exit(status ?? 1);
-  return stdout.trim();
-};
-
 const build = () => {
   if (values["only-concordat"]) {
     install(["{.}"]);
@@ -55,5 +48,7 @@ const build = () => {
 mkdirSync(directory, { recursive: true });
 if (!values.built) build();
 if (!values["only-concordat"]) pnpm(...filters, "pack", "--pack-destination", directory);
-const tarballs = (requested.length > 0 ? names.map(tarballOf) : [packConcordat()]).map((file) => join(directory, file));
+const tarballs = (requested.length > 0 ? names.map(tarballOf) : [packConcordat(directory)]).map((file) =>
+  join(directory, file),
+);
 process.stdout.write(`\nnpm install ${tarballs.map((path) => (/\s/.test(path) ? `"${path}"` : path)).join(" ")}\n`);

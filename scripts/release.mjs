@@ -1,7 +1,8 @@
 // Versions, builds and publishes every package that has changed, including `concordat`.
 //
-//     npm run release [-- --registry URL] [--trust OWNER/REPOSITORY]
+//     npm run release [-- --registry URL] [--trust OWNER/REPOSITORY] [--no-publish]
 //
+// With `--no-publish`, the script ends once it has committed and tagged the new versions.
 // With `--trust`, the workflow of that GitHub repository is allowed to publish the packages that this release creates.
 // The script is safe to rerun after a failure, because it publishes only the versions that the registry lacks.
 import { execFileSync } from "node:child_process";
@@ -12,17 +13,21 @@ import { parseArgs } from "node:util";
 import { install } from "./lib/build.mjs";
 import { npm } from "./lib/npm.mjs";
 import { pnpm } from "./lib/pnpm.mjs";
+import { stagePackage } from "./lib/staged-package.mjs";
 import { isPublished, newPackages, planTrust, trustWorkflow } from "./lib/trusted-publishing.mjs";
 import { addBundleToChangesets, copyBundleVersion, pendingChangesets, useRegistryInReadmes } from "./lib/versions.mjs";
 import { workspacePackages } from "./lib/workspace.mjs";
 
 const root = fileURLToPath(new URL("..", import.meta.url));
-const { registry, trust } = parseArgs({ options: { registry: { type: "string" }, trust: { type: "string" } } }).values;
+const { values: options } = parseArgs({
+  options: { registry: { type: "string" }, trust: { type: "string" }, "no-publish": { type: "boolean" } },
+});
+const { registry, trust } = options;
 
 const { GITHUB_ACTIONS: inWorkflow, GITHUB_SERVER_URL: server, GITHUB_REPOSITORY: repositoryName } = process.env;
 
 const git = (...args) => execFileSync("git", args, { cwd: root, encoding: "utf8" }).trim();
-const build = (...options) => pnpm("exec", "turbo", "run", "build", "--output-logs=errors-only", ...options);
+const build = (...args) => pnpm("exec", "turbo", "run", "build", "--output-logs=errors-only", ...args);
 const rootVersion = () => JSON.parse(readFileSync(join(root, "package.json"), "utf8")).version;
 
 const fail = (message) => {
@@ -40,6 +45,12 @@ const commitVersions = () => {
   pnpm("exec", "biome", "format", "--write", "package.json", ...manifestFiles());
   git("add", "--all");
   git("commit", "--quiet", "--message", `release: version the packages (concordat ${rootVersion()})`);
+};
+
+/** Tags the last commit with the version of `concordat`, unless that version already has a tag. */
+const tagRelease = () => {
+  const tag = `concordat@${rootVersion()}`;
+  if (git("tag", "--list", tag) === "") git("tag", "--annotate", "--message", tag, tag);
 };
 
 /**
@@ -83,9 +94,10 @@ const publishConcordat = () => {
   if (isPublished(release)) return process.stdout.write(`${release} is already published.\n`);
   // npm requires an explicit `--access` option to publish a new package with provenance, even if the package is
   // unscoped.
-  if (npm(["publish", "--access=public", "--ignore-scripts", "--loglevel=warn"], "inherit").status !== 0)
+  if (
+    npm(["publish", stagePackage(), "--access=public", "--ignore-scripts", "--loglevel=warn"], "inherit").status !== 0
+  )
     fail(`Publishing ${release} failed. Fix the error above, and run npm run release again.`);
-  git("tag", "--force", "--annotate", "--message", release, release);
 };
 
 /**
@@ -112,8 +124,10 @@ if (trust !== undefined && !/^[\w.-]+\/[\w.-]+$/.test(trust))
 install();
 if (registry) process.env.npm_config_registry = registry;
 if (inWorkflow === "true") expectNoNewPackages();
-commitReadmes();
+if (!options["no-publish"]) commitReadmes();
 if (pendingChangesets().length > 0) commitVersions();
+tagRelease();
+if (options["no-publish"]) process.exit(0);
 build("--filter=./packages/*");
 // The bundle embeds the commit hash, which the build cache does not track.
 build("--filter=@concordat/concordat", "--filter=@concordat/node", "--only", "--force");

@@ -11,7 +11,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { buildAll, install as installWorkspace } from "./lib/build.mjs";
-import { npm } from "./lib/npm.mjs";
+import { packConcordat } from "./lib/staged-package.mjs";
 import { testBun } from "./platforms/bun.mjs";
 import { testReactNative } from "./platforms/react-native.mjs";
 import { install, nativeRuntime } from "./platforms/runtime.mjs";
@@ -33,9 +33,7 @@ if (!values.built) {
 
 const directory = mkdtempSync(join(tmpdir(), "concordat-platforms-"));
 try {
-  const packed = npm(["pack", "--silent", "--ignore-scripts", "--pack-destination", directory]);
-  if (packed.status !== 0) throw new Error(`npm pack failed:\n${packed.stderr}`);
-  const tarball = join(directory, packed.stdout.trim());
+  const tarball = join(directory, packConcordat(directory));
   await install(join(directory, "linux"), tarball);
   const linux = nativeRuntime(join(directory, "linux"));
   for (const name of positionals.length > 0 ? positionals : DEFAULT_PARTS) {

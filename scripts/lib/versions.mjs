@@ -50,8 +50,11 @@ export const copyBundleVersion = () => {
     .replace(/^(- Updated dependencies| *- @concordat\/[\w-]+@\d).*\n?/gm, "")
     .replace(/### Patch Changes\s*$/, "")
     .trim();
+  const heading = `## ${version}\n\nReleased on ${new Date().toISOString().slice(0, 10)}.`;
   edit("CHANGELOG.md", (text) =>
-    UNRELEASED.test(text) ? text.replace(UNRELEASED, `## ${version}`) : text.replace(/^## /m, () => `${entry}\n\n## `),
+    UNRELEASED.test(text)
+      ? text.replace(UNRELEASED, heading)
+      : text.replace(/^## /m, () => `${entry.replace(/^## .*/, heading)}\n\n## `),
   );
   rmSync(join(root, changelog));
 

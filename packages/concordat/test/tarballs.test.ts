@@ -15,6 +15,12 @@ it("packs every package that is not private", () => {
   expect(packages.length).toBeGreaterThan(7);
 });
 
+it("the manifest of concordat has keywords, and nothing that only a clone needs", () => {
+  const { manifest } = packages.find(({ name }) => name === "concordat") ?? {};
+  expect(manifest).toMatchObject({ keywords: expect.arrayContaining(["database", "crdt"]) });
+  for (const field of ["scripts", "devDependencies"]) expect(manifest).not.toHaveProperty(field);
+});
+
 describe.each(packages)("$name", ({ manifest, files, tarball }) => {
   it("the package manifest has the required metadata and consistent dependencies", () => {
     expect(manifest).toMatchObject({
