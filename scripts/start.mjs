@@ -4,7 +4,7 @@ import { fileURLToPath } from "node:url";
 import { install, node } from "./lib/build.mjs";
 import { pnpm } from "./lib/pnpm.mjs";
 
-const DEMO = "@concordat/example-two-nodes";
+const DEMO = "@concordat/example-demo";
 
 process.stdout.write("Installing the dependencies of the demo\n");
 install(["{.}", DEMO]);

@@ -54,6 +54,7 @@ export const SITE_PAGES = [
   { ...pageAt(join(ROOT, "README.md"), "Getting started"), title: "What is Concordat?" },
   ...contentsOf("docs"),
   ...contentsOf("docs/internals"),
+  pageAt(join(ROOT, "examples/README.md"), "Examples"),
   ...readmesIn("examples", "Examples"),
   ...readmesIn("packages", "Packages"),
   ...readmesIn("apps", "Packages"),

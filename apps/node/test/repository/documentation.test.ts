@@ -10,7 +10,9 @@ const docs = new URL("../../../../docs/", import.meta.url);
 const files = REPOSITORY_FILES.filter((file) => /^docs\/.*\.md$/.test(file)).map((file) => file.slice("docs/".length));
 /** The pages outside docs/, with paths relative to docs/. */
 const readmes = [
-  ...["README.md", "ARCHITECTURE.md", "CONTRIBUTING.md", "SECURITY.md"].map((name) => `../${name}`),
+  ...["README.md", "ARCHITECTURE.md", "CONTRIBUTING.md", "SECURITY.md", "examples/README.md"].map(
+    (name) => `../${name}`,
+  ),
   ...(
     await Promise.all(
       ["packages", "apps", "examples"].map(async (folder) =>
@@ -42,6 +44,11 @@ it("the tables of contents list every page", () => {
     textOf("internals/README.md").includes(`](${name.replace(/^internals\//, "")})`);
   // The other pages directly in docs/ exist only to redirect the links that released versions print.
   expect(files.filter((name) => name.includes("/") && !isListed(name))).toEqual([]);
+});
+
+it("the index of the examples lists every example", () => {
+  const examples = new Set(REPOSITORY_FILES.flatMap((file) => /^examples\/([^/]+)\//.exec(file)?.[1] ?? []));
+  expect([...examples].filter((name) => !textOf("../examples/README.md").includes(`](${name}`))).toEqual([]);
 });
 
 it.each([

@@ -1,5 +1,5 @@
-// Usage: node version-1.mjs NAME PAGE-PORT REPLICATION-PORT [TOKEN]
-// A point-of-sale till. Each till stores all of the shop's data, and keeps selling while it is offline.
+// Usage: node till-version-2.mjs NAME PAGE-PORT REPLICATION-PORT [TOKEN]
+// Adds VAT and payment methods. It opens the data of version 1, and replicates with tills that still run version 1.
 // @ts-check
 import { createServer } from "node:http";
 import { json } from "node:stream/consumers";
@@ -10,14 +10,16 @@ const [name = "a", pagePort = "8080", replicationPort = "8444", token] = process
 const kinds = defineKinds({
   product: {
     sku: { type: "string", required: true, unique: true },
-    title: { type: "string", required: true, ordered: true },
+    name: { type: "string", required: true, ordered: true, stored: "title" }, // renamed
     price: { type: "integer", required: true }, // in cents
     stock: { merge: "counter" },
+    vat: { type: "number", required: true, default: 0.19 }, // the default also applies to products from version 1
   },
   order: {
     number: { type: "string", required: true, unique: true },
     product: { reference: "product", required: true },
     quantity: { type: "integer", required: true },
+    payment: { type: "string", required: true, default: "cash", index: true },
     placedAt: { type: "date", required: true, ordered: true },
   },
 });
@@ -27,12 +29,12 @@ const origin = `repl://127.0.0.1:${replicationPort}`;
 const { members } = await serve(shop, { directory: `data/${name}`, memberFile: `members/${name}`, origin });
 if (token) await members.join(token);
 
-const sell = (/** @type {{ number: string, sku: string, quantity: number }} */ { number, sku, quantity }) =>
+const sell = (/** @type {{ number: string, sku: string, quantity: number, payment?: string }} */ { sku, ...given }) =>
   shop.transact(async ({ kinds: { order, product } }) => {
     const found = await product.first({ where: { sku } });
-    if (!found || (found.attributes.stock ?? 0) < quantity) throw new Error(`${sku} is sold out`);
-    await product.modify(found.uuid, { stock: { increment: -quantity } });
-    await order.create({ number, product: found.uuid, quantity, placedAt: new Date() });
+    if (!found || (found.attributes.stock ?? 0) < given.quantity) throw new Error(`${sku} is sold out`);
+    await product.modify(found.uuid, { stock: { increment: -given.quantity } });
+    await order.create({ ...given, product: found.uuid, placedAt: new Date() });
   });
 
 const latest = async () => {
@@ -40,8 +42,8 @@ const latest = async () => {
   const { entries } = await order.query({ orderBy: "placedAt", reverse: true, limit: 20, include: { product: true } });
   return entries.map(({ attributes: { number, quantity }, included: { product } }) => ({
     number,
-    what: product?.attributes.title,
-    total: quantity * (product?.attributes.price ?? 0),
+    what: product?.attributes.name,
+    total: Math.round(quantity * (product?.attributes.price ?? 0) * (1 + (product?.attributes.vat ?? 0))),
   }));
 };
 
@@ -50,7 +52,10 @@ const calls = {
   "POST /products": (given) => shop.kinds.product.create(given),
   "POST /orders": sell,
   "POST /invitations": () => members.invite(),
-  "GET /": async () => ({ version: 1, orders: await shop.kinds.order.count(), latest: await latest() }),
+  "GET /": async () => {
+    const [orders, card] = await Promise.all([shop.kinds.order.count(), shop.kinds.order.count({ payment: "card" })]);
+    return { version: 2, orders, card, latest: await latest() };
+  },
 };
 
 const server = createServer(async (request, response) => {

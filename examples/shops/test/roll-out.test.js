@@ -9,7 +9,7 @@ import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 
 const NAMES = ["a", "b", "c"];
-const programOf = (version) => fileURLToPath(new URL(`../version-${version}.mjs`, import.meta.url));
+const programOf = (version) => fileURLToPath(new URL(`../till-version-${version}.mjs`, import.meta.url));
 
 const freePort = async () => {
   const server = createServer().listen(0, "127.0.0.1");

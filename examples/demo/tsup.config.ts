@@ -1,7 +1,7 @@
 import { defineConfig } from "tsup";
 
 export default defineConfig({
-  entry: ["src/two-nodes.ts"],
+  entry: ["src/demo.ts"],
   format: "esm",
   target: "node20",
   sourcemap: true,

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";
 
-const DEMO = fileURLToPath(new URL("../dist/two-nodes.js", import.meta.url));
+const DEMO = fileURLToPath(new URL("../dist/demo.js", import.meta.url));
 
 const CITIES = 10_000;
 
