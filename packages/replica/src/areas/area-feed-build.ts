@@ -1,6 +1,7 @@
 import { messageOf } from "../api/replica-error.js";
 import { type AreaFeedState, isCompleteFor } from "../database/area-feed-state.js";
 import { CommitBuilder } from "../database/commit-builder.js";
+import { allows } from "../database/damage-state.js";
 import type { Database } from "../database/database.js";
 import { AREA_ROWS, entriesAfter, uuidAtEnd } from "../database/key-space.js";
 import type { ReplicaContext } from "../database/replica-context.js";
@@ -30,9 +31,10 @@ export class AreaFeedBuild {
   }
 
   #dueAttribute(): string | undefined {
-    const { damage, site, state } = this.context.database();
+    const { site, state } = this.context.database();
     const attribute = this.attribute();
-    if (attribute === undefined || site || damage || this.context.closing.aborted) return undefined;
+    if (attribute === undefined || site || !allows(this.context.database(), "write") || this.context.closing.aborted)
+      return undefined;
     return isCompleteFor(state.areaFeed, attribute) ? undefined : attribute;
   }
 

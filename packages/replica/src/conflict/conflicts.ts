@@ -12,7 +12,7 @@ import {
   valueKeyBytes,
 } from "../constraint/ruled-values.js";
 import { visibleIn } from "../database/combined-rows.js";
-import { complete } from "../database/damage.js";
+import { expectAllowed } from "../database/damage-state.js";
 import type { Database } from "../database/database.js";
 import {
   behind,
@@ -70,7 +70,7 @@ export const findConflict = async (database: Database, id: string): Promise<Conf
 };
 
 const reading = <T>(database: Database, read: (context: ConflictReading) => Promise<T>): Promise<T> => {
-  const { index } = complete(database);
+  const { index } = expectAllowed(database, "list");
   return withSnapshot(database.store, (stored) =>
     read({ database, index, stored, visible: visibleIn(database, stored) }),
   );

@@ -2,6 +2,7 @@ import type { Uuid } from "@concordat/crdt";
 import type { WaitingWrites } from "../api/replica-status.js";
 import { tagOfWaiting, takeWaitingChange, WAITING, waitingOf } from "../areas/waiting-writes.js";
 import { placementOf } from "../database/area.js";
+import { allows } from "../database/damage-state.js";
 import type { Database } from "../database/database.js";
 import { localNotesFrom, nameOfLocalNoteKey } from "../database/key-space.js";
 import type { ReplicaContext } from "../database/replica-context.js";
@@ -101,7 +102,7 @@ export class WaitingCount {
 
   async #count(): Promise<void> {
     const database = this.context.database();
-    if (database.damage) return;
+    if (!allows(database, "get")) return;
     const [entries, sites] = [new Set<Uuid>(), new Set<string>()];
     const stored = new Map<string, StoredWrite>();
     await withSnapshot(database.store, async (snapshot) => {

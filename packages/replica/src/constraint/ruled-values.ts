@@ -13,6 +13,7 @@ import { joinedBytes, readEntryKind, readValue } from "@concordat/protocol";
 import type { CreateHash } from "../api/ports.js";
 import { type RowSource, visibleRows } from "../database/combined-rows.js";
 import type { Constraints, DeclaredMerges, RowRules } from "../database/constraint-index.js";
+import { allows } from "../database/damage-state.js";
 import type { Database } from "../database/database.js";
 import { isInHole } from "../database/holes.js";
 import { entryKey, SPACES } from "../database/key-space.js";
@@ -148,7 +149,7 @@ export const readTargets = async (
   source: RowSource,
   uuids: ReadonlySet<Uuid>,
 ): Promise<ReadonlySet<Uuid>> => {
-  const all = database.holes ? [...uuids].filter((uuid) => !isInHole(database, uuid)) : [...uuids];
+  const all = allows(database, "list") ? [...uuids] : [...uuids].filter((uuid) => !isInHole(database, uuid));
   if (all.length === 0 || database.site) return uuids;
   const rows = await visibleRows(database, source).getMany(all.map(entryKey));
   const kinds = rows.map((row) => row && readEntryKind(storedEntryOf(row).record));

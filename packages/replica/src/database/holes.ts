@@ -59,11 +59,6 @@ interface WithHoles {
   readonly holes?: Holes | undefined;
 }
 
-/** @throws ReplicaError `database_corrupt` if entries are missing. */
-export const expectNoHoles = ({ holes }: WithHoles): void => {
-  if (holes) throw new ReplicaError("database_corrupt", HOLES_MESSAGE);
-};
-
 /** Returns whether an entry may exist even if it is not stored. */
 export const isInHole = ({ holes }: WithHoles, uuid: Uuid): boolean =>
   holes !== undefined && isInRanges(holes.ranges, uuid);
@@ -76,10 +71,10 @@ export const lostEntryError = (uuid: Uuid): ReplicaError =>
   );
 
 /** Returns whether a creation that is not stored may be a lost entry, or a part of one. */
-export const mayBeLost = ({ named, need, ranges }: Holes, { conflictOf, createdAt, uuid }: EntryState): boolean => {
+export const mayBeLost = ({ holes }: WithHoles, { conflictOf, createdAt, uuid }: EntryState): boolean => {
   const name = conflictOf ?? uuid;
-  if (!isInRanges(ranges, name)) return false;
-  return createdAt.ts <= (need[createdAt.server] ?? 0) || named.some((lost) => lost.uuid === name);
+  if (holes === undefined || !isInRanges(holes.ranges, name)) return false;
+  return createdAt.ts <= (holes.need[createdAt.server] ?? 0) || holes.named.some((lost) => lost.uuid === name);
 };
 
 /** Returns the newest change of each server that may be lost, and that `theirs` does not cover. */

@@ -1,6 +1,6 @@
 import type { LiveSettings } from "../api/live-settings.js";
 import { ReplicaError } from "../api/replica-error.js";
-import { undamaged } from "../database/damage.js";
+import { expectAllowed } from "../database/damage-state.js";
 import type { ReplicaContext } from "../database/replica-context.js";
 import { closedError } from "../query/queries.js";
 import type { MemberLinks } from "../replication/link/member-links.js";
@@ -17,7 +17,7 @@ export interface WriteServices extends Pick<ReplicaContext, "closing" | "served"
 /** @throws ReplicaError `closed`, `database_corrupt` or `read_only`. */
 export const writerOf = ({ closing, live, memberLinks, remedies, served, writer }: WriteServices): Writer => {
   if (closing.aborted) throw closedError();
-  undamaged(served.current);
+  expectAllowed(served.current, "write");
   if (memberLinks.awaitsFirstCopy())
     throw new ReplicaError(
       "read_only",

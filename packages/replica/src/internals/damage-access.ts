@@ -1,6 +1,6 @@
 import type { StorageError } from "@concordat/storage";
 import type { Replica } from "../api/replica.js";
-import { complete } from "../database/damage.js";
+import { expectAllowed } from "../database/damage-state.js";
 import type { ReportedLoss } from "../maintenance/salvage/loss-reports.js";
 import { findInternals, internalsOf } from "./internals-of.js";
 
@@ -22,5 +22,5 @@ export const observeLosses = (replica: Replica, reported: readonly ReportedLoss[
 /** @throws ReplicaError `database_corrupt` if the replica's database is damaged or has holes. */
 export const expectComplete = (replica: Replica): void => {
   const internals = findInternals(replica);
-  if (internals) complete(internals.queries.database);
+  if (internals) expectAllowed(internals.queries.database, "list");
 };

@@ -1,5 +1,5 @@
 import type { Change } from "../api/reading.js";
-import { undamaged } from "../database/damage.js";
+import { expectAllowed } from "../database/damage-state.js";
 import { canResumeFrom, type FeedPosition, feedPositionText } from "../database/feed-position.js";
 import { feedPagesBetween, readHead } from "../database/snapshot-reads.js";
 import { changesIn } from "../read/change-feed.js";
@@ -42,7 +42,7 @@ export async function* followCommits(
   };
   try {
     while (!scope.signal.aborted) {
-      const { index, news, serverUuid, state } = undamaged(live.database);
+      const { index, news, serverUuid, state } = expectAllowed(live.database, "get");
       const isNewest = reached?.server === serverUuid && reached.sequence >= state.head.sequence;
       if (isNewest || (reached && index.rows !== "whole")) await news.next(scope.signal);
       else {

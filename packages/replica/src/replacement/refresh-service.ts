@@ -2,6 +2,7 @@ import { ProtocolError } from "@concordat/protocol";
 import type { PartnerOptions } from "../api/partner.js";
 import type { RefreshOptions, RefreshOutcome, RefusedCopy } from "../api/replacement.js";
 import type { RefreshProgress } from "../api/replica-status.js";
+import { damageStateOf } from "../database/damage-state.js";
 import { AbortScope } from "../runtime/abort-scope.js";
 import { entriesText } from "../runtime/entries-text.js";
 import { type RefreshContext, type RefreshHow, refresh } from "./refresh.js";
@@ -99,14 +100,14 @@ export class RefreshService {
     const { log, replacing, mayDiscard } = this.context;
     try {
       const context = { ...this.context, mayDiscard: options.mayDiscard ?? mayDiscard };
-      const { damage } = context.database();
+      const isSalvaged = damageStateOf(context.database()) === "salvaged";
       const outcome = await refresh({ ...context, partner, signal, onAsk, onProgress }, options);
       this.#failed = outcome.kind === "refused" ? { origin, entries: Number.POSITIVE_INFINITY } : undefined;
       if (outcome.kind !== "refreshed") return outcome;
       const { kind: _, ...fields } = outcome;
       log.info("refresh_done", `Copied ${entriesText(outcome.entries)} from ${origin}.`, fields);
       // A salvaged database holds nothing that its damaged original lacks.
-      await replacing.finish(damage ? "goes" : "stays");
+      await replacing.finish(isSalvaged ? "goes" : "stays");
       return outcome;
     } catch (error) {
       const isOffline = error instanceof ProtocolError && error.blame === "network";

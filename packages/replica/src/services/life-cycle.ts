@@ -2,6 +2,7 @@ import { adjusted, type LiveChanges } from "../api/live-settings.js";
 import type { PartnerOptions } from "../api/partner.js";
 import { ReplicaError } from "../api/replica-error.js";
 import { damageMessage } from "../database/damage.js";
+import { allows } from "../database/damage-state.js";
 import type { Database, DatabaseState } from "../database/database.js";
 import { keepUnwritten } from "../database/keep-unwritten.js";
 import { announceUnclaimed } from "../replication/consumer/applied-stream.js";
@@ -51,7 +52,7 @@ export class LifeCycle {
     await waiting.start();
     await context.siteQuotas.start();
     await schema.start();
-    if (!served.current.damage) await writeLock.run(() => repairCopies(served.current, settings.log));
+    if (allows(served.current, "write")) await writeLock.run(() => repairCopies(served.current, settings.log));
     await links.loadPaused();
     this.setPartners(partners);
     await purging.start();
@@ -62,7 +63,7 @@ export class LifeCycle {
     if (maintainsFiles) conversion.check();
     const rules = parseRules(settings.retention);
     // A partner can change the cluster's schema, so a rule that does not fit that schema only fails in the status.
-    if (!served.current.damage && settings.rules !== "domain") retention.check(rules, false);
+    if (allows(served.current, "write") && settings.rules !== "domain") retention.check(rules, false);
     retention.set(rules);
     if (partners.length === 0) return;
     this.startupGate = within(clock, REPLICA_LIMITS.partnerReplyTimeoutMs, closing, links.tried()).then(() => {
@@ -149,7 +150,7 @@ export class LifeCycle {
   async announceUnclaimed(): Promise<void> {
     const { served, writeLock } = this.services;
     await this.startupGate;
-    if (served.current.state.unclaimed.size === 0 || served.current.damage) return;
+    if (served.current.state.unclaimed.size === 0 || !allows(served.current, "write")) return;
     // If this fails, it is retried the next time a partner connects.
     await writeLock.run(() => announceUnclaimed(served.current)).catch(() => undefined);
   }

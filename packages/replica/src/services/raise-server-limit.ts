@@ -1,6 +1,6 @@
 import type { RaiseServerLimitOptions } from "../api/maintenance.js";
 import { ReplicaError } from "../api/replica-error.js";
-import { undamaged } from "../database/damage.js";
+import { expectAllowed } from "../database/damage-state.js";
 import { isRaiseConfirmed } from "../database/rule-list.js";
 import { expectRaisable } from "../lineage/server-limit.js";
 import type { Services } from "./services.js";
@@ -10,7 +10,7 @@ export const raiseServerLimit = async (
   { links, live, schema, served, settings }: Services,
   { force = false }: RaiseServerLimitOptions,
 ): Promise<void> => {
-  const current = undamaged(served.current);
+  const current = expectAllowed(served.current, "write");
   if (current.site || live.readOnly)
     throw new ReplicaError("read_only", "Only a full node that accepts writes can raise the server limit.");
   const partners = links.partners.map(({ origin }) => origin);

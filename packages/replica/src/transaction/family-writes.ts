@@ -5,7 +5,7 @@ import { parentOf, parentRulesOf } from "../areas/parents.js";
 import type { WriteBatch } from "../batch/write-batch.js";
 import { referrersOf } from "../constraint/dangling-references.js";
 import { isIn, placementOf } from "../database/area.js";
-import { expectNoHoles } from "../database/holes.js";
+import { expectAllowed } from "../database/damage-state.js";
 
 /** The subset of a local transaction that is needed to apply the parent-child rules. */
 export interface FamilyTransaction {
@@ -92,7 +92,7 @@ const deleteChildren = async (transaction: FamilyTransaction, roots: Set<Uuid>):
   const { batch, changeId, written } = transaction;
   const { database } = batch;
   // A lost child would survive its parent.
-  expectNoHoles(database);
+  expectAllowed(database, "list");
   const rights = database.site?.rights;
   let deleted = roots;
   // The reference rows do not yet reflect this transaction, or earlier transactions in the same commit.

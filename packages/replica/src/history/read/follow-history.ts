@@ -1,7 +1,7 @@
 import type { Uuid } from "@concordat/crdt";
 import { expectOnlyOptions } from "../../api/arguments.js";
 import type { FollowHistoryOptions, RecordedTransaction } from "../../api/history.js";
-import { undamaged } from "../../database/damage.js";
+import { expectAllowed } from "../../database/damage-state.js";
 import type { Database } from "../../database/database.js";
 import { type FeedPosition, newestPosition } from "../../database/feed-position.js";
 import { parseHistoryRecord } from "../../database/history-record.js";
@@ -57,7 +57,7 @@ export const followHistory = (
       while (!scope.signal.aborted) {
         const database = context.database();
         if (follower.hasReached(database)) {
-          await undamaged(database).news.next(scope.signal);
+          await expectAllowed(database, "get").news.next(scope.signal);
           continue;
         }
         const page = await context

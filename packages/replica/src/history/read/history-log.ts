@@ -2,7 +2,7 @@ import { type ChangeId, type Ruv, UUID_BYTES, type Uuid, uuidToBytes } from "@co
 import { joinedBytes } from "@concordat/protocol";
 import type { Snapshot } from "@concordat/storage";
 import { ReplicaError } from "../../api/replica-error.js";
-import { complete } from "../../database/damage.js";
+import { expectAllowed } from "../../database/damage-state.js";
 import type { Database } from "../../database/database.js";
 import { type HistoryRecord, parseHistoryRecord, parsePiece } from "../../database/history-record.js";
 import { entryKey, mentionKey, uuidAtEnd } from "../../database/key-space.js";
@@ -53,7 +53,7 @@ export const withHistoryLog = <T>(
   read: (log: HistoryLog) => Promise<T>,
   cacheBytesMax = Number.POSITIVE_INFINITY,
 ): Promise<T> =>
-  withStatedSnapshot(complete(database), ({ snapshot, ruv, head }) => {
+  withStatedSnapshot(expectAllowed(database, "history"), ({ snapshot, ruv, head }) => {
     if (database.state.history) return read(new HistoryLog(database, snapshot, ruv, head, cacheBytesMax));
     throw new ReplicaError(
       "not_indexed",

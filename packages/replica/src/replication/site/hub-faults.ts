@@ -1,5 +1,6 @@
 import { CANNOT_STORE_FEATURE, type Hello } from "@concordat/protocol";
 import type { LinkState } from "../../api/replica-status.js";
+import { damageStateOf } from "../../database/damage-state.js";
 import type { ReplicaContext } from "../../database/replica-context.js";
 
 export interface HubFaultsContext extends ReplicaContext {
@@ -122,14 +123,14 @@ export class HubFaults {
   /** Returns the hub's fault if that fault has lasted for `switchAfterMs`, or if this site is damaged. */
   #lastingFault(): HubFault | undefined {
     const { clock, database, live } = this.context;
-    const { damage, holes, pullTimes, site } = database();
+    const { pullTimes, site } = database();
     const fault = site && this.#faultOf(site.follows);
     if (site === undefined || fault === undefined) {
       this.#observed = undefined;
       return undefined;
     }
     // The delay only saves traffic, and a damaged site rejects requests until it has been repaired.
-    if (damage || holes) return fault;
+    if (damageStateOf(database()) !== "whole") return fault;
     const pulledAtMicros = pullTimes.of(site.follows)?.wholeAtMicros ?? 0;
     // A failing hub may still complete pulls. If the hub was silent, a completed pull clears the fault.
     const name = `${site.follows} ${site.copiedAtMicros} ${fault === "silent" ? pulledAtMicros : fault}`;
@@ -144,8 +145,7 @@ export class HubFaults {
   #faultOf(hub: string): HubFault | undefined {
     const link = this.context.linkTo(hub);
     if (link === undefined) return undefined;
-    const { damage, holes } = this.context.database();
-    if (link.isCopyRefused && (damage || holes)) return "silent";
+    if (link.isCopyRefused && damageStateOf(this.context.database()) !== "whole") return "silent";
     // The link reports the skew until its next attempt, even if the site's clock has been corrected in the meantime.
     const isOwnFault = link.isOwnFailure || (link.state === "clock-skew" && this.#isSkewCorrected(hub));
     if (isOwnFault || WORKING.has(link.state)) return this.#cannotStore.has(hub) ? "failing" : undefined;
