@@ -1,13 +1,11 @@
-import { messageOf } from "../api/replica-error.js";
 import { type AreaFeedState, isCompleteFor } from "../database/area-feed-state.js";
+import { type BackgroundJob, NOW } from "../database/background-job.js";
 import { CommitBuilder } from "../database/commit-builder.js";
-import { allows } from "../database/damage-state.js";
 import type { Database } from "../database/database.js";
 import { AREA_ROWS, entriesAfter, uuidAtEnd } from "../database/key-space.js";
 import type { ReplicaContext } from "../database/replica-context.js";
 import { storedEntryOf } from "../database/rows.js";
 import { firstPageOf, removalsOfRows } from "../database/snapshot-reads.js";
-import { retryDelayMs } from "../runtime/retry-delay.js";
 
 /** The number of rows in one commit of the build. Other writes wait for at most one such commit. */
 const ROWS_PER_COMMIT = 1_024;
@@ -16,47 +14,27 @@ const ROWS_PER_COMMIT = 1_024;
  * Builds a full node's area feed in the background. A build is needed when the node first uses areas, after a refresh,
  * and after an older version has written to the database. An interrupted build continues where it stopped.
  */
-export class AreaFeedBuild {
-  #isRunning = false;
-
-  /** @param attribute returns the area attribute, or `undefined` if this node does not use areas. */
-  constructor(
-    private readonly context: ReplicaContext,
-    private readonly attribute: () => string | undefined,
-  ) {}
-
-  /** Starts a build if one is needed. This call is cheap. */
-  check(): void {
-    if (!this.#isRunning && this.#dueAttribute() !== undefined) void this.#run();
-  }
-
-  #dueAttribute(): string | undefined {
-    const { site, state } = this.context.database();
-    const attribute = this.attribute();
-    if (attribute === undefined || site || !allows(this.context.database(), "write") || this.context.closing.aborted)
-      return undefined;
-    return isCompleteFor(state.areaFeed, attribute) ? undefined : attribute;
-  }
-
-  async #run(): Promise<void> {
-    const { clock, closing, database, log, writeLock } = this.context;
-    this.#isRunning = true;
-    for (let failures = 0; this.#dueAttribute() !== undefined; ) {
-      try {
-        await writeLock.run(async () => {
-          const attribute = this.#dueAttribute();
-          if (attribute !== undefined) await buildPage(database(), attribute);
-        });
-        failures = 0;
-      } catch (error) {
-        failures += 1;
-        log.debug("area_feed_not_built", `Could not index the change feed by area: ${messageOf(error)}`, { failures });
-        await clock.sleep(retryDelayMs(failures, this.context), closing, true);
-      }
-    }
-    this.#isRunning = false;
-  }
-}
+export const areaFeedBuild = (
+  { closing, database, log, writeLock }: ReplicaContext,
+  areaAttribute: () => string | undefined,
+): BackgroundJob => {
+  const dueAttribute = (): string | undefined => {
+    const { site, state } = database();
+    const attribute = areaAttribute();
+    return attribute === undefined || site || isCompleteFor(state.areaFeed, attribute) ? undefined : attribute;
+  };
+  return {
+    needs: "write",
+    dueAtMs: () => (dueAttribute() === undefined ? undefined : NOW),
+    step: () =>
+      writeLock.run(async () => {
+        const attribute = dueAttribute();
+        if (attribute !== undefined && !closing.aborted) await buildPage(database(), attribute);
+      }),
+    onFailure: (message, failures) =>
+      log.debug("area_feed_not_built", `Could not index the change feed by area: ${message}`, { failures }),
+  };
+};
 
 /** Removes one page of outdated rows or, if none are left, lists the next page of entries. */
 const buildPage = async (database: Database, attribute: string): Promise<void> => {

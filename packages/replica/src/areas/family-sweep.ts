@@ -1,14 +1,13 @@
 import { type ChangeId, seenIn, type Uuid } from "@concordat/crdt";
-import { messageOf } from "../api/replica-error.js";
 import { ownChangeIn } from "../batch/own-change.js";
 import { WriteBatch } from "../batch/write-batch.js";
+import { type BackgroundJob, NOW } from "../database/background-job.js";
 import { withSurviving } from "../database/combined-rows.js";
 import type { Database } from "../database/database.js";
 import { entriesAfter, uuidAtEnd } from "../database/key-space.js";
 import type { ReplicaContext } from "../database/replica-context.js";
 import { pageOf } from "../database/snapshot-reads.js";
 import { hexadecimal } from "../runtime/hexadecimal.js";
-import { retryDelayMs } from "../runtime/retry-delay.js";
 import { sha256Of } from "../runtime/sha256-of.js";
 import { FAMILIES_PLACED, moveChildren } from "./keep-areas.js";
 import { parentRulesOf } from "./parents.js";
@@ -30,8 +29,11 @@ interface Circumstances extends Pick<Database, "index" | "rules"> {
  * right area. However, children can be in the wrong area when `belongs` is first declared, when the first site joins,
  * and after a refresh. The sweep then reads all entries once, in the background and one page per commit.
  */
-export class FamilySweep {
+export class FamilySweep implements BackgroundJob {
+  readonly needs = "write";
   #last: Circumstances | undefined;
+  /** The unfinished sweep for `#last`, and the entry that it has reached. */
+  #sweep: { readonly circumstances: Circumstances; readonly attribute: string; reached?: Uuid | undefined } | undefined;
   /** The last change of the writer that this replica continues after opening, until the sweep may write. */
   #inherited: ChangeId | undefined;
 
@@ -39,18 +41,37 @@ export class FamilySweep {
     this.#inherited = lastOwnChange(context.database());
   }
 
-  /**
-   * Starts a sweep if one may be needed. This call is cheap, and does nothing unless the `Circumstances` have changed.
-   */
-  check(): void {
-    if (this.#awaitsRenewal() || (this.#last && this.#isCurrent(this.#last))) return;
-    const database = this.context.database();
-    const now = { database, index: database.index, rules: database.rules, attribute: this.context.placing() };
-    this.#last = now;
-    // Grandchildren are found through the reference rows, which must be complete.
-    const hasRows = now.index.rows === "whole" && now.index.constraints.former === undefined;
-    if (now.attribute !== undefined && hasRows && !database.site && parentRulesOf(database).size > 0)
-      void this.#sweep(now, now.attribute);
+  dueAtMs(): number | undefined {
+    if (this.#awaitsRenewal()) return undefined;
+    if (this.#last === undefined || !this.#isCurrent(this.#last)) {
+      const database = this.context.database();
+      const attribute = this.context.placing();
+      const { index, rules, site } = database;
+      this.#last = { database, index, rules, attribute };
+      // Grandchildren are found through the reference rows, which must be complete.
+      const hasRows = index.rows === "whole" && index.constraints.former === undefined;
+      const isNeeded = attribute !== undefined && hasRows && !site && parentRulesOf(database).size > 0;
+      this.#sweep = isNeeded ? { circumstances: this.#last, attribute } : undefined;
+    }
+    return this.#sweep && NOW;
+  }
+
+  followsCommits(): boolean {
+    return this.#inherited !== undefined && this.context.placing() !== undefined;
+  }
+
+  step(): Promise<void> {
+    return this.context.writeLock.run(async () => {
+      const sweep = this.#sweep;
+      if (sweep === undefined || !this.#isCurrent(sweep.circumstances)) return;
+      sweep.reached = await sweepPage(sweep.circumstances, sweep.attribute, sweep.reached);
+      if (sweep.reached === undefined && sweep === this.#sweep) this.#sweep = undefined;
+    });
+  }
+
+  onFailure(message: string, failures: number): void {
+    const { log } = this.context;
+    log.debug("children_not_moved", `Could not move children to the area of their parent: ${message}`, { failures });
   }
 
   /**
@@ -71,39 +92,21 @@ export class FamilySweep {
     const isSameSchema = database.index === index && database.rules === rules;
     return !closing.aborted && served() === database && isSameSchema && placing() === attribute;
   }
-
-  /** Runs the sweep until all children are in their parent's area, or until the circumstances change. Never rejects. */
-  async #sweep(circumstances: Circumstances, attribute: string): Promise<void> {
-    const { clock, closing, log, writeLock } = this.context;
-    const sweepPage = async (after: Uuid | undefined): Promise<Uuid | undefined> => {
-      const { database } = circumstances;
-      const fingerprint = fingerprintOf(circumstances);
-      if (!this.#isCurrent(circumstances) || (await FAMILIES_PLACED.read(database.store)) === fingerprint)
-        return undefined;
-      const { rows, more } = await withSurviving(database, (visible) => pageOf(visible, entriesAfter(after)));
-      const uuids = rows.map(({ key }) => uuidAtEnd(key));
-      const batch = new WriteBatch(database);
-      await moveChildren(batch, uuids, attribute, ownChangeIn(batch));
-      if (!more) batch.builder.addOperations([FAMILIES_PLACED.write(fingerprint)]);
-      await batch.commit();
-      return more ? uuids.at(-1) : undefined;
-    };
-    let reached: Uuid | undefined;
-    for (let failures = 0; !closing.aborted; ) {
-      try {
-        reached = await writeLock.run(() => sweepPage(reached));
-        if (reached === undefined) return;
-        failures = 0;
-      } catch (error) {
-        failures += 1;
-        log.debug("children_not_moved", `Could not move children to the area of their parent: ${messageOf(error)}`, {
-          failures,
-        });
-        await clock.sleep(retryDelayMs(failures, this.context), closing);
-      }
-    }
-  }
 }
+
+/** Moves the children in one page of entries. Returns the page's last entry, or `undefined` if the sweep is complete. */
+const sweepPage = async (circumstances: Circumstances, attribute: string, after?: Uuid): Promise<Uuid | undefined> => {
+  const { database } = circumstances;
+  const fingerprint = fingerprintOf(circumstances);
+  if ((await FAMILIES_PLACED.read(database.store)) === fingerprint) return undefined;
+  const { rows, more } = await withSurviving(database, (visible) => pageOf(visible, entriesAfter(after)));
+  const uuids = rows.map(({ key }) => uuidAtEnd(key));
+  const batch = new WriteBatch(database);
+  await moveChildren(batch, uuids, attribute, ownChangeIn(batch));
+  if (!more) batch.builder.addOperations([FAMILIES_PLACED.write(fingerprint)]);
+  await batch.commit();
+  return more ? uuids.at(-1) : undefined;
+};
 
 const lastOwnChange = ({ state, writerUuid }: Database): ChangeId | undefined => {
   const ts = seenIn(state.ruv)(writerUuid);

@@ -1,16 +1,15 @@
 import type { Uuid } from "@concordat/crdt";
 import type { WaitingWrites } from "../api/replica-status.js";
-import { tagOfWaiting, takeWaitingChange, WAITING, waitingOf } from "../areas/waiting-writes.js";
+import { hasWaitingChange, tagOfWaiting, takeWaitingChange, WAITING, waitingOf } from "../areas/waiting-writes.js";
 import { placementOf } from "../database/area.js";
-import { allows } from "../database/damage-state.js";
-import type { Database } from "../database/database.js";
+import { type BackgroundJob, NOW } from "../database/background-job.js";
+import type { Database, DatabaseState } from "../database/database.js";
 import { localNotesFrom, nameOfLocalNoteKey } from "../database/key-space.js";
 import type { ReplicaContext } from "../database/replica-context.js";
 import { SiteOffers } from "../database/site-offers.js";
 import { pagesOf, withSnapshot } from "../database/snapshot-reads.js";
 import { hasAwaitedChange } from "../replication/site/doubtful-changes.js";
 import type { LiveWriters } from "../replication/site/live-writers.js";
-import { AbortScope } from "../runtime/abort-scope.js";
 import { sidesOf } from "./waiting-conflicts.js";
 
 /**
@@ -19,9 +18,10 @@ import { sidesOf } from "./waiting-conflicts.js";
  */
 const PAUSE_MS = 1_000;
 
-export interface WaitingContext extends Pick<ReplicaContext, "clock" | "closing" | "database"> {
+export interface WaitingContext extends Pick<ReplicaContext, "clock" | "database" | "writeLock"> {
   /** Returns the area attribute, if the cluster has sites and this node may write. */
   readonly placing: () => string | undefined;
+  readonly hasSites: () => boolean;
   readonly liveWriters: LiveWriters;
   /** Makes the link to a site send a new request. */
   readonly reconnect: (origin: string) => void;
@@ -44,65 +44,47 @@ interface StoredWrite {
  * offer its writes again at once. This node can then apply the writes, or advance its version vector past them, without
  * waiting for the next periodic offer.
  */
-export class WaitingCount {
+export class WaitingCount implements BackgroundJob {
+  readonly needs = "get";
   /** The result of the latest count, or `undefined` if no writes are waiting. */
   current: WaitingWrites | undefined;
-  #database: Database | undefined;
-  #isOutdated = false;
-  #isUrgent = false;
-  #isRunning = false;
-  #pause: AbortScope | undefined;
+  /** What the latest count has seen. It is `undefined` during a count, and after a count has failed. */
+  #counted: { readonly database: Database; readonly state: DatabaseState; readonly atMs: number } | undefined;
+  #hasNewHello = false;
 
   /** The waiting writes that the latest count found, keyed by the name of the local note that stores each one. */
   #stored: ReadonlyMap<string, StoredWrite> = new Map();
 
   constructor(private readonly context: WaitingContext) {}
 
-  /**
-   * Performs the initial count. Call it before the replica is used. It never rejects, because data from a site must not
-   * keep a node from opening. A failed count is repeated after the next `check`.
-   */
-  async start(): Promise<void> {
-    this.#database = this.context.database();
-    await this.#tryCount();
+  /** Makes the count outdated, because a site's hello can release its relayed writes. */
+  observeHello(): void {
+    this.#hasNewHello = true;
   }
 
-  /** Must be called after each commit and each hello, and after the database has been replaced. */
-  check(): void {
+  dueAtMs(): number | undefined {
+    const [database, counted] = [this.context.database(), this.#counted];
+    if (counted?.database !== database || hasWaitingChange(database)) return NOW;
+    const isOutdated = this.#stored.size > 0 && (this.#hasNewHello || counted.state !== database.state);
+    return isOutdated ? counted.atMs + PAUSE_MS + this.#stored.size : undefined;
+  }
+
+  followsCommits(): boolean {
+    return this.#stored.size > 0 || this.context.hasSites();
+  }
+
+  async step(): Promise<void> {
+    const { clock, writeLock } = this.context;
     const database = this.context.database();
-    const hasChanged = takeWaitingChange(database) || database !== this.#database;
-    this.#database = database;
-    this.#isUrgent ||= hasChanged;
-    this.#isOutdated ||= hasChanged || this.#stored.size > 0;
-    if (hasChanged) this.#pause?.abort();
-    if (this.#isOutdated && !this.#isRunning) void this.#countWhileOutdated();
+    this.#counted = undefined;
+    if (hasWaitingChange(database)) await writeLock.run(async () => takeWaitingChange(database));
+    this.#hasNewHello = false;
+    const { state } = database;
+    await this.#count(database);
+    this.#counted = { database, state, atMs: clock.monotonicMs() };
   }
 
-  async #countWhileOutdated(): Promise<void> {
-    const { clock, closing } = this.context;
-    this.#isRunning = true;
-    while (this.#isOutdated && !closing.aborted) {
-      this.#isOutdated = false;
-      this.#isUrgent = false;
-      await this.#tryCount();
-      if (this.#isUrgent || (this.#stored.size === 0 && !this.#isOutdated)) continue;
-      this.#pause = new AbortScope([closing]);
-      await clock.sleep(PAUSE_MS + this.#stored.size, this.#pause.signal, true);
-      this.#pause.release();
-    }
-    this.#isRunning = false;
-  }
-
-  /** Counts the waiting writes. If that fails, the previous result is kept, and is marked as outdated. */
-  #tryCount(): Promise<void> {
-    return this.#count().catch(() => {
-      this.#isOutdated = true;
-    });
-  }
-
-  async #count(): Promise<void> {
-    const database = this.context.database();
-    if (!allows(database, "get")) return;
+  async #count(database: Database): Promise<void> {
     const [entries, sites] = [new Set<Uuid>(), new Set<string>()];
     const stored = new Map<string, StoredWrite>();
     await withSnapshot(database.store, async (snapshot) => {

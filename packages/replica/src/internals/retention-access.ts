@@ -15,7 +15,7 @@ import { internalsOf } from "./internals-of.js";
  * @internal
  */
 export const checkRetention = (replica: Replica, rules: GivenRules): void =>
-  internalsOf(replica).retention.check(parseRules(rules), true);
+  internalsOf(replica).retention.expectValid(parseRules(rules), true);
 
 /**
  * Replaces the retention rules. A rule that does not fit the schema is reported in the status.

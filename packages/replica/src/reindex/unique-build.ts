@@ -2,6 +2,7 @@ import { isColumnOf } from "../api/column.js";
 import { type EntryKinds, nameInKind } from "../api/entry-kinds.js";
 import { ReplicaError } from "../api/replica-error.js";
 import { parentRuleFor } from "../areas/parents.js";
+import { allows } from "../database/damage-state.js";
 import type { ReplicaContext } from "../database/replica-context.js";
 
 interface BuildContext extends Pick<ReplicaContext, "database" | "log"> {
@@ -36,6 +37,8 @@ export class UniqueBuild {
   delayOf(kind: string | undefined): Promise<void> | undefined {
     const { constraints, rows } = this.context.database().index;
     if (this.#waiting === undefined && constraints.former === undefined && rows === "whole") return undefined;
+    // The build has stopped, and the write will be rejected.
+    if (!allows(this.context.database(), "write")) return undefined;
     const kinds = this.#waiting?.kinds ?? this.#incompleteKinds();
     if (kind === undefined ? kinds.length === 0 : !this.#withAncestors(kinds).has(kind)) return undefined;
     const problem = this.problem();

@@ -7,7 +7,8 @@ import type { Writer } from "../transaction/writer.js";
 /** The author of the job's transactions in the history. */
 export const ACTOR = "retention";
 
-export interface RetentionContext extends Pick<ReplicaContext, "clock" | "closing" | "database" | "log" | "random"> {
+export interface RetentionContext
+  extends Pick<ReplicaContext, "clock" | "closing" | "database" | "log" | "random" | "wakeJobs"> {
   readonly queries: Queries;
   /** Returns the writer, or throws if the replica is closed, damaged or read-only. */
   readonly writable: () => Writer;

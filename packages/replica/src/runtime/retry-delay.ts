@@ -7,11 +7,16 @@ interface RetryContext {
   readonly random: Pick<Random, "fraction">;
 }
 
+export interface RetryBounds {
+  readonly firstMs: number;
+  readonly longestMs: number;
+}
+
 /**
- * Returns an exponential backoff delay, capped at the poll interval. Random jitter between 50 and 100 percent keeps
- * partners from retrying at the same time.
+ * Returns an exponential backoff delay, which is capped at the poll interval by default. Random jitter between 50 and
+ * 100 percent keeps partners from retrying at the same time.
  */
-export const retryDelayMs = (failures: number, { live, random }: RetryContext): number => {
-  const doubledMs = REPLICA_LIMITS.retryBaseMs * 2 ** Math.min(failures - 1, 30);
-  return Math.min(live().pollIntervalMs, doubledMs) * (0.5 + random.fraction() / 2);
+export const retryDelayMs = (failures: number, { live, random }: RetryContext, bounds?: RetryBounds): number => {
+  const doubledMs = (bounds?.firstMs ?? REPLICA_LIMITS.retryBaseMs) * 2 ** Math.min(failures - 1, 30);
+  return Math.min(bounds?.longestMs ?? live().pollIntervalMs, doubledMs) * (0.5 + random.fraction() / 2);
 };

@@ -31,14 +31,16 @@ export class Greetings {
   }
 
   observeHello({ partner, peerCertificate }: ConnectionPeer, hello: Hello, dialled: boolean): void {
-    const { context, hubFaults, links, membershipDigests, restamping, served, waiting, writerWarnings } = this.services;
+    const { context, hubFaults, links, jobs, membershipDigests, restamping, served, waiting, writerWarnings } =
+      this.services;
     const link = links.get(partner);
     if (link?.site) expectSiteFeature(hello, partner);
     context.partnerClocks.observe(partner, hello.clockMicros);
     this.#observeServersMax(partner, hello);
     writerWarnings.observeHello(served.current, partner, hello.serverUuid);
     context.liveWriters.observeHello(partner, hello.serverUuid, restamping.allowedMicros);
-    waiting.check();
+    waiting.observeHello();
+    jobs.wake();
     this.#certificates?.hear({ partner, peerCertificate, certificates: hello.certificates, dialled });
     if (hello.site && !link?.site) hubFaults.observeHello(partner, hello, dialled);
     if (dialled && hello.site) membershipDigests?.hear(partner, undefined);

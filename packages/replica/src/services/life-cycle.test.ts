@@ -34,13 +34,14 @@ const observedNode = async (options = {}) => {
     return sleep(ms, signal).finally(() => sleepers.delete(sleeper));
   };
 
-  const sleeping = () => [...sleepers].map(({ stack }) => stack).join();
-  const expectCloseToEnd = async (file: string) => {
-    await vi.waitFor(() => expect(sleeping()).toContain(file));
+  const sleepingJobs = () => [...sleepers].filter(({ stack }) => stack?.includes("scheduler"));
+  /** After a restart, the sleep of the purge counts too. */
+  const expectCloseToEnd = async (jobs: number) => {
+    await vi.waitFor(() => expect(sleepingJobs()).toHaveLength(jobs));
     await node.replica.close();
     const { commits } = disk;
     await settled();
-    expect(sleeping()).not.toContain(file);
+    expect(sleepingJobs()).toEqual([]);
     node.clock.advance(DAY_MS);
     await settled();
     expect(node.clock.sleepsMs).toEqual([]);
@@ -52,16 +53,16 @@ const observedNode = async (options = {}) => {
 test("closing ends the purge", async () => {
   const { expectCloseToEnd, node } = await observedNode();
   await restart(node);
-  await expectCloseToEnd("purging");
+  await expectCloseToEnd(1);
 });
 
-test.each(["area-feed-build", "family-sweep"])("closing ends the retries of %s", async (file) => {
+test("closing ends the retries of the area feed's build and of the family sweep", async () => {
   const kinds = { order: { area: {} }, line: { area: {}, order: { reference: "order", belongs: true } } };
   const { disk, expectCloseToEnd, node } = await observedNode({ kinds });
   await node.replica.create({ kind: "order", area: "s1" });
   disk.isFull = true;
   node.replica.adjust({ area: "area" });
-  await expectCloseToEnd(file);
+  await expectCloseToEnd(2);
 });
 
 test("closing ends the retries of an index build", async () => {
@@ -69,7 +70,7 @@ test("closing ends the retries of an index build", async () => {
   await node.replica.create({ name: "Tea" });
   disk.isFull = true;
   await restart(node, { attributes: { name: { index: true } } });
-  await expectCloseToEnd("reindex");
+  await expectCloseToEnd(2);
 });
 
 test("closing ends the retries of the conversion to checksums", async () => {
@@ -80,7 +81,7 @@ test("closing ends the retries of the conversion to checksums", async () => {
   };
   Object.assign(storage, { recovery: { enableChecksums } });
   await node.replica.enableChecksums();
-  await expectCloseToEnd("checksum-conversion");
+  await expectCloseToEnd(1);
 });
 
 test("closing ends the recounts of waiting writes", async () => {
@@ -97,5 +98,6 @@ test("closing ends the recounts of waiting writes", async () => {
   await follow(site, hq);
   await give(site, hq);
   await site.replica.close();
-  await expectCloseToEnd("waiting-count");
+  await hq.replica.create({ area: "s2" });
+  await expectCloseToEnd(1);
 });

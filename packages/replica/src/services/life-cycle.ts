@@ -20,8 +20,6 @@ export class LifeCycle {
    * over.
    */
   startupGate: Promise<void> | undefined;
-  /** Whether the replica has started, and may rewrite its files in the background. */
-  #maintainsFiles = false;
 
   /** @param controller aborts `services.closing`. */
   constructor(
@@ -31,40 +29,28 @@ export class LifeCycle {
 
   /** Applies the schema, and starts the links and background tasks. It must be called before the replica is used. */
   async start({ maintainsFiles }: { readonly maintainsFiles: boolean }): Promise<void> {
-    const {
-      closing,
-      context,
-      conversion,
-      limitWarnings,
-      links,
-      purging,
-      retention,
-      schema,
-      served,
-      settings,
-      waiting,
-      writeLock,
-      writerWarnings,
-    } = this.services;
+    const { closing, context, conversion, jobs, limitWarnings, links, purging, retention } = this.services;
+    const { schema, served, settings, waiting, writeLock, writerWarnings } = this.services;
     const { clock, partners } = settings;
     const { recovery } = settings.storage;
     if (recovery) this.services.salvagedAtMs = (await recovery.originals()).at(-1)?.salvagedAtMs;
-    await waiting.start();
+    // Data from a site must not keep a node from opening. The scheduler repeats a failed count.
+    if (allows(served.current, waiting.needs)) await waiting.step().catch(() => undefined);
     await context.siteQuotas.start();
     await schema.start();
+    jobs.start();
     if (allows(served.current, "write")) await writeLock.run(() => repairCopies(served.current, settings.log));
     await links.loadPaused();
     this.setPartners(partners);
     await purging.start();
-    this.services.lossReports.check();
     limitWarnings.check(served.current);
     writerWarnings.check(served.current);
-    this.#maintainsFiles = maintainsFiles;
-    if (maintainsFiles) conversion.check();
+    conversion.isEnabled = maintainsFiles;
     const rules = parseRules(settings.retention);
     // A partner can change the cluster's schema, so a rule that does not fit that schema only fails in the status.
-    if (allows(served.current, "write") && settings.rules !== "domain") retention.check(rules, false);
+    if (allows(served.current, "write") && settings.rules !== "domain") retention.expectValid(rules, false);
     retention.set(rules);
+    jobs.wake();
     if (partners.length === 0) return;
     this.startupGate = within(clock, REPLICA_LIMITS.partnerReplyTimeoutMs, closing, links.tried()).then(() => {
       this.startupGate = undefined;
@@ -72,24 +58,21 @@ export class LifeCycle {
   }
 
   setPartners(partners: readonly PartnerOptions[]): void {
-    const { areaFeedBuild, context, familySweep, links } = this.services;
+    const { context, jobs, links } = this.services;
     partners.forEach(expectPartnerOptions);
     links.set(partners);
     context.partnerClocks.keepOnly(new Set(partners.map(({ origin }) => origin)));
-    familySweep.check();
-    areaFeedBuild.check();
+    jobs.wake();
   }
 
   adjust(changes: LiveChanges): void {
-    const { areaFeedBuild, familySweep, links, purging } = this.services;
+    const { jobs, links } = this.services;
     const before = this.services.live;
     this.services.live = adjusted(before, changes);
-    const { changelogMaxAgeMs, clockSkewMaxMs, pollIntervalMs } = this.services.live;
+    const { clockSkewMaxMs, pollIntervalMs } = this.services.live;
     // Restart the timers that were scheduled under the old settings.
-    if (changelogMaxAgeMs !== before.changelogMaxAgeMs) purging.restartWait();
     if (pollIntervalMs !== before.pollIntervalMs || clockSkewMaxMs !== before.clockSkewMaxMs) links.wake();
-    familySweep.check();
-    areaFeedBuild.check();
+    jobs.wake();
   }
 
   /** Prepares a restored database before it is served. */
@@ -112,31 +95,20 @@ export class LifeCycle {
     const { links, supplying } = this.services;
     supplying.endGreeted();
     links.reconnect();
-    this.services.retention.checkFailed();
+    this.services.jobs.wake();
   }
 
   /** Retries the work that has failed because entries were unreadable. */
   observeHolesFilled(): void {
     this.services.links.wake();
-    this.services.retention.checkFailed();
+    this.services.jobs.wake();
   }
 
   observeCommit(state: DatabaseState): void {
-    const { links, purging, served, waiting, writerWarnings } = this.services;
+    const { jobs, links, served, writerWarnings } = this.services;
     links.observeCommit(state);
-    waiting.check();
-    this.services.lossReports.check();
-    purging.observeCommit();
     writerWarnings.check(served.current);
-    this.observeRules();
-  }
-
-  /** Starts the background work that the cluster's rules require of the current database. */
-  observeRules(): void {
-    const { areaFeedBuild, conversion, familySweep } = this.services;
-    familySweep.check();
-    areaFeedBuild.check();
-    if (this.#maintainsFiles) conversion.check();
+    jobs.observeCommit();
   }
 
   /**
@@ -157,16 +129,10 @@ export class LifeCycle {
 
   /** Stops all activity, and closes the storage. */
   async end(): Promise<void> {
-    const { context, links, network, purging, retention, served, settings, supplying, writeLock } = this.services;
+    const { context, jobs, links, network, served, settings, supplying, writeLock } = this.services;
     this.controller.abort(new ReplicaError("closed", "The replica is closed."));
     await network?.close();
-    await Promise.all([
-      links.close(),
-      supplying.endAll(),
-      context.replacing.settled(),
-      purging.settled(),
-      retention.settled(),
-    ]);
+    await Promise.all([links.close(), supplying.endAll(), context.replacing.settled(), jobs.settled()]);
     await writeLock.run(async () => {
       await keepUnwritten(served.current);
       await settings.storage.close();

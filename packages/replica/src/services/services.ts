@@ -1,7 +1,5 @@
 import type { ReplicaNetwork } from "../api/certificate-exchange.js";
 import type { LiveSettings } from "../api/live-settings.js";
-import type { AreaFeedBuild } from "../areas/area-feed-build.js";
-import type { FamilySweep } from "../areas/family-sweep.js";
 import type { WaitingCount } from "../conflict/waiting-count.js";
 import type { ServedDatabase } from "../database/replica-context.js";
 import type { ReplicaSettings } from "../handle/replica-options.js";
@@ -30,6 +28,7 @@ import type { RetentionJob } from "../retention/retention-job.js";
 import type { Mutex } from "../runtime/mutex.js";
 import type { NewsDemand } from "../runtime/news-demand.js";
 import type { Writer } from "../transaction/writer.js";
+import type { Scheduler } from "./scheduler.js";
 
 /**
  * The services of one replica.
@@ -63,8 +62,7 @@ export interface Services {
   readonly waiting: WaitingCount;
   readonly hubFaults: HubFaults;
   readonly storageFailures: StorageFailures;
-  readonly areaFeedBuild: AreaFeedBuild;
-  readonly familySweep: FamilySweep;
+  readonly jobs: Scheduler;
   readonly limitWarnings: ServerLimitWarnings;
   readonly writeLock: Mutex;
   readonly newsDemand: NewsDemand;

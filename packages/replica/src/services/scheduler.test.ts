@@ -1,0 +1,196 @@
+// Each case makes one of a replica's real jobs due. The tests then hold or fail that job's steps.
+import type { Uuid } from "@concordat/crdt";
+import { memoryStorage } from "@concordat/storage";
+import { afterEach, describe, expect, test, vi } from "vitest";
+import { type BackgroundJob, NOW } from "../database/background-job.js";
+import { internalsOf } from "../internals/internals-of.js";
+import { setRetention } from "../internals/retention-access.js";
+import { Purging } from "../purge/purging.js";
+import { backupOf, inPieces } from "../testing/backups.js";
+import { settled } from "../testing/event-loop.js";
+import { Gate } from "../testing/gate.js";
+import { admit, follow, give } from "../testing/sites.js";
+import { type TestNode, testNode } from "../testing/test-topology.js";
+import { Scheduler } from "./scheduler.js";
+
+const HOUR_MS = 3_600_000;
+
+const KINDS = {
+  order: { area: {}, zone: {}, at: { type: "date", ordered: true } },
+  line: { area: {}, zone: {}, order: { reference: "order", belongs: true } },
+} as const;
+
+const databaseOf = ({ replica }: TestNode) => internalsOf(replica).queries.database;
+
+const write = ({ replica }: TestNode): Promise<Uuid> => replica.create({ kind: "order", area: "s2" });
+
+const changeArea = ({ replica }: TestNode, round: number): void =>
+  replica.adjust({ area: round === 0 ? "area" : "zone" });
+
+/** The ways to make each job due, in the order of the scheduler's list. `round` is 0 the first time, and then 1. */
+const CASES: Record<string, (node: TestNode, round: number) => unknown> = {
+  "the index build": ({ replica }, round) => replica.setSchema({ [`name${round}`]: { index: true } }),
+  "the family sweep": changeArea,
+  "the build of the area feed": changeArea,
+  "the count of waiting writes": async ({ replica }) => {
+    await replica.renewServerUuid();
+  },
+  "the review of losses": async (node) => {
+    const missing = ["66666666-6666-4666-8666-666666666666" as Uuid];
+    databaseOf(node).losses = [{ id: "0123abcd", atMicros: 1, message: "Lost.", uuids: missing, missing }];
+    node.replica.adjust({});
+    await write(node);
+  },
+  "the purge": ({ replica }, round) => replica.adjust({ changelogMaxAgeMs: (round + 1) * HOUR_MS }),
+  "the trim of the history": async (node) => {
+    // A purge would trim the history too.
+    vi.spyOn(Purging.prototype, "run").mockResolvedValue({ kind: "no-clock-heard" });
+    await node.replica.setHistory({ enabled: true, bytesMax: 1 });
+    await write(node);
+  },
+  "the conversion to checksums": async (node) => {
+    Object.assign(databaseOf(node).store, { integrity: { hasChecksums: false, check: () => undefined } });
+    Object.assign(node.options.storage, { recovery: { enableChecksums: () => undefined } });
+    await node.replica.enableChecksums();
+    node.replica.adjust({});
+  },
+  retention: ({ replica }) => setRetention(replica, { order: { by: "at", keepMs: HOUR_MS } }),
+};
+
+const open = async (options = {}) => {
+  const start = vi.spyOn(Scheduler.prototype, "start");
+  const node = await testNode("hq", { storage: memoryStorage(), attributes: {}, ...options });
+  const scheduler = start.mock.contexts.at(-1) as Scheduler;
+  start.mockRestore();
+  await write(node);
+  await settled();
+  return { node, scheduler };
+};
+
+const passHour = async ({ clock }: TestNode): Promise<void> => {
+  await settled();
+  clock.advance(HOUR_MS);
+  await settled();
+};
+
+afterEach(() => void vi.restoreAllMocks());
+
+test("every job has a case", async () => {
+  const { node, scheduler } = await open();
+  expect(scheduler.jobs).toHaveLength(Object.keys(CASES).length);
+  await node.replica.close();
+});
+
+describe.each(Object.entries(CASES).map(([name, makeDue], at) => ({ name, makeDue, at })))(
+  "$name",
+  ({ makeDue, at }) => {
+    /** Returns a node on which every step of the job fails, so that the job is waiting for its next attempt. */
+    const failing = async () => {
+      const { node, scheduler } = await open({ kinds: KINDS });
+      const job = scheduler.jobs[at] as BackgroundJob;
+      const step = vi.spyOn(job, "step").mockRejectedValue(new Error("The disk is full."));
+      await makeDue(node, 0);
+      await passHour(node);
+      expect(step).toHaveBeenCalled();
+      step.mockClear();
+      return { job, node, step };
+    };
+
+    test("is retried after a failure, until the replica closes", async () => {
+      const { node, step } = await failing();
+      await passHour(node);
+      expect(step).toHaveBeenCalledOnce();
+      await node.replica.close();
+      expect(node.clock.sleepsMs).toEqual([]);
+      await passHour(node);
+      expect(step).toHaveBeenCalledOnce();
+    });
+
+    test("waits while the database is damaged, unless it reports the damage", async () => {
+      const { job, node, step } = await failing();
+      databaseOf(node).damage = { reason: "A page is damaged." };
+      await passHour(node);
+      expect(step).toHaveBeenCalledTimes(job.needs === "status" ? 1 : 0);
+      step.mockClear();
+      databaseOf(node).damage = undefined;
+      node.replica.adjust({});
+      await passHour(node);
+      expect(step).toHaveBeenCalled();
+      await node.replica.close();
+    });
+
+    test("runs again after a wake-up that arrives during its step", async () => {
+      const { node, scheduler } = await open({ kinds: KINDS });
+      const job = scheduler.jobs[at] as BackgroundJob;
+      const [gate, realStep] = [new Gate(), job.step.bind(job)];
+      const step = vi.spyOn(job, "step").mockImplementationOnce(() => realStep().then(() => gate.pass()));
+      await makeDue(node, 0);
+      await passHour(node);
+      await gate.reached;
+      await makeDue(node, 1);
+      await passHour(node);
+      expect(step).toHaveBeenCalledOnce();
+      gate.open();
+      await settled();
+      expect(step.mock.calls.length).toBeGreaterThan(1);
+      await node.replica.close();
+    });
+  },
+);
+
+test("a job that is stuck in its step delays no other job", async () => {
+  const { node, scheduler } = await open();
+  const [gate, retention] = [new Gate(), scheduler.jobs.at(-1) as BackgroundJob];
+  vi.spyOn(retention, "dueAtMs").mockReturnValue(NOW);
+  vi.spyOn(retention, "step").mockImplementation(() => gate.pass());
+  node.replica.adjust({ area: "area" });
+  await gate.reached;
+  await vi.waitFor(() => expect(databaseOf(node).state.areaFeed?.phase).toBe("complete"));
+  await node.replica.close();
+  gate.open();
+});
+
+test("a commit on a node without sites, history or losses asks no job whether it is due", async () => {
+  const { node, scheduler } = await open();
+  const asked = scheduler.jobs.map((job) => vi.spyOn(job, "dueAtMs"));
+  await write(node);
+  for (const spy of asked) expect(spy).not.toHaveBeenCalled();
+  await node.replica.close();
+});
+
+test("no timer of a job keeps the process alive", async () => {
+  const { node, scheduler } = await open({ kinds: KINDS });
+  const sleep = vi.spyOn(node.clock, "sleep");
+  for (const job of scheduler.jobs) {
+    vi.spyOn(job, "dueAtMs").mockReturnValue(NOW);
+    vi.spyOn(job, "step").mockRejectedValue(new Error("The disk is full."));
+  }
+  scheduler.wake();
+  await settled();
+  expect(sleep.mock.calls.map(([, , isIdle]) => isIdle)).toEqual(scheduler.jobs.map(() => true));
+  await node.replica.close();
+});
+
+test("a waiting write is counted even if the jobs are woken just before its commit", async () => {
+  const { node: hq, scheduler } = await open();
+  const site = await testNode("s1", { attributes: {} });
+  admit(hq, [site]);
+  const uuid = await hq.replica.create({ area: "s2" });
+  const backup = await backupOf(hq);
+  await hq.replica.modify(uuid, { area: "s1" });
+  await follow(site, hq);
+  await site.replica.modify(uuid, { note: "paid" });
+  // The restore loses the move, so the site's write now concerns another site's entry.
+  await hq.replica.restore({ backup: inPieces(backup), discardLocalChanges: true });
+  await follow(site, hq);
+  const { store } = databaseOf(hq);
+  const commit = store.commit.bind(store);
+  store.commit = async (batch) => {
+    scheduler.wake();
+    await settled();
+    return commit(batch);
+  };
+  await give(site, hq);
+  await vi.waitFor(() => expect(hq.replica.status().waitingWrites).toEqual({ entries: 1, sites: ["repl://s1"] }));
+  await Promise.all([hq.replica.close(), site.replica.close()]);
+});
