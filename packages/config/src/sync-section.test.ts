@@ -52,6 +52,31 @@ test("[sync] accepts several audiences, and plain HTTP on any address if that is
   });
 });
 
+const parseWindow = (...lines: string[]) => {
+  const sync = Object.entries(SYNC).map(([key, value]) => `${key} = "${value}"`);
+  const rule = ["[sync.rights.all]", 'reads = ["all"]', 'kinds = ["order"]'];
+  const all = ['bindaddress = "127.0.0.1:8443"', "[sync]", ...sync, ...rule, "[sync.windows.order]", ...lines];
+  return parseConfig(all.join("\n"), { file: "server.toml", directory: resolve("/etc") });
+};
+
+test("[sync.windows.KIND] has a date, a duration and a condition", () => {
+  expect(parseWindow('by = "placedAt"', 'keep = "1h"', 'always = { status = { in = ["open"] } }')).toMatchObject({
+    config: {
+      sync: { windows: { order: { by: "placedAt", keepMs: 3_600_000, always: { status: { in: ["open"] } } } } },
+    },
+  });
+});
+
+test.for([
+  [['keep = "7d"'], "missing_key"],
+  [['by = "placedAt"'], "missing_key"],
+  [['by = "placedAt"', 'keep = "a week"'], "invalid_duration"],
+  [['by = "placedAt"', 'keep = "7d"', 'always = "open"'], "wrong_type"],
+  [['by = "placedAt"', 'keep = "7d"', 'filter = "open"'], "unknown_key"],
+] as const)("a window with %j is rejected with %s", ([lines, code]) => {
+  expect(parseWindow(...lines)).toMatchObject({ errors: [{ code }] });
+});
+
 test.for<readonly [object, object, string]>([
   [{ bindaddress: undefined }, {}, "missing_key"],
   [{ bindaddress: "0.0.0.0:443" }, {}, "tls_required"],

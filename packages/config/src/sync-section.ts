@@ -1,6 +1,6 @@
 import { readTls } from "./api-section.js";
 import { addressesOverlap, type BindAddress, isLoopbackHost } from "./bind-address.js";
-import type { SyncConfig } from "./config.js";
+import type { SyncConfig, WindowConfig } from "./config.js";
 import { parseDuration } from "./duration.js";
 import { isKeyFile, type LoginFault, loginFaults, ruleFaults } from "./login-settings.js";
 import { type PathBase, readPath } from "./path-setting.js";
@@ -21,6 +21,7 @@ const KEYS = [
   "page",
   "deleted_references",
   "rights",
+  "windows",
 ];
 
 const RULE_FIELDS = ["claim", "match", "matchKeys", "reads", "writes", "kinds", "readOnlyKinds"] as const;
@@ -71,7 +72,27 @@ export const readSync = (
     // Released applications read `audience` as a string.
     ...(Array.isArray(login.audience) && { audience: login.audience[0], audiences: login.audience }),
     rights,
+    windows: readWindows(table.table("windows")),
   } as SyncConfig;
+};
+
+const readWindows = (tables: TableReader | undefined): SyncConfig["windows"] =>
+  tables &&
+  Object.fromEntries(
+    tables.keys.flatMap((kind) => {
+      const table = tables.table(kind);
+      return table ? [[kind, readWindow(table)]] : [];
+    }),
+  );
+
+const readWindow = (table: TableReader): WindowConfig => {
+  table.rejectKeysExcept(["by", "keep", "always"]);
+  const help = 'write a duration such as keep = "7d"';
+  table.require("by", 'name the date that gives an entry\'s age, as in by = "placedAt"');
+  table.require("keep", help);
+  const keepMs = table.parsed("keep", parseDuration, "invalid_duration", "not a valid duration", help)?.ms;
+  const always = table.table("always") && (table.any("always") as WindowConfig["always"]);
+  return { by: table.string("by") ?? "", keepMs: keepMs ?? 0, always };
 };
 
 const readRule = (name: string, table: TableReader | undefined): [string, Record<string, unknown>][] => {

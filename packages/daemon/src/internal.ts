@@ -6,3 +6,4 @@ export { rewordForApplication } from "./embedded/application-remedy.js";
 export { prepareAdmin } from "./embedded/embedded-admin.js";
 export { checkAdminSocket } from "./listeners/admin-socket.js";
 export { refuseUnusableSync } from "./reload/config-refusals.js";
+export { windowCautions } from "./reload/window-cautions.js";

@@ -3,4 +3,5 @@ export { Login } from "./login/login.js";
 export { Refusal } from "./login/refusal.js";
 export { acceptsGzip } from "./parts/encode-response.js";
 export { GzipEncoder } from "./parts/gzip-encoder.js";
+export { parseWindows, resolveWindows } from "./parts/window-rules.js";
 export { SyncProblem } from "./request/sync-problem.js";

@@ -3,7 +3,7 @@ import type { NodeFacts } from "@concordat/http-api/json";
 import { areaAttributeOf, type KindReplica, type Kinds, type Replica, systemClock } from "@concordat/replica";
 import { AbortScope, AREA } from "@concordat/replica/portable";
 import { kindsInForce } from "@concordat/replica/sync";
-import { createSync, type Rights, type SyncRejection } from "@concordat/sync";
+import { createSync, type Rights, type SyncOptions, type SyncRejection } from "@concordat/sync";
 import { Login, Refusal, SyncProblem } from "@concordat/sync/internal";
 import type { Logger } from "../log/logger.js";
 
@@ -41,8 +41,7 @@ export class SyncRoute {
   }
 
   configure(next: SyncConfig): void {
-    const keyOf = (settings: SyncConfig): string => JSON.stringify([namedKinds(settings), settings.deletedReferences]);
-    if (keyOf(next) !== keyOf(this.settings)) {
+    if (handlerKeyOf(next) !== handlerKeyOf(this.settings)) {
       this.#running?.scope.abort();
       this.#running = undefined;
     }
@@ -75,6 +74,7 @@ export class SyncRoute {
       rightsOf: (request) => this.#rightsOf(request),
       kinds: namedKinds(this.settings),
       deletedReferences: this.settings.deletedReferences,
+      windows: this.settings.windows as SyncOptions<Kinds>["windows"],
       signal: scope.signal,
       onRejection: (rejection) => this.#logRejection(rejection),
       onWarning: (message) => logger.warn({ event: "sync_warning" }, message),
@@ -112,6 +112,10 @@ export class SyncRoute {
 }
 
 const loginSettings = (sync: SyncConfig) => ({ ...sync, audience: sync.audiences ?? sync.audience });
+
+/** Returns a string that changes with the settings that a running handler cannot adopt. */
+const handlerKeyOf = (settings: SyncConfig): string =>
+  JSON.stringify([namedKinds(settings), settings.deletedReferences, settings.windows]);
 
 const namedKinds = ({ rights }: SyncConfig): string[] =>
   [

@@ -1,0 +1,102 @@
+import { type Entry, ReplicaError } from "@concordat/replica";
+import {
+  type EntryAttribute,
+  type EntryKind,
+  type EntryKinds,
+  expectMembers,
+  expectOnlyOptions,
+  messageOf,
+  type Where,
+} from "@concordat/replica/portable";
+import { entryTestOf } from "@concordat/replica/sync";
+
+/** About 100 years. The start of a longer window might not be a valid date. */
+const KEEP_MS_MAX = 36_500 * 86_400_000;
+
+/** One item of the option `windows`, without the types that are inferred from an application's schema. */
+export interface WindowSettings {
+  readonly by: string;
+  readonly keepMs: number;
+  readonly always?: Where | undefined;
+}
+
+/** A window that fits the schema. */
+export interface KindWindow extends WindowSettings {
+  readonly kind: EntryKind;
+  readonly matchesAlways: ((entry: Entry) => boolean) | undefined;
+}
+
+/** A kind whose entries are delivered together with their parents. */
+export interface Follower {
+  readonly kind: EntryKind;
+  readonly parent: string;
+  readonly reference: EntryAttribute;
+}
+
+/** The windows as they apply under one schema. Both maps are keyed by the name of a kind. */
+export interface WindowRules {
+  readonly windows: ReadonlyMap<string, KindWindow>;
+  readonly followers: ReadonlyMap<string, Follower>;
+  /** The windows that do not fit the schema. Refusing to sync instead would also stop the clients' writes. */
+  readonly ignored: readonly { readonly kind: string; readonly message: string }[];
+}
+
+/**
+ * Checks the form of the option `windows`, which does not depend on the schema.
+ *
+ * @throws ReplicaError `invalid_argument`.
+ */
+export const parseWindows = (given: object = {}): ReadonlyMap<string, WindowSettings> => {
+  expectMembers(given, "windows");
+  const windows = Object.entries(given).filter(([, window]) => window !== undefined) as [string, WindowSettings][];
+  for (const [kind, window] of windows) {
+    expectMembers(window, `settings of windows.${kind}`);
+    expectOnlyOptions(window, { by: true, keepMs: true, always: true });
+    const { always, by, keepMs } = window;
+    if (typeof by !== "string") throw invalid(`windows.${kind}.by must name a date attribute, but got ${String(by)}.`);
+    if (!(typeof keepMs === "number" && keepMs > 0 && keepMs <= KEEP_MS_MAX))
+      throw invalid(`windows.${kind}.keepMs must be above 0 and at most 100 years, but got ${String(keepMs)}.`);
+    if (always !== undefined) expectMembers(always, `conditions of windows.${kind}.always`);
+  }
+  return new Map(windows.map(([kind, window]) => [kind, { ...window }]));
+};
+
+/** Applies windows to a schema, and finds the kinds that follow them through `belongs`. */
+export const resolveWindows = (given: ReadonlyMap<string, WindowSettings>, { byName }: EntryKinds): WindowRules => {
+  const windows = new Map<string, KindWindow>();
+  const ignored: WindowRules["ignored"][number][] = [];
+  for (const [name, settings] of given) {
+    try {
+      windows.set(name, resolveWindow(settings, byName.get(name)));
+    } catch (error) {
+      ignored.push({ kind: name, message: `The window of the kind "${name}" is ignored. ${messageOf(error)}` });
+    }
+  }
+  const followers = new Map<string, Follower>();
+  const limited = new Set(windows.keys());
+  for (const parent of limited)
+    for (const referrer of byName.get(parent)?.referrers.values() ?? []) {
+      const kind = byName.get(referrer.kind) as EntryKind;
+      const reference = kind.attributes.get(referrer.attribute);
+      if (!reference?.rules.belongs || limited.has(kind.name)) continue;
+      limited.add(kind.name);
+      followers.set(kind.name, { kind, parent, reference });
+    }
+  return { windows, followers, ignored };
+};
+
+const resolveWindow = (settings: WindowSettings, kind: EntryKind | undefined): KindWindow => {
+  if (kind === undefined) throw invalid("The schema has no such kind. Correct the name, or declare the kind.");
+  const cascading = [...kind.attributes.values()].find(({ rules }) => rules.belongs === "cascade");
+  // A client can delete a parent only if it has seen all the children that the deletion removes.
+  if (cascading)
+    throw invalid(
+      `Its entries are deleted together with their ${kind.targets.get(cascading.name)}, so clients need all of them. Set the window on the topmost parent instead.`,
+    );
+  const { merge = "register", ordered, required, type } = kind.attributes.get(settings.by)?.rules ?? {};
+  if (type !== "date" || merge !== "register" || !ordered || !required)
+    throw invalid(`Declare "${settings.by}" as { type: "date", required: true, ordered: true }.`);
+  return { ...settings, kind, matchesAlways: settings.always && entryTestOf(kind, settings.always) };
+};
+
+const invalid = (message: string): ReplicaError => new ReplicaError("invalid_argument", message);

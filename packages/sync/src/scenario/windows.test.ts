@@ -1,0 +1,130 @@
+// Tests the option `windows`, which limits clients to the recent entries of a kind.
+
+import { memoryClientStorage, openClient } from "@concordat/client";
+import { openReplica, systemClock, type Uuid } from "@concordat/replica";
+import { memoryStorage } from "@concordat/storage";
+import { describe, expect, onTestFinished, test } from "vitest";
+import { createSync } from "../index.js";
+import { withCountedReads } from "../testing/counted-reads.js";
+import { loadReleasedLibrary } from "../testing/released-library.js";
+import { KEEP_MS, SHOP_KINDS, shopWorld, WINDOWS } from "../testing/shop-world.js";
+import { DAY_MS } from "../testing/sync-world.js";
+
+const openShop = async (...given: Parameters<typeof shopWorld>) => {
+  const shop = await shopWorld(...given);
+  onTestFinished(() => shop.world.close());
+  const place = async (ageDays: number, status = "paid"): Promise<Uuid> => {
+    const { line, order } = shop.server().kinds;
+    const uuid = await order.create({ area: "north", placedAt: new Date(shop.world.nowMs - ageDays * DAY_MS), status });
+    await line.create({ order: uuid });
+    return uuid;
+  };
+  return { ...shop, place };
+};
+
+type Counted = Record<"order" | "line", { count(): Promise<number> }>;
+
+const countsOf = async ({ kinds }: { kinds: Counted }) => [await kinds.order.count(), await kinds.line.count()];
+
+describe.for([
+  ["the current", undefined],
+  ["a 0.7.0", "bc1cb67"],
+] as const)("%s client", async ([, commit]) => {
+  const library = commit && (await loadReleasedLibrary(commit));
+
+  test("drops an order with its lines, and its queued writes to that order are still accepted", async () => {
+    const { openTablet, place, server, world } = await openShop();
+    const [recent] = [await place(1), await place(30, "open"), await place(30)];
+    const tablet = await openTablet(undefined, undefined, library);
+    expect(await countsOf(tablet)).toEqual([2, 2]);
+
+    await tablet.kinds.order.modify(recent, { tip: 300 });
+    await tablet.kinds.line.create({ order: recent });
+    world.nowMs += KEEP_MS;
+    await tablet.sync();
+    expect([await countsOf(tablet), await countsOf(server()), tablet.status().rejected]).toEqual([[1, 1], [3, 4], []]);
+    expect((await server().kinds.order.get(recent))?.attributes.tip).toBe(300);
+  });
+});
+
+test("a file is uploaded even if its entry has left the window meanwhile", async () => {
+  const { node, openTablet, place, server, world } = await openShop();
+  const order = await place(1);
+  const tablet = await openTablet(undefined, undefined, undefined, {
+    fetch: (url, init) => node.handle(new Request(url, { ...init, headers: { ...init.headers, "x-session": "user 0" } })),
+  });
+  await tablet.kinds.order.putFile(order, "receipt", new Blob(["paid"], { type: "text/plain" }));
+  world.nowMs += KEEP_MS;
+  await tablet.sync();
+  expect(tablet.status()).toMatchObject({ rejected: [], unsent: 0 });
+  expect([await countsOf(tablet), (await server().kinds.order.get(order))?.attributes.receipt?.size]).toEqual([
+    [0, 0],
+    4,
+  ]);
+});
+
+test("the entries on a tablet, and the rows that the server reads for it, do not grow with the history", async () => {
+  const kinds = { ...SHOP_KINDS, line: { order: { ...SHOP_KINDS.line.order, required: true } } } as const;
+  let [nowMs, rows] = [1_800_000_000_000, 0];
+  const storage = withCountedReads(memoryStorage(), (count) => {
+    rows += count;
+  });
+  const clock = { ...systemClock, wallMicros: () => nowMs * 1_000 };
+  const rightsOf = () => ({ user: "ann", reads: ["north"], writes: [], kinds: ["order", "line"] as const });
+  const costAfter = async (days: number): Promise<number[]> => {
+    const db = await openReplica({ storage, kinds, area: "area" });
+    await db.transact(async (tx) => {
+      for (let count = 0; count < 5 * days; count += 1) {
+        nowMs += DAY_MS / 5;
+        const order = await tx.kinds.order.create({ area: "north", placedAt: new Date(nowMs - 1), status: "paid" });
+        await tx.kinds.line.create({ order });
+      }
+    });
+    const route = createSync(db, { rightsOf, windows: WINDOWS, clock });
+    const options = {
+      url: "http://localhost/sync",
+      user: "ann",
+      kinds,
+      storage: memoryClientStorage(),
+      autoSync: false,
+    };
+    const tablet = await openClient({ ...options, fetch: (url, init) => route(new Request(url, init)) });
+    onTestFinished(() => tablet.close());
+    rows = 0;
+    await tablet.sync();
+    const cost = [rows, ...(await countsOf(tablet))];
+    await db.close();
+    return cost;
+  };
+  const early = await costAfter(40);
+  expect(early).toEqual([expect.any(Number), 15, 15]);
+  expect(await costAfter(80)).toEqual(early);
+});
+
+test.for([
+  ["a cascading child", { line: { by: "quantity", keepMs: 1 } }, /"line" is ignored.*topmost parent/],
+  ["an unknown kind", { bill: { by: "placedAt", keepMs: 1 } }, /"bill" is ignored.*no such kind/],
+  ["an attribute that is no date", { order: { by: "tip", keepMs: 1 } }, /"order" is ignored.*"tip"/],
+  ["an unknown attribute in always", { order: { ...WINDOWS.order, always: { state: "open" } } }, /ignored.*"state"/],
+] as const)("a window with %s is ignored with a warning", async ([, windows, warning]) => {
+  const { openTablet, place, world } = await openShop(windows as never);
+  await place(30);
+  expect([await countsOf(await openTablet()), world.logged]).toEqual([[1, 1], [expect.stringMatching(warning)]]);
+});
+
+test.for(
+  [
+    [],
+    { order: "7d" },
+    { order: { keepMs: 1 } },
+    { order: { by: "placedAt" } },
+    { order: { by: "placedAt", keepMs: "7" } },
+    { order: { by: "placedAt", keepMs: Number.POSITIVE_INFINITY } },
+    { order: { by: "placedAt", keepMs: 1, keep: "7d" } },
+    { order: { by: "placedAt", keepMs: 1, always: "open" } },
+  ].map((windows) => ({ windows })),
+)("the malformed windows $windows are rejected", async ({ windows }) => {
+  const { server } = await openShop();
+  const create = () => createSync(server(), { rightsOf: () => undefined, windows: windows as never });
+  expect(create).toThrow(expect.objectContaining({ code: "invalid_argument" }));
+});
