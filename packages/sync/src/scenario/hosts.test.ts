@@ -108,6 +108,18 @@ test.for([
   expect(world.logged).toMatchObject(isLogged ? [{ cause }] : []);
 });
 
+test.for([
+  [{ "content-length": "120" }, 1],
+  [{}, 0],
+] as const)("an empty body with the headers %j is blamed on a body parser", async ([declared, logged]) => {
+  const { world, node } = await oneDevice(0);
+  world.logged.length = 0;
+  const headers = { ...declared, "content-type": "application/json", "x-session": "ann" };
+  const problem = await (await node.post("ann", {}, { body: "", headers })).json();
+  expect(problem).toMatchObject({ code: "invalid_request", message: expect.stringContaining("body parser") });
+  expect(world.logged).toHaveLength(logged);
+});
+
 test("a route that opens its replica on demand survives a failure and a reopening, and ends polls at shutdown", async () => {
   const { world, node, db } = await oneDevice(1);
   const stopping = new AbortController();
