@@ -175,7 +175,7 @@ bench
 bench
   .command("client")
   .description("Measure the browser client and its sync route.")
-  .option("--chromium <path>", "The browser in which to measure the startup time.", "/usr/bin/chromium")
+  .option("--chromium <path>", "The browser in which to measure the startup time and the queries.", "/usr/bin/chromium")
   .action(async ({ chromium }: { readonly chromium: string }) => {
     const { measureClient } = await import("./client/measure-client.js");
     await measureClient(chromium, (text) => process.stdout.write(text));

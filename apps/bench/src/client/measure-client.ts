@@ -12,7 +12,8 @@ import { lmdbStorage } from "@concordat/storage-lmdb";
 import { createSync } from "@concordat/sync";
 import { serve } from "@hono/node-server";
 import { build } from "esbuild";
-import { chromium } from "playwright-core";
+import { type BrowserContext, chromium } from "playwright-core";
+import { compareWithDexie } from "./compare-with-dexie.js";
 import { measureLocalWork } from "./measure-local-work.js";
 import { measureBytesAtRest, measureReturning } from "./measure-route.js";
 
@@ -54,11 +55,13 @@ export const measureClient = async (browserPath: string, print: (text: string) =
     show([["The client, minified and gzipped", kilobytes(gzipSync(script).length)]]);
     show(await measureLocalWork());
     for (const size of [1, 5_000]) await fill(db, size);
-    show(await measureStarts(site, browserPath, join(directory, "profile")));
+    const profile = join(directory, "profile");
+    show(await withBrowser(browserPath, profile, (browser) => measureStarts(site, browser)));
     show(await measureWaiting(site));
     show(await measureTraffic(site, "5000", directory));
     await fill(db, 50_000);
     show(await measureTraffic(site, "50000", directory));
+    print(`\n${await withBrowser(browserPath, profile, (browser) => compareWithDexie(browser, script))}`);
   } finally {
     site.stop();
     await db.close();
@@ -156,39 +159,43 @@ class Site {
   }
 }
 
-/** Measures the time from navigation until a sorted query returns its first page, with IndexedDB on disk. */
-const measureStarts = async ({ url }: Site, executablePath: string, profile: string): Promise<Row[]> => {
+/** Runs `work` in a Chromium that keeps IndexedDB on disk. */
+const withBrowser = async <T>(
+  executablePath: string,
+  profile: string,
+  work: (browser: BrowserContext) => Promise<T>,
+): Promise<T> => {
   const args = process.getuid?.() === 0 ? ["--no-sandbox"] : [];
-  const context = await chromium.launchPersistentContext(profile, { executablePath, args });
-  try {
-    const page = await context.newPage();
-    const start = async (user: string, last: string): Promise<number> => {
-      const options = JSON.stringify({ url: `/sync?${user}`, user, kinds, autoSync: false });
-      await page.goto(url);
-      return page.evaluate(`import("/client.js").then(async ({ openClient }) => {
+  const browser = await chromium.launchPersistentContext(profile, { executablePath, args });
+  return work(browser).finally(() => browser.close());
+};
+
+/** Measures the time from navigation until a sorted query returns its first page. */
+const measureStarts = async ({ url }: Site, browser: BrowserContext): Promise<Row[]> => {
+  const page = await browser.newPage();
+  const start = async (user: string, last: string): Promise<number> => {
+    const options = JSON.stringify({ url: `/sync?${user}`, user, kinds, autoSync: false });
+    await page.goto(url);
+    return page.evaluate(`import("/client.js").then(async ({ openClient }) => {
         const db = await openClient(${options});
         await ${last};
         return performance.now();
       })`);
-    };
-    const times = new Map<string, number[]>([
-      ["0", []],
-      ["5000", []],
-    ]);
-    for (const user of times.keys()) await start(user, "db.sync()");
-    for (let round = 0; round < STARTS; round += 1)
-      for (const [user, all] of times)
-        all.push(await start(user, 'db.kinds.task.query({ orderBy: "due", limit: 50 })'));
-    const [empty = 0, full = 0] = [...times.values()].map((all) => all.sort((a, b) => a - b)[STARTS >> 1]);
-    return [
-      [
-        "Startup time with 5,000 cached entries, and with an empty cache",
-        `${full.toFixed(0)} ms and ${empty.toFixed(0)} ms, a ratio of ${(full / empty).toFixed(2)}`,
-      ],
-    ];
-  } finally {
-    await context.close();
-  }
+  };
+  const times = new Map<string, number[]>([
+    ["0", []],
+    ["5000", []],
+  ]);
+  for (const user of times.keys()) await start(user, "db.sync()");
+  for (let round = 0; round < STARTS; round += 1)
+    for (const [user, all] of times) all.push(await start(user, 'db.kinds.task.query({ orderBy: "due", limit: 50 })'));
+  const [empty = 0, full = 0] = [...times.values()].map((all) => all.sort((a, b) => a - b)[STARTS >> 1]);
+  return [
+    [
+      "Startup time with 5,000 cached entries, and with an empty cache",
+      `${full.toFixed(0)} ms and ${empty.toFixed(0)} ms, a ratio of ${(full / empty).toFixed(2)}`,
+    ],
+  ];
 };
 
 /** Measures the size of the request and response bodies that deliver one change to a client. */
