@@ -27,6 +27,8 @@ export { ClientError, type ClientErrorCode } from "./api/client-error.js";
 export type { ClientStorage, ClientStore } from "./api/client-storage.js";
 export { defineKinds } from "./api/define-kinds.js";
 export type { RejectionCode, SyncProblemCode } from "./api/messages.js";
+export type { EntryDraft } from "./form/entry-form.js";
 export { openClient } from "./open-client.js";
 export { indexedDbStorage } from "./storage/indexed-db-storage.js";
 export { memoryClientStorage } from "./storage/memory-storage.js";
+export { subscribe, subscribeDraft } from "./subscribe.js";

@@ -1,15 +1,32 @@
-import { type Entry, KIND, type MemoryEntries, type Uuid } from "@concordat/replica/portable";
+import { type Entry, type EntryKinds, KIND, type MemoryEntries, type Uuid } from "@concordat/replica/portable";
+import { MemoryIndex } from "@concordat/replica/portable/internal";
+import { decodeValue } from "../api/decode-value.js";
 import type { LocalState } from "./local-state.js";
 import { decodeValues, entryWith } from "./prediction.js";
 import { type Bucket, bucketKeyOf, type CachedEntry, ENTRIES } from "./stored-rows.js";
 
-/** The entries that the server has sent, indexed by kind. An entry is decoded when it is first used. */
+/** The entries that the server has sent, with their indexes. An entry is decoded when it is first used. */
 export class CachedEntries implements MemoryEntries {
   readonly #decoded = new WeakMap<CachedEntry, Entry>();
-  readonly #byKind = new Map<string, Map<Uuid, CachedEntry>>();
+  readonly #indexes = new Map<string, MemoryIndex<CachedEntry>>();
+  /** The indexes and the decoded entries are valid only for this area attribute. */
+  readonly areaAttribute: string;
 
-  constructor(private readonly state: LocalState) {
-    for (const key of state.keys(ENTRIES)) this.noteChange(key);
+  constructor(
+    private readonly state: LocalState,
+    kinds: EntryKinds,
+  ) {
+    this.areaAttribute = state.head.areaAttribute;
+    const reader = {
+      entryOf: (row: CachedEntry) => this.#entryOf(row),
+      storedOf: ({ area, attributes }: CachedEntry, name: string) => {
+        if (name === this.areaAttribute) return area;
+        return Object.hasOwn(attributes, name) ? decodeValue(attributes[name] ?? null) : undefined;
+      },
+    };
+    for (const [name, kind] of kinds.byName) this.#indexes.set(name, new MemoryIndex(kind, reader));
+    for (const key of state.keys(ENTRIES))
+      for (const row of Object.values(state.bucket(key))) this.#indexes.get(row.kind)?.set(row.uuid, row);
   }
 
   get(uuid: Uuid): Entry | undefined {
@@ -17,23 +34,21 @@ export class CachedEntries implements MemoryEntries {
     return row?.uuid === undefined ? undefined : this.#entryOf(row);
   }
 
-  ofKind(kind: string): readonly Entry[] {
-    return [...this.#rowsOf(kind).values()].map((row) => this.#entryOf(row));
-  }
+  readonly find: MemoryEntries["find"] = (kind, search, accept) => this.#indexes.get(kind)?.find(search, accept);
 
-  /** Updates the index after a bucket has been replaced, and returns the old and new rows of the changed entries. */
+  /** Updates the indexes after a bucket has been replaced, and returns the old and new rows of the changed entries. */
   noteChange(key: string, before: Bucket = {}): CachedEntry[] {
     const after = this.state.bucket(key);
-    for (const row of Object.values(before)) this.#rowsOf(row.kind).delete(row.uuid);
-    for (const row of Object.values(after)) this.#rowsOf(row.kind).set(row.uuid, row);
-    return [...Object.values(before), ...Object.values(after)].filter(
-      ({ uuid }) => before[uuid]?.version !== after[uuid]?.version,
-    );
-  }
-
-  #rowsOf(kind: string): Map<Uuid, CachedEntry> {
-    if (!this.#byKind.has(kind)) this.#byKind.set(kind, new Map());
-    return this.#byKind.get(kind) as Map<Uuid, CachedEntry>;
+    const changed = Object.values(before).filter((row) => !isSameState(row, after[row.uuid]));
+    for (const { kind, uuid } of changed) this.#indexes.get(kind)?.set(uuid, undefined);
+    for (const row of Object.values(after)) {
+      const former = before[row.uuid];
+      if (row === former) continue;
+      const isUnchanged = isSameState(row, former);
+      this.#indexes.get(row.kind)?.set(row.uuid, row, isUnchanged);
+      if (!isUnchanged) changed.push(row);
+    }
+    return changed;
   }
 
   #entryOf(row: CachedEntry): Entry {
@@ -43,7 +58,7 @@ export class CachedEntries implements MemoryEntries {
     const entry = entryWith({
       uuid,
       version,
-      attributes: Object.assign(decodeValues(row.attributes), { [KIND]: kind, [this.state.head.areaAttribute]: area }),
+      attributes: Object.assign(decodeValues(row.attributes), { [KIND]: kind, [this.areaAttribute]: area }),
       createdAt: { ts: createdAt[0], server: createdAt[1] },
       modifiedAt: { ts: modifiedAt[0], server: modifiedAt[1] },
     });
@@ -51,3 +66,6 @@ export class CachedEntries implements MemoryEntries {
     return entry;
   }
 }
+
+const isSameState = ({ kind, version }: CachedEntry, other: CachedEntry | undefined): boolean =>
+  version === other?.version && kind === other.kind;

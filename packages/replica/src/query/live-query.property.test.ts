@@ -1,8 +1,10 @@
 import type { Uuid } from "@concordat/crdt";
 import fc from "fast-check";
 import { expect, test, vi } from "vitest";
-import type { Entry, QueryOptions, Schema } from "../index.js";
+import type { Entry, LiveResult, QueryOptions, Schema } from "../index.js";
 import { closeAll, testNode } from "../testing/test-topology.js";
+
+type Cursors = Pick<LiveResult, "next" | "previous">;
 
 const SCHEMA: Schema = { size: { ordered: true }, state: { index: true } };
 
@@ -25,35 +27,47 @@ const query = fc.record(
   { requiredKeys: ["orderBy"] },
 );
 
-test("a live query matches the equivalent query, and its incremental changes add up to the same result", async () => {
+test("a live query has the entries and cursors of the equivalent query, and its incremental changes add up to the same result", async () => {
   await fc.assert(
     fc.asyncProperty(
       query,
-      fc.boolean(),
+      fc.constantFrom("first", "later", "earlier"),
       fc.array(attributes, { maxLength: 8 }),
       fc.array(fc.array(write, { minLength: 1, maxLength: 4 }), { minLength: 1, maxLength: 6 }),
-      async (asked, isLater, entries, batches) => {
+      async (asked, page, entries, batches) => {
         const node = await testNode("a", { attributes: SCHEMA });
         const { replica } = node;
         const uuids: Uuid[] = [];
         for (const one of entries) uuids.push(await replica.create(one));
-        const after = isLater ? (await replica.query({ ...asked, limit: 2 })).next : undefined;
-        const options = { ...asked, after };
+        const after = page === "first" ? undefined : (await replica.query({ ...asked, limit: 2 })).next;
+        const before = page === "earlier" ? (await replica.query({ ...asked, after })).previous : undefined;
+        const options = before ? { ...asked, before } : { ...asked, after };
         const followed = new Map<Uuid, Entry>();
         let shown: readonly Entry[] = [];
+        let cursors: Cursors = {};
         const following = (async () => {
-          for await (const { entries, added, changed, removed } of replica.live(options)) {
+          for await (const { entries, added, changed, removed, next, previous } of replica.live(options)) {
             for (const { uuid } of removed) expect(followed.delete(uuid)).toBe(true);
             for (const entry of added) expect(followed.has(entry.uuid)).toBe(false);
             for (const entry of changed) expect(followed.has(entry.uuid)).toBe(true);
             for (const entry of [...added, ...changed]) followed.set(entry.uuid, entry);
             shown = entries;
+            cursors = { next, previous };
           }
         })();
         const all = { ...options, limit: options.limit ?? 10_000 };
+        const onward = before ? "previous" : "next";
+        const neighboursOf = async ({ next, previous }: Cursors) => [
+          next && (await replica.query({ ...asked, after: next })).entries,
+          previous && (await replica.query({ ...asked, before: previous })).entries,
+        ];
         const expectShown = async () => {
-          const found = (await replica.query(all)).entries;
-          await vi.waitFor(() => expect(shown).toEqual(found), { interval: 1 });
+          const { entries: found, next, previous } = await replica.query(all);
+          // Cursors are compared by the pages that they lead to. The cursor of a query may lead to an empty page.
+          const hasMore = (await replica.query({ ...all, limit: 10_000 })).entries.length > found.length;
+          const expected = await neighboursOf({ next, previous, ...(!hasMore && { [onward]: undefined }) });
+          const check = async () => expect([shown, await neighboursOf(cursors)]).toEqual([found, expected]);
+          await vi.waitFor(check, { interval: 1 });
           expect(new Set(followed.values())).toEqual(new Set(shown));
         };
         await expectShown();

@@ -87,6 +87,7 @@ test("aborting one live query does not affect the others", async () => {
 });
 
 test("a live query fails if it needs more entries after its index was removed", async () => {
+  await replica.create({ name: "c" });
   const page = replica.live({ where: { name: { gte: "" } }, limit: 1 })[Symbol.asyncIterator]();
   const { value } = await page.next();
   const next = expect(page.next()).rejects.toMatchObject({ code: "not_indexed" });

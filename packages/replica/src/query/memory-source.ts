@@ -3,27 +3,32 @@ import { uuidArgument } from "../api/arguments.js";
 import { copyOf } from "../api/copy-of.js";
 import type { Entry } from "../api/entry.js";
 import type { EntryKind, EntryKinds } from "../api/entry-kinds.js";
-import type { LiveResult } from "../api/query.js";
 import type { Change } from "../api/reading.js";
 import type { Constraints } from "../database/constraint-index.js";
 import type { Database } from "../database/database.js";
 import { AbortScope, endedByReturn } from "../runtime/abort-scope.js";
 import { CommitSignal } from "../runtime/commit-signal.js";
 import { listedView } from "../view/kind-view.js";
-import { GroupTree } from "./group-totals.js";
-import { expectLiveQuery, LiveWindow, resultAfter } from "./live-query.js";
-import { isSame } from "./live-totals.js";
+import { expectLiveQuery, type LivePage, LiveWindow, resultAfter } from "./live-query.js";
+import { LiveTotals } from "./live-totals.js";
 import { type Match, type MatchPage, pageOfMatches } from "./match-page.js";
 import type { MatchSink } from "./match-sink.js";
 import { matchesIn } from "./matching.js";
+import type { AcceptEntry, MemorySearch } from "./memory-index.js";
 import type { KindQueryOptions, ParsedQuery } from "./parsed-query.js";
 import type { ParsedWhere } from "./parsed-where.js";
 import { QuerySource } from "./query-source.js";
-import { type TotalsOptions, TotalsQuery, type TotalsRow } from "./totals-query.js";
+import { type TotalsOptions, TotalsQuery } from "./totals-query.js";
 
 /** In-memory entries, whose attributes use their stored names. Each change to an entry creates a new object. */
 export interface MemoryEntries {
   get(uuid: Uuid): Entry | undefined;
+  /** Passes at least the entries of a kind that a search asks for to `accept`, each of them once. */
+  readonly find: (kind: string, search: MemorySearch, accept: AcceptEntry) => void;
+}
+
+/** Entries without indexes, as released versions of the client provide them. */
+interface ListedEntries extends Pick<MemoryEntries, "get"> {
   ofKind(kind: string): readonly Entry[];
 }
 
@@ -35,13 +40,13 @@ type Signals = readonly (AbortSignal | undefined)[];
 /** If more entries than this change at once, it is faster to rerun a live query than to update its result. */
 const SINGLE_CHANGES_MAX = 500;
 
-/** Runs kind queries against in-memory entries. It has no indexes, so every query scans its kind. */
+/** Runs kind queries against in-memory entries. If they have no indexes, every query scans its kind. */
 export class MemorySource extends QuerySource {
   readonly #views = new WeakMap<Entry, Entry | undefined>();
 
   constructor(
     private readonly declared: EntryKinds,
-    private readonly entries: MemoryEntries,
+    private readonly entries: MemoryEntries | ListedEntries,
   ) {
     super();
   }
@@ -68,7 +73,7 @@ export class MemorySource extends QuerySource {
   }
 
   async matchesOf(query: ParsedQuery): Promise<MatchPage> {
-    return pageOfMatches(this.#matches(query), query);
+    return pageOfMatches(this.#matches(query, query), query);
   }
 
   protected async numberOf(query: ParsedQuery): Promise<number> {
@@ -85,12 +90,11 @@ export class MemorySource extends QuerySource {
   live(options: KindQueryOptions | undefined, of: EntryKind, watch: WatchEntries, signals: Signals) {
     const query = expectLiveQuery(this.parsed(options, of));
     const window = new LiveWindow(query, this);
-    let told: readonly Match[] | undefined;
-    return this.#follow(query, watch, signals, async (changes): Promise<LiveResult | undefined> => {
-      const [before, now] = [told, await window.take(changes)];
-      const result = resultAfter(before ?? [], now);
-      told = now;
-      return !before || result.added.length + result.changed.length + result.removed.length > 0 ? result : undefined;
+    let told: LivePage | undefined;
+    return this.#follow(query, watch, signals, async (changes) => {
+      const before = told;
+      told = await window.take(changes);
+      return resultAfter(before, told);
     });
   }
 
@@ -100,24 +104,26 @@ export class MemorySource extends QuerySource {
    */
   liveTotals(options: TotalsOptions | undefined, of: EntryKind, watch: WatchEntries, signals: Signals) {
     const totals = new TotalsQuery(of, options);
-    let told: readonly TotalsRow[] | undefined;
-    return this.#follow(totals.query, watch, signals, async () => {
-      const before = told;
-      const { all } = await this.resolving(totals.query, (_, query) =>
-        this.scan(query, [], () => new GroupTree(totals.attribute, totals.by)),
-      );
-      told = totals.rowsOf(all);
-      return before && isSame(before, told) ? undefined : copyOf(told);
+    const live = new LiveTotals(totals);
+    return this.#follow(totals.query, watch, signals, async (changes) => {
+      await live.apply(changes, this);
+      return live.takeRows();
     });
   }
 
-  #matches(query: ParsedQuery): readonly Match[] {
+  /** Returns at least the matches that are needed for `page`. By default, it returns all matches. */
+  #matches(query: ParsedQuery, page: ParsedQuery = { ...query, after: undefined, limit: undefined }): readonly Match[] {
     const of = query.of as EntryKind;
-    const viewOf = (entry: Entry): Entry | undefined => {
+    const matches: Match[] = [];
+    const accept = (entry: Entry): boolean => {
       if (!this.#views.has(entry)) this.#views.set(entry, listedView(entry, of));
-      return this.#views.get(entry);
+      const [match] = matchesIn([this.#views.get(entry)], query);
+      if (match) matches.push(match);
+      return match !== undefined;
     };
-    return matchesIn(this.entries.ofKind(of.name).map(viewOf), query);
+    if ("find" in this.entries) this.entries.find(of.name, { where: query, page }, accept);
+    else for (const entry of this.entries.ofKind(of.name)) accept(entry);
+    return matches;
   }
 
   /** Returns the names of the kinds whose entries can affect the result of a query. */

@@ -75,7 +75,7 @@ describe.for(["library", "client"])("in the %s", (side) => {
   });
 });
 
-test("a client does not recount a kind when another kind changes", async () => {
+test("a client does not recount a kind when that kind or another kind changes", async () => {
   const { db, id, node } = await oneDevice(3);
   await db.sync();
   const totals = await follow(db.kinds.task.liveTotals());
@@ -87,5 +87,5 @@ test("a client does not recount a kind when another kind changes", async () => {
   await node.db.kinds.task.delete(id);
   await db.sync();
   await expect.poll(() => totals.at(-1)?.[0]?.count).toBe(2);
-  expect(scan).toHaveBeenCalledTimes(1);
+  expect(scan).not.toHaveBeenCalled();
 });

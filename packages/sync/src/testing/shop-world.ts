@@ -30,7 +30,12 @@ export const shopWorld = async (windows: SyncOptions<Shop>["windows"] = WINDOWS)
   const world = new SyncWorld({ replica: { kinds: SHOP_KINDS, area: "area" }, sync });
   const node = await world.addNode();
   const server = () => node.db as unknown as KindReplica<Shop>;
-  const openTablet = async (areas = ["north"], kinds = Object.keys(SHOP_KINDS), library?: Library, options: Partial<ClientOptions<Shop>> = {}) => {
+  const openTablet = async (
+    areas = ["north"],
+    kinds = Object.keys(SHOP_KINDS),
+    library?: Library,
+    options: Partial<ClientOptions<Shop>> = {},
+  ) => {
     const user = `user ${world.rights.size}`;
     world.grant(user, areas, { kinds: kinds as (keyof Board)[] });
     const tablet = await new Device(world, user).openTab({ ...options, kinds: SHOP_KINDS }, library);
