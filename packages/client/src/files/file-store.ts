@@ -157,8 +157,11 @@ export class FileStore {
     const holders = new Map<unknown, Holder>();
     for (const [kind, { attributes }] of kinds.byName)
       for (const { rules, stored } of attributes.values())
-        for (const entry of rules.type === "file" ? visible.ofKind(kind) : [])
-          holders.set(Object(entry.attributes[stored]).sha256, { uuid: entry.uuid, stored });
+        if (rules.type === "file")
+          visible.find(kind, { where: { conditions: [], tests: [] } }, (entry) => {
+            holders.set(Object(entry.attributes[stored]).sha256, { uuid: entry.uuid, stored });
+            return true;
+          });
     return holders;
   }
 

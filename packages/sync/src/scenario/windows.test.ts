@@ -47,6 +47,56 @@ describe.for([
   });
 });
 
+describe("the check of a deletion", () => {
+  test("passes for an order that has left the window, and for an old order that is still open", async () => {
+    const { openTablet, place, server, world } = await openShop();
+    const orders = [await place(1), await place(30, "open")];
+    const tablet = await openTablet();
+    for (const uuid of orders) await tablet.kinds.order.delete(uuid);
+    world.nowMs += KEEP_MS;
+    await tablet.sync();
+    expect([await countsOf(server()), tablet.status().rejected]).toEqual([[0, 0], []]);
+  });
+
+  test("protects a line that the tablet has never received, even from a retry", async () => {
+    const { openTablet, place, server, world } = await openShop();
+    const order = await place(1);
+    const tablet = await openTablet();
+    await tablet.kinds.order.delete(order);
+    world.nowMs += KEEP_MS;
+    await server().kinds.line.create({ order });
+    for (const _attempt of [1, 2]) {
+      await tablet.sync();
+      expect(tablet.status().rejected).toMatchObject([{ code: "version_mismatch" }]);
+      expect([await countsOf(tablet), await countsOf(server())]).toEqual([
+        [0, 0],
+        [1, 2],
+      ]);
+      await tablet.retry(tablet.status().rejected[0]?.id as string);
+    }
+  });
+});
+
+test("a condition and a retry keep what the user saw after the entry has left the window", async () => {
+  const { openTablet, place, server, world } = await openShop();
+  const [order, tablet] = [await place(1), await openTablet()];
+  await tablet.transact(async ({ kinds }) => {
+    await kinds.order.expect(order, { status: "paid" });
+    await kinds.order.modify(order, { status: "refunded" });
+  });
+  world.nowMs += KEEP_MS;
+  await server().kinds.order.modify(order, { status: "disputed" });
+  await tablet.sync();
+  expect(tablet.status().rejected).toMatchObject([{ code: "version_mismatch" }]);
+  await server().kinds.order.modify(order, { status: "paid" });
+  await tablet.retry(tablet.status().rejected[0]?.id as string);
+  await tablet.sync();
+  expect([tablet.status().rejected, (await server().kinds.order.get(order))?.attributes.status]).toEqual([
+    [],
+    "refunded",
+  ]);
+});
+
 test("a file is uploaded even if its entry has left the window meanwhile", async () => {
   const { node, openTablet, place, server, world } = await openShop();
   const order = await place(1);
