@@ -356,7 +356,7 @@ class World {
     }
     const blocked =
       outcome?.skippedEntries.filter(({ reason }) => reason === "rejected" || reason === "referenced") ?? [];
-    for (const [uuid, { apply }] of intentions) if (!blocked.some((one) => one.uuid === uuid)) apply();
+    for (const [uuid, { apply, skip }] of intentions) (blocked.some((one) => one.uuid === uuid) ? skip : apply)();
     for (const { uuid, reason } of blocked) {
       this.#blocked.add(uuid);
       note(reason === "rejected" ? "rejected entries" : "referenced entries");

@@ -33,6 +33,8 @@ export interface ModelWrite {
 interface AppliedWrite extends ModelWrite {
   readonly of: ModelTransaction;
   isCounted: boolean;
+  /** Whether the write is undone. It differs from its transaction if a revert had to skip the entry. */
+  isUndone: boolean;
 }
 
 interface ModelEntry {
@@ -48,6 +50,8 @@ interface ModelEntry {
 export interface Intention {
   readonly shown: FlatEntry | undefined;
   apply(): void;
+  /** Leaves the entry and its writes as they were. */
+  skip(): void;
 }
 
 /**
@@ -87,7 +91,7 @@ export class RevertModel {
     for (const write of writes) {
       const entry = this.#entries.get(write.uuid) ?? { writes: [], values: {}, stock: 0, isLive: true, births: [] };
       this.#entries.set(write.uuid, entry);
-      entry.writes.push({ ...write, of, isCounted: true });
+      entry.writes.push({ ...write, of, isCounted: true, isUndone: false });
       entry.values = { ...entry.values, ...write.values };
       entry.stock += write.amount;
       if (write.action !== "changed") entry.isLive = write.action === "created";
@@ -107,7 +111,13 @@ export class RevertModel {
     const intentions = new Map<Uuid, Intention>();
     for (const [uuid, entry] of this.#entries) {
       const meant = entry.writes.filter(({ of }) => turns.has(of));
-      if (meant.length > 0) intentions.set(uuid, intentionFor(entry, meant, micros));
+      if (meant.length === 0) continue;
+      const former = new Map(meant.map((write) => [write, write.isUndone]));
+      for (const write of meant) write.isUndone = write.of.isUndone;
+      const skip = (): void => {
+        for (const [write, isUndone] of former) write.isUndone = isUndone;
+      };
+      intentions.set(uuid, { ...intentionFor(entry, meant, micros), skip });
     }
     return { turns, intentions };
   }
@@ -119,15 +129,15 @@ const withStock = (values: FlatEntry, stock: number): FlatEntry => ({
 });
 
 const lastEventOf = ({ writes }: ModelEntry): AppliedWrite | undefined =>
-  writes.findLast(({ action, of }) => action !== "changed" && !of.isUndone);
+  writes.findLast(({ action, isUndone }) => action !== "changed" && !isUndone);
 
-const intentionFor = (entry: ModelEntry, meant: readonly AppliedWrite[], micros: number): Intention => {
+const intentionFor = (entry: ModelEntry, meant: readonly AppliedWrite[], micros: number): Omit<Intention, "skip"> => {
   const isLive = existsAfter(entry, meant);
   if (!isLive) return { shown: undefined, apply: () => Object.assign(entry, { isLive }) };
   const { writes } = entry;
   let replayed: FlatEntry = {};
-  for (const [index, { action, of, values }] of writes.entries())
-    if (index === 0 || !of.isUndone) replayed = { ...(action === "created" ? {} : replayed), ...values };
+  for (const [index, { action, isUndone, values }] of writes.entries())
+    if (index === 0 || !isUndone) replayed = { ...(action === "created" ? {} : replayed), ...values };
   const written = meant.filter((write) => write !== writes[0]).flatMap(({ values }) => Object.keys(values));
   const values = entry.isLive
     ? { ...entry.values, ...Object.fromEntries(written.map((name) => [name, replayed[name]])) }
@@ -135,8 +145,8 @@ const intentionFor = (entry: ModelEntry, meant: readonly AppliedWrite[], micros:
   const turned = writes.filter(
     (write, index) =>
       index > 0 &&
-      write.isCounted === write.of.isUndone &&
-      !writes.slice(index + 1).some(({ isAssignment, of }) => isAssignment && !of.isUndone),
+      write.isCounted === write.isUndone &&
+      !writes.slice(index + 1).some(({ isAssignment, isUndone }) => isAssignment && !isUndone),
   );
   const stock = turned.reduce((sum, { amount, isCounted }) => sum + (isCounted ? -amount : amount), entry.stock);
   return {
@@ -156,8 +166,9 @@ const intentionFor = (entry: ModelEntry, meant: readonly AppliedWrite[], micros:
 const existsAfter = (entry: ModelEntry, meant: readonly AppliedWrite[]): boolean => {
   const last = lastEventOf(entry);
   const birth = entry.births.find((micros) => micros > (last?.of.micros ?? 0)) ?? Number.POSITIVE_INFINITY;
-  const isNeeded = last?.action === "created" || entry.writes.some(({ of }) => !of.isUndone && of.micros > birth);
+  const isNeeded =
+    last?.action === "created" || entry.writes.some(({ isUndone, of }) => !isUndone && of.micros > birth);
   const isAsked = (toExist: boolean): boolean =>
-    meant.some(({ action, of }) => action === (of.isUndone === toExist ? "deleted" : "created"));
+    meant.some(({ action, isUndone }) => action === (isUndone === toExist ? "deleted" : "created"));
   return entry.isLive ? isNeeded || !isAsked(false) : isNeeded && isAsked(true);
 };

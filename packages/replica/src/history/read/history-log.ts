@@ -32,6 +32,20 @@ export interface LoggedTransaction {
   readonly sequence: number;
 }
 
+/** One revert's mark on a transaction. */
+export interface LoggedMark {
+  /** How many times the transaction has been undone or reapplied, including this time. */
+  readonly turn: number;
+  /** The area of the site that made the revert. It is `undefined` for a full node. */
+  readonly area: string | undefined;
+  readonly revert: Uuid | undefined;
+  readonly micros: number;
+}
+
+/** Returns how many times a transaction with these marks has been undone or reapplied. */
+export const turnAfter = (marks: readonly LoggedMark[]): number =>
+  marks.reduce((highest, { turn }) => Math.max(highest, turn), 0);
+
 /** A span of time in microseconds, including both ends, and the direction in which it is read. */
 export interface TimeSpan {
   readonly sinceMicros: number;
@@ -79,7 +93,7 @@ export class HistoryLog {
   readonly snapshot: Snapshot;
   #cache = new RecordCache();
   readonly #details = new WeakMap<HistoryRecord, RecordDetails>();
-  readonly #marks = new Map<Uuid, readonly { readonly turn: number; readonly area: string | undefined }[]>();
+  readonly #marks = new Map<Uuid, readonly LoggedMark[]>();
   readonly #turnsInRecords = new WeakMap<HistoryRecord, ReadonlyMap<Uuid, number>>();
   #oldestMicros: Promise<number | undefined> | undefined;
 
@@ -227,22 +241,25 @@ export class HistoryLog {
    * Returns how many times the transaction of `record` has been undone or reapplied. The transaction is currently
    * undone if this number is odd. A site's revert applies only to records in the same area.
    */
-  async turnOf({ id, area }: Pick<HistoryRecord, "id" | "area">): Promise<number> {
-    const marks = this.#marks.get(id) ?? (await this.#readMarks(id));
-    this.#marks.set(id, marks);
-    return marks.reduce(
-      (highest, mark) => ((mark.area ?? area?.name) === area?.name ? Math.max(highest, mark.turn) : highest),
-      0,
-    );
+  async turnOf(record: Pick<HistoryRecord, "id" | "area">): Promise<number> {
+    return turnAfter(await this.marksOf(record));
   }
 
-  async #readMarks(id: Uuid) {
-    const marks: { turn: number; area: string | undefined }[] = [];
+  /** Returns the revert marks that apply to `record`, oldest first. */
+  async marksOf({ id, area }: Pick<HistoryRecord, "id" | "area">): Promise<readonly LoggedMark[]> {
+    const marks = this.#marks.get(id) ?? (await this.#readMarks(id));
+    this.#marks.set(id, marks);
+    return marks.filter((mark) => (mark.area ?? area?.name) === area?.name);
+  }
+
+  async #readMarks(id: Uuid): Promise<LoggedMark[]> {
+    const marks: LoggedMark[] = [];
     for await (const records of this.recordsMentioning(id))
       for (const record of records) {
         const turns = this.#turnsInRecords.get(record) ?? new Map(record.marks.map((mark) => [mark.id, mark.turn]));
         this.#turnsInRecords.set(record, turns);
-        marks.push({ turn: turns.get(id) ?? 0, area: record.area?.name });
+        const { area, changeId, revert } = record;
+        marks.push({ turn: turns.get(id) ?? 0, area: area?.name, revert, micros: changeId.ts });
       }
     return marks;
   }

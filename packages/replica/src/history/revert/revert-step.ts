@@ -8,13 +8,14 @@ import { isOutdated } from "../../restored/outdated-line.js";
 import type { EntryTransaction } from "../../transaction/entry-transaction.js";
 import { copyIn } from "../../transaction/restored-writes.js";
 import { type EntryLog, type HeldEntry, heldEntryOf, readEntryLog, readHeldEntry } from "../read/entry-log.js";
-import { type HistoryLog, isUndoneAt, withHistoryLog } from "../read/history-log.js";
+import { type HistoryLog, isUndoneAt, turnAfter, withHistoryLog } from "../read/history-log.js";
 import { fieldKey, type HeldContent } from "../record/fields.js";
 import { plannedState } from "./apply-plan.js";
 import { type EntryWrite, putUnblockedWrites } from "./blocked-writes.js";
 import { existenceOf, type JudgedChange } from "./existence.js";
 import { type EntryPlan, planEntry } from "./plan-entry.js";
 import type { RevertSelection } from "./revert-selection.js";
+import { type MarkedChange, withSkippedChanges } from "./skipped-changes.js";
 import { rejectedEntry, skippedEntry } from "./skipped-entry.js";
 
 export interface StepOutcome {
@@ -134,12 +135,13 @@ class StepPlanner {
 
   async #judged(held: HeldEntry): Promise<EntryLog<JudgedChange>> {
     const entry = await readEntryLog(this.log, held);
-    const changes: JudgedChange[] = [];
+    const changes: MarkedChange[] = [];
     for (const change of entry.changes) {
       const turn = this.selection.turns.get(change.record.id);
-      const isUndone = isUndoneAt(Math.max(turn ?? 0, await this.log.turnOf(change.record)));
-      changes.push({ ...change, isSelected: turn !== undefined, isUndone });
+      const marks = await this.log.marksOf(change.record);
+      const isUndone = isUndoneAt(Math.max(turn ?? 0, turnAfter(marks)));
+      changes.push({ ...change, isSelected: turn !== undefined, isUndone, marks });
     }
-    return { ...entry, changes };
+    return withSkippedChanges({ ...entry, changes });
   }
 }

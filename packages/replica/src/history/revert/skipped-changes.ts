@@ -1,0 +1,90 @@
+import { sameValue } from "@concordat/crdt";
+import { isRevert, microsOf } from "../read/counted-changes.js";
+import type { EntryLog } from "../read/entry-log.js";
+import { isUndoneAt, type LoggedMark, turnAfter } from "../read/history-log.js";
+import { type Timeline, timelineOf } from "../read/timeline.js";
+import type { JudgedChange } from "./existence.js";
+
+/*
+ * A revert marks whole transactions, even if it has to skip one of their entries. For that entry, the transaction keeps
+ * its former state until it is selected again. No record lists the skipped entries. A revert has skipped an entry if it
+ * did not write to the entry although the entry showed a change that the revert had marked.
+ *
+ * A change that was hidden by a later write or deletion does not count as skipped, because there was nothing to undo.
+ * It stays undone, so two mistakes can be reverted in either order.
+ */
+
+export interface MarkedChange extends JudgedChange {
+  readonly marks: readonly LoggedMark[];
+}
+
+/** Corrects `isUndone` for each unselected change whose last revert has skipped the entry. The function is pure. */
+export const withSkippedChanges = (entry: EntryLog<MarkedChange>): EntryLog<JudgedChange> => {
+  const { changes, content } = entry;
+  const writers = new Set(changes.map(({ record }) => record.revert));
+  const unwritten = new Map<MarkedChange, number>();
+  for (const change of changes) {
+    const turn = change.isSelected ? 0 : turnAfter(change.marks);
+    const last = turn === 0 ? [] : change.marks.filter((mark) => mark.turn === turn);
+    if (last[0] && !last.some(({ revert }) => writers.has(revert))) unwritten.set(change, last[0].micros);
+  }
+  if (unwritten.size === 0 || content === undefined) return entry;
+  const timeline = timelineOf(entry, content, (change) => unwritten.has(change));
+  const skipped = new Set<MarkedChange>();
+  for (const micros of new Set(unwritten.values())) {
+    const marked = new Set([...unwritten].flatMap(([change, markedMicros]) => (markedMicros === micros ? change : [])));
+    const earlier = changes.filter((change) => microsOf(change) < micros);
+    const last = earlier.findLast(({ action }) => action !== "changed");
+    const isDeleted = last?.action === "deleted";
+    const isHidden = isDeleted && (last.isUndone || isRevert(last));
+    const isSkipped =
+      hasKeptExistence(earlier, marked, micros, isDeleted) ||
+      (!isHidden && (hasKeptField(timeline, marked, micros) || hasKeptCount(timeline, marked, micros)));
+    if (isSkipped) for (const change of marked) skipped.add(change);
+  }
+  return { ...entry, changes: changes.map((one) => (skipped.has(one) ? { ...one, isUndone: !one.isUndone } : one)) };
+};
+
+const wasUndone = ({ marks }: MarkedChange, micros: number): boolean =>
+  isUndoneAt(turnAfter(marks.filter((mark) => mark.micros <= micros)));
+
+/** Returns whether the revert at `micros` should have deleted or restored the entry for one of the `marked` changes. */
+const hasKeptExistence = (
+  earlier: readonly MarkedChange[],
+  marked: ReadonlySet<MarkedChange>,
+  micros: number,
+  isDeleted: boolean,
+): boolean => {
+  const own = earlier.filter((change) => !isRevert(change));
+  if (!own.some((change) => marked.has(change) && change.action !== "changed")) return false;
+  // A write keeps the entry alive even if its creation is undone.
+  const last = own.findLast((change) => !wasUndone(change, micros));
+  const first = own.find(({ action }) => action !== "changed");
+  const shouldExist = last ? last.action !== "deleted" : first?.action === "deleted";
+  return shouldExist === isDeleted;
+};
+
+/** Returns whether the revert at `micros` should have changed a field that one of the `marked` changes wrote. */
+const hasKeptField = ({ fields }: Timeline<MarkedChange>, marked: ReadonlySet<MarkedChange>, micros: number): boolean =>
+  fields.some(({ values, writes }) => {
+    if (!writes.some(({ change }) => marked.has(change))) return false;
+    const earlier = values.filter((known) => known.micros < micros);
+    const wanted = earlier.find(
+      ({ change, isPermanentlyUndone }) =>
+        !isPermanentlyUndone && !(change && (isRevert(change) || wasUndone(change, micros))),
+    );
+    return !sameValue(earlier[0]?.value, wanted?.value);
+  });
+
+/** Returns whether one of the `marked` changes has added an amount that no assignment had replaced by `micros`. */
+const hasKeptCount = ({ counters }: Timeline<MarkedChange>, marked: ReadonlySet<MarkedChange>, micros: number) =>
+  counters.some(({ counts }) => {
+    const assignedMicros = counts
+      .flatMap(({ changes: [change], isAssignment }) => (isAssignment ? change : []))
+      .filter((change) => microsOf(change) < micros && !wasUndone(change, micros))
+      .reduce((latest, change) => Math.max(latest, microsOf(change)), 0);
+    return counts.some(
+      ({ amount, changes }) =>
+        amount !== 0 && changes.some((one) => marked.has(one) && microsOf(one) >= assignedMicros),
+    );
+  });
