@@ -3,8 +3,8 @@ import { elementPlace, writesOf } from "./places.js";
 import { valueName } from "./value-name.js";
 
 /**
- * Returns whether everything that an operation wrote was overwritten by later changes that the replica must have. If
- * so, the replica loses nothing by lacking the operation. The result is never true for a counter, to which every
+ * Returns whether everything that an operation wrote was overwritten by its own transaction, or by later changes
+ * that the replica must have. If so, the replica loses nothing by lacking the operation. The result is never true for a counter, to which every
  * increment contributes.
  */
 export const isOvertaken = (
@@ -14,7 +14,10 @@ export const isOvertaken = (
 ): boolean => {
   const places = placesOf(effect);
   if (places === undefined) return false;
-  const later = operations.filter((other) => isLater(other.change, change) && isCertain(other.change));
+  const own = operations.findIndex((other) => other.effect === effect);
+  const later = operations.filter((other, at) =>
+    other.change === change ? own >= 0 && at > own : isLater(other.change, change) && isCertain(other.change),
+  );
   const written = new Set(later.flatMap((other) => placesOf(other.effect) ?? []));
   const isWritten = (place: string): boolean => written.has(place);
   const elements = elementsOf(effect);

@@ -136,11 +136,13 @@ export const addOrWrite = (world: World, node: SimulatedNode, { entry: at, seed 
   const amount = random.between(1, 9);
   return written(world, node, "write that adds a value", async (entries) => {
     const entry = entries[at % entries.length];
-    if (entry === undefined) return undefined;
+    // A node that was starting during a schema change still runs with its former schema.
+    const schema = node.replica?.schema;
+    if (entry === undefined || schema === undefined) return undefined;
     if (node.schema === NEXT_SCHEMA) world.count("kind-changed");
     const change = isCounter
-      ? { visits: mergeKindOf(node.schema, "visits") === "counter" ? { increment: amount } : 10 * amount }
-      : { mixed: mergeKindOf(node.schema, "mixed") === "set" ? { add: [element] } : [element, "b"] };
+      ? { visits: mergeKindOf(schema, "visits") === "counter" ? { increment: amount } : 10 * amount }
+      : { mixed: mergeKindOf(schema, "mixed") === "set" ? { add: [element] } : [element, "b"] };
     return { write: (transaction) => transaction.modify(entry.uuid, change) };
   });
 };
