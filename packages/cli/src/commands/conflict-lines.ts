@@ -144,9 +144,12 @@ const resolutionLines = (
   file: string | undefined,
   style: Style,
 ): string[] => {
-  const commands = resolutions.map((action) => [
-    `  ${commandText(run("conflicts", "resolve", id, ...(FLAGS[action] ?? []), ...(several && action !== "keep-winner" ? ["--loser", "0"] : [])), file)}`,
-    `# ${(kind === "waiting" ? WAITING_MEANINGS : MEANINGS)[action] ?? ""}`,
+  const choices = resolutions.flatMap((action) => (action === "merge" ? [action, "merge-into-loser"] : action));
+  const namesLoser = (choice: string): boolean =>
+    choice === "merge-into-loser" || (several && choice !== "keep-winner" && choice !== "merge");
+  const commands = choices.map((choice) => [
+    `  ${commandText(run("conflicts", "resolve", id, ...(FLAGS[choice] ?? []), ...(namesLoser(choice) ? ["--loser", "0"] : [])), file)}`,
+    `# ${(kind === "waiting" ? WAITING_MEANINGS : MEANINGS)[choice] ?? ""}`,
   ]);
   if (commands.length === 0) return [];
   // A command with a conflict ID fills most of a terminal line, so the explanation goes above the command.
@@ -160,6 +163,8 @@ const FLAGS: Readonly<Record<string, readonly string[]>> = {
   restore: ["--restore"],
   "bring-back": ["--bring-back"],
   discard: ["--discard"],
+  merge: ["--merge"],
+  "merge-into-loser": ["--merge"],
 };
 
 const MEANINGS: Readonly<Record<string, string>> = {
@@ -167,6 +172,8 @@ const MEANINGS: Readonly<Record<string, string>> = {
   "keep-loser": "Replace the winner with the loser (restores a deleted entry).",
   restore: "Keep the winner, and save the loser as a new entry.",
   "bring-back": "Restore the deleted entry with its last values.",
+  merge: "Merge the entries, in the winner's area.",
+  "merge-into-loser": "Merge the entries, in the loser's area.",
 };
 
 const WAITING_MEANINGS: Readonly<Record<string, string>> = {

@@ -67,6 +67,18 @@ export const joinedLine = (lines: readonly Line[]): Line => ({
   sources: new Set(lines.flatMap(({ sources }) => [...sources])),
 });
 
+/**
+ * Returns whether a UUID stands for several entries in different areas. A deleted creation counts too, unless it has
+ * been merged into a copy, and all live creations are such copies.
+ */
+export const hasApart = (creations: readonly EntryState[]): boolean => {
+  const isMerged = (marked: EntryState): boolean => {
+    const isCopyOfMarked = (other: EntryState) => lineNoteOf(other)?.sources.some((name) => sameCreation(name, marked));
+    return creations.some(isCopyOfMarked) && creations.every((one) => one.kind === "tombstone" || isCopyOfMarked(one));
+  };
+  return creations.some((creation) => apartBy(creation) !== undefined && !isMerged(creation));
+};
+
 export const isRestored = ({ sources }: Line): boolean => sources.size > 0;
 
 /** Returns the ID of the change that originally created the entry, before any restore. */

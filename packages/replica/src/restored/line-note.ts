@@ -70,12 +70,24 @@ export const writtenLineNote = (
   changeId: ChangeId,
 ): AttributeState => {
   const rows = sources.map((one) => [one.createdAt.ts, one.createdAt.server, ROLES.indexOf(one.role)]);
-  const value = encodeValue([ROLES.indexOf(role), isDeleted, rows]);
-  return {
-    register: writtenRegister(before?.register, changeId, undefined),
-    named: new Map([[LINE, writtenRegister(before?.named?.get(LINE), changeId, value)]]),
-  };
+  return withNoteValue(before, encodeValue([ROLES.indexOf(role), isDeleted, rows]), changeId);
 };
+
+/** Returns a new state for the `LINE` attribute, in which the note of `before` supersedes the notes in `state`. */
+export const revertedLineNote = (
+  state: AttributeState,
+  before: AttributeState | undefined,
+  changeId: ChangeId,
+): AttributeState => withNoteValue(state, versionsIn(before).find(parseNote)?.value, changeId);
+
+const withNoteValue = (
+  before: AttributeState | undefined,
+  value: Version["value"],
+  changeId: ChangeId,
+): AttributeState => ({
+  register: writtenRegister(before?.register, changeId, undefined),
+  named: new Map([[LINE, writtenRegister(before?.named?.get(LINE), changeId, value)]]),
+});
 
 /** Marks a copy as deleted by a transaction, so that the deletion propagates to the entry's other copies. */
 export const markedDeleted = (copy: Tombstone, note: LineNote): Tombstone => {

@@ -1,5 +1,6 @@
 import { CANNOT_STORE_FEATURE, FEATURES, type Hello } from "@concordat/protocol";
 import type { CertificateExchange, ConnectionPeer } from "../api/certificate-exchange.js";
+import { checkedOriginsFeature } from "../database/checked-origins.js";
 import { limitToReport, observePartnerLimit, observeUpgraded } from "../lineage/server-limit.js";
 import { expectSiteFeature } from "../replication/site/site-rights.js";
 import type { Services } from "./services.js";
@@ -10,7 +11,7 @@ export class Greetings {
 
   /** Returns the `Hello` message for the partner at `origin`. */
   hello(origin: string): Hello {
-    const { links, served, settings, storageFailures } = this.services;
+    const { links, served, settings } = this.services;
     const { clock, limits, software } = settings;
     const { requestFrameBytesMax, replyFrameBytesMax, entryBytesMax } = limits;
     const { domainUuid, serverUuid } = served.current;
@@ -22,7 +23,7 @@ export class Greetings {
       domainUuid,
       serverUuid,
       clockMicros: clock.wallMicros(),
-      features: site && storageFailures.cannotStore() ? [...FEATURES, CANNOT_STORE_FEATURE] : FEATURES,
+      features: [...FEATURES, ...this.#changingFeatures(site !== undefined)],
       limits: { requestFrameBytesMax, replyFrameBytesMax, entryBytesMax },
       certificates: this.#certificates?.tell(origin),
       site,
@@ -51,6 +52,14 @@ export class Greetings {
   observeUpgradedSites(origins: readonly string[]): void {
     const { served } = this.services;
     if (observeUpgraded(served.current, origins)) this.#reportLimit();
+  }
+
+  #changingFeatures(isForSite: boolean): string[] {
+    const { context, served, storageFailures } = this.services;
+    if (isForSite) return storageFailures.cannotStore() ? [CANNOT_STORE_FEATURE] : [];
+    // A read-only node cannot erase the unchecked origins that it receives.
+    const checksOrigins = !served.current.site && !context.live().readOnly;
+    return checksOrigins ? [checkedOriginsFeature(served.current.uncheckedOriginsMicros)] : [];
   }
 
   #observeServersMax(origin: string, hello: Hello): void {

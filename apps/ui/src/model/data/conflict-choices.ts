@@ -23,6 +23,7 @@ const FLAGS: Readonly<Record<string, readonly string[]>> = {
   restore: ["--restore"],
   "bring-back": ["--bring-back"],
   discard: ["--discard"],
+  merge: ["--merge"],
 };
 
 /** Returns the available resolutions. The list is empty if the conflict can be resolved only by editing the entries. */
@@ -31,9 +32,13 @@ export const choicesOf = (decision: Decision, entries: Entries, schema: SchemaJs
   const [{ kind, losers, target, resolutions }] = conflicts;
   const hasSeveral = conflicts.length === 1 && losers.length > 1;
   return [...resolutions, ...(target ? ["bring-back"] : [])].flatMap((action) => {
-    const places = hasSeveral && action !== "keep-winner" ? [...losers.keys()] : [undefined];
+    const ofLosers = hasSeveral && action !== "keep-winner" ? [...losers.keys()] : [undefined];
+    const places = action === "merge" ? [undefined, ...losers.keys()] : ofLosers;
     return places.flatMap((loser) => {
-      const outcome = (OUTCOMES[kind] ?? unknownOutcomes)({ decision, entries, schema, loser: loser ?? 0 })[action];
+      const outcome =
+        action === "merge"
+          ? mergeOutcome(loser, losers.length)
+          : (OUTCOMES[kind] ?? unknownOutcomes)({ decision, entries, schema, loser: loser ?? 0 })[action];
       if (outcome === undefined) return [];
       const flags = [...(FLAGS[action] ?? []), ...(loser === undefined ? [] : ["--loser", String(loser)])];
       return { ...outcome, body: { action, ...(loser !== undefined && { loser }) }, twin: TWINS.settle(id, ...flags) };
@@ -154,6 +159,15 @@ const waitingOutcomes: Outcomes = ({ decision: { conflicts } }) => {
       ? { discard: { label, meaning: "Drops them from this node, and leaves the entries as they are." } }
       : { "keep-winner": { label, meaning: "Undoes them on every node, including the site." } }),
     "keep-loser": { label: `Apply ${changes}`, meaning: "Replaces the current values on every node." },
+  };
+};
+
+/** @param loser the index of the hidden version whose area is kept, or `undefined` to keep the visible area. */
+const mergeOutcome = (loser: number | undefined, loserCount: number): Outcome => {
+  const other = loserCount > 1 ? `other version ${(loser ?? 0) + 1}` : "the other version";
+  return {
+    label: `Merge in the area of ${loser === undefined ? "the current version" : other}`,
+    meaning: "Keeps one entry, and moves its children there. Values that differ become new conflicts.",
   };
 };
 

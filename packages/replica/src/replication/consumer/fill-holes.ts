@@ -9,7 +9,9 @@ import {
   unexpectedReply,
 } from "@concordat/protocol";
 import { keepAreas } from "../../areas/keep-areas.js";
+import { eraseUncheckedOrigins } from "../../areas/origin-notes.js";
 import { WriteBatch } from "../../batch/write-batch.js";
+import { uncheckedOriginsOf } from "../../database/checked-origins.js";
 import { holesOperation } from "../../database/damage.js";
 import type { Database } from "../../database/database.js";
 import { DOUBTFUL_ROWS } from "../../database/doubtful-rows.js";
@@ -31,7 +33,7 @@ import { purgeAsSupplier } from "../../purge/purge.js";
 import { acceptedFromSite, returnableBy } from "../site/returned-entries.js";
 import { type SiteQuotas, writersNamedIn } from "../site/site-quotas.js";
 import type { KnownSite } from "../site/site-rights.js";
-import type { ApplyingContext } from "./applied-stream.js";
+import { type ApplyingContext, repairScopeOf } from "./applied-stream.js";
 
 export interface FillContext extends ApplyingContext {
   /** Set if the supplier is a site. */
@@ -117,7 +119,9 @@ const storeEntries = async (context: FillContext, database: Database, proven: Pr
     batch.add(state);
     for (const [server, ts] of newestChangesByServer(state)) builder.trackUncovered(server, ts);
   }
-  await keepAreas(batch, context.placing());
+  const uncheckedMicros = site ? Number.POSITIVE_INFINITY : uncheckedOriginsOf(context.supplier);
+  eraseUncheckedOrigins(batch, uncheckedMicros, !context.live().readOnly);
+  await keepAreas(batch, repairScopeOf(context));
   const returned = rangesOfUuids(states.map(({ conflictOf, uuid }) => conflictOf ?? uuid));
   const unreturned = subtractRanges(holes.ranges, returned);
   if (intersectRanges(unreturned, proven.answered).length > 0) observeAbsence(batch, holes);
