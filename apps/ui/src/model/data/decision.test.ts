@@ -146,3 +146,11 @@ it("formats conflicting values as JSON only if their types differ", () => {
   expect(texts(14.95, 13.5)).toEqual(["14.95", "13.50"]);
   expect(sideTexts([{ ...side, removed: true }])).toEqual(["no value"]);
 });
+
+it("offers to merge a creation conflict in the area of either version", () => {
+  const creation = conflict({ id: "creation.u", kind: "creation", resolutions: ["merge"] });
+  expect(choices(creation).map(({ body, twin }) => [body, twin("")])).toEqual([
+    [{ action: "merge" }, "concordat conflicts resolve creation.u --merge"],
+    [{ action: "merge", loser: 0 }, "concordat conflicts resolve creation.u --merge --loser 0"],
+  ]);
+});
