@@ -47,6 +47,11 @@ export interface ChangeFeed<A = Attributes> extends AsyncIterable<Change<A>> {
 export interface ChangesOptions {
   /** Resumes after this position. Use the position of the last change that you processed, or `ChangeFeed.position`. */
   readonly after?: string | undefined;
+  /**
+   * With `false`, the feed ends once it has caught up, instead of waiting for more changes. Use this to process changes
+   * in batches, and store `ChangeFeed.position` with each batch.
+   */
+  readonly follow?: boolean | undefined;
   readonly signal?: AbortSignal | undefined;
 }
 

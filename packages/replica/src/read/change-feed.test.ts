@@ -285,3 +285,20 @@ describe("the end of a change feed", () => {
     expect(removed).toHaveBeenCalledTimes(added.mock.calls.length);
   });
 });
+
+test("with follow: false, the feed ends once it has caught up, and its position resumes it", async () => {
+  const readBatch = async (after: string) => {
+    const [feed, kinds] = [open({ after, follow: false }), [] as string[]];
+    for await (const { kind } of feed) kinds.push(kind);
+    return { kinds, position: feed.position };
+  };
+  const start = open().position;
+  expect(await readBatch(start)).toEqual({ kinds: [], position: start });
+  await node.replica.delete(await node.replica.create({}));
+  await node.replica.create({});
+  await node.replica.announce();
+  const { position } = open();
+  expect(await readBatch(start)).toEqual({ kinds: ["delete", "put"], position });
+  expect(await readBatch("unknown")).toEqual({ kinds: ["reset"], position });
+  expect(() => open({ follow: "no" as never })).toThrow(expect.objectContaining({ code: "invalid_argument" }));
+});
