@@ -66,7 +66,7 @@ it("treats an unquoted NULL as empty, keeps a quoted NULL, and accepts other nul
   const desk = await ImportingNode.start();
   expect(await desk.import('name,town\n"NULL",NULL\n')).toContain("An unquoted NULL or \\N counts as an empty cell");
   const films = "name,gross\nAlpha,256\nBeta,#N/A\n";
-  expect(await desk.refusal(films)).toContain('--null "#N/A"');
+  expect(await desk.refusal(films)).toContain("--null 'gross=#N/A'");
   await desk.import(films, "--null", "#N/A");
   expect(await desk.content()).toEqual([{ name: "Alpha", gross: 256 }, { name: "Beta" }, { name: "NULL" }]);
 });

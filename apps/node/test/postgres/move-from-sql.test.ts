@@ -15,7 +15,7 @@ const sqlite = installedProgram("sqlite3", "sqlite3", "moving from SQLite");
 
 const guide = await readFile(new URL("../../../../docs/guides/import-and-export.md", import.meta.url), "utf8");
 const recipe = guide.split(/^## /m).find((section) => section.startsWith("Move from a SQL database")) ?? "";
-const [fromPostgres = "", fromSqlite = "", declarations = "", imports = ""] =
+const [fromPostgres = "", fromSqlite = "", declarations = "", imports = "", exportCycle = "", importCycle = ""] =
   recipe.match(/(?<=```sh\n).*?(?=```)/gs) ?? [];
 
 const SKUS = ["7", "007", "1.10", "1.1", "T-1"];
@@ -101,7 +101,10 @@ const importAll = async (node: TestNode, rewrite = (csv: string) => csv) => {
   return total;
 };
 
-const followRecipe = async (client: string, exportTables: string): Promise<void> => {
+const PSQL = 'psql "$DATABASE_URL" --no-psqlrc --tuples-only --set=ON_ERROR_STOP=1';
+
+/** Starts a node, and returns it with a function that runs a script in the node's directory. */
+const startWithShell = async () => {
   const node = await createNode();
   await node.start();
   const env = {
@@ -112,6 +115,11 @@ const followRecipe = async (client: string, exportTables: string): Promise<void>
   };
   const shell = (script: string, input?: string): string =>
     execFileSync("sh", ["-ec", script], { cwd: node.directory, env, input, encoding: "utf8" });
+  return { node, shell };
+};
+
+const followRecipe = async (client: string, exportTables: string): Promise<void> => {
+  const { node, shell } = await startWithShell();
   const expectEqualTotals = async (): Promise<void> => {
     for (const [filter, where] of CONDITIONS) {
       const { sum } = await node.json<{ sum: number }>(
@@ -145,9 +153,26 @@ const followRecipe = async (client: string, exportTables: string): Promise<void>
 };
 
 it.skipIf(!server)("the tables of a PostgreSQL database import as psql exports them", () =>
-  followRecipe('psql "$DATABASE_URL" --no-psqlrc --tuples-only --set=ON_ERROR_STOP=1', fromPostgres),
+  followRecipe(PSQL, fromPostgres),
 );
 
 it.skipIf(!sqlite)("the tables of a SQLite database import as sqlite3 exports them", () =>
   followRecipe("sqlite3 -bail shop.db", fromSqlite),
 );
+
+it.skipIf(!server)("two tables that refer to each other import with all their references", async () => {
+  const { node, shell } = await startWithShell();
+  shell(
+    PSQL,
+    `create table team (id integer primary key, name text, leader integer);
+     create table employee (id integer primary key, team integer references team);
+     insert into team values (1, 'Sales', 20), (2, 'Stores', 10);
+     insert into employee values (10, 2), (20, 1), (30, 1);`,
+  );
+  shell(exportCycle);
+  for (const words of commandsIn(importCycle)) await node.json(...words);
+  const filter = 'team[leader[team[name eq "Sales"]]]';
+  expect(await node.json("entry", "totals", "--kind", "employee", "--of", "id", "--filter", filter)).toMatchObject({
+    sum: 50,
+  });
+});

@@ -42,6 +42,9 @@ export const literalCell = (cell: string): string => `="${cell}"`;
 
 const literalIn = (cell: string): string | undefined => /^="(.*)"$/s.exec(cell)?.[1];
 
+/** Returns a cell's content without the notation for literal text. */
+export const plainCell = (cell: string): string => literalIn(cell) ?? cell;
+
 /** Returns whether a cell is an IPv4 address, whose dots would otherwise be mistaken for thousands separators. */
 export const isAddress = (cell: string): boolean => IPV4_ADDRESS.test(cell);
 
@@ -135,7 +138,7 @@ export const canonicalCell = (cell: string, { type, json }: Cell): string => {
 export const shortened = (text: string): string => (text.length > 40 ? `${text.slice(0, 39)}…` : text);
 
 /** Shortens a cell and puts it in quotes, for use in a message. */
-export const quoted = (cell: string): string => JSON.stringify(shortened(literalIn(cell) ?? cell));
+export const quoted = (cell: string): string => JSON.stringify(shortened(plainCell(cell)));
 
 /**
  * Formats a value as a CSV cell.

@@ -8,6 +8,8 @@ export type Timestamp =
       readonly stored: string;
       /** Whether digits below a millisecond were dropped. */
       readonly isTruncated: boolean;
+      /** Whether the instant is after the year 9999 in UTC. `stored` is then the end of that year. */
+      readonly isClamped: boolean;
       /** Whether the local time occurs twice in the time zone. The instant is then the earlier occurrence. */
       readonly isRepeated: boolean;
     }
@@ -22,8 +24,14 @@ export type Timestamp =
 export const TIME_SUFFIX =
   /(?:(?<=:\d\d:\d\d)[.,](?<fraction>\d+))?(?: ?(?<offset>Z|UTC|[+-](?:[01]\d|2[0-3])(?::?[0-5]\d){0,2}))?/;
 
+/** The last instant that a date attribute can store. SQL tables use the last day of 9999 for "until further notice". */
+const LAST_MS = Date.parse("9999-12-31T23:59:59.999Z");
+
+/** East of Greenwich, PostgreSQL exports the end of the year 9999 with this day. */
+const DAY_AFTER_LAST = "10000-01-01";
+
 const TIMESTAMP = new RegExp(
-  `^(?<day>\\d{4}-\\d\\d-\\d\\d)(?:[T ](?<time>\\d\\d(?::\\d\\d){1,2})${TIME_SUFFIX.source})?$`,
+  `^(?<day>\\d{4}-\\d\\d-\\d\\d|${DAY_AFTER_LAST})(?:[T ](?<time>\\d\\d(?::\\d\\d){1,2})${TIME_SUFFIX.source})?$`,
 );
 
 /**
@@ -35,14 +43,18 @@ const TIMESTAMP = new RegExp(
 export const parseTimestamp = (text: string, timeZone: string | undefined): Timestamp | undefined => {
   const { day, time, fraction = "", offset = time ? undefined : "Z" } = TIMESTAMP.exec(text)?.groups ?? {};
   if (day === undefined) return undefined;
-  const localMs = Date.parse(`${day}T${time ?? "00:00"}Z`) + Number(fraction.slice(0, 3).padEnd(3, "0"));
-  if (!isDayText(day) || Number.isNaN(localMs)) return { kind: "invalid" };
+  const isAfterLast = day === DAY_AFTER_LAST;
+  const localMs =
+    Date.parse(`${isAfterLast ? "+0" : ""}${day}T${time ?? "00:00"}Z`) + Number(fraction.slice(0, 3).padEnd(3, "0"));
+  if (!(isAfterLast || isDayText(day)) || Number.isNaN(localMs)) return { kind: "invalid" };
   const offsets = offset ? [parseOffset(offset)] : timeZone && offsetsAt(localMs, timeZone);
   if (!offsets) return { kind: "local" };
   if (offsets.length === 0) return { kind: "skipped" };
+  const instantMs = localMs - Math.max(...offsets);
   return {
     kind: "instant",
-    stored: new Date(localMs - Math.max(...offsets)).toISOString(),
+    stored: new Date(Math.min(instantMs, LAST_MS)).toISOString(),
+    isClamped: instantMs > LAST_MS,
     isTruncated: /[1-9]/.test(fraction.slice(3)),
     isRepeated: offsets.length > 1,
   };

@@ -2,6 +2,7 @@ import { optionValue } from "@concordat/system";
 import { type Cell, type CellRules, type CellType, isAddress, quoted, readCell, truthOf } from "../cell/cell.js";
 import { type DecimalSign, localNumber } from "../cell/local-number.js";
 import { UnclearFile } from "./import-options.js";
+import { nullOption } from "./null-option.js";
 
 /** The state of a column while its cells are being read. */
 export interface Column extends CellRules {
@@ -38,13 +39,13 @@ export const cellFault = (column: Column, cell: string, { type }: Cell): CellFau
   const before = column.type === "boolean" ? "true or false" : "numbers";
   return [
     `has ${quoted(cell)}, but earlier lines have ${before}`,
-    `Correct the cell, ${asNull(cell)}, or ${keep(column)}.`,
+    `Correct the cell, ${asNull(column, cell)}, or ${keep(column)}.`,
   ];
 };
 
 const asText = ({ name }: Column): string => `--text ${optionValue(name, JSON.stringify(name))}`;
 
-const asNull = (cell: string): string => `read it as empty with --null ${optionValue(cell, quoted(cell))}`;
+const asNull = ({ name }: Column, cell: string): string => `read it as empty with ${nullOption(name, cell)}`;
 
 const keep = (column: Column): string => `import the column as strings with ${asText(column)}`;
 
@@ -90,7 +91,10 @@ export const typeOf = (column: Column, cells: readonly string[]): CellType | und
   const isMeantAsText = plain.text.some((cell) => /^[+0]\d/.test(cell));
   if (isMeantAsText || plain.number.length <= plain.text.length + plain.boolean.length) return column.type;
   const above = odd === cells[0] ? "If that cell is the column name, remove the lines above it. " : "";
-  throw unclear(`has ${quoted(odd)} among numbers`, `${above}Correct the cell, ${asNull(odd)}, or ${keep(column)}.`);
+  throw unclear(
+    `has ${quoted(odd)} among numbers`,
+    `${above}Correct the cell, ${asNull(column, odd)}, or ${keep(column)}.`,
+  );
 };
 
 /** Returns warnings about a column whose values a spreadsheet may have reformatted. */

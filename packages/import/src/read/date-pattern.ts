@@ -1,6 +1,7 @@
 import { DEFAULT_NULLS, quoted, readCell } from "../cell/cell.js";
 import { TIME_SUFFIX } from "../cell/timestamp.js";
 import { UnclearFile } from "./import-options.js";
+import { markerRemedy } from "./null-option.js";
 
 /** The date format of one column. */
 export interface DatePattern {
@@ -36,7 +37,7 @@ export const dateReader = (name: string, pattern: string, nulls = DEFAULT_NULLS)
     if (day !== undefined) return day;
     throw new UnclearFile(
       `has ${quoted(cell)}, which is not a date of the form ${pattern} (column ${quoted(name)})`,
-      "Correct the cell, or the pattern in --date.",
+      markerRemedy(name, json) ?? "Correct the cell, or the pattern in --date.",
     );
   };
 };

@@ -1,4 +1,5 @@
-import { quoted } from "../cell/cell.js";
+import { optionValue } from "@concordat/system";
+import { plainCell, quoted } from "../cell/cell.js";
 
 /** The `--null` options, divided by their scope. */
 export interface NullMarkers {
@@ -27,3 +28,18 @@ export const parseNullMarkers = (options: readonly string[] | undefined, names: 
     .map((option) => `--null ${quoted(option)} names no column, so it applies to cells with exactly that content.`);
   return { ofFile: ofFile.length > 0 || byColumn.size === 0 ? options && ofFile : undefined, byColumn, notes };
 };
+
+/** Returns the option that reads a cell as empty. It names the column, because only that form covers quoted cells. */
+export const nullOption = (column: string, cell: string): string => {
+  const value = `${column}=${plainCell(cell)}`;
+  return `--null ${optionValue(value, /^[\w.=-]+$/.test(value) ? value : `'${value.replaceAll("'", "'\\''")}'`)}`;
+};
+
+/** Returns advice if a rejected value is one that SQL databases write for "unknown" or "never". */
+export const markerRemedy = (column: string, value: unknown): string | undefined =>
+  typeof value === "string" && SQL_MARKER.test(value)
+    ? `If ${quoted(value)} stands for no value in a CSV file, add ${nullOption(column, value)}`
+    : undefined;
+
+/** Matches a spelling of null, PostgreSQL's infinite dates, and MySQL's dates with a zero month or day. */
+const SQL_MARKER = /^(?:null$|\\N$|[+-]?infinity$|\d{4}-(?:00-\d\d|\d\d-00)\b)/i;

@@ -326,7 +326,7 @@ it("converts every DynamoDB type", async () => {
 it("reports the line number of a row that does not match the column types", async () => {
   const plan = planOf("a,b\n1,x\n");
   expect(await rowsIn('a,b\n1,x\n2,"x\ny"\nn/a,y\n', plan)).toContain(
-    `line 5 has "n/a", but earlier lines have numbers (column "a"). Correct the cell, read it as empty with --null ${inShell("n/a")}, or import the column as strings with --text ${inShell("a")}.`,
+    `line 5 has "n/a", but earlier lines have numbers (column "a"). Correct the cell, read it as empty with --null ${optionValue("a=n/a", "'a=n/a'")}, or import the column as strings with --text ${inShell("a")}.`,
   );
   expect(await rowsIn("a,b\n1,x\nb,a\nx,1\n", plan)).toContainEqual(expect.stringMatching(/^line 3 .*different order/));
   expect(await rowsIn("a,b\n1,x\n1.200,x\n", plan)).toContainEqual(expect.stringContaining("--decimal comma"));

@@ -24,7 +24,8 @@ export const importedDate = (name: string, text: string, { timeZone, warn }: Dat
     };
     throw new Problem("invalid_body", describe(facts[timestamp.kind]));
   }
-  const { stored, isTruncated, isRepeated } = timestamp;
+  const { stored, isClamped, isTruncated, isRepeated } = timestamp;
+  if (isClamped) warn?.("clamped", `${describe("is after the year 9999 in UTC")} Such times are stored as ${stored}.`);
   if (isTruncated)
     warn?.("truncated", `${describe("has digits below a millisecond")} These digits are dropped from all dates.`);
   if (isRepeated)

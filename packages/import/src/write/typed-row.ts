@@ -49,6 +49,7 @@ export const typedRow = (
     const isStored = (): boolean => (row.since ?? row.state) !== undefined || base?.(name, given) === true;
     if (rules?.type === "date" && (timeZone !== undefined || !isStored()))
       return mapStrings(whole, (text) => importedDate(name, text, options));
+    if (rules?.type === "bytes" && !isStored()) return mapStrings(whole, bytesOfHex);
     return storedSpelling(whole, rules);
   });
   return { ...row, attributes };
@@ -59,6 +60,12 @@ const SQL_BOOLEANS: ReadonlyMap<Json, boolean> = new Map<Json, boolean>([
   ...["t", "1", 1].map((cell) => [cell, true] as const),
   ...["f", "0", 0].map((cell) => [cell, false] as const),
 ]);
+
+/** Converts PostgreSQL's notation for `bytea`. Any other string is returned unchanged, for the schema to reject. */
+const bytesOfHex = (text: string): Json =>
+  /^\\x[\da-f]*$/i.test(text) && text.length % 2 === 0
+    ? { $bytes: Buffer.from(text.slice(2), "hex").toString("base64") }
+    : text;
 
 /** Converts a number or boolean to a string, or the reverse. */
 export const otherReading = (json: Json, here?: Json): Json | undefined => {
@@ -81,7 +88,7 @@ const storedSpelling = (json: Json, { type, format }: AttributeSchema = {}): Jso
  */
 const UNAMBIGUOUS_DAY = /^(\d{4})[-./](\d\d)[-./](\d\d)(?:[ T]00:00(?::00(?:\.0+)?)?)?$/;
 
-const mapStrings = (json: Json, convert: (text: string) => string): Json => {
+const mapStrings = (json: Json, convert: (text: string) => Json): Json => {
   if (typeof json === "string") return convert(json);
   if (isJsonObject(json)) return mapMembers(json, (member) => mapStrings(member, convert));
   return Array.isArray(json) ? json.map((element) => mapStrings(element, convert)) : json;
