@@ -1,6 +1,6 @@
 import { execFile } from "node:child_process";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
-import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
+import { mkdir, mkdtemp, rm, symlink, writeFile } from "node:fs/promises";
 import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
 import { promisify } from "node:util";
@@ -26,6 +26,9 @@ let project = "";
 
 beforeAll(async () => {
   project = await installInto("manual", installCommand());
+  // One recipe imports Yjs, which the workspace already has for the benchmarks.
+  const yjs = createRequire(new URL("../../../apps/bench/", import.meta.url)).resolve("yjs/package.json");
+  await symlink(dirname(yjs), join(project, "node_modules/yjs"), "junction");
 });
 
 afterAll(() => rm(project, { recursive: true, force: true }));
