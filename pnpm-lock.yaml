@@ -395,6 +395,15 @@ importers:
         specifier: workspace:*
         version: link:../../apps/node
 
+  examples/postgres-bridge:
+    dependencies:
+      concordat:
+        specifier: workspace:@concordat/concordat@*
+        version: link:../../packages/concordat
+      pg:
+        specifier: 8.23.1
+        version: 8.23.1
+
   examples/shared-list: {}
 
   examples/shops:

@@ -1,0 +1,333 @@
+// biome-ignore-all lint/suspicious/noExplicitAny: the example is JavaScript, so its kinds have no types here.
+import { randomUUID } from "node:crypto";
+import { mkdtemp, rm } from "node:fs/promises";
+import { createRequire } from "node:module";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { Readable } from "node:stream";
+import { pathToFileURL } from "node:url";
+import { expect, onTestFinished } from "vitest";
+import { freePort } from "../testing/free-port.js";
+import { ROOT, textOfFile } from "../testing/repository-files.js";
+
+const EXAMPLE = new URL("examples/postgres-bridge/", ROOT);
+const importExample = (name: string) => import(new URL(name, EXAMPLE).href);
+const importDependency = (name: string) => import(pathToFileURL(createRequire(EXAMPLE).resolve(name)).href);
+
+const { catchUp, postgresArchive } = await importExample("bridge.mjs");
+const { cancel, kinds, readStock, sell } = await importExample("shop.mjs");
+const { memoryStorage, openReplica, serve } = await importDependency("concordat");
+const { default: pg } = await importDependency("pg");
+
+export const SHOPS = ["north", "south"] as const;
+export const SKUS = ["tea", "cake", "jam"] as const;
+
+const DAY_MS = 86_400_000;
+
+interface Step {
+  readonly shop: string;
+  readonly sku: string;
+  readonly amount: number;
+}
+
+/** A change of one shop's stock and revenue. */
+interface Movement extends Omit<Step, "amount"> {
+  readonly quantity: number;
+  readonly revenue: number;
+}
+
+class Killed extends Error {}
+
+/** A hub with the example's bridge, its sites, a PostgreSQL schema, and a ledger that is independent of them all. */
+export class BridgeWorld {
+  hub: any;
+  readonly #shops = new Map<string, any>();
+  readonly #offline = new Set<string>();
+  /** The movements of each order and delivery, by UUID. */
+  readonly #ledger = new Map<string, readonly Movement[]>();
+  readonly #prices = new Map<string, number>();
+  readonly #openOrders = new Map<string, string[]>();
+  readonly #deliveries: string[] = [];
+  #backup: Uint8Array[] = [];
+  #commitLate: (() => Promise<void>) | undefined;
+
+  private constructor(private readonly pool: any) {}
+
+  static async start(url: string, shops: readonly string[] = SHOPS): Promise<BridgeWorld> {
+    const [schema, directory] = [
+      `bridge_${randomUUID().slice(0, 8)}`,
+      await mkdtemp(join(tmpdir(), "concordat-bridge-")),
+    ];
+    const pool = new pg.Pool({ connectionString: url, options: `-c search_path=${schema}` });
+    await pool.query(`create schema ${schema}; ${textOfFile("examples/postgres-bridge/schema.sql")}`);
+    const world = new BridgeWorld(pool);
+    onTestFinished(async () => {
+      await world.#commitLate?.();
+      for (const replica of [...world.#shops.values(), world.hub]) await replica.close();
+      await Promise.all([pool.end(), rm(directory, { recursive: true })]);
+    });
+    const retention = { order: { by: "placedAt", keepMs: 90 * DAY_MS, archive: postgresArchive(pool) } };
+    world.hub = await openReplica({ storage: memoryStorage(), kinds, retention });
+    const origin = `repl://127.0.0.1:${await freePort()}`;
+    const { members } = await serve(world.hub, { directory: join(directory, "hub"), origin });
+    for (const name of shops) {
+      const shop = await openReplica({ storage: memoryStorage(), kinds });
+      world.#shops.set(name, shop);
+      world.#openOrders.set(name, []);
+      const link = await serve(shop, { directory: join(directory, name) });
+      await link.members.join(await members.invite({ name, reads: ["all", name], writes: [name], gives: [] }));
+    }
+    await world.runBridge();
+    await world.backUp();
+    return world;
+  }
+
+  async query(sql: string, values?: readonly unknown[]): Promise<any[]> {
+    return (await this.pool.query(sql, values)).rows;
+  }
+
+  async sell({ amount, shop, sku }: Step, placedAt?: Date): Promise<void> {
+    const lines = [sku, ...SKUS.slice(amount % 4)].map((one, index) => ({
+      sku: one,
+      quantity: amount,
+      cents: 100 + index,
+    }));
+    const order = await sell(this.#shops.get(shop), lines, placedAt);
+    this.#ledger.set(
+      order,
+      lines.map((line) => ({ shop, sku: line.sku, quantity: -amount, revenue: amount * line.cents })),
+    );
+    if (placedAt === undefined) this.#openOrders.get(shop)?.push(order);
+  }
+
+  sellLongAgo(step: Step): Promise<void> {
+    return this.sell(step, new Date(Date.now() - 100 * DAY_MS));
+  }
+
+  async cancel({ amount, shop }: Step): Promise<void> {
+    const open = this.#openOrders.get(shop) ?? [];
+    const [order] = open.splice(amount % open.length, 1);
+    if (order === undefined) return;
+    await cancel(this.#shops.get(shop), order);
+    this.#ledger.delete(order);
+  }
+
+  async deliver({ amount, shop, sku }: Step, sql = this.pool): Promise<void> {
+    const uuid = randomUUID();
+    await sql.query("insert into deliveries values ($1, $2, $3, $4)", [uuid, shop, sku, amount]);
+    this.#ledger.set(uuid, [{ shop, sku, quantity: amount, revenue: 0 }]);
+    if (sql === this.pool) this.#deliveries.push(uuid);
+  }
+
+  /** Deletes a delivery, or changes its quantity and its shop. */
+  async correctDelivery({ amount, shop, sku }: Step): Promise<void> {
+    const uuid = this.#deliveries[amount % this.#deliveries.length];
+    if (uuid === undefined || !this.#ledger.has(uuid)) return;
+    if (amount % 3 === 0) {
+      await this.query("delete from deliveries where uuid = $1", [uuid]);
+      this.#ledger.delete(uuid);
+    } else {
+      await this.query("update deliveries set shop = $2, sku = $3, quantity = $4 where uuid = $1", [
+        uuid,
+        shop,
+        sku,
+        amount,
+      ]);
+      this.#ledger.set(uuid, [{ shop, sku, quantity: amount, revenue: 0 }]);
+    }
+  }
+
+  /** Few prices exist, so that a price often returns to the one in the backup. */
+  async setPrice({ amount, sku }: Omit<Step, "shop">): Promise<void> {
+    await this.query("insert into products values ($1, $1, $2) on conflict (sku) do update set cents = $2", [
+      sku,
+      amount % 4,
+    ]);
+    this.#prices.set(sku, amount % 4);
+  }
+
+  async removeProduct({ sku }: Step): Promise<void> {
+    await this.query("delete from products where sku = $1", [sku]);
+    this.#prices.delete(sku);
+  }
+
+  /** Commits the open SQL transaction, and opens another, whose outbox row is then overtaken by later rows. */
+  async commitLate(step: Step): Promise<void> {
+    await this.#commitLate?.();
+    const sql = await this.pool.connect();
+    await sql.query("begin");
+    await this.deliver(step, sql);
+    this.#commitLate = async () => {
+      this.#commitLate = undefined;
+      await sql.query("commit");
+      sql.release();
+    };
+  }
+
+  async toggleLink({ shop }: Pick<Step, "shop">): Promise<void> {
+    const replica = this.#shops.get(shop);
+    const [{ origin }] = replica.status().partners;
+    if (this.#offline.delete(shop)) return replica.resumePartner(origin);
+    this.#offline.add(shop);
+    await replica.pausePartner(origin);
+  }
+
+  /** Waits until the hub has the orders of the shops that are online. */
+  async replicate(): Promise<void> {
+    for (const [name, shop] of this.#shops) {
+      const listOrders = async (replica: any): Promise<string[]> => {
+        const where = { area: name, placedAt: { gt: new Date(Date.now() - DAY_MS) } };
+        return (await replica.kinds.order.query({ where })).entries.map(({ uuid }: any) => uuid).sort();
+      };
+      if (!this.#offline.has(name))
+        await this.#eventually(async () => expect(await listOrders(this.hub)).toEqual(await listOrders(shop)));
+    }
+  }
+
+  runBridge(): Promise<void> {
+    return catchUp(this.hub, this.pool);
+  }
+
+  /** Ends the bridge just before or just after one of its statements. Its connection closes, as after a kill. */
+  async killBridge({ amount }: Step): Promise<void> {
+    let left = amount;
+    const countDown = (): void => {
+      left -= 1;
+      if (left <= 0) throw new Killed();
+    };
+    const pool = this.#intercept(async (run) => {
+      countDown();
+      return run().finally(countDown);
+    });
+    await catchUp(this.hub, pool).catch((error: unknown) => expect(error).toBeInstanceOf(Killed));
+  }
+
+  async expire(): Promise<void> {
+    await this.hub.runRetention({ includeRecent: true });
+  }
+
+  async backUp(): Promise<void> {
+    this.#backup = await Readable.from(this.hub.backup()).toArray();
+  }
+
+  async restore(): Promise<void> {
+    expect(await this.hub.restore({ backup: Readable.from(this.#backup), discardLocalChanges: true })).toMatchObject({
+      kind: "restored",
+    });
+  }
+
+  /** Purges the hub's tombstones, as happens while the bridge is stopped for more than a week. */
+  async purge(): Promise<void> {
+    const { position } = (await this.query("select position from bridge_position"))[0];
+    this.hub.adjust({ changelogMaxAgeMs: 1_000 });
+    await this.#eventually(async () => {
+      await this.hub.purge();
+      const changes = await Readable.from(this.hub.changes({ after: position, follow: false })).toArray();
+      expect([changes[0]?.kind, this.hub.status().totals.tombstones]).toEqual(["reset", 0]);
+    });
+  }
+
+  /** Ends all faults, decides on the writes that the shops return to a restored hub, and checks the ledger. */
+  async settle(decision: "keep-winner" | "keep-loser"): Promise<void> {
+    await this.#commitLate?.();
+    for (const shop of [...this.#offline]) await this.toggleLink({ shop });
+    await this.#eventually(async () => {
+      await this.runBridge();
+      for (const { id, kind } of (await this.hub.conflicts()).conflicts)
+        if (kind === "waiting") await this.hub.resolveConflict(id, { action: decision });
+      await this.expire();
+      await this.runBridge();
+      for (const [name, shop] of this.#shops) {
+        const list = async (replica: any) =>
+          (await Readable.from(replica.entries()).toArray())
+            .filter(({ attributes }) => ["all", name].includes(attributes.area))
+            .map(({ uuid, attributes }) => ({ uuid, attributes }));
+        expect(await list(shop)).toEqual(await list(this.hub));
+        expect((await shop.unsent()).entries).toBe(0);
+      }
+      await this.#expectLedger();
+    });
+  }
+
+  async #expectLedger(): Promise<void> {
+    const report = await this.query("select * from report");
+    for (const [shop, replica] of this.#shops) {
+      for (const sku of SKUS) {
+        const movements = [...this.#ledger.values()].flat().filter((one) => one.shop === shop && one.sku === sku);
+        const [stock, revenue] = (["quantity", "revenue"] as const).map((name) =>
+          movements.reduce((sum, one) => sum + one[name], 0),
+        );
+        const row = report.find((one) => one.shop === shop && one.sku === sku) ?? { stock: 0, revenue: 0 };
+        expect([Number(row.stock), Number(row.revenue), await readStock(replica, sku)], `${sku} in ${shop}`).toEqual([
+          stock,
+          revenue,
+          stock,
+        ]);
+      }
+      const { entries } = await replica.kinds.product.query();
+      expect(entries.map(({ attributes }: any) => [attributes.sku, attributes.cents]).sort()).toEqual(
+        [...this.#prices].sort(),
+      );
+    }
+    expect(await this.hub.kinds.order.count({ placedAt: { lt: new Date(Date.now() - DAY_MS) } })).toBe(0);
+  }
+
+  /** Checks that a change on either side causes no write back to that side. */
+  async expectNoEcho(): Promise<void> {
+    const readOutboxId = () => this.query("select last_value from outbox_id_seq");
+    const readVersions = () =>
+      this.query("select xmin from products union all select xmin from orders union all select xmin from order_lines");
+    await this.setPrice({ sku: "tea", amount: (this.#prices.get("tea") ?? 0) + 1 });
+    const before = [await readOutboxId(), await readVersions()];
+    await this.runBridge();
+    expect([await readOutboxId(), await readVersions()]).toEqual(before);
+
+    await this.sell({ shop: "north", sku: "tea", amount: 1 });
+    await this.#eventually(async () => expect((await this.#shops.get("north").unsent()).entries).toBe(0));
+    await this.query("insert into outbox (uuid) select uuid from published");
+    const { position } = this.hub.changes();
+    await this.runBridge();
+    expect(await Readable.from(this.hub.changes({ after: position, follow: false })).toArray()).toEqual([]);
+    expect(await this.query("select from outbox")).toEqual([]);
+  }
+
+  /** Adds rows on both sides, and returns the number of statements and of rows that the bridge needs for them. */
+  async countWork(count: number): Promise<number> {
+    await this.query(
+      "insert into deliveries (shop, sku, quantity) select 'north', 'tea', 1 from generate_series(1, $1)",
+      [count],
+    );
+    await this.hub.transact(async (tx: any) => {
+      for (let index = 0; index < count; index += 1)
+        await tx.kinds.order.create({ area: "north", placedAt: new Date() });
+    });
+    let work = 0;
+    const pool = this.#intercept(async (run) => {
+      const result = await run();
+      work += 1 + (result.rowCount ?? 0);
+      return result;
+    });
+    await catchUp(this.hub, pool);
+    return work;
+  }
+
+  /** Returns a pool whose statements pass through `around`. */
+  #intercept(around: (run: () => Promise<any>) => Promise<unknown>) {
+    const wrap = (target: any) => ({
+      query: (...args: unknown[]) => around(() => target.query(...args)),
+      connect: async () => wrap(await target.connect()),
+      release: (isBroken?: boolean) => target.release(isBroken),
+    });
+    return wrap(this.pool);
+  }
+
+  /** Repeats a check until it passes, and keeps the links from waiting for their next retry. */
+  async #eventually(check: () => Promise<unknown>): Promise<void> {
+    const attempt = async (): Promise<boolean> => {
+      for (const replica of [this.hub, ...this.#shops.values()]) replica.pullNow();
+      await check();
+      return true;
+    };
+    await expect.poll(attempt, { interval: 50 }).toBe(true);
+  }
+}

@@ -1,0 +1,60 @@
+// Usage: node start.mjs postgres://USER@HOST/DATABASE [PORT]
+// Runs headquarters with the bridge, and two shops. In production, each shop would run on its own machine.
+import { readFile } from "node:fs/promises";
+import { setTimeout as sleep } from "node:timers/promises";
+import { lmdbStorage, openReplica, serve } from "concordat";
+import pg from "pg";
+import { catchUp, postgresArchive } from "./bridge.mjs";
+import { kinds, sell } from "./shop.mjs";
+
+const [url, port = "8444"] = process.argv.slice(2);
+if (!/^postgres(ql)?:\/\//.test(url ?? "")) {
+  process.stderr.write("The connection URL is missing. Pass one such as postgres://USER@localhost/DATABASE.\n");
+  process.exit(2);
+}
+const warn = (error) => process.stderr.write(`${error.message || error.code}. The bridge will try again.\n`);
+
+// The example keeps to a schema of its own, so that it cannot touch your tables.
+const pool = new pg.Pool({ connectionString: url, options: "-c search_path=bridge_example" });
+// A lost connection fails the next query. Without these listeners, it would also end the process.
+pool.on("error", warn).on("connect", (client) => client.on("error", () => undefined));
+const { rowCount } = await pool.query("select from pg_namespace where nspname = 'bridge_example'");
+if (rowCount === 0)
+  await pool.query(`create schema bridge_example; set local search_path = bridge_example;
+    ${await readFile(new URL("schema.sql", import.meta.url), "utf8")}
+    insert into products values ('tea', 'Tea', 280), ('cake', 'Cake', 450);
+    insert into deliveries (shop, sku, quantity) select unnest(array['north', 'south']), sku, 1000 from products;`);
+
+const retention = { order: { by: "placedAt", keepMs: 90 * 86_400_000, archive: postgresArchive(pool) } };
+const hq = await openReplica({ storage: lmdbStorage("data/hq"), kinds, retention });
+const { members } = await serve(hq, { directory: "data/hq", origin: `repl://127.0.0.1:${port}` });
+
+const shops = [];
+for (const name of ["north", "south"]) {
+  const shop = await openReplica({ storage: lmdbStorage(`data/${name}`), kinds });
+  const link = await serve(shop, { directory: `data/${name}` });
+  if (shop.status().partners.length === 0)
+    await link.members.join(await members.invite({ name, reads: ["all", name], writes: [name], gives: [] }));
+  shops.push(shop);
+}
+
+const sellSomething = async (shop) => {
+  const { entries } = await shop.kinds.product.query();
+  const { sku, cents } = entries[Math.floor(Math.random() * entries.length)]?.attributes ?? {};
+  if (sku) await sell(shop, [{ sku, cents, quantity: 1 }]);
+};
+setInterval(() => Promise.all(shops.map(sellSomething)), 2_000);
+
+let lastReport = "";
+for (; ; await sleep(1_000))
+  try {
+    await catchUp(hq, pool);
+    const { rows } = await pool.query("select * from report order by shop, sku");
+    const report = rows
+      .map((row) => `${row.shop}: ${row.stock} ${row.sku} left, ${row.revenue} cents taken\n`)
+      .join("");
+    if (report !== lastReport) process.stdout.write(`${report}\n`);
+    lastReport = report;
+  } catch (error) {
+    warn(error);
+  }
