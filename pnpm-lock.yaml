@@ -374,6 +374,30 @@ importers:
         specifier: 8.3.8
         version: 8.3.8(@types/node@20.19.43)(esbuild@0.27.7)(yaml@2.9.1)
 
+  apps/whole-application:
+    dependencies:
+      '@concordat/client':
+        specifier: workspace:*
+        version: link:../../packages/client
+      '@concordat/protocol':
+        specifier: workspace:*
+        version: link:../../packages/protocol
+      '@concordat/replica':
+        specifier: workspace:*
+        version: link:../../packages/replica
+      '@concordat/storage':
+        specifier: workspace:*
+        version: link:../../packages/storage
+      '@concordat/storage-lmdb':
+        specifier: workspace:*
+        version: link:../../packages/storage-lmdb
+      '@concordat/sync':
+        specifier: workspace:*
+        version: link:../../packages/sync
+      lmdb:
+        specifier: 3.5.9
+        version: 3.5.9
+
   examples/demo:
     dependencies:
       '@concordat/node':

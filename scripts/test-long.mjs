@@ -20,6 +20,7 @@ const PARTS = {
     // A fault class is considered tested if it is triggered in at least one eighth of the seeds.
     run: (seeds) => simulate("--seeds", String(seeds), "--each-fault", String(Math.floor(seeds / 8))),
   },
+  application: { times: 2_000, run: (seeds) => pnpm("run", "test:application", "--seeds", String(seeds)) },
   forgeries: { times: 1_000, run: (seeds) => simulate("--faulty-site", "--steps", "200", "--seeds", String(seeds)) },
   topologies: { times: 50, run: (rounds) => stressMembership(String(rounds)) },
   kills: { times: 200, run: (cycles) => pnpm("run", "chaos", "--cycles", String(cycles), "--cuts", String(cycles)) },

@@ -11,6 +11,8 @@ export const TIER_RULES = [
       "apps/node/test/replication/manual-replication",
       "apps/node/test/daemon/small-chain",
       "apps/node/test/repository/tiers",
+      // A few seeds of a whole application, in one process.
+      "apps/whole-application/src/first-seeds",
       // The guarantees of the merge and the pull.
       "packages/crdt/src/convergence.property",
       "packages/crdt/src/knowledge.property",

@@ -1,0 +1,57 @@
+import type { Conflict } from "@concordat/replica";
+import { mayRead } from "../model/rights.js";
+import {
+  checkRows,
+  describeRow,
+  findRow,
+  isDuplicate,
+  parentUuidOf,
+  REFERENCES,
+  type Row,
+  type Rows,
+} from "../model/row.js";
+import { check, checkEqual } from "../model/violation.js";
+import type { RunContext } from "../world/run-context.js";
+import type { World } from "../world/world.js";
+import { inspectParty } from "./inspect-party.js";
+import { checkLedger } from "./ledger-check.js";
+
+/** Runs the checks that hold once all nodes and tablets have exchanged their writes. */
+export const checkFinalState = async ({ hubs, nodes, parties, run }: World): Promise<void> => {
+  const [rows, conflicts] = [await hubs[0].rows(), await hubs[0].reviewConflicts()];
+  for (const node of nodes) {
+    const { db, name, rights, role } = node;
+    checkEqual((await db.verify()).problems, [], "a node fails verify", () => name);
+    const own = await node.reviewConflicts();
+    const waiting = own.find(({ kind }) => kind === "waiting");
+    check(!waiting, "an honest write waits", () => `${waiting?.uuid} on ${name}: ${waiting?.message}`);
+    const readable = rows.filter((row) => mayRead(rights, row));
+    checkRows(await node.rows(), readable, `a ${role} has not converged`, name);
+    if (role === "hub")
+      checkEqual(
+        own.map(({ id }) => id),
+        conflicts.map(({ id }) => id),
+        "the conflicts differ",
+        () => name,
+      );
+  }
+  checkEqual(await hubs[1].db.digest(), await hubs[0].db.digest(), "the digests differ", () => hubs[1].name);
+  for (const row of rows) checkConstraints(run, rows, row, conflicts);
+  for (const party of parties) await inspectParty(run, party);
+  checkLedger(run, rows, conflicts);
+};
+
+/** Checks that a row follows its parent, and that exactly its violations of the schema are listed as conflicts. */
+const checkConstraints = ({ ledger }: RunContext, rows: Rows, row: Row, conflicts: readonly Conflict[]): void => {
+  const describe = (): string => describeRow(row);
+  const isListed = (kind: Conflict["kind"]): boolean =>
+    conflicts.some(
+      (one) => one.kind === kind && [one, one.winner, ...one.losers].some((side) => side?.uuid === row.uuid),
+    );
+  const parent = findRow(rows, parentUuidOf(row));
+  check(!parent || parent.fields.area === row.fields.area, "a child is not in its parent's area", describe);
+  checkEqual(isListed("unique"), isDuplicate(rows, row), "a duplicate and its conflict differ", describe);
+  const dangles = Object.keys(REFERENCES).some((name) => row.fields[name] && !findRow(rows, row.fields[name]));
+  if (dangles && ledger.entry(row.uuid).mayDangle) return;
+  checkEqual(isListed("reference"), dangles, "a missing target and its conflict differ", describe);
+};

@@ -1,0 +1,86 @@
+import type { Conflict } from "@concordat/replica";
+import type { Fact } from "../model/ledger.js";
+import { describeRow, findRow, markersOf, type Row, type Rows } from "../model/row.js";
+import { check } from "../model/violation.js";
+import type { RunContext } from "../world/run-context.js";
+
+const describeFact = ({ author, field, id, uuid }: Fact): string => `${id} by ${author} in ${field} of ${uuid}`;
+
+/** Checks that a row contains only increments that were made, and each of them at most once. */
+export const checkIncrements = ({ exemptions, ledger }: RunContext, row: Row, who: string): void => {
+  const entry = ledger.entry(row.uuid);
+  for (const [id, count] of ledger.incrementsIn(row)) {
+    if (count === 1 && ledger.facts.has(id)) continue;
+    const isCovered = exemptions.cover({ "rejected-but-applied": entry.isRejectedButApplied });
+    check(
+      isCovered,
+      "an increment is counted wrongly",
+      () => `${id} counts ${count} times on ${who} in ${describeRow(row)}`,
+    );
+    return;
+  }
+};
+
+/** Returns whether a row contains a fact. */
+export const contains = ({ ledger }: RunContext, row: Row | undefined, { field, id }: Fact): boolean =>
+  row !== undefined && (field === "points" ? ledger.incrementsIn(row).has(id) : markersOf(row).includes(id));
+
+/** Compares the converged rows with the ledger. No write may be lost, and nothing that was removed may be back. */
+export const checkLedger = (run: RunContext, rows: Rows, conflicts: readonly Conflict[]): void => {
+  const { exemptions, ledger } = run;
+  const disputed = new Set<string>(conflicts.filter(({ kind }) => kind === "deletion").map(({ uuid }) => uuid));
+  for (const fact of ledger.facts.values()) {
+    const row = findRow(rows, fact.uuid);
+    if (contains(run, row, fact)) checkPresent(run, fact);
+    else checkAbsent(run, fact, row, disputed.has(fact.uuid));
+  }
+  for (const row of rows) {
+    const { creations, isDeleted, isRepaired } = ledger.entry(row.uuid);
+    check(creations > 0, "an entry exists that no node has created", () => describeRow(row));
+    const isAllowed = !isDeleted || isRepaired || exemptions.cover({ "deletion-of-one-creation": creations > 1 });
+    check(isAllowed, "a deleted entry is back", () => describeRow(row));
+  }
+  for (const [uuid, { creations, isDeleted }] of ledger.entries)
+    check(creations === 0 || isDeleted || findRow(rows, uuid), "an entry is lost", () => uuid);
+};
+
+const checkPresent = ({ exemptions, ledger }: RunContext, fact: Fact): void => {
+  const entry = ledger.entry(fact.uuid);
+  const isExplained =
+    fact.executions > 0 ||
+    exemptions.cover({ "rejected-but-applied": entry.isRejectedButApplied && fact.field === "points" });
+  check(isExplained, "a write is visible that no node has accepted", () => describeFact(fact));
+  if (!fact.isReplaced) return;
+  const isCovered = exemptions.cover({
+    "repaired-entry": entry.isRepaired,
+    "applied-on-two-nodes": fact.executions > 1,
+    "deletion-of-one-creation": entry.creations > 1 && entry.isDeleted,
+  });
+  check(isCovered, "a removed value is back", () => describeFact(fact));
+};
+
+/** @param isDisputed whether a `deletion` conflict lists writes that the entry lacks. */
+const checkAbsent = (
+  { exemptions, ledger }: RunContext,
+  fact: Fact,
+  row: Row | undefined,
+  isDisputed: boolean,
+): void => {
+  const entry = ledger.entry(fact.uuid);
+  if (fact.executions === 0) {
+    const isGone = entry.isDeleted || entry.creations === 0;
+    const isCancelled = fact.isSuperseded || (fact.field === "image" && fact.isWithdrawn && isGone);
+    check(fact.rejection || isCancelled, "a queued write has vanished", () => describeFact(fact));
+    return;
+  }
+  if (fact.isReplaced || fact.isReleased) return;
+  const isCounter = fact.field === "points";
+  if ((isCounter || fact.isBuried) && (row === undefined || isDisputed)) return;
+  const hasRival = entry.facts.some((other) => other !== fact && other.field === fact.field && other.executions > 0);
+  const isCovered = exemptions.cover({
+    "deletion-of-one-creation": entry.creations > 1 && entry.isDeleted && (isCounter || fact.isBuried),
+    "latest-value-only": entry.isDeleted && hasRival && !isCounter && fact.field !== "tags",
+    "rejected-but-applied": entry.isRejectedButApplied && isCounter,
+  });
+  check(isCovered, "an acknowledged write is lost", () => `${describeFact(fact)}, which is ${describeRow(row)}`);
+};

@@ -1,0 +1,57 @@
+import { checkRows, findRow, inFirstVersion, type Rows } from "../model/row.js";
+import { check } from "../model/violation.js";
+import { describeWrites } from "../model/write.js";
+import { writeOfRejected } from "../world/client-messages.js";
+import type { RunContext } from "../world/run-context.js";
+import type { Tablet } from "../world/tablet.js";
+import { DAY_MS } from "../world/test-clock.js";
+import { contains } from "./ledger-check.js";
+
+/** Checks that a tablet without unsent writes has exactly its user's part of the server's entries. */
+export const checkSynced = async (tablet: Tablet): Promise<void> => {
+  const { db, name, rights, schemaVersion, server } = tablet;
+  check(db.status().unsent === 0, "a sync leaves unsent writes", () => name);
+  const declared = (rows: Rows): Rows =>
+    schemaVersion === 2 && server.schemaVersion === 2 ? rows : rows.map(inFirstVersion);
+  const readable = await server.rowsFor(rights);
+  const subject = `${name} at ${server.name}`;
+  checkRows(declared(await tablet.rows()), declared(readable), "a tablet differs from its server", subject);
+};
+
+/** Records the tablet's rejected writes in the ledger, and checks that a node has rejected them for that reason. */
+export const reviewRejections = ({ ledger }: RunContext, { db, name, expectedRejections }: Tablet): void => {
+  for (const item of db.status().rejected) {
+    const writes = item.writes.map(writeOfRejected);
+    const isReceived = writes.some(({ uuid }) => expectedRejections.has(`${item.code} ${uuid}`));
+    // The client itself rejects an upload whose entry was never created, or that has delayed other writes for long.
+    const isOfUpload =
+      ["entry_not_found", "upload_stalled"].includes(item.code) && "image" in (writes[0]?.fields ?? {});
+    const facts = writes.flatMap((write) => ledger.factsOf(write));
+    // The device may have dropped a confirmed file by the time that it has to send the file again.
+    const isEvicted = item.code === "file_lost" && facts.some(({ executions, isStray }) => executions > 0 || isStray);
+    const describe = (): string => `${name} lists ${describeWrites(writes)} with ${item.code}`;
+    check(isReceived || isOfUpload || isEvicted, "a client lists a rejection that no node has sent", describe);
+    for (const fact of facts) ledger.reject(fact, item.mayHaveBeenApplied ? "uncertain" : "certain");
+  }
+};
+
+/**
+ * Checks that a user still sees their own writes of the last day, whether they are unsent or were confirmed by another
+ * node. This covers the writes that nobody has removed, in entries that are still on the tablet.
+ */
+export const checkOwnWrites = async (run: RunContext, tablet: Tablet): Promise<void> => {
+  const rows = await tablet.rows();
+  for (const fact of run.ledger.facts.values()) {
+    if (fact.author !== tablet.name || fact.madeAtMs < run.nowMs - DAY_MS / 2 || fact.field === "image") continue;
+    const { isDeleted, isRejectedButApplied } = run.ledger.entry(fact.uuid);
+    const isRemoved = fact.isReplaced || fact.isReleased || tablet.replacedMarkers.has(fact.id);
+    if (fact.rejection || isRemoved || isDeleted || isRejectedButApplied) continue;
+    const row = findRow(rows, fact.uuid);
+    const isDeclared = fact.field !== "channel" || tablet.server.schemaVersion === 2;
+    check(
+      !row || !isDeclared || contains(run, row, fact),
+      "a user's own write is missing",
+      () => `${fact.id} on ${tablet.name}`,
+    );
+  }
+};

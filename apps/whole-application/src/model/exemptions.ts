@@ -1,0 +1,30 @@
+import { Tally } from "./tally.js";
+
+/**
+ * The results that the checks accept although the model does not predict them. Each name maps to the section of the
+ * manual that documents the limit, relative to `docs`.
+ */
+export const EXEMPTIONS = {
+  "deletion-of-one-creation": "internals/guarantees.md#a-deletion-covers-only-the-creations-that-it-has-seen",
+  "latest-value-only": "guides/retention.md#late-writes",
+  "applied-on-two-nodes": "guides/browser-client.md#what-can-still-go-wrong",
+  "rejected-but-applied": "guides/browser-client.md#what-can-still-go-wrong",
+  "write-waits": "guides/partial-replication.md#decide-on-waiting-writes",
+  "repaired-entry": "guides/recover-from-a-mistake.md#if-nodes-are-offline",
+  "split-by-old-node": "guides/partial-replication.md#limits",
+} as const;
+
+export type ExemptionName = keyof typeof EXEMPTIONS;
+
+/** Counts the results that each exemption has covered in one run. */
+export class Exemptions extends Tally<ExemptionName> {
+  /**
+   * Returns whether one of the exemptions applies, and counts the first that does. Call this only for a result that
+   * would otherwise be a violation.
+   */
+  cover(candidates: Partial<Record<ExemptionName, boolean>>): boolean {
+    const name = (Object.keys(candidates) as ExemptionName[]).find((one) => candidates[one]);
+    if (name) this.add(name);
+    return name !== undefined;
+  }
+}

@@ -1,0 +1,196 @@
+import { findRow, isMarker, isSameRow, markersOf, PARENT, parentUuidOf, type Row, type Rows } from "./row.js";
+import { check } from "./violation.js";
+import type { Write } from "./write.js";
+
+/** A written marker or increment, whose presence in a row shows whether the row contains the write. */
+export interface Fact {
+  /** The marker, or the entry's UUID and the amount. */
+  readonly id: string;
+  readonly uuid: string;
+  /** The field that holds the marker, or `tags`, or `points`. */
+  readonly field: string;
+  readonly author: string;
+  /** When the write was made, or was last retried. */
+  madeAtMs: number;
+  /** How often a node has executed the write. A client's transaction can be executed by several nodes. */
+  executions: number;
+  /** Set while the author's client lists the write as rejected. It is `uncertain` with `mayHaveBeenApplied`. */
+  rejection: "certain" | "uncertain" | undefined;
+  /** Whether a writer has removed or overwritten the marker after seeing it. */
+  isReplaced: boolean;
+  /** Whether the fact has lost a listed conflict, or an operator has undone it. It may then be present or absent. */
+  isReleased: boolean;
+  /** Whether the marker has disappeared with a deleted entry. It must return if the entry does. */
+  isBuried: boolean;
+  /** Whether the client may skip the write, because its user has replaced a queued file or a retried value. */
+  isSuperseded: boolean;
+  /** Whether the author has deleted the entry on the device, which cancels a queued upload unless the deletion fails. */
+  isWithdrawn: boolean;
+  /** Whether a node has confirmed the write although it will never replicate it. The client then has to resend it. */
+  isStray: boolean;
+}
+
+/** What has happened to one UUID, on any node. */
+export interface EntryHistory {
+  readonly facts: Fact[];
+  creations: number;
+  increments: number;
+  isDeleted: boolean;
+  /** Whether the entry has been given another area or parent. */
+  isMoved: boolean;
+  hasNewParent: boolean;
+  /** Whether a write has stored or removed a default value, which makes no difference to readers. */
+  hasHiddenChange: boolean;
+  /** Whether a revert or a conflict resolution has written to the entry. */
+  isRepaired: boolean;
+  /** Whether a client has listed a write to the entry as rejected, although a node has executed that write. */
+  isRejectedButApplied: boolean;
+  /** Whether an operator has accepted the entry's dangling reference. */
+  mayDangle: boolean;
+}
+
+/** Each increment of an entry is another power of four, and the sum must remain a safe integer. */
+const POWERS = 24;
+
+/** Records every write of a run, and every legitimate reason for a write to disappear. */
+export class Ledger {
+  readonly facts = new Map<string, Fact>();
+  readonly entries = new Map<string, EntryHistory>();
+
+  /** @param sign whether the run's increments are positive or negative. */
+  constructor(readonly sign: 1 | -1) {}
+
+  entry(uuid: string): EntryHistory {
+    const known = this.entries.get(uuid);
+    if (known) return known;
+    const flags = { isDeleted: false, isMoved: false, hasNewParent: false, hasHiddenChange: false, isRepaired: false };
+    const entry = { facts: [], creations: 0, increments: 0, isRejectedButApplied: false, mayDangle: false, ...flags };
+    this.entries.set(uuid, entry);
+    return entry;
+  }
+
+  /** Returns an amount that the entry has not been incremented by, or 0 if none is left. A creation uses `sign`. */
+  nextIncrement(uuid: string): number {
+    const entry = this.entry(uuid);
+    entry.increments += 1;
+    return entry.increments < POWERS ? this.sign * 4 ** entry.increments : 0;
+  }
+
+  /** Returns how often a row contains each increment, by the ID of its fact. Absent increments are left out. */
+  incrementsIn({ points, uuid }: Pick<Row, "points" | "uuid">): Map<string, number> {
+    const counts = new Map<string, number>();
+    for (let power = 0, rest = points * this.sign; rest !== 0 && power <= POWERS; power += 1) {
+      const digit = ((rest % 4) + 4) % 4;
+      if (digit > 0) counts.set(`${uuid} ${this.sign * 4 ** power}`, digit);
+      rest = (rest - digit) / 4;
+    }
+    return counts;
+  }
+
+  /** Registers the facts of a write that a node has committed, or that a client has queued. */
+  issue(write: Write, author: string, madeAtMs: number): void {
+    for (const [id, field] of this.#idsOf(write)) {
+      const flags = {
+        rejection: undefined,
+        isReplaced: false,
+        isReleased: false,
+        isBuried: false,
+        isSuperseded: false,
+      };
+      const fact = {
+        id,
+        uuid: write.uuid,
+        field,
+        author,
+        madeAtMs,
+        executions: 0,
+        isWithdrawn: false,
+        isStray: false,
+        ...flags,
+      };
+      this.facts.set(id, fact);
+      this.entry(write.uuid).facts.push(fact);
+    }
+  }
+
+  factsOf(write: Write): Fact[] {
+    return this.#idsOf(write).flatMap(([id]) => this.facts.get(id) ?? []);
+  }
+
+  /** Records that a node has executed a transaction. Call `observe` for the values that it has replaced. */
+  execute(writes: readonly Write[]): void {
+    for (const write of writes) {
+      const entry = this.entry(write.uuid);
+      if (write.op === "create") entry.creations += 1;
+      else if (!write.isCondition && "status" in write.fields && (write.fields.status ?? "open") === "open")
+        entry.hasHiddenChange = true;
+      for (const fact of this.factsOf(write)) {
+        fact.executions += 1;
+        if (fact.rejection) this.reject(fact, fact.rejection);
+      }
+    }
+  }
+
+  /** Records that a client lists a fact as rejected. */
+  reject(fact: Fact, rejection: "certain" | "uncertain"): void {
+    const entry = this.entry(fact.uuid);
+    fact.rejection = rejection;
+    if (fact.executions === 0 || entry.isRejectedButApplied) return;
+    check(rejection === "uncertain", "an applied write is reported as certainly rejected", () => fact.id);
+    entry.isRejectedButApplied = true;
+  }
+
+  /** Records the markers and entries that are missing from `after` because of a write that has seen them. */
+  observe(before: Rows, after: Rows): void {
+    for (const old of before) {
+      const row = findRow(after, old.uuid);
+      if (row === old) continue;
+      const entry = this.entry(old.uuid);
+      if (row === undefined) {
+        entry.isDeleted = true;
+        this.mark(markersOf(old), "isBuried");
+        continue;
+      }
+      const kept = markersOf(row);
+      const replaced = markersOf(old).filter((marker) => !kept.includes(marker));
+      this.mark(replaced, "isReplaced");
+      entry.hasNewParent ||= PARENT[row.kind] !== undefined && parentUuidOf(row) !== parentUuidOf(old);
+      entry.isMoved ||= entry.hasNewParent || row.fields.area !== old.fields.area;
+    }
+  }
+
+  /** Records the effect of a revert or a conflict resolution, which the model does not predict. */
+  observeRepair(before: Rows, after: Rows): void {
+    for (const uuid of new Set([...before, ...after].map((row) => row.uuid))) {
+      const [old, row] = [findRow(before, uuid), findRow(after, uuid)];
+      if (isSameRow(old, row)) continue;
+      this.entry(uuid).isRepaired = true;
+      if (old === undefined || row === undefined) continue;
+      const kept = [...markersOf(row), ...this.incrementsIn(row).keys()];
+      const undone = [...markersOf(old), ...this.incrementsIn(old).keys()].filter((id) => !kept.includes(id));
+      this.mark(undone, "isReleased");
+    }
+    this.observe(before, after);
+  }
+
+  /** Lets the facts of a transaction be absent if it has also deleted their entries, because a revert undoes both. */
+  releaseDeleted(writes: readonly Write[], after: Rows): void {
+    for (const write of writes)
+      if (!findRow(after, write.uuid)) for (const fact of this.factsOf(write)) fact.isReleased = true;
+  }
+
+  mark(ids: Iterable<string>, flag: "isReplaced" | "isReleased" | "isBuried" | "isSuperseded" | "isWithdrawn"): void {
+    for (const id of ids) {
+      const fact = this.facts.get(id);
+      if (fact) fact[flag] = true;
+    }
+  }
+
+  #idsOf({ addedTags, fields, increment, uuid }: Write): (readonly [id: string, field: string])[] {
+    return [
+      ...Object.entries(fields).flatMap(([name, value]) => (isMarker(value) ? [[value, name] as const] : [])),
+      ...addedTags.map((tag) => [tag, "tags"] as const),
+      ...[...this.incrementsIn({ uuid, points: increment }).keys()].map((id) => [id, "points"] as const),
+    ];
+  }
+}

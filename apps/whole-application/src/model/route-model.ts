@@ -1,0 +1,111 @@
+import { mayRead, mayWrite, type Rights } from "./rights.js";
+import { familyOf, findRow, PARENT, REFERENCES, type Row, type Rows } from "./row.js";
+import { applyWrite, uniqueViolationOf, type Write, withDefaults } from "./write.js";
+
+/** The circumstances in which a node receives a client's transaction. */
+export interface RouteSetting {
+  readonly rights: Rights;
+  readonly isSite: boolean;
+  /** Whether the node's schema declares the attribute `channel`. */
+  readonly knowsChannel: boolean;
+  /** Whether the node runs version 0.8.0, which has no reader for `allows` and does not check deletions. */
+  readonly isReleased: boolean;
+  /** Whether the route enforces `breaksEntryRule` and `breaksPaymentRule`. */
+  readonly hasRules: boolean;
+  /** Whether the route accepts a reference to an entry of which it has a tombstone. */
+  readonly acceptsDeleted: boolean;
+  /** Returns whether the user had seen a row as it is now when they deleted it. It is `undefined` if that is unclear. */
+  readonly hasSeen: (row: Row) => boolean | undefined;
+}
+
+/** What the route may do with a transaction. */
+export interface Verdict {
+  /** The rows if the transaction is accepted. */
+  readonly rows: Rows;
+  /** The rejection codes that have a cause. */
+  readonly causes: ReadonlySet<string>;
+  readonly mustReject: boolean;
+}
+
+/** The price that only the back office may set, and whose entries only the back office may delete. */
+const RESERVED_CENTS = 400;
+
+/**
+ * The application's rules for a single entry. They protect the reserved price, and reject every seventh file. Pass
+ * `undefined` for the missing side of a creation or a deletion.
+ */
+export const breaksEntryRule = (before: Row | undefined, after: Row | undefined): boolean => {
+  if (after === undefined) return before?.fields.cents === RESERVED_CENTS;
+  const { cents, image } = after.fields;
+  const isUnwantedFile = typeof image === "string" && Number(image.replace(/\D/g, "")) % 7 === 0;
+  return (
+    (cents === RESERVED_CENTS && cents !== before?.fields.cents) || (isUnwantedFile && image !== before?.fields.image)
+  );
+};
+
+/** The application's rule that reads another entry: a paid order gets no further lines. */
+export const breaksPaymentRule = (before: Row | undefined, after: Row | undefined, order: Row | undefined): boolean =>
+  after?.kind === "line" && after.fields.order !== before?.fields.order && order?.fields.status === "paid";
+
+/** Predicts the route's answer to a transaction that the node has not applied before. */
+export const judgeTransaction = (before: Rows, writes: readonly Write[], setting: RouteSetting): Verdict => {
+  const causes = new Set<string>();
+  let rows = before;
+  for (const write of writes) {
+    const old = findRow(rows, write.uuid);
+    const isRepeated = write.op === "create" ? old !== undefined : write.op === "delete" && old === undefined;
+    const isKindAllowed = setting.rights.kinds.includes(write.kind);
+    if (isRepeated && isKindAllowed) {
+      // A repeated deletion succeeds only while the node has a tombstone that the user may read.
+      if (write.op === "delete") causes.add("entry_not_found");
+      continue;
+    }
+    const after = applyWrite(rows, write, !setting.isSite);
+    const codes = isKindAllowed ? [...causesOf(rows, after, write, setting)] : ["not_allowed"];
+    if (codes.length > 0) return { rows, causes: new Set([...causes, ...codes]), mustReject: true };
+    if (setting.acceptsDeleted && missingTargetsOf(rows, write).length > 0) causes.add("entry_not_found");
+    rows = after;
+  }
+  const isGuarded = !setting.isReleased && writes.some((write) => write.isGuarded);
+  const sightings = isGuarded ? before.filter(({ uuid }) => !findRow(rows, uuid)).map(setting.hasSeen) : [];
+  if (sightings.some((hasSeen) => !hasSeen)) causes.add("version_mismatch");
+  // The rule may also see an entry as it was before the transaction.
+  if (setting.hasRules && before.some((row) => breaksEntryRule(row, findRow(rows, row.uuid))))
+    causes.add("not_allowed");
+  const violation = uniqueViolationOf(before, rows, writes);
+  if (violation) causes.add("unique_violation");
+  return { rows, causes, mustReject: violation === "certain" || sightings.includes(false) };
+};
+
+/** Returns the absent entries to which a write refers, apart from a parent. */
+const missingTargetsOf = (rows: Rows, { fields, kind }: Write): unknown[] =>
+  Object.entries(fields).flatMap(([name, target]) =>
+    name in REFERENCES && name !== PARENT[kind] && target !== undefined && !findRow(rows, target) ? [target] : [],
+  );
+
+function* causesOf(before: Rows, after: Rows, write: Write, setting: RouteSetting): Generator<string> {
+  const { rights } = setting;
+  const [old, written] = [findRow(before, write.uuid), findRow(after, write.uuid)];
+  if (write.op !== "create" && !mayRead(rights, old)) return yield "entry_not_found";
+  const needsWriteAccess = !write.isCondition || setting.isReleased;
+  if (needsWriteAccess && old && !mayWrite(rights, old)) return yield "area_not_writable";
+  if ("channel" in write.fields && !setting.knowsChannel) yield "invalid_change";
+  const [seen, wanted] = [withDefaults(write.kind, write.seen ?? {}), withDefaults(write.kind, write.fields)];
+  for (const [name, value] of Object.entries(write.fields)) {
+    const current = old?.fields[name];
+    if (old && current !== seen[name] && current !== wanted[name]) yield "version_mismatch";
+    const isNewReference = name in REFERENCES && value !== undefined && value !== current;
+    const mayBeDeleted = setting.acceptsDeleted && missingTargetsOf(before, write).includes(value);
+    if (isNewReference && !mayBeDeleted && !mayRead(rights, findRow(before, value))) yield "entry_not_found";
+  }
+  if (write.isCondition) return;
+  const order = findRow(after, written?.fields.order);
+  if (setting.hasRules && !setting.isReleased && breaksPaymentRule(old, written, order)) yield "not_allowed";
+  if (written && !mayWrite(rights, written)) yield "area_not_writable";
+  if (setting.hasRules && breaksEntryRule(old, written)) yield "not_allowed";
+  for (const child of old ? familyOf(before, old).slice(1) : []) {
+    const now = findRow(after, child.uuid);
+    if (now !== child && !mayWrite(rights, child)) yield "not_allowed";
+    if (setting.hasRules && breaksEntryRule(child, now)) yield "not_allowed";
+  }
+}

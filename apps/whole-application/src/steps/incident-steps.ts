@@ -1,0 +1,75 @@
+// The steps in which a node confirms a tablet's writes, and those writes never reach the cluster from that node.
+import { check } from "../model/violation.js";
+import { pull, refresh } from "../world/replication.js";
+import type { RunContext } from "../world/run-context.js";
+import type { Tablet } from "../world/tablet.js";
+import type { TestNode } from "../world/test-node.js";
+import { HUB_RIGHTS, type World } from "../world/world.js";
+import { syncTablet } from "./sync-tablet.js";
+import { writeTransaction } from "./write-transaction.js";
+
+/** Lets a tablet sell at a node whose writes will be lost. Version 0.8.0 would not resend its uploads afterwards. */
+const sellAtDeadEnd = async (run: RunContext, tablet: Tablet, node: TestNode, successor: TestNode): Promise<void> => {
+  node.isDeadEnd = true;
+  const hasOldVersion = [tablet, node, successor].some(({ library }) => library.isReleased);
+  if (hasOldVersion && tablet.db.status().unsent > 0) return;
+  tablet.roamTo(node);
+  for (let count = run.chance.below(3); count > 0; count -= 1) await writeTransaction(run, tablet);
+  run.log(() => `${tablet.name} syncs with ${node.name}, whose writes will be lost`);
+  await syncTablet(run, tablet);
+};
+
+/** Destroys a shop's computer after it has confirmed sales. A backup or a copy from the hub replaces it. */
+export const replaceSite = async (world: World): Promise<void> => {
+  const { hubs, run, sites, tablets } = world;
+  const position = run.chance.below(sites.length);
+  const [site, tablet] = [sites[position] as TestNode, tablets[position] as Tablet];
+  const hub = site.hub ?? hubs[0];
+  const hasBackup = run.chance.is(0.5) && !site.library.isReleased;
+  run.log(() => `${site.name} sends its writes, and will be replaced from ${hasBackup ? "a backup" : hub.name}`);
+  await pull({ consumer: hub, supplier: site });
+  // A waiting write would need the site's own copy.
+  if ((await hub.reviewConflicts()).some(({ kind }) => kind === "waiting")) return;
+  const backup: Uint8Array[] = [];
+  if (hasBackup) for await (const chunk of site.db.backup()) backup.push(chunk);
+
+  const spare = world.createNode(site.name, "site", site.rights);
+  Object.assign(spare, { hub, schemaVersion: site.schemaVersion });
+  await sellAtDeadEnd(run, tablet, site, spare);
+  await site.close();
+  await spare.open();
+  sites[position] = spare;
+  world.listPartners();
+  if (hasBackup) await restore(spare, backup);
+  else await refresh({ consumer: spare, supplier: hub }, { discardLocalChanges: true });
+  for (const one of tablets) {
+    one.network.delayed.length = 0;
+    if (one.server === site) one.roamTo(spare);
+  }
+  run.log(() => `${tablet.name} syncs with ${tablet.server.name}, after the replacement`);
+  await syncTablet(run, tablet);
+};
+
+const restore = async (node: TestNode, chunks: readonly Uint8Array[]): Promise<void> => {
+  async function* backup(): AsyncGenerator<Uint8Array> {
+    yield* chunks;
+  }
+  const outcome = await node.db.restore({ backup: backup(), discardLocalChanges: true });
+  check(outcome.kind === "restored", "a restore fails", () => JSON.stringify(outcome));
+  await node.disk.idle();
+};
+
+/** Lets a tablet sell at an unrelated, empty cluster, and return to its own. */
+export const visitOtherCluster = async (world: World): Promise<void> => {
+  const { hubs, run, tablets } = world;
+  const tablet = run.chance.pick(tablets);
+  const home = tablet.isAtWrongSite ? hubs[0] : tablet.server;
+  const other = world.createNode("other-cluster", "hub", HUB_RIGHTS);
+  other.isForeign = true;
+  await other.open();
+  await sellAtDeadEnd(run, tablet, other, home);
+  tablet.roamTo(home);
+  await other.close();
+  run.log(() => `${tablet.name} returns to ${home.name}`);
+  await syncTablet(run, tablet);
+};

@@ -1,0 +1,59 @@
+// The steps in which an operator restarts, upgrades and reconfigures nodes and tablets.
+import { CATALOGUE, SHOPS } from "../model/rights.js";
+import { checkRows, inFirstVersion, KINDS } from "../model/row.js";
+import { CURRENT_LIBRARY } from "../world/library.js";
+import { refresh } from "../world/replication.js";
+import type { TestNode } from "../world/test-node.js";
+import { rightsIn, type World } from "../world/world.js";
+
+/** Restarts a node or reloads a page, possibly with a newer schema or a newer version of the product. */
+export const restart = async ({ nodes, parties, run }: World): Promise<void> => {
+  const { chance } = run;
+  const party = chance.pick(parties);
+  const before = await party.rows();
+  // Servers should be upgraded first, but pages do not always wait for that.
+  const isItsTurn =
+    party.role !== "tablet" || nodes.every(({ schemaVersion }) => schemaVersion === 2) || chance.is(0.3);
+  await party.close();
+  if (run.has("upgrade") && isItsTurn) party.schemaVersion = 2;
+  if (chance.is(0.3)) party.library = CURRENT_LIBRARY;
+  run.log(
+    () => `${party.name} restarts with schema ${party.schemaVersion}${party.library.isReleased ? " on 0.8.0" : ""}`,
+  );
+  await party.open();
+  const after = await party.rows();
+  checkRows(after.map(inFirstVersion), before.map(inFirstVersion), "a restart changes the data", party.name);
+};
+
+/** Changes the areas that a site reads, or the areas and kinds of a user. */
+export const changeRights = async (world: World): Promise<void> => {
+  const { run, sites, tablets } = world;
+  const { chance } = run;
+  if (chance.is(0.4)) {
+    const site = chance.pick(sites);
+    const reads = SHOPS.filter((area) => site.rights.writes.includes(area) || chance.is(0.5));
+    site.rights = { ...site.rights, reads: [CATALOGUE, ...reads] };
+    run.log(() => `${site.name} now reads ${reads.join()}`);
+    world.listPartners();
+    return refreshSite(world, site);
+  }
+  const tablet = chance.pick([...tablets, tablets[2]]);
+  const areas =
+    tablet === tablets[2] ? SHOPS.filter((area) => area === "office" || chance.is(0.6)) : tablet.rights.writes;
+  const writes = areas.length > 1 && chance.is(0.3) ? areas.slice(1) : areas;
+  const kinds = chance.is(0.3) ? KINDS.filter((kind) => kind !== "customer") : KINDS;
+  tablet.rights = { ...rightsIn(areas), writes, kinds };
+  tablet.isUpToDate = false;
+  tablet.server.endLongPolls();
+  run.log(() => `${tablet.name} now has the rights ${JSON.stringify(tablet.rights)}`);
+};
+
+export const switchHub = (world: World): Promise<void> => {
+  const site = world.run.chance.pick(world.sites);
+  site.hub = world.hubs.find((hub) => hub !== site.hub);
+  world.run.log(() => `${site.name} switches to ${site.hub?.name}`);
+  return refreshSite(world, site);
+};
+
+const refreshSite = ({ hubs }: World, site: TestNode): Promise<void> =>
+  refresh({ consumer: site, supplier: site.hub ?? hubs[0] });

@@ -1,0 +1,113 @@
+// The steps in which an operator reverts transactions and resolves conflicts.
+import type { Conflict, RevertOutcome } from "@concordat/replica";
+import { checkRows, findRow, markersIn, markersOf, type Rows } from "../model/row.js";
+import { check } from "../model/violation.js";
+import type { RunContext } from "../world/run-context.js";
+import type { TestNode } from "../world/test-node.js";
+import type { World } from "../world/world.js";
+import { codeOf, writeTransaction } from "./write-transaction.js";
+
+/** The reverts and resolutions of version 0.8.0 have faults that later versions have corrected. */
+const pickOperatorNode = ({ nodes, run }: World): TestNode =>
+  run.chance.pick(nodes.filter(({ library }) => !library.isReleased));
+
+const revert = async (run: RunContext, node: TestNode, transactionId: string): Promise<RevertOutcome> => {
+  const before = await node.rows();
+  const outcome = await node.db.revert({ transactions: [transactionId] });
+  await node.disk.idle();
+  for (const { action, after, before: undone, uuid } of outcome.entries) {
+    run.log(
+      () => `  ${action} ${uuid} ${JSON.stringify(undone, withoutBytes)} to ${JSON.stringify(after, withoutBytes)}`,
+    );
+    run.ledger.entry(uuid).isRepaired = true;
+    if (action === "changed")
+      run.ledger.mark(
+        markersIn(undone).filter((one) => !markersIn(after).includes(one)),
+        "isReleased",
+      );
+  }
+  for (const { reason, uuid } of outcome.skippedEntries) run.log(() => `  skipped ${uuid}: ${reason}`);
+  run.ledger.observeRepair(before, await node.rows());
+  await node.reviewConflicts();
+  return outcome;
+};
+
+const withoutBytes = (key: string, value: unknown): unknown => (key === "bytes" ? undefined : value);
+
+/** Reverts one of the latest transactions, whoever has made it. */
+export const revertEarlier = async (world: World): Promise<void> => {
+  const { run } = world;
+  const node = pickOperatorNode(world);
+  const { transactions } = await node.db.history({ limit: 6 });
+  if (transactions.length === 0) return;
+  const { by, entries, id } = run.chance.pick(transactions);
+  run.log(
+    () =>
+      `${node.name} reverts a transaction by ${by}: ${JSON.stringify(
+        entries.map(({ action, after, uuid }) => [action, uuid, after]),
+        withoutBytes,
+      )}`,
+  );
+  await revert(run, node, id);
+};
+
+/** Makes a transaction and reverts it at once, which must restore the earlier rows exactly. */
+export const revertAtOnce = async (world: World): Promise<void> => {
+  const { run } = world;
+  const node = pickOperatorNode(world);
+  const [before, conflicts] = [await node.rows(), await node.reviewConflicts()];
+  const transactionId = await writeTransaction(run, node);
+  if (transactionId === undefined) return;
+  const written = await node.rows();
+  run.log(() => `${node.name} reverts that transaction`);
+  const { skippedEntries } = await revert(run, node, transactionId);
+  if (skippedEntries.length > 0) return;
+  const after = await node.rows();
+  // A revert may bring back the loser of a conflict, and a site cannot take back an entry that it has given away.
+  const isPredictable = (uuid: string): boolean =>
+    !conflicts.some((one) => one.uuid === uuid && (one.kind === "overwrite" || one.kind === "deletion")) &&
+    (node.role === "hub" || run.ledger.entry(uuid).isDeleted || findRow(written, uuid) !== undefined);
+  const predictable = (rows: Rows): Rows => rows.filter(({ uuid }) => isPredictable(uuid));
+  checkRows(predictable(after), predictable(before), "a revert does not undo its transaction", node.name);
+};
+
+/** Resolves a conflict in one of the ways that it offers. */
+export const resolveConflict = async (world: World): Promise<void> => {
+  const { run } = world;
+  const node = pickOperatorNode(world);
+  const conflict = run.chance.pickByUuid((await node.reviewConflicts()).filter(({ kind }) => kind !== "waiting"));
+  // The action `restore` would copy markers into another entry.
+  const actions = conflict?.resolutions.filter((action) => action !== "restore") ?? [];
+  if (conflict === undefined || actions.length === 0) return;
+  const { attribute = "", id, kind, uuid } = conflict;
+  const action = run.chance.pick(actions);
+  run.log(() => `${node.name} resolves the ${kind} conflict of ${uuid} ${attribute} with ${action}`);
+  const before = await node.rows();
+  try {
+    await node.db.resolveConflict(id, { action });
+  } catch (error) {
+    if (!["unique_violation", "area_not_writable", "entry_invalid"].includes(codeOf(error) ?? "")) throw error;
+    run.log(() => `  which fails with ${codeOf(error)}`);
+    return checkRows(await node.rows(), before, "a failed resolution changes the data", node.name);
+  }
+  await node.disk.idle();
+  const after = await node.rows();
+  run.ledger.observeRepair(before, after);
+  run.ledger.entry(uuid).isRepaired = true;
+  if (action === "keep-winner") recordDismissal(run, conflict);
+  if (kind !== "overwrite" && kind !== "deletion") return;
+  const isListed = (await node.reviewConflicts()).some((one) => one.id === id);
+  check(!isListed, "a resolved conflict is still listed", () => conflict.message);
+  const [row, kept] = [findRow(after, uuid), action === "keep-loser" ? conflict.losers[0] : conflict.winner];
+  const lacking = markersIn(kept?.value).find((marker) => row && !markersOf(row).includes(marker));
+  check(!lacking, "a resolution keeps the wrong value", () => `${uuid} lacks ${lacking}`);
+};
+
+/** Records that an operator has accepted the loss of the losers, or a dangling reference. */
+const recordDismissal = ({ ledger }: RunContext, { kind, losers, uuid }: Conflict): void => {
+  const entry = ledger.entry(uuid);
+  entry.mayDangle ||= kind === "reference";
+  if (kind !== "deletion") return;
+  ledger.mark(markersIn(losers), "isReleased");
+  for (const fact of entry.facts) fact.isReleased ||= fact.field === "points";
+};

@@ -1,0 +1,53 @@
+import { CATALOGUE, SHOPS } from "../model/rights.js";
+import type { Fields, KindName } from "../model/row.js";
+import { NO_CHANGES, type Write } from "../model/write.js";
+import { loadReleasedLibrary } from "../released-library.js";
+import { changesOf } from "../world/conversions.js";
+import { refresh } from "../world/replication.js";
+import type { World } from "../world/world.js";
+import { randomValue } from "./random-value.js";
+import { syncTablet } from "./sync-tablet.js";
+import { recordWrites } from "./write-transaction.js";
+
+/** Opens the cluster and the tablets, with one family of entries in each shop. */
+export const setUp = async (world: World): Promise<void> => {
+  const { hubs, nodes, run, sites, tablets } = world;
+  const { chance } = run;
+  if (run.has("released")) {
+    for (const party of [chance.pick(nodes), chance.pick(tablets)]) {
+      party.library = await loadReleasedLibrary();
+      run.log(() => `${party.name} runs 0.8.0`);
+    }
+  }
+  for (const node of nodes) await node.open();
+  await createEntries(world);
+  await refresh({ consumer: hubs[1], supplier: hubs[0] }, { discardLocalChanges: true });
+  world.listPartners();
+  for (const site of sites)
+    await refresh({ consumer: site, supplier: site.hub ?? hubs[0] }, { discardLocalChanges: true });
+  for (const tablet of tablets) {
+    tablet.autoSync = run.has("autoSync") && chance.is(0.7);
+    tablet.network.pageBytes = run.has("pages") ? chance.pick([600, 2_000]) : undefined;
+    await tablet.open();
+    await syncTablet(run, tablet);
+  }
+};
+
+const createEntries = async ({ hubs: [hub], run }: World): Promise<void> => {
+  const writes: Write[] = [];
+  await hub.transact(async (kinds) => {
+    const create = async (kind: KindName, fields: Fields): Promise<string> => {
+      const write: Write = { ...NO_CHANGES, op: "create", kind, uuid: "", fields };
+      const uuid = await kinds[kind].create(changesOf(write, 1));
+      writes.push({ ...write, uuid });
+      return uuid;
+    };
+    await create("product", { area: CATALOGUE, number: 0 });
+    for (const area of SHOPS.slice(0, 2)) {
+      await create("customer", { area, number: 0 });
+      const order = await create("order", { area, number: 0, placedAt: randomValue(run, "placedAt") });
+      await create("photo", { line: await create("line", { order }) });
+    }
+  });
+  recordWrites(run, hub, [], writes);
+};

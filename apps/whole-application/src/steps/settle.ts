@@ -1,0 +1,58 @@
+import { check } from "../model/violation.js";
+import { type Link, pull } from "../world/replication.js";
+import { HOUR_MS } from "../world/test-clock.js";
+import type { World } from "../world/world.js";
+import { syncTablet } from "./sync-tablet.js";
+
+/** Repairs and the moves of children need several rounds, but must end. */
+const ROUNDS_MAX = 8;
+
+/** Replicates over all links until no node receives anything more. */
+export const meet = async ({ links, run }: World): Promise<void> => {
+  /** The state of each link's supplier at the link's last pull. */
+  const pulledRevisions = new Map<Link, number>();
+  const isDue = (link: Link): boolean => pulledRevisions.get(link) !== link.supplier.disk.revision;
+  for (let round = 0; links.some(isDue); round += 1) {
+    check(round < ROUNDS_MAX, "replication does not end", () => `after ${ROUNDS_MAX} rounds`);
+    for (const link of links) {
+      if (!isDue(link)) continue;
+      const { revision } = link.supplier.disk;
+      await pull(link);
+      pulledRevisions.set(link, revision);
+      run.throwErrors();
+    }
+  }
+};
+
+/** Delivers all writes to all nodes and tablets. */
+export const settle = async (world: World): Promise<void> => {
+  const { hubs, run, tablets } = world;
+  for (const tablet of tablets) {
+    tablet.network.delayed.length = 0;
+    if (tablet.isAtWrongSite) tablet.roamTo(hubs[0]);
+  }
+  for (let round = 0, isBusy = true; isBusy; round += 1) {
+    check(round < ROUNDS_MAX, "the tablets do not settle", () => `after ${ROUNDS_MAX} rounds`);
+    await meet(world);
+    await acceptWaitingWrites(world);
+    isBusy = tablets.some(({ db }) => db.status().unsent > 0);
+    for (const tablet of tablets) await syncTablet(run, tablet);
+    if (tablets.some(({ network }) => network.isHeldBack)) world.passTime(HOUR_MS);
+  }
+  world.settledAtMs = run.nowMs;
+};
+
+/** A site's write may wait if it gives a new parent to a child whose former parent has moved. The operator accepts it. */
+const acceptWaitingWrites = async (world: World): Promise<void> => {
+  const { exemptions, ledger } = world.run;
+  for (const hub of world.hubs) {
+    for (const { id, kind, uuid } of await hub.reviewConflicts()) {
+      if (kind !== "waiting" || !(await hub.db.conflict(id))) continue;
+      if (!exemptions.cover({ "write-waits": ledger.entry(uuid).hasNewParent })) continue;
+      world.run.log(() => `  ${hub.name} accepts the waiting write to ${uuid}`);
+      await hub.db.resolveConflict(id, { action: "keep-loser" });
+      await hub.reviewConflicts();
+      await meet(world);
+    }
+  }
+};

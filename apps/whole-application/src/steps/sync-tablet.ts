@@ -1,0 +1,72 @@
+import { checkOwnWrites, checkSynced, reviewRejections } from "../checks/tablet-check.js";
+import { check } from "../model/violation.js";
+import type { RunContext } from "../world/run-context.js";
+import type { Tablet } from "../world/tablet.js";
+import type { NetworkFault } from "../world/tablet-network.js";
+import { eventually, turns } from "../world/test-clock.js";
+import { codeOf } from "./write-transaction.js";
+
+/** A client waits less than this before it tries again, and longer before a request times out. */
+const BACKOFF_MS_MAX = 120_000;
+
+/** The errors with which the network's faults reach the application. */
+const FAULT_CODES = ["offline", "unauthorized", "wrong_user", "wrong_site", "server_busy", "invalid_request"];
+
+/** Connects a tablet to its server until it has synced or has failed, and checks the result. */
+export const syncTablet = async (
+  run: RunContext,
+  tablet: Tablet,
+  faults: readonly (NetworkFault | undefined)[] = [],
+): Promise<void> => {
+  const { network, server } = tablet;
+  const isWrongSite = tablet.isAtWrongSite;
+  const crashesBefore = run.events.counts.get("crashes of a node");
+  const hasCrashed = (): boolean =>
+    tablet.disk.hasCrashed || run.events.counts.get("crashes of a node") !== crashesBefore;
+  const isRacing = server.racingWork !== undefined;
+  const hasFailed = (): boolean => network.hasFailed || (network.isHeldBack && tablet.hasChangedServer);
+  network.resume(faults);
+  let failure: unknown;
+  try {
+    if (tablet.autoSync) await letSync(run, tablet, () => hasFailed() || hasCrashed(), isWrongSite);
+    else await syncTabs(run, tablet);
+  } catch (error) {
+    failure = error;
+  }
+  const isDisturbed = hasFailed() || hasCrashed();
+  await network.suspend();
+  await turns(2);
+  run.throwErrors();
+  const code = codeOf(failure);
+  const isExpected =
+    hasCrashed() || (code === "wrong_site" && isWrongSite) || (hasFailed() && FAULT_CODES.includes(code ?? ""));
+  if (failure !== undefined && !isExpected) throw failure;
+  check(!isWrongSite || failure || tablet.autoSync, "a site serves a user whose areas it lacks", () => tablet.name);
+  await tablet.recover();
+  await server.recover();
+
+  reviewRejections(run, tablet);
+  tablet.isUpToDate = failure === undefined && !isWrongSite && !isRacing && !(tablet.autoSync && isDisturbed);
+  if (tablet.isUpToDate) await checkSynced(tablet);
+  if (!isRacing && !server.isDeadEnd) await checkOwnWrites(run, tablet);
+};
+
+/** Syncs the user's tab, and sometimes the other tab at the same time. */
+const syncTabs = async ({ chance }: RunContext, { db, otherTab }: Tablet): Promise<void> => {
+  const otherSync = otherTab && chance.is(0.5) ? turns(chance.below(3)).then(() => otherTab.sync()) : undefined;
+  for (const result of await Promise.allSettled([db.sync(), otherSync]))
+    if (result.status === "rejected") throw result.reason;
+};
+
+/** Waits until a client with `autoSync` has caught up without being asked to, or until a fault has struck. */
+const letSync = (run: RunContext, tablet: Tablet, isDisturbed: () => boolean, isWrongSite: boolean): Promise<void> =>
+  eventually(async () => {
+    const { clock, db, name, network, server } = tablet;
+    clock.fire((ms) => ms < BACKOFF_MS_MAX);
+    await network.quiet();
+    if (isDisturbed() || run.errors.length > 0) return;
+    if (isWrongSite)
+      return check(db.status().problem?.code === "wrong_site", "a site serves a user whose areas it lacks", () => name);
+    check(network.pollingAt === server, "autoSync has stalled", () => `${name}: ${db.status().problem}`);
+    await checkSynced(tablet);
+  });

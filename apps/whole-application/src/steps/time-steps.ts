@@ -1,0 +1,42 @@
+// The steps in which time passes.
+import { checkRows } from "../model/row.js";
+import { DAY_MS, HOUR_MS, MINUTE_MS } from "../world/test-clock.js";
+import type { World } from "../world/world.js";
+import { meet, settle } from "./settle.js";
+
+/** Writes stay unreplicated for less than this, which is well below the week for which nodes keep tombstones. */
+const OUTAGE_MS_MAX = 4 * DAY_MS;
+
+/** The clocks of two nodes differ by at most twice this much, which their partners still accept. */
+const NODE_SKEW_MS_MAX = 25_000;
+
+/**
+ * Lets a day pass, after which the tablets can no longer resend their confirmed transactions. A purge must not yet remove
+ * anything that another node or a tablet still needs.
+ */
+export const pause = async (world: World): Promise<void> => {
+  if (world.run.nowMs + 26 * HOUR_MS - world.settledAtMs < OUTAGE_MS_MAX) world.passTime(26 * HOUR_MS);
+  await world.run.chance.pick(world.nodes).db.purge();
+};
+
+/** Delivers all writes, lets the tombstones expire, and purges them. */
+export const purge = async (world: World): Promise<void> => {
+  world.run.log(() => "everybody meets before a purge");
+  await settle(world);
+  world.passTime(9 * DAY_MS);
+  world.settledAtMs = world.run.nowMs;
+  await meet(world);
+  for (const node of world.nodes) {
+    const before = await node.rows();
+    await node.db.purge();
+    checkRows(await node.rows(), before, "a purge changes the data", node.name);
+  }
+};
+
+/** Sets a clock forwards or backwards. A tablet's clock can be wrong by hours. */
+export const skewClock = ({ parties, run }: World): void => {
+  const { clock, name, role } = run.chance.pick(parties);
+  const skewMsMax = role === "tablet" ? run.chance.pick([MINUTE_MS, 5 * HOUR_MS]) : NODE_SKEW_MS_MAX;
+  clock.offsetMs = run.chance.below(2 * skewMsMax) - skewMsMax;
+  run.log(() => `the clock of ${name} is now off by ${clock.offsetMs} ms`);
+};

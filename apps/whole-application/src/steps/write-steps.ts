@@ -1,0 +1,178 @@
+// The steps in which users write, apart from ordinary transactions.
+
+import { reviewRejections } from "../checks/tablet-check.js";
+import { matchingRows } from "../model/query-model.js";
+import { mayWrite } from "../model/rights.js";
+import { checkRows, findRow, markersIn, markersOf, type Rows } from "../model/row.js";
+import { checkEqual } from "../model/violation.js";
+import { describeWrite, describeWrites, NO_CHANGES, type Write } from "../model/write.js";
+import { writeOfRejected } from "../world/client-messages.js";
+import { changesOf, FILE_TYPE, fileBytesOf, whereOf } from "../world/conversions.js";
+import type { Party } from "../world/party.js";
+import type { RunContext } from "../world/run-context.js";
+import { Tablet } from "../world/tablet.js";
+import type { World } from "../world/world.js";
+import { randomFilter } from "./random-question.js";
+import { randomValue } from "./random-value.js";
+import { codeOf, observeFamilies, observeReplaced, recordWrites, rowsAfter } from "./write-transaction.js";
+
+const expectEffect = async (
+  run: RunContext,
+  party: Party,
+  before: Rows,
+  writes: readonly Write[],
+  rule: string,
+): Promise<void> => {
+  recordWrites(run, party, before, writes);
+  checkRows(await party.rows(), rowsAfter(party, before, writes), rule, party.name);
+};
+
+/** Calls `modifyAll` or `deleteAll` on a node, in small batches. */
+export const writeBatch = async ({ nodes, run }: World): Promise<void> => {
+  const { chance } = run;
+  const [node, kind] = [chance.pick(nodes), chance.pick(["order", "line"] as const)];
+  const { conditions, or } = randomFilter(run, kind);
+  const filter = { conditions: { ...conditions, area: { in: node.rights.writes } }, ...(or && { or }) };
+  const op = run.has("delete") && chance.is(0.15) ? "delete" : "modify";
+  const fields = op === "delete" ? {} : { cents: chance.is(0.7) ? randomValue(run, "cents") : undefined };
+  const options = { batchSize: 1 + chance.below(3) };
+  const before = await node.rows();
+  const writes = matchingRows(before, kind, filter).map(
+    ({ uuid }): Write => ({ ...NO_CHANGES, op, kind, uuid, fields }),
+  );
+  run.log(() => `${node.name}, in batches: ${describeWrites(writes)}`);
+  const [calls, where] = [node.kinds[kind], whereOf(filter)];
+  const count = await (op === "delete" ? calls.deleteAll(where, options) : calls.modifyAll(where, fields, options));
+  checkEqual(count, writes.length, "a batch miscounts", () => node.name);
+  await node.disk.idle();
+  await expectEffect(run, node, before, writes, "a batch has the wrong effect");
+};
+
+/** Attaches, replaces or removes a file on a tablet. */
+export const writeFile = async ({ run, tablets }: World): Promise<void> => {
+  const { chance } = run;
+  const tablet = chance.pick(tablets);
+  const before = await tablet.rows();
+  const isReckless = run.uses("forbidden", 0.1);
+  const photo = chance.pickByUuid(
+    before.filter((row) => row.kind === "photo" && (isReckless || mayWrite(tablet.rights, row))),
+  );
+  if (photo === undefined) return;
+  const name = chance.is(0.85) ? run.nextMarker() : undefined;
+  const write: Write = { ...NO_CHANGES, op: "modify", kind: "photo", uuid: photo.uuid, fields: { image: name } };
+  run.log(() => `${tablet.name}: ${describeWrite(write)}`);
+  const calls = tablet.kinds.photo;
+  if (name === undefined) await calls.deleteFile(photo.uuid, "image");
+  else await calls.putFile(photo.uuid, "image", new File([fileBytesOf(name)], name, { type: FILE_TYPE }));
+  run.ledger.mark(markersIn(photo.fields.image), "isSuperseded");
+  await expectEffect(run, tablet, before, [write], "a file has the wrong effect");
+};
+
+/** Takes the payment for an order, on the condition that the order is open. */
+export const pay = async ({ nodes, run, tablets }: World): Promise<void> => {
+  const { chance, ledger } = run;
+  const party = chance.pick<Party>([...tablets, ...tablets, ...nodes].filter(({ library }) => !library.isReleased));
+  const before = await party.rows();
+  const orders = before.filter((row) => row.kind === "order" && mayWrite(party.rights, row));
+  const order = chance.pickByUuid(chance.is(0.85) ? orders.filter(({ fields }) => fields.status === "open") : orders);
+  if (order === undefined) return;
+  const { uuid } = order;
+  const payment = { fields: { status: "paid" }, addedTags: [run.nextMarker()], increment: ledger.nextIncrement(uuid) };
+  const write: Write = { ...NO_CHANGES, op: "modify", kind: "order", uuid, ...payment };
+  run.log(() => `${party.name}, if the order is open: ${describeWrite(write)}`);
+  const code = await party
+    .transact(async (kinds) => {
+      await kinds.order.expect(uuid, { status: "open" });
+      await kinds.order.modify(uuid, changesOf(write, party.schemaVersion));
+    })
+    .then(() => undefined, codeOf);
+  const isOpen = order.fields.status === "open";
+  checkEqual(code, isOpen ? undefined : "version_mismatch", "a condition has the wrong result", () => party.name);
+  if (party instanceof Tablet) for (const marker of write.addedTags) party.payments.add(marker);
+  await expectEffect(run, party, before, isOpen ? [write] : [], "a payment has the wrong effect");
+};
+
+/** Saves the form that a user has opened in an earlier step, with one edited field, and opens the next form. */
+export const saveForm = async ({ run, tablets }: World): Promise<void> => {
+  const tablet = run.chance.pick(tablets);
+  const before = await tablet.rows();
+  const { form, schemaVersion } = tablet;
+  tablet.form = run.chance.pickByUuid(before.filter((row) => row.kind === "order" && mayWrite(tablet.rights, row)));
+  if (form === undefined || !findRow(before, form.uuid)) return;
+  const { cents, note, status } = form.fields;
+  const write: Write = {
+    ...NO_CHANGES,
+    op: "modify",
+    kind: form.kind,
+    uuid: form.uuid,
+    fields: { note: run.nextMarker() },
+  };
+  run.log(() => `${tablet.name}, in a form with note=${note}: ${describeWrite(write)}`);
+  const seen = changesOf({ ...write, fields: { cents, note, status } }, schemaVersion);
+  await tablet.kinds.order.modify(form.uuid, { ...seen, ...changesOf(write, schemaVersion) }, { seen });
+  run.ledger.issue(write, tablet.name, run.nowMs);
+  for (const marker of markersIn(note)) tablet.replacedMarkers.add(marker);
+  // The client itself rejects the edit if the tablet already has another value.
+  const isStale = findRow(before, form.uuid)?.fields.note !== note;
+  if (isStale) tablet.expectedRejections.add(`version_mismatch ${form.uuid}`);
+  reviewRejections(run, tablet);
+  const expected = isStale ? before : rowsAfter(tablet, before, [write]);
+  checkRows(await tablet.rows(), expected, "a form has the wrong effect", tablet.name);
+};
+
+/** Lets a user continue in the other tab, which must show the same entries and the same status. */
+export const switchTab = async ({ run, tablets }: World): Promise<void> => {
+  const tablet = run.chance.pick(tablets);
+  const { db, name, otherTab } = tablet;
+  if (otherTab === undefined) return;
+  run.log(() => `${name} continues in the other tab`);
+  const before = await tablet.rows();
+  Object.assign(tablet, { db: otherTab, otherTab: db });
+  checkRows(await tablet.rows(), before, "the tabs differ", name);
+  const [found, expected] = [otherTab.status(), db.status()].map(({ rejected, unsent }) => [unsent, rejected.length]);
+  checkEqual(found, expected, "the tabs differ", () => `the status of ${name}`);
+};
+
+/** Retries or discards one of a tablet's rejected items. */
+export const retryRejected = async ({ run, tablets }: World): Promise<void> => {
+  const { chance, ledger } = run;
+  const candidates = tablets.filter(({ db }) => db.status().rejected.length > 0);
+  if (candidates.length === 0) return;
+  const tablet = chance.pick(candidates);
+  const item = chance.pick(tablet.db.status().rejected);
+  const writes = item.writes.map(writeOfRejected);
+  const [before, isDiscarded] = [await tablet.rows(), chance.is(0.25)];
+  run.log(() => `${tablet.name} ${isDiscarded ? "discards" : "retries"} ${describeWrites(writes)}`);
+  // The user has checked the outcome, so no earlier attempt is still under way.
+  tablet.network.delayed.length = 0;
+  try {
+    await (isDiscarded ? tablet.db.discard(item.id) : tablet.db.retry(item.id));
+  } catch (error) {
+    if (codeOf(error) !== "entry_not_found") throw error;
+    run.log(() => "  which fails, because an entry is missing");
+    return checkRows(await tablet.rows(), before, "a failed retry changes the data", tablet.name);
+  }
+  const after = await tablet.rows();
+  const isListed = tablet.db.status().rejected.some(({ id }) => id === item.id);
+  checkEqual(isListed, false, "a retried or discarded item is still listed", () => tablet.name);
+  if (isDiscarded) return checkRows(after, before, "a discard changes the data", tablet.name);
+
+  observeReplaced(tablet, before, after);
+  // The item does not say where its transactions begin, so a deletion may have seen any of the intermediate states.
+  let rows = before;
+  for (const write of writes) {
+    if (findRow(rows, write.uuid) || write.op === "create") rows = observeFamilies(run, tablet, rows, [write]);
+    tablet.retriedUuids.add(write.uuid);
+  }
+  for (const { uuid } of before) if (!findRow(after, uuid)) tablet.retriedUuids.add(uuid);
+  const visible = new Set(after.flatMap(markersOf));
+  for (const fact of writes.flatMap((write) => ledger.factsOf(write))) {
+    fact.rejection = undefined;
+    fact.madeAtMs = run.nowMs;
+    // The retry may write only the last of several values.
+    if (fact.field !== "points" && !visible.has(fact.id)) {
+      fact.isSuperseded = true;
+      tablet.replacedMarkers.add(fact.id);
+    }
+  }
+};

@@ -1,0 +1,186 @@
+import { declaredRows } from "../checks/inspect-party.js";
+import { checkQuestion } from "../checks/query-check.js";
+import { mayRead, mayWrite, SHOPS } from "../model/rights.js";
+import {
+  areaOf,
+  checkRows,
+  differenceOf,
+  findRow,
+  markersOf,
+  PARENT,
+  placementOf,
+  type Rows,
+  uniqueKeyOf,
+} from "../model/row.js";
+import { check, Violation } from "../model/violation.js";
+import { applyWrite, describeWrites, NO_CHANGES, uniqueViolationOf, type Write } from "../model/write.js";
+import { changesOf } from "../world/conversions.js";
+import type { AllKindCalls } from "../world/kind-calls.js";
+import type { Party } from "../world/party.js";
+import type { RunContext } from "../world/run-context.js";
+import { Tablet } from "../world/tablet.js";
+import { maybePlanCrash } from "./plan-crash.js";
+import { randomQuestion } from "./random-question.js";
+import { randomWrite } from "./random-write.js";
+
+export const codeOf = (error: unknown): string | undefined => (error as { code?: string } | undefined)?.code;
+
+/** Applies writes to a party's rows. A site no longer returns an entry that it has moved out of its areas. */
+export const rowsAfter = (party: Party, before: Rows, writes: readonly Write[]): Rows => {
+  const rows = writes.reduce((all, write) => applyWrite(all, write, party.role !== "site"), before);
+  return party.role === "site" ? rows.filter((row) => mayRead(party.rights, row)) : rows;
+};
+
+/** Records writes that a node has committed, or that a tablet has queued. */
+export const recordWrites = (run: RunContext, party: Party, before: Rows, writes: readonly Write[]): void => {
+  const { ledger, nowMs } = run;
+  let rows = before;
+  for (const write of writes) {
+    const next = applyWrite(rows, write, party.role !== "site");
+    ledger.issue(write, party.name, nowMs);
+    if (party instanceof Tablet) observeReplaced(party, rows, next);
+    else ledger.observe(rows, next);
+    rows = next;
+  }
+  if (party instanceof Tablet) observeFamilies(run, party, before, writes);
+  else {
+    ledger.execute(writes);
+    ledger.releaseDeleted(writes, rows);
+  }
+};
+
+/** Records the rows that a transaction on a tablet deletes or gives a new parent, and returns the resulting rows. */
+export const observeFamilies = (
+  { ledger }: RunContext,
+  tablet: Tablet,
+  before: Rows,
+  writes: readonly Write[],
+): Rows => {
+  const after = rowsAfter(tablet, before, writes);
+  for (const { fields, kind, op, uuid } of writes)
+    if (op === "modify" && (PARENT[kind] ?? "") in fields) tablet.reparentedUuids.add(uuid);
+  const deleted = before.filter(({ uuid }) => !findRow(after, uuid));
+  tablet.deletedRows.push(...deleted);
+  ledger.mark(deleted.flatMap(markersOf), "isWithdrawn");
+  return after;
+};
+
+/** Records the markers that a tablet's user has seen and removed. */
+export const observeReplaced = ({ replacedMarkers }: Tablet, before: Rows, after: Rows): void => {
+  const kept = new Set(after.flatMap(markersOf));
+  for (const marker of before.flatMap(markersOf)) if (!kept.has(marker)) replacedMarkers.add(marker);
+};
+
+/**
+ * Runs a random transaction on a node or a tablet, and checks its effect and its error against the model.
+ *
+ * @returns the ID of the transaction in the history, if it has one.
+ */
+export const writeTransaction = async (run: RunContext, party: Party): Promise<string | undefined> => {
+  const before = await party.rows();
+  const writes: Write[] = [];
+  maybePlanCrash(run, party, 1);
+  let failure: unknown;
+  const transactionId = await party
+    .transact((kinds) => performWrites(run, party, kinds, before, writes))
+    .catch((error: unknown) => {
+      failure = error;
+    });
+  run.log(() => `${party.name}: ${describeWrites(writes)}${failure ? `, which fails with ${codeOf(failure)}` : ""}`);
+  if (failure instanceof Violation) throw failure;
+
+  const hasCrashed = await party.recover();
+  const [after, expected] = [await party.rows(), rowsAfter(party, before, writes)];
+  // After a crash, the transaction may have been stored although it has failed.
+  const isCommitted = failure === undefined || (hasCrashed && differenceOf(after, before) !== undefined);
+  if (!hasCrashed) checkOutcome(party, before, writes, failure);
+  if (isCommitted) recordWrites(run, party, before, writes);
+  checkRows(after, isCommitted ? expected : before, "a write has the wrong effect", party.name);
+  const isUnsent = party.role !== "hub" && !hasCrashed && differenceOf(after, before) !== undefined;
+  check(!isUnsent || (await party.countUnsent()) > 0, "a write does not count as unsent", () => party.name);
+  return transactionId ?? undefined;
+};
+
+/** Makes random writes in a transaction, and appends them to `writes`. */
+const performWrites = async (
+  run: RunContext,
+  party: Party,
+  kinds: AllKindCalls,
+  before: Rows,
+  writes: Write[],
+): Promise<void> => {
+  const { chance } = run;
+  const isReckless = party.role !== "hub" && run.uses("forbidden", 0.06);
+  for (let count = chance.pick([1, 1, 1, 2, 4]); count > 0; count -= 1) {
+    const rows = rowsAfter(party, before, writes);
+    const write = randomWrite(run, { party, rows, isReckless });
+    if (write === undefined) continue;
+    // A site's transaction cannot both hand over an entry and write to its children, which it leaves behind for now.
+    const isAlone = party.role === "site" && (isReckless || isMove(rows, write));
+    if (isAlone && writes.length > 0) continue;
+    writes.push(write);
+    writes[writes.length - 1] = await performWrite(run, party, kinds, rows, write);
+    if (isAlone) return;
+  }
+  // Version 0.8.0 does not show a transaction its own cascades.
+  if (!chance.is(0.15) || (party.library.isReleased && party.role !== "tablet")) return;
+  const rows = declaredRows(party, rowsAfter(party, before, writes));
+  await checkQuestion(kinds, rows, randomQuestion(run), `a transaction of ${party.name}`);
+};
+
+const isMove = (rows: Rows, { fields, op, uuid }: Write): boolean =>
+  op === "modify" && fields.area !== undefined && fields.area !== findRow(rows, uuid)?.fields.area;
+
+/** Makes one write, and returns it as it was made. A creation gets its UUID, and may be made with `save` instead. */
+const performWrite = async (
+  run: RunContext,
+  party: Party,
+  kinds: AllKindCalls,
+  rows: Rows,
+  write: Write,
+): Promise<Write> => {
+  const calls = kinds[write.kind];
+  const changes = changesOf(write, party.schemaVersion);
+  if (write.op === "delete") await calls.delete(write.uuid);
+  else if (write.op === "modify") await calls.modify(write.uuid, changes);
+  else if (party.role !== "tablet" && write.fields.number !== undefined && run.uses("save", 0.5)) {
+    const { number, placedAt } = write.fields;
+    const place = placementOf(write.kind);
+    const fields = { [place]: write.fields[place], number, note: run.nextMarker(), ...(placedAt && { placedAt }) };
+    return save(party, kinds, rows, { ...write, ...NO_CHANGES, fields });
+  } else return { ...write, uuid: await calls.create(changes) };
+  return write;
+};
+
+const save = async (party: Party, kinds: AllKindCalls, rows: Rows, write: Write): Promise<Write> => {
+  const uuid = await kinds[write.kind].save(changesOf(write, party.schemaVersion));
+  const holders = rows.filter((row) => uniqueKeyOf(row) === uniqueKeyOf(write));
+  const isRight = holders.length > 0 ? findRow(holders, uuid) : !findRow(rows, uuid);
+  check(isRight, "save chooses the wrong entry", () => `${party.name}: ${describeWrites([write])} returns ${uuid}`);
+  return { ...write, uuid, op: holders.length > 0 ? "modify" : "create" };
+};
+
+/** Checks that a transaction has failed if and only if it had to. A client leaves rights and unique keys to the server. */
+const checkOutcome = (party: Party, before: Rows, writes: readonly Write[], failure: unknown): void => {
+  const describe = (): string => `${party.name}: ${describeWrites(writes)}: ${failure}`;
+  const after = writes.reduce((rows, write) => applyWrite(rows, write, party.role !== "site"), before);
+  const isForbidden = party.role === "site" && writes.some((write) => !siteMayWrite(party, before, after, write));
+  const duplicate = party.role === "tablet" ? undefined : uniqueViolationOf(before, after, writes);
+  if (failure !== undefined) {
+    const code = codeOf(failure);
+    const hasCause = (code === "area_not_writable" && isForbidden) || (code === "unique_violation" && duplicate);
+    check(hasCause, "a valid write is rejected", describe);
+    return;
+  }
+  check(!isForbidden, "a site accepts a forbidden write", describe);
+  // A site cannot know the keys of an area that it does not read.
+  const readable = after.filter((row) => mayRead(party.rights, row));
+  const isAccepted = party.role !== "tablet" && uniqueViolationOf(before, readable, writes) === "certain";
+  check(!isAccepted, "a duplicate is accepted", describe);
+};
+
+const siteMayWrite = ({ rights }: Party, before: Rows, after: Rows, { uuid }: Write): boolean => {
+  const [old, row] = [findRow(before, uuid), findRow(after, uuid)];
+  if (old && !mayWrite(rights, old)) return false;
+  return !row || mayWrite(rights, row) || (old !== undefined && SHOPS.some((shop) => shop === areaOf(row)));
+};

@@ -1,0 +1,87 @@
+import type { KindName } from "../model/row.js";
+import { Chance } from "./chance.js";
+
+/** The features, each with the share of the seeds that use it. Rare faults hide when everything is on at once. */
+export const FEATURES = {
+  move: 0.75,
+  delete: 0.75,
+  save: 0.6,
+  batch: 0.6,
+  form: 0.6,
+  file: 0.75,
+  forbidden: 0.6,
+  rules: 0.5,
+  pay: 0.6,
+  deletedReferences: 0.4,
+  windows: 0.35,
+  replace: 0.3,
+  visit: 0.2,
+  retry: 0.75,
+  revert: 0.6,
+  resolve: 0.7,
+  retention: 0.7,
+  purge: 0.6,
+  pause: 0.4,
+  restart: 0.75,
+  upgrade: 0.6,
+  rights: 0.6,
+  switch: 0.6,
+  roam: 0.75,
+  loss: 0.75,
+  interrupt: 0.7,
+  race: 0.6,
+  pages: 0.3,
+  tabs: 0.25,
+  smallCache: 0.3,
+  crash: 0.3,
+  skew: 0.3,
+  autoSync: 0.25,
+  released: 0.15,
+  lmdb: 0.05,
+} as const;
+
+export type Feature = keyof typeof FEATURES;
+
+/** Forces features on or off, whatever the seed chooses. A feature that is forced on is also used more often. */
+export type Overrides = Partial<Record<Feature, boolean>>;
+
+/** The choices that hold for a whole run. */
+export interface Plan {
+  readonly seed: number;
+  /** How often each feature is used, relative to its usual frequency. It is 0 for a feature that is off. */
+  readonly intensity: Readonly<Record<Feature, number>>;
+  /** The kinds to write, with repetitions for the frequent ones. */
+  readonly kinds: readonly KindName[];
+  /** The probability that a write goes to an existing entry. */
+  readonly reuse: number;
+  readonly deleting: number;
+  readonly moving: number;
+  readonly sign: 1 | -1;
+  /** The number of entries in a chunk of a pull. */
+  readonly chunkEntries: number;
+}
+
+export const planOf = (seed: number, overrides: Overrides): Plan => {
+  const chance = new Chance(`${seed} plan`);
+  const intensityOf = (feature: Feature): number => {
+    // Each feature has its own random numbers, so that a new feature leaves the others unchanged.
+    const own = new Chance(`${seed} ${feature}`);
+    const forced = overrides[feature];
+    if (forced !== undefined) return forced ? 3 : 0;
+    return own.is(FEATURES[feature]) ? own.pick([1, 1, 3]) : 0;
+  };
+  const features = Object.keys(FEATURES) as Feature[];
+  // Every other seed fights over very few entries.
+  const isCrowded = seed % 2 === 0;
+  const families = ["order", "order", "order", "line", "line", "photo"] as const;
+  return {
+    seed,
+    intensity: Object.fromEntries(features.map((one) => [one, intensityOf(one)])) as Plan["intensity"],
+    kinds: isCrowded ? families : [...families, "customer", "product"],
+    reuse: isCrowded ? 0.94 : 0.78,
+    deleting: chance.pick([0.08, 0.2]),
+    moving: chance.pick([0.15, 0.4]),
+    sign: chance.pick([1, -1]),
+    chunkEntries: chance.pick([1, 3, 500]),
+  };
+};

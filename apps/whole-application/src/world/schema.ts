@@ -1,0 +1,56 @@
+import type { Kinds } from "@concordat/replica";
+import { CATALOGUE } from "../model/rights.js";
+import type { KindName } from "../model/row.js";
+
+export type SchemaVersion = 1 | 2;
+
+const area = { type: "string", index: true } as const;
+const cents = { type: "integer", ordered: true } as const;
+const status = { type: "string", default: "open", index: true } as const;
+
+/** The application's kinds. Version 2 renames `note` to `remark`, adds `channel`, and changes two compound indexes. */
+const kindsOf = (version: SchemaVersion): Record<KindName, Kinds[string]> => {
+  const note: Kinds[string] =
+    version === 1 ? { note: { type: "string" } } : { remark: { type: "string", stored: "note" } };
+  const shared: Kinds[string] = {
+    area,
+    ...note,
+    tags: { merge: "set", type: "string", index: true },
+    labels: { merge: "map", type: "string" },
+    points: { merge: "counter", default: 0 },
+  };
+  const ofVersion: Kinds[string] =
+    version === 1
+      ? { area: { ...area, indexWith: ["status", "cents"] }, status }
+      : {
+          area: { ...area, indexWith: ["placedAt", "cents"] },
+          status: { ...status, indexWith: ["number"] },
+          channel: { type: "string", index: true },
+        };
+  return {
+    product: { ...shared, area: { ...area, initial: CATALOGUE }, number: { type: "integer", unique: true }, cents },
+    customer: { ...shared, number: { type: "integer", uniqueWith: ["area"] }, lastOrder: { reference: "order" } },
+    order: {
+      ...shared,
+      ...ofVersion,
+      number: { type: "integer", uniqueWith: ["area"] },
+      cents,
+      placedAt: { type: "date", ordered: true, required: true },
+      customer: { reference: "customer" },
+    },
+    line: {
+      ...shared,
+      order: { reference: "order", belongs: "cascade", required: true },
+      number: { type: "integer", uniqueWith: ["order"] },
+      product: { reference: "product" },
+      cents,
+    },
+    photo: { area, ...note, line: { reference: "line", belongs: "cascade", required: true }, image: { type: "file" } },
+  };
+};
+
+export const SCHEMAS = { 1: kindsOf(1), 2: kindsOf(2) } as const;
+
+/** Returns the stored names of the attributes of a kind. */
+export const attributesOf = (kind: KindName, version: SchemaVersion): string[] =>
+  Object.entries(SCHEMAS[version][kind]).map(([name, { stored }]) => stored ?? name);

@@ -1,0 +1,230 @@
+import type { ArchiveRow, Conflict, KindReplica, Kinds, PartnerOptions, Random } from "@concordat/replica";
+import type { Rights as RouteRights } from "@concordat/sync";
+import { mayRead, type Rights, SHOPS } from "../model/rights.js";
+import { breaksEntryRule, breaksPaymentRule } from "../model/route-model.js";
+import { type KindName, markersIn, type Rows } from "../model/row.js";
+import { Violation } from "../model/violation.js";
+import { rowsInWindow, WINDOW_MS } from "../model/window-model.js";
+import { rowOf } from "./conversions.js";
+import { type AllKindCalls, kindCallsOf } from "./kind-calls.js";
+import { CURRENT_LIBRARY } from "./library.js";
+import { NodeDisk } from "./node-disk.js";
+import type { Crash, Party } from "./party.js";
+import type { RunContext } from "./run-context.js";
+import { SCHEMAS, type SchemaVersion } from "./schema.js";
+import { DAY_MS, HOUR_MS, type TestClock } from "./test-clock.js";
+
+/** How long the retention rule keeps a paid order. */
+export const KEEP_MS = HOUR_MS;
+
+export const SPLIT_RULE = "an entry has split in two";
+
+/** No other timer of a node has this length. */
+const LONG_POLL_MS = 24_321;
+
+/** The header in which the test's network names the signed-in user. */
+export const USER_HEADER = "x-user";
+
+export interface NodeOptions {
+  readonly name: string;
+  readonly role: "hub" | "site";
+  readonly rights: Rights;
+  readonly hasRetention: boolean;
+  readonly rightsOfUser: (user: string | null) => Rights | undefined;
+}
+
+/** A hub or a site, with its sync route. It replicates only when a step pulls. */
+export class TestNode implements Party {
+  readonly name: string;
+  readonly role: "hub" | "site";
+  readonly origin: string;
+  readonly clock: TestClock;
+  readonly disk: NodeDisk;
+  rights: Rights;
+  schemaVersion: SchemaVersion = 1;
+  library = CURRENT_LIBRARY;
+  /** The hub that a site follows. */
+  hub: TestNode | undefined;
+  /** The nodes that a hub lists as its partners. */
+  partners: readonly TestNode[] = [];
+  /** When the node's last complete pull from a hub began, by its own clock. */
+  pulledAtMs = 0;
+  readonly archive: ArchiveRow[] = [];
+  isArchiveBroken = false;
+  /** The entries about which the route has asked `allows`, which shows whether it has executed a transaction. */
+  readonly checkedUuids = new Set<string>();
+  /** The codes that the route has passed to `onRejection`. */
+  readonly reportedRejections: string[] = [];
+  /** Other work that is changing the node while it serves requests. */
+  racingWork: Promise<unknown> | undefined;
+  /** Whether the node's writes will never reach the cluster, so that the ledger must ignore them. */
+  isDeadEnd = false;
+  /** Whether the node belongs to another cluster. */
+  isForeign = false;
+  db!: KindReplica<Kinds>;
+  route!: (request: Request) => Promise<Response>;
+  readonly #random: Random;
+  #shutdown = new AbortController();
+  #cached: { readonly revision: number; readonly rows: Rows } | undefined;
+
+  constructor(
+    private readonly run: RunContext,
+    private readonly options: NodeOptions,
+  ) {
+    ({ name: this.name, role: this.role, rights: this.rights } = options);
+    ({ clock: this.clock, random: this.#random } = run.createPorts(this.name));
+    this.origin = `repl://${this.name}`;
+    this.disk = new NodeDisk(run.has("lmdb"), run.has("crash"));
+  }
+
+  get kinds(): AllKindCalls {
+    return kindCallsOf(this.db);
+  }
+
+  get hasWindow(): boolean {
+    return this.run.has("windows") && !this.library.isReleased;
+  }
+
+  /** Returns the rows that the route sends to a user. */
+  async rowsFor(rights: Rights): Promise<Rows> {
+    const readable = (await this.rows()).filter((row) => mayRead(rights, row));
+    return this.hasWindow ? rowsInWindow(readable, this.clock.nowMs) : readable;
+  }
+
+  async open(): Promise<void> {
+    const { clock, library, run } = this;
+    const archive = async (rows: readonly ArchiveRow[]): Promise<void> => {
+      if (this.isArchiveBroken) throw new Error("The archive's disk is full.");
+      this.archive.push(...rows);
+    };
+    const rule = { by: "placedAt", keepMs: KEEP_MS, where: { status: "paid" }, archive };
+    this.db = await library.openReplica({
+      storage: this.disk.mount(library),
+      kinds: SCHEMAS[this.schemaVersion] as Kinds,
+      area: "area",
+      history: run.has("revert"),
+      retention: this.options.hasRetention ? { order: rule } : {},
+      chunk: { entriesMax: run.plan.chunkEntries, bytesMax: 250_000 },
+      clock,
+      random: this.#random,
+      onDiscard: async (entries) => {
+        for await (const entry of entries)
+          run.errors.push(new Violation("a refresh discards a write", `${this.name}: ${JSON.stringify(entry)}`));
+      },
+    });
+    this.listPartners();
+    this.#shutdown = new AbortController();
+    this.route = library.createSync(this.db, {
+      rightsOf: ({ headers }) => this.#routeRightsOf(headers.get(USER_HEADER)),
+      replicationTimeoutMs: 0,
+      longPollMs: LONG_POLL_MS,
+      signal: this.#shutdown.signal,
+      clock,
+      ...(!library.isReleased && {
+        deletedReferences: run.has("deletedReferences") ? "accept" : "reject",
+        onRejection: ({ code }) => void this.reportedRejections.push(code),
+      }),
+      ...(this.hasWindow && { windows: { order: { by: "placedAt", keepMs: WINDOW_MS, always: { status: "open" } } } }),
+      onWarning: () => undefined,
+      onError: (error) => void (this.disk.hasCrashed || run.errors.push(error)),
+    });
+    await this.disk.idle();
+  }
+
+  async close(): Promise<void> {
+    this.#shutdown.abort();
+    await this.db.close().catch((error: unknown) => {
+      if (!this.disk.hasCrashed) throw error;
+    });
+    await this.disk.unmount();
+    this.#cached = undefined;
+  }
+
+  async rows(): Promise<Rows> {
+    const { revision } = this.disk;
+    if (this.#cached?.revision === revision) return this.#cached.rows;
+    const rows = (await this.db.list({ limit: 1_000 })).entries.map((entry) => rowOf(entry));
+    this.#cached = { revision, rows };
+    return rows;
+  }
+
+  async transact(work: (kinds: AllKindCalls) => Promise<void>): Promise<string | undefined> {
+    return (await this.db.transact((transaction) => work(kindCallsOf(transaction)))).transactionId;
+  }
+
+  async countUnsent(): Promise<number> {
+    return (await this.db.unsent()).entries;
+  }
+
+  planCrash(crash: Crash): void {
+    this.disk.crash = crash;
+  }
+
+  async recover(): Promise<boolean> {
+    await this.disk.idle();
+    this.disk.crash = undefined;
+    if (!this.disk.hasCrashed) return false;
+    this.run.log(() => `  ${this.name} loses power during a commit, and restarts`);
+    this.run.events.add("crashes of a node");
+    await this.close();
+    await this.open();
+    return true;
+  }
+
+  /** Tells a hub its partners and the areas of its sites. The links never connect, because the steps do the pulling. */
+  listPartners(): void {
+    const partnerOf = ({ origin, rights: { reads, writes }, role }: TestNode): PartnerOptions => ({
+      origin,
+      type: "mutual-pull",
+      automaticRefresh: false,
+      connect: (signal) => this.neverConnect(signal),
+      ...(role === "site" && { calls: true, site: { reads, writes, gives: SHOPS } }),
+    });
+    if (this.role === "hub") this.db.setPartners(this.partners.map(partnerOf));
+  }
+
+  async neverConnect(signal: AbortSignal): Promise<never> {
+    await this.clock.sleep(DAY_MS, signal);
+    throw signal.reason;
+  }
+
+  /** Lets the open long polls time out. */
+  endLongPolls(): void {
+    this.clock.fire((ms) => ms === LONG_POLL_MS);
+  }
+
+  /** Lists the conflicts, and records their losers in the ledger, because a listed loss is not a silent one. */
+  async reviewConflicts(): Promise<readonly Conflict[]> {
+    const { conflicts } = await this.db.conflicts();
+    const { ledger } = this.run;
+    for (const { kind, losers, uuid } of conflicts) {
+      if (kind === "overwrite") ledger.mark(markersIn(losers), "isReleased");
+      if (kind === "deletion") ledger.mark(markersIn(losers), "isBuried");
+      // The application never chooses a UUID, so it should never see one entry as two.
+      if (kind === "creation") this.run.errors.push(new Violation(SPLIT_RULE, `${uuid} on ${this.name}`));
+    }
+    return conflicts;
+  }
+
+  #routeRightsOf(user: string | null): RouteRights<Kinds> | undefined {
+    const rights = this.options.rightsOfUser(user);
+    if (user === null || rights === undefined) return undefined;
+    return {
+      user,
+      ...rights,
+      allows: async (change, reader) => {
+        const [before, after] = [change.before, change.after].map((one) => one && rowOf(one, change.kind as KindName));
+        this.checkedUuids.add((before ?? after)?.uuid ?? "");
+        // The write may end a conflict that a racing pull has only just caused.
+        if (this.racingWork) await this.reviewConflicts();
+        if (!this.run.has("rules")) return true;
+        if (breaksEntryRule(before, after)) return false;
+        if (this.library.isReleased || after?.kind !== "line") return true;
+        const order = await kindCallsOf(reader).order.get(String(after.fields.order));
+        return breaksPaymentRule(before, after, order && rowOf(order, "order"))
+          ? { reason: "The order is paid." }
+          : true;
+      },
+    };
+  }
+}

@@ -1,0 +1,98 @@
+import { CATALOGUE, type Rights, SHOPS } from "../model/rights.js";
+import { KINDS } from "../model/row.js";
+import type { Party } from "./party.js";
+import type { Link } from "./replication.js";
+import type { RunContext } from "./run-context.js";
+import { Tablet, type TabletOptions } from "./tablet.js";
+import { HOUR_MS } from "./test-clock.js";
+import { TestNode } from "./test-node.js";
+
+/** Returns the rights of a site or a user that writes to these areas. */
+export const rightsIn = (areas: readonly string[]): Rights => ({
+  reads: [CATALOGUE, ...areas],
+  writes: areas,
+  kinds: KINDS,
+});
+
+export const HUB_RIGHTS = rightsIn([...SHOPS, CATALOGUE]);
+
+/** The nodes and devices of a chain with two shops. Each shop has a site and a tablet, and the office has a tablet. */
+export class World {
+  readonly hubs: readonly [TestNode, TestNode];
+  readonly sites: TestNode[];
+  readonly tablets: readonly [Tablet, Tablet, Tablet];
+  /** When all nodes and tablets last had the same data. */
+  settledAtMs: number;
+  readonly #allNodes: TestNode[] = [];
+
+  constructor(
+    readonly run: RunContext,
+    watcherOf: TabletOptions["watcherOf"],
+  ) {
+    this.hubs = [this.createNode("hub-a", "hub", HUB_RIGHTS), this.createNode("hub-b", "hub", HUB_RIGHTS)];
+    this.sites = [];
+    const shopOf = (user: string, area: string, hub: TestNode): Tablet => {
+      const server = this.createNode(`site-${this.sites.length + 1}`, "site", rightsIn([area]));
+      server.hub = hub;
+      this.sites.push(server);
+      return new Tablet(run, { user, rights: rightsIn([area]), server, watcherOf });
+    };
+    this.tablets = [
+      shopOf("till-1", SHOPS[0], this.hubs[0]),
+      shopOf("till-2", SHOPS[1], this.hubs[1]),
+      new Tablet(run, { user: "manager", rights: rightsIn(SHOPS), server: this.hubs[0], watcherOf }),
+    ];
+    this.settledAtMs = run.nowMs;
+  }
+
+  get nodes(): TestNode[] {
+    return [...this.hubs, ...this.sites];
+  }
+
+  get parties(): Party[] {
+    return [...this.nodes, ...this.tablets];
+  }
+
+  get links(): Link[] {
+    const [first, second] = this.hubs;
+    const both = (one: TestNode, other: TestNode): Link[] => [
+      { consumer: one, supplier: other },
+      { consumer: other, supplier: one },
+    ];
+    return [...this.sites.flatMap((site) => both(site.hub ?? first, site)), ...both(first, second)];
+  }
+
+  /** Advances all clocks. Pass whole hours, which keeps the clocks away from the boundaries of rules and windows. */
+  passTime(ms: number): void {
+    if (ms === 0) return;
+    this.run.log(() => `${ms / HOUR_MS} hours pass`);
+    this.run.nowMs += ms;
+    for (const node of this.nodes) node.endLongPolls();
+  }
+
+  /** Creates a node, which is closed with the world. The caller opens it. */
+  createNode(name: string, role: "hub" | "site", rights: Rights): TestNode {
+    const node = new TestNode(this.run, {
+      name,
+      role,
+      rights,
+      hasRetention: name === "hub-a" && this.run.has("retention"),
+      rightsOfUser: (user) => this.tablets.find((tablet) => tablet.name === user)?.rights,
+    });
+    this.#allNodes.push(node);
+    return node;
+  }
+
+  /** Gives both hubs the current list of nodes, and the current areas of the sites. */
+  listPartners(): void {
+    for (const hub of this.hubs) {
+      hub.partners = this.nodes.filter((node) => node !== hub);
+      hub.listPartners();
+    }
+  }
+
+  async close(): Promise<void> {
+    await Promise.allSettled([...this.tablets, ...this.#allNodes].map(async (party) => party.close()));
+    for (const { disk } of this.#allNodes) disk.erase();
+  }
+}
