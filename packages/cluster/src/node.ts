@@ -1,4 +1,3 @@
-export { isSubstitute, MemberFileKeeper, type MemberRecord, readMemberFile } from "./files/member-file.js";
 export { callPartners } from "./links/call-partners.js";
 export { callsOf, dialWith, takeCallsTo } from "./links/dial-partner.js";
 export { PartnerListener } from "./links/partner-listener.js";

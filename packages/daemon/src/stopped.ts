@@ -1,12 +1,11 @@
 export { clusterSettingsPath, membershipPath, sitesPath } from "@concordat/cluster/files";
-export { isSubstitute } from "@concordat/cluster/node";
 export { readClusterTokens } from "@concordat/cluster/stored";
 export { lastBackupIn, removeUnfinishedBackups } from "./database/backup-folder.js";
 export { lastNotedBackup, noteBackupByHand } from "./database/backup-record.js";
 export { compactStopped, type NodeCompactOutcome } from "./database/compact-node.js";
 export { discardedPaths, keptPath } from "./database/discarded-files.js";
 export { identityBackupOptions, identityToRestore, writeIdentityFiles } from "./database/identity-files.js";
-export { findMissingData, missingDataMessage, readMember } from "./database/missing-data.js";
+export { explainMissingData, readMember } from "./database/missing-data.js";
 export { openStoppedReplica } from "./database/node-replica.js";
 export { lacksDataChecksums } from "./database/node-storage.js";
 export { openFolder } from "./database/open-folder.js";

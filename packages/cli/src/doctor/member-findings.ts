@@ -1,14 +1,8 @@
-import { access, constants, stat, statfs } from "node:fs/promises";
+import { access, constants, statfs } from "node:fs/promises";
 import { dirname } from "node:path";
 import { type Config, isCaller } from "@concordat/config";
 import { memberFileOf } from "@concordat/daemon/files";
-import {
-  findMissingData,
-  isSubstitute,
-  missingDataMessage,
-  openStoppedReplica,
-  readMember,
-} from "@concordat/daemon/stopped";
+import { explainMissingData, readMember } from "@concordat/daemon/stopped";
 import { doing, oneWay, type Remedy, run, runOn, runProgram } from "@concordat/http-api/json";
 import { type Found, found } from "./finding.js";
 
@@ -39,17 +33,6 @@ export const missingDataFinding = async (file: string, config: Config): Promise<
   return found("data-missing", config.dbPath, message, remedy);
 };
 
-const explainMissingData = async (file: string, config: Config): Promise<string | undefined> => {
-  const member = await readMember(file, config);
-  if (member === undefined) return undefined;
-  const missing = await findMissingData(config);
-  if (missing !== undefined || config.replication?.partners.length) return missing;
-  const replica = await openStoppedReplica(config);
-  const isNew = replica === undefined || isSubstitute(replica, member);
-  await replica?.close();
-  return isNew ? missingDataMessage() : undefined;
-};
-
 /** A plain invitation would turn a site into a full node, and the name of an outbound-only node is still taken. */
 const invitation = ({ replication }: Config): Remedy[number]["steps"] => {
   if (!(replication && isCaller(replication.origin))) return [runOn(ADMINISTRATOR, "invite")];
@@ -78,9 +61,9 @@ const isWritable = (directory: string): Promise<boolean> =>
     () => false,
   );
 
-/** Returns whether `path` is on a temporary file system, and `dbPath` is on another file system. */
+/** Returns whether `path` is on a temporary file system, whereas `dbPath` is not. */
 const isLessDurable = (path: string, dbPath: string): Promise<boolean> =>
-  Promise.all([statfs(path), stat(dirname(path)), stat(dbPath)]).then(
-    ([{ type }, own, data]) => TEMPORARY_FILE_SYSTEMS.includes(type) && own.dev !== data.dev,
+  Promise.all([statfs(path), statfs(dbPath)]).then(
+    ([own, data]) => TEMPORARY_FILE_SYSTEMS.includes(own.type) && !TEMPORARY_FILE_SYSTEMS.includes(data.type),
     () => false,
   );

@@ -1,13 +1,18 @@
 import { readdir } from "node:fs/promises";
-import { type MemberRecord, readMemberFile } from "@concordat/cluster/node";
+import { isSubstitute, type MemberRecord, readMemberFile } from "@concordat/cluster/internal";
 import { type Config, isCaller } from "@concordat/config";
 import { identityFilePath } from "@concordat/identity";
 import { hasReplica } from "@concordat/replica";
 import { codeOf } from "@concordat/system";
 import { memberFileOf } from "../files/member-file-path.js";
+import { openStoppedReplica } from "./node-replica.js";
 import { nodeStorage } from "./node-storage.js";
 
-/** Reads the member file next to the configuration file. A node that stores its data in memory always starts empty. */
+/**
+ * Reads the member file next to the configuration file. A node that stores its data in memory always starts empty.
+ *
+ * @internal
+ */
 export const readMember = async (file: string, { replication, storage }: Config): Promise<MemberRecord | undefined> => {
   if (storage.type === "memory") return undefined;
   const { origin } = replication ?? {};
@@ -30,6 +35,23 @@ export const findMissingData = async (config: Config): Promise<string | undefine
   if (needsFiles && names?.some(isTrace) === false) return missingDataMessage(`${dbPath} does not have its data`);
   const isEmpty = storage.type === "postgres" && !(await hasReplica(await nodeStorage(config)).catch(ignoreLock));
   return isEmpty ? missingDataMessage("its PostgreSQL database is empty") : undefined;
+};
+
+/**
+ * Returns why a stopped node would not start without its data, or `undefined` if the node would start.
+ *
+ * @param config the configuration, including the partners from the membership.
+ * @internal
+ */
+export const explainMissingData = async (file: string, config: Config): Promise<string | undefined> => {
+  const member = await readMember(file, config);
+  if (member === undefined) return undefined;
+  const missing = await findMissingData(config);
+  if (missing !== undefined || config.replication?.partners.length) return missing;
+  const replica = await openStoppedReplica(config);
+  const isNew = replica === undefined || isSubstitute(replica, member);
+  await replica?.close();
+  return isNew ? missingDataMessage() : undefined;
 };
 
 export const missingDataMessage = (cause = "its storage has only a new database"): string =>

@@ -13,6 +13,8 @@ const TIME_TOLERANCE_MS = 1_000;
 /**
  * Returns the user that the node in `directory` runs as, or `undefined` if only root owns anything there. The owner of
  * the database counts first, because the root of a mounted volume often belongs to root.
+ *
+ * @internal
  */
 export const findOwner = async (directory: string): Promise<Owner | undefined> => {
   const candidates = [...OWNED_FILES.map((name) => lstat(join(directory, name))), stat(directory)];
