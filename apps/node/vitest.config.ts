@@ -6,6 +6,7 @@ import { TEST_DEFAULTS } from "../../vitest.defaults.js";
 /** Long test files start first, so that none of them runs alone at the end. */
 const LONG = [
   "remedies",
+  "damage/incidents",
   "deployment/kubernetes",
   "membership",
   "chaos",
