@@ -134,6 +134,21 @@ export class Acknowledgements {
     this.advanced.notify();
   }
 
+  /**
+   * Lists the given writers if they have unsent changes. Call it before the server UUID changes, because the new database
+   * takes an unlisted former writer for another node's.
+   */
+  listUnsentWriters(own: OwnChanges, writers: readonly ServerUuid[]): void {
+    const sentMicros = { ...this.#sent.sentMicros };
+    for (const writer of writers) {
+      const through = sentThrough(this.#sent, own, writer);
+      if (through < (own.ruv.get(writer)?.seen ?? 0)) sentMicros[writer] = through;
+    }
+    this.#sent = { ...this.#sent, sentMicros };
+    this.#isStored = false;
+    this.#storedAtMicros = Number.NEGATIVE_INFINITY;
+  }
+
   progressOf(origin: string): PartnerProgress | undefined {
     return this.#partners.get(origin);
   }

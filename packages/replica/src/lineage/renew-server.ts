@@ -10,6 +10,7 @@ import {
   type RuvRow,
   reannouncedEntry,
   rowsAfter,
+  rowsEndingWith,
   type ServerUuid,
   type Uuid,
 } from "@concordat/crdt";
@@ -23,6 +24,7 @@ import { RecordRestamping } from "../database/history-record.js";
 import { INHERITED } from "../database/inherited-writers.js";
 import { SPACES } from "../database/key-space.js";
 import { identityOperations } from "../database/meta.js";
+import { ownChangesOf } from "../database/own-changes.js";
 import { COMMIT_NAME_BYTES, historyOperation, withdrawnOperation } from "../database/rows.js";
 import { newServerUuid } from "../database/site-state.js";
 import { feedPagesBetween, removalsOf, withSnapshot } from "../database/snapshot-reads.js";
@@ -30,6 +32,7 @@ import { stateOf } from "../database/stored-state.js";
 import { withStream } from "../database/uncovered-changes.js";
 import { isCopy } from "../restored/line-note.js";
 import { withReannouncedCounters } from "../restored/reannounced-lines.js";
+import { nodeKeyOf } from "../runtime/node-key.js";
 import { foundingOf, otherHistoryTimes, ownCommitBefore } from "./own-history.js";
 import { newestChangeBy, writersToInherit } from "./own-writers.js";
 
@@ -113,6 +116,8 @@ export const renewServer = async (database: Database, renewal: Renewal): Promise
   // The agreements refer to the former server UUID, so discard them.
   agreements.takeOperations();
   for (const range of [SPACES.agreed, SPACES.counter]) builder.addOperations(await removalsOf(store, range));
+  const former = Array.from(rowsEndingWith(state.ruv, nodeKeyOf(identity.serverUuid)), ([writer]) => writer);
+  database.acknowledgements.listUnsentWriters(ownChangesOf(database), former);
   const inherited = writersToInherit(database, (writer) => !withdrawn.has(writer));
   builder.addOperations([INHERITED.write(inherited), ...identityOperations({ ...identity, serverUuid: to })]);
   await batch.commit();

@@ -1,4 +1,5 @@
 import { describe, expect, it, vi } from "vitest";
+import { backupOf, inPieces } from "../testing/backups.js";
 import { admit, follow, give } from "../testing/sites.js";
 import {
   closeAll,
@@ -36,6 +37,27 @@ describe("unsent writes", () => {
     await pullOnce(laptop, office);
     expect(await laptop.replica.unsent()).toEqual({ entries: 2, sinceMicros: expect.any(Number) });
 
+    await send(laptop, office);
+    expect(await unsentAt(laptop)).toBe(0);
+    await closeAll([office, laptop]);
+  });
+
+  it.each<[string, (node: TestNode) => Promise<unknown>]>([
+    ["a restore", async (node) => node.replica.restore({ backup: inPieces(await backupOf(node)) })],
+    ["a new server UUID", ({ replica }) => replica.renewServerUuid()],
+  ])("the writes of a writer that no partner has seen stay unsent after %s", async (_, renew) => {
+    const [office, laptop] = await pair();
+    await createEntries(laptop, 1);
+    await send(laptop, office);
+    // Closing stores the acknowledgement, so that the backup has it.
+    await restart(laptop);
+    for (const unsent of [1, 2]) {
+      await renew(laptop);
+      await createEntries(laptop, 1);
+      await renew(laptop);
+      await restart(laptop);
+      expect(await unsentAt(laptop)).toBe(unsent);
+    }
     await send(laptop, office);
     expect(await unsentAt(laptop)).toBe(0);
     await closeAll([office, laptop]);
