@@ -111,6 +111,17 @@ test.for([
   expect([db.status().rejected, await node.db.kinds.task.count()]).toEqual([[], 1]);
 });
 
+test.for([
+  new StorageError("store_full", "The disk is full."),
+  new StorageError("store_corrupt", "A page is damaged."),
+  new ReplicaError("database_corrupt", "Some entries are unreadable."),
+])("the server is unavailable, and rejects nothing, while its database fails with $code", async (error) => {
+  const { db } = await oneDevice(0, { sync: { rightsOf: () => fail(error) } });
+  await db.kinds.task.create({ area: "north", title: "Sale" });
+  await expect(db.sync()).rejects.toMatchObject({ code: "server_busy" });
+  expect(db.status()).toMatchObject({ unsent: 1, rejected: [] });
+});
+
 test("a failure of rightsOf rejects nothing", async () => {
   const { db } = await oneDevice(0, { sync: { rightsOf: () => fail(new ReplicaError("entry_not_found", "gone")) } });
   for (const title of ["first", "later"]) await db.kinds.task.create({ area: "north", title });
