@@ -43,6 +43,8 @@ export interface EntryPage {
   readonly next?: string;
   readonly searched?: number;
   readonly total?: number;
+  /** Set if disk damage has made some entries unreadable, so that the page may lack matches. */
+  readonly isIncomplete?: boolean;
 }
 
 export interface HistoryQuery {

@@ -9,6 +9,7 @@ export interface SearchedPage {
   /** The number of entries that have been checked against the filter. */
   readonly searched: number;
   readonly isReading: boolean;
+  readonly isIncomplete?: boolean;
 }
 
 const REQUEST_ENTRIES_MAX = 5_000;
@@ -22,12 +23,15 @@ export async function* searchedPages(
   const rows = new Map<string, EntryJson>();
   let next = cursor;
   let searched = 0;
+  let isIncomplete = false;
   do {
     const wanted = Math.min(limit - rows.size, REQUEST_ENTRIES_MAX);
     const page = await api.list({ ...query, limit: wanted, cursor: next }, signal);
     for (const entry of page.entries) rows.set(entry.uuid, entry);
     searched += page.searched ?? 0;
     next = page.next;
-    yield { rows: [...rows.values()], next, searched, isReading: next !== undefined && rows.size < limit };
+    isIncomplete ||= page.isIncomplete === true;
+    const isReading = next !== undefined && rows.size < limit;
+    yield { rows: [...rows.values()], next, searched, isReading, ...(isIncomplete && { isIncomplete }) };
   } while (next !== undefined && rows.size < limit);
 }

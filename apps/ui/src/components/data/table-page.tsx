@@ -69,7 +69,7 @@ export const TablePage = ({ route, total }: TablePageProps) => {
     order && { ...scope, sort: order.sort, orderBy, locale, cursor, limit: PAGE_ENTRIES },
   );
   const previous = useRef(new Map<string, TableRoute>());
-  const { rows, next, isReading, problem, marks } = reading;
+  const { rows, next, isIncomplete, isReading, problem, marks } = reading;
   // A row with unsaved input stays visible, even if its entry no longer matches the filter.
   const withTyped = isReading ? rows : [...rows, ...rowsWithDrafts(kind ?? "", rows)];
   const present = columnsFor(whole, kind, withTyped).filter((column) => kind === undefined || column.name !== KIND);
@@ -97,7 +97,7 @@ export const TablePage = ({ route, total }: TablePageProps) => {
   const hasPages = (next ?? cursor) !== undefined;
   const counted = useMatchCount(api, feed, hasPages && !isAll ? list : undefined);
   const matches = isAll ? total : counted;
-  const isEmpty = !isReading && problem === undefined && withTyped.length === 0;
+  const isEmpty = !isReading && !isIncomplete && problem === undefined && withTyped.length === 0;
   const canCreate = canWrite && mayCreate(areas, schema);
   const importHref = addressOf({ view: "import", kind });
   return (
@@ -148,6 +148,11 @@ export const TablePage = ({ route, total }: TablePageProps) => {
       {problem !== undefined && (
         <p role="alert" class="problem">
           {problem}
+        </p>
+      )}
+      {isIncomplete && (
+        <p role="alert" class="problem">
+          This list may be incomplete, because disk damage has made some entries unreadable.
         </p>
       )}
       {withTyped.length > 0 && (
