@@ -1,11 +1,13 @@
 import { ReplicaError } from "../api/replica-error.js";
 import { type Damage, damageMessage } from "./damage.js";
-import { HOLES_MESSAGE, type Holes } from "./holes.js";
+import { HOLES_MESSAGE, type Holes, holdsOnlyRecords } from "./holes.js";
 
 /** How far a database can be trusted. A database is always in exactly one of these states. */
 export type DamageState =
   /** The database has every change that its version vector covers. */
   | "whole"
+  /** Only history records are missing. The state ends automatically. */
+  | "history-holes"
   /** Entries are missing in known ranges of UUIDs. All other entries are correct. */
   | "holes"
   /** Like `holes`, but an operator has accepted that backups are incomplete. */
@@ -16,7 +18,8 @@ export type DamageState =
   | "damaged";
 
 const WHOLE: readonly DamageState[] = ["whole"];
-const IN_SERVICE: readonly DamageState[] = [...WHOLE, "holes", "acknowledged-holes"];
+const ALL_ENTRIES: readonly DamageState[] = [...WHOLE, "history-holes"];
+const IN_SERVICE: readonly DamageState[] = [...ALL_ENTRIES, "holes", "acknowledged-holes"];
 const READABLE: readonly DamageState[] = [...IN_SERVICE, "salvaged"];
 
 /** The states in which each class of operation may run. A whole database allows everything. */
@@ -36,7 +39,7 @@ const ALLOWED_IN = {
   /** Sending changes or single entries to a partner. */
   supply: IN_SERVICE,
   /** Queries, totals, the change feed, and all other work that takes an absent entry for one that does not exist. */
-  list: WHOLE,
+  list: ALL_ENTRIES,
   /** Reading the history, and reverting transactions. */
   history: WHOLE,
   /** Writing a backup. An incomplete backup could displace a complete one, so an operator has to agree first. */
@@ -60,6 +63,7 @@ export interface DamageFacts {
 export const damageStateOf = ({ damage, holes }: DamageFacts): DamageState => {
   if (damage) return damage.salvage ? "salvaged" : "damaged";
   if (holes === undefined) return "whole";
+  if (holdsOnlyRecords(holes)) return "history-holes";
   return holes.isAcknowledged ? "acknowledged-holes" : "holes";
 };
 
@@ -81,4 +85,8 @@ export const expectAllowed = <T extends DamageFacts>(database: T, operation: Ope
 };
 
 /** Explains the state of a database that is not whole. */
-export const describeDamage = ({ damage }: DamageFacts): string => (damage ? damageMessage(damage) : HOLES_MESSAGE);
+export const describeDamage = (database: DamageFacts): string => {
+  if (database.damage) return damageMessage(database.damage);
+  if (damageStateOf(database) !== "history-holes") return HOLES_MESSAGE;
+  return "Disk damage has made some history records unreadable. No entry is affected. Retry in a minute, when this node has fetched the records from a partner or has given them up.";
+};

@@ -9,6 +9,7 @@ import {
   type Uuid,
 } from "@concordat/crdt";
 import { ReplicaError } from "../api/replica-error.js";
+import { isInRecordRange, isRecordUuid } from "./record-uuid.js";
 import { isInRanges, type UuidRanges } from "./uuid-ranges.js";
 
 /**
@@ -29,6 +30,8 @@ export interface Holes {
   readonly claims?: LostClaims | undefined;
   /** Whether the disk was also damaged within the day before. A full copy then waits for an operator. */
   readonly isRepeated: boolean;
+  /** Whether no entry had a UUID in the range of the history records. The field is absent if that is unknown. */
+  readonly isRecordRangePure?: boolean | undefined;
   /** Set once an operator has allowed backups. */
   readonly isAcknowledged?: true;
 }
@@ -58,6 +61,13 @@ export const HOLES_MESSAGE =
 interface WithHoles {
   readonly holes?: Holes | undefined;
 }
+
+/** Returns whether only history records are missing. */
+export const holdsOnlyRecords = ({ isRecordRangePure, ranges }: Holes): boolean =>
+  ranges.every(
+    ({ first, last }) =>
+      isInRecordRange(first) && isInRecordRange(last) && (isRecordRangePure ?? (first === last && isRecordUuid(first))),
+  );
 
 /** Returns whether an entry may exist even if it is not stored. */
 export const isInHole = ({ holes }: WithHoles, uuid: Uuid): boolean =>

@@ -82,7 +82,8 @@ export const trimHistory = async (context: TrimContext, signal: AbortSignal): Pr
 const isUnsent = (database: Database, { server, ts }: ChangeId): boolean =>
   isWriterOf(database.serverUuid, server) && ts > database.agreements.untilMicros() && database.hasReplicated;
 
-const addNotices = async (batch: WriteBatch, notices: readonly GapNotice[]): Promise<void> => {
+/** Writes the notices that tell other nodes which records are missing. */
+export const addNotices = async (batch: WriteBatch, notices: readonly GapNotice[]): Promise<void> => {
   if (notices.length === 0) return;
   const changeId = ownChangeIn(batch)();
   const states = notices.map((notice, at) => gapNoticeState(noticeUuidOf(changeId, at), changeId, notice));

@@ -15,6 +15,8 @@ import { pullOnce, refreshFrom, type TestNode, topology } from "../testing/test-
 
 const LOST = "66666666-6666-4666-8666-666666666666" as Uuid;
 
+const RECORD = "ffffffff-0001-8000-8000-000000000001" as Uuid;
+
 const HOLES: Holes = {
   id: "0123abcd",
   ranges: [{ first: LOST, last: LOST }],
@@ -28,6 +30,7 @@ const SALVAGE = { hasAllEntries: false, hasVector: true, feedIntactAfter: 0, has
 
 const FACTS: Record<DamageState, DamageFacts> = {
   whole: {},
+  "history-holes": { holes: { ...HOLES, ranges: [{ first: RECORD, last: RECORD }], named: [] } },
   holes: { holes: HOLES },
   "acknowledged-holes": { holes: { ...HOLES, isAcknowledged: true } },
   salvaged: { damage: { reason: "A page is damaged.", salvage: SALVAGE } },
@@ -69,6 +72,7 @@ const IN_SERVICE = [...READABLE, "get", "write", "pull", "supply"];
 
 const EXPECTED: Record<DamageState, readonly string[]> = {
   whole: Object.keys(OPERATIONS),
+  "history-holes": [...IN_SERVICE, "list"],
   holes: IN_SERVICE,
   "acknowledged-holes": [...IN_SERVICE, "backup"],
   salvaged: READABLE,

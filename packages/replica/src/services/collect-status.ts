@@ -1,10 +1,12 @@
 import { plainRuv } from "../api/plain-ruv.js";
 import type { ReplicaStatus } from "../api/replica-status.js";
 import { damageMessage } from "../database/damage.js";
+import { describeDamage } from "../database/damage-state.js";
 import { historySettingsOf } from "../database/history-settings.js";
-import { HOLES_MESSAGE, type Holes } from "../database/holes.js";
+import { type Holes, holdsOnlyRecords } from "../database/holes.js";
 import { unacknowledged } from "../database/losses.js";
 import { isRecordUuid } from "../database/record-uuid.js";
+import { rangesOfUuids, subtractRanges } from "../database/uuid-ranges.js";
 import { serverLimitOf } from "../lineage/server-limit.js";
 import { describeStampsAhead } from "../lineage/stamps-ahead.js";
 import { returnableBy } from "../replication/site/returned-entries.js";
@@ -30,6 +32,7 @@ export const collectStatus = (services: Services): ReplicaStatus => {
   const retention = services.retention.status;
   const checksums = services.conversion.status;
   const losses = unacknowledged(database.losses, database.rules, ruv);
+  const historyLostUntilMicros = Math.max(0, ...database.losses.map((loss) => loss.historyUntilMicros ?? 0));
   const refresh = refreshing.progress ?? links.refresh;
   return {
     domainUuid,
@@ -46,6 +49,7 @@ export const collectStatus = (services: Services): ReplicaStatus => {
     ...(losses.length > 0 && { losses }),
     ...(damage && { damage: { message: damageMessage(damage), repair: links.repairOf(damage) } }),
     ...(database.holes && !damage && { holes: describeHoles(services, database.holes) }),
+    ...(historyLostUntilMicros > 0 && { historyLostUntilMicros }),
     ...(services.salvagedAtMs !== undefined && { salvagedAtMicros: services.salvagedAtMs * 1_000 }),
     ...(services.memberLinks.awaitsFirstCopy() && { awaitsFirstCopy: true }),
     ...(checksums && { checksums }),
@@ -64,19 +68,27 @@ export const collectStatus = (services: Services): ReplicaStatus => {
 
 const LISTED_UUIDS_MAX = 100;
 
-const describeHoles = ({ links }: Services, holes: Holes): NonNullable<ReplicaStatus["holes"]> => {
+const describeHoles = ({ links, served }: Services, holes: Holes): NonNullable<ReplicaStatus["holes"]> => {
   const { hasWriters } = links;
+  const database = served.current;
   const sources = links.partners
-    .filter(({ type }) => type !== "allow-pull")
-    .filter(({ site }) => !site || (!hasWriters && returnableBy(site, holes).length > 0))
-    .map(({ origin }) => origin);
+    .filter(
+      ({ origin, type }) => type !== "allow-pull" && (database.site || !database.partnersWithoutProof.has(origin)),
+    )
+    .filter(({ site }) => !site || (!hasWriters && returnableBy(site, holes).length > 0));
+  const returnable = rangesOfUuids(sources.flatMap(({ site }) => (site ? returnableBy(site, holes) : [])));
+  const beyondSites = { ...holes, ranges: subtractRanges(holes.ranges, returnable) };
+  const isHistoryOnly = holdsOnlyRecords(holes);
+  const mayEnd = database.site || sources.some(({ site }) => !site) || holdsOnlyRecords(beyondSites);
   const uuids = holes.named.map(({ uuid }) => uuid).filter((uuid) => !isRecordUuid(uuid));
   return {
     id: holes.id,
-    message: HOLES_MESSAGE,
-    repair: links.canRepair ? "automatic" : "manual",
+    message: describeDamage(database),
+    repair: isHistoryOnly || links.canRepair ? "automatic" : "manual",
     isAcknowledged: holes.isAcknowledged === true,
     uuids: uuids.slice(0, LISTED_UUIDS_MAX),
-    sources,
+    sources: sources.map(({ origin }) => origin),
+    ...(isHistoryOnly && { isHistoryOnly }),
+    ...(!mayEnd && { isBeyondPartners: true }),
   };
 };

@@ -29,7 +29,7 @@ export class LifeCycle {
 
   /** Applies the schema, and starts the links and background tasks. It must be called before the replica is used. */
   async start({ maintainsFiles }: { readonly maintainsFiles: boolean }): Promise<void> {
-    const { closing, context, conversion, jobs, limitWarnings, links, purging, retention } = this.services;
+    const { closing, context, jobs, limitWarnings, links, purging, retention } = this.services;
     const { schema, served, settings, waiting, writeLock, writerWarnings } = this.services;
     const { clock, partners } = settings;
     const { recovery } = settings.storage;
@@ -45,7 +45,7 @@ export class LifeCycle {
     await purging.start();
     limitWarnings.check(served.current);
     writerWarnings.check(served.current);
-    conversion.isEnabled = maintainsFiles;
+    this.services.maintainsFiles = maintainsFiles;
     const rules = parseRules(settings.retention);
     // A partner can change the cluster's schema, so a rule that does not fit that schema only fails in the status.
     if (allows(served.current, "write") && settings.rules !== "domain") retention.expectValid(rules, false);

@@ -48,6 +48,12 @@ const CASES: Record<string, (node: TestNode, round: number) => unknown> = {
     await node.replica.setHistory({ enabled: true, bytesMax: 1 });
     await write(node);
   },
+  "the end of holes in the history": (node, round) => {
+    const record = "ffffffff-0001-8000-8000-000000000001" as Uuid;
+    const holes = { id: "0123abcd", ranges: [{ first: record, last: record }], need: {}, named: [], sinceMicros: 1 };
+    databaseOf(node).holes = { ...holes, isRepeated: false, ...(round > 0 && { isAcknowledged: true }) };
+    node.replica.adjust({});
+  },
   "the conversion to checksums": async (node) => {
     Object.assign(databaseOf(node).store, { integrity: { hasChecksums: false, check: () => undefined } });
     Object.assign(node.options.storage, { recovery: { enableChecksums: () => undefined } });

@@ -70,6 +70,8 @@ export interface Services {
   /** Aborts when the replica closes. */
   readonly closing: AbortSignal;
   live: LiveSettings;
+  /** Set once a replica that may rewrite its files has started. */
+  maintainsFiles?: boolean;
   /** When the storage last salvaged a database whose damaged files it still keeps. */
   salvagedAtMs?: number | undefined;
   network?: ReplicaNetwork;

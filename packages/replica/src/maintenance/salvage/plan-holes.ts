@@ -5,12 +5,20 @@ import { holdersOfRow } from "../../constraint/unique-index.js";
 import { readAreaFeed } from "../../database/area-feed-state.js";
 import { MOVED_LIST } from "../../database/area-rows.js";
 import { combinedRowOf } from "../../database/combined-rows.js";
+import { readHistoryTotals } from "../../database/history-rows.js";
 import { HOLE_SERVERS_MAX, HOLES_MAX, type Holes, type LostClaims, type LostEntry } from "../../database/holes.js";
 import { AREA_LISTS, feedKey, listOfAreaKey, SPACES, uuidAtEnd } from "../../database/key-space.js";
 import { FORMER_ROWS, type Meta, ROWS_DESCRIPTION } from "../../database/meta.js";
-import { pagesOf } from "../../database/snapshot-reads.js";
+import { RECORD_UUIDS } from "../../database/record-uuid.js";
+import { pagesOf, readHead } from "../../database/snapshot-reads.js";
 import type { StoredRuv } from "../../database/stored-ruv.js";
-import { isInRanges, rangesOfUuids, type UuidRanges, uniteRanges } from "../../database/uuid-ranges.js";
+import {
+  intersectRanges,
+  isInRanges,
+  rangesOfUuids,
+  type UuidRanges,
+  uniteRanges,
+} from "../../database/uuid-ranges.js";
 import { hexadecimal } from "../../runtime/hexadecimal.js";
 import { boundLostChanges } from "./bound-lost-changes.js";
 import { isUnproven, touches } from "./salvage-gaps.js";
@@ -41,13 +49,18 @@ export const planHoles = async (
   if (touches(salvaged.gaps, SPACES.together)) return undefined;
   if (listed.size > HOLES_MAX || (await touchesCombined(salvaged.snapshot, survey.ranges))) return undefined;
   const named = await nameLostEntries(salvaged, survey);
-  const ranges = named.length === live + tombstones ? rangesOfUuids(named.map(({ uuid }) => uuid)) : survey.ranges;
+  const history = await readHistoryTotals(salvaged.snapshot, await readHead(salvaged.snapshot), meta.totals);
+  // A gap at either end of the history also spans the UUIDs up to the nearest entry.
+  const areAllRecords = history?.others === 0 && history.records - survey.inRecordRange === live + tombstones;
+  const spans = areAllRecords ? intersectRanges(survey.ranges, [RECORD_UUIDS]) : survey.ranges;
+  const ranges = named.length === live + tombstones ? rangesOfUuids(named.map(({ uuid }) => uuid)) : spans;
   const found: FoundHoles = {
     ranges,
     named,
     need: await boundLostChanges(salvaged, meta, Math.max(0, salvaged.feedIntactAfter - 1, ...listed.values())),
     claims: await readLostClaims(salvaged, ranges),
     sinceMicros: meta.clockMicros,
+    isRecordRangePure: history && history.others === 0,
   };
   const all = earlier ? uniteHoles(earlier, found) : found;
   return Math.max(all.ranges.length, all.named.length) > HOLES_MAX ? undefined : all;
@@ -101,5 +114,6 @@ const uniteHoles = (earlier: Holes, found: FoundHoles): FoundHoles => {
     need,
     claims: now && now.schema === before?.schema ? { ...now, keys: [...before.keys, ...now.keys] } : undefined,
     sinceMicros: found.sinceMicros,
+    isRecordRangePure: found.isRecordRangePure === false ? false : earlier.isRecordRangePure && found.isRecordRangePure,
   };
 };

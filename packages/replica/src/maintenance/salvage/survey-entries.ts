@@ -4,6 +4,7 @@ import type { KeyRange, Row, Snapshot } from "@concordat/storage";
 import type { Totals } from "../../api/replica-status.js";
 import { ALL_ENTRIES, feedKey, numberOfKey, SPACES, uuidAtEnd } from "../../database/key-space.js";
 import { NO_TOTALS } from "../../database/meta.js";
+import { isInRecordRange } from "../../database/record-uuid.js";
 import { storedEntryOf } from "../../database/rows.js";
 import { pagesOf } from "../../database/snapshot-reads.js";
 import { isInRanges, rangesOfUuids, subtractRanges, type UuidRanges, uniteRanges } from "../../database/uuid-ranges.js";
@@ -18,6 +19,8 @@ export interface SalvagedSnapshot extends SalvageGaps {
 export interface EntrySurvey {
   /** The totals of the entries that are certainly current. */
   readonly totals: Totals;
+  /** How many of the current entries are in the range of the history records. */
+  readonly inRecordRange: number;
   /** The entries that may be outdated. */
   readonly doubtful: readonly Row[];
   /** The UUIDs in the gaps that have no current entry. */
@@ -43,6 +46,7 @@ export const surveyEntries = async (salvaged: SalvagedSnapshot): Promise<EntrySu
   const doubtful: Row[] = [];
   const current: Uuid[] = [];
   let newestSequence = 0;
+  let inRecordRange = 0;
   let hasCombined = false;
   for await (const rows of pagesOf(snapshot, ALL_ENTRIES))
     for (const row of rows) {
@@ -55,13 +59,14 @@ export const surveyEntries = async (salvaged: SalvagedSnapshot): Promise<EntrySu
         continue;
       }
       if (isInRanges(spans, uuid)) current.push(uuid);
+      if (isInRecordRange(uuid)) inRecordRange += 1;
       listed.delete(uuid);
       totals[readEntryKind(record) === "live" ? "liveEntries" : "tombstones"] += 1;
       totals.recordBytes += record.length;
       newestSequence = Math.max(newestSequence, sequence);
     }
   const ranges = subtractRanges(spans, rangesOfUuids(current));
-  return { totals, doubtful, ranges, listed, newestSequence, hasCombined };
+  return { totals, inRecordRange, doubtful, ranges, listed, newestSequence, hasCombined };
 };
 
 /** Reads the highest feed number of each UUID in `ranges`. */

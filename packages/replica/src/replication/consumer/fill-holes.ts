@@ -11,11 +11,13 @@ import {
 import { keepAreas } from "../../areas/keep-areas.js";
 import { eraseUncheckedOrigins } from "../../areas/origin-notes.js";
 import { WriteBatch } from "../../batch/write-batch.js";
+import { placementOf } from "../../database/area.js";
 import { uncheckedOriginsOf } from "../../database/checked-origins.js";
 import { holesOperation } from "../../database/damage.js";
+import { allows } from "../../database/damage-state.js";
 import type { Database } from "../../database/database.js";
 import { DOUBTFUL_ROWS } from "../../database/doubtful-rows.js";
-import { HOLES_MAX, type Holes, hasMissedPurge, isProof } from "../../database/holes.js";
+import { HOLES_MAX, type Holes, hasMissedPurge, isProof, unsharedChanges } from "../../database/holes.js";
 import { uuidAtEnd } from "../../database/key-space.js";
 import { isServerOf, SITE } from "../../database/site-state.js";
 import { removalsOf } from "../../database/snapshot-reads.js";
@@ -38,6 +40,8 @@ import { type ApplyingContext, repairScopeOf } from "./applied-stream.js";
 export interface FillContext extends ApplyingContext {
   /** Set if the supplier is a site. */
   readonly site: KnownSite | undefined;
+  /** Returns the site to which a writer UUID belongs, if any. */
+  readonly siteOf: (writer: ServerUuid) => KnownSite | undefined;
   readonly siteQuotas: SiteQuotas;
   readonly onHolesFilled: () => void;
 }
@@ -69,6 +73,9 @@ export const fillHoles = async (context: FillContext, database: Database): Promi
     if (reply?.type !== "fetched") throw unexpectedReply(reply?.type, "a pull");
     const proven = await checkProof(context, database, { ...holes, ranges }, reply);
     const hasShrunk = proven && (await writeLock.run(() => storeEntries(context, database, proven)));
+    // The vector of a site cannot advance while its hub has holes. An intact full node can still send a copy.
+    const isHopeless = !hasShrunk && (site !== undefined || !reply.isIntact);
+    database.partnersWithoutProof[isHopeless ? "add" : "delete"](conversation.partner);
     if (!hasShrunk) return reply.isIntact;
   }
   return true;
@@ -83,7 +90,19 @@ const checkProof = async (
   const { limits, site, supplier } = context;
   const { rules, table } = database;
   const theirs = PartedRuv.of(ruvOfRows(reply.rows));
-  if (!isProof(asked, database.state.ruv, theirs)) return undefined;
+  const strangers = new Set(
+    unsharedChanges(asked, theirs)
+      .map(({ server }) => server)
+      .filter(isStrangerTo(context)),
+  );
+  const need = Object.fromEntries(Object.entries(asked.need).filter(([one]) => !strangers.has(one as ServerUuid)));
+  if (!isProof({ ...asked, need }, database.state.ruv, theirs)) return undefined;
+  // A stranger may have written to an entry while that entry was in another area.
+  const isProven = (state: EntryState): boolean =>
+    strangers.size === 0 ||
+    (site !== undefined &&
+      placementOf(state, site.attribute).movedMicros === 0 &&
+      ![...newestChangesByServer(state).keys()].some((server) => strangers.has(server)));
   // After a fork, the same times stand for different changes.
   const { forked } = await compareHistories(database, theirs);
   if ([...forked].length > 0 || (await withdrawnClaims(database, theirs)).size > 0) return undefined;
@@ -97,10 +116,19 @@ const checkProof = async (
   // Until this node has caught up with a purge, other partners can still send updates of a purged entry.
   const provesAbsence = !site && !hasMissedPurge(database.state.ruv, theirs);
   return {
-    states: states.filter(({ conflictOf, uuid }) => isInRanges(asked.ranges, conflictOf ?? uuid)),
+    states: states.filter((state) => isInRanges(asked.ranges, state.conflictOf ?? state.uuid) && isProven(state)),
     answered: provesAbsence ? subtractRanges(asked.ranges, reply.unanswered) : [],
   };
 };
+
+/** Returns a test for the writers of other sites that have never been allowed to write in the supplying site's areas. */
+const isStrangerTo =
+  ({ site, siteOf }: FillContext) =>
+  (writer: ServerUuid): boolean => {
+    const other = siteOf(writer);
+    if (site === undefined || other === undefined) return false;
+    return ![...other.was, ...(other.gives ?? [])].some((area) => site.writes.includes(area));
+  };
 
 /** Stores the entries and the smaller holes in one commit. Returns whether the holes have shrunk. */
 const storeEntries = async (context: FillContext, database: Database, proven: ProvenEntries): Promise<boolean> => {
@@ -156,7 +184,7 @@ const commitHoles = async (
   builder.addOperations([holesOperation(holes), ...doubtful.filter(({ key }) => !isInRanges(ranges, uuidAtEnd(key)))]);
   await batch.commit();
   database.holes = holes;
-  if (holes) return;
-  log.warn("database_repaired", `${conversation.partner} has returned the unreadable entries. Check the disk.`);
-  onHolesFilled();
+  if (holes === undefined)
+    log.warn("database_repaired", `${conversation.partner} has returned the unreadable entries. Check the disk.`);
+  if (allows(database, "list")) onHolesFilled();
 };

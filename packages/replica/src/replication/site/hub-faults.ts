@@ -1,6 +1,6 @@
 import { CANNOT_STORE_FEATURE, type Hello } from "@concordat/protocol";
 import type { LinkState } from "../../api/replica-status.js";
-import { damageStateOf } from "../../database/damage-state.js";
+import { allows } from "../../database/damage-state.js";
 import type { ReplicaContext } from "../../database/replica-context.js";
 
 export interface HubFaultsContext extends ReplicaContext {
@@ -87,7 +87,9 @@ export class HubFaults {
   avoids(origin: string): boolean {
     const { database, linkTo } = this.context;
     if (origin !== database().site?.follows) return this.#isUnfit(origin);
-    return this.#lastingFault() !== undefined && linkTo(origin)?.isPausedThere === false;
+    // A site respects its hub's pause, unless the site needs a repair.
+    const mayLeave = linkTo(origin)?.isPausedThere === false || !allows(database(), "list");
+    return this.#lastingFault() !== undefined && mayLeave;
   }
 
   /** Returns whether the full node at `origin` has reported that it is damaged, or cannot write to its disk. */
@@ -130,7 +132,7 @@ export class HubFaults {
       return undefined;
     }
     // The delay only saves traffic, and a damaged site rejects requests until it has been repaired.
-    if (damageStateOf(database()) !== "whole") return fault;
+    if (!allows(database(), "list")) return fault;
     const pulledAtMicros = pullTimes.of(site.follows)?.wholeAtMicros ?? 0;
     // A failing hub may still complete pulls. If the hub was silent, a completed pull clears the fault.
     const name = `${site.follows} ${site.copiedAtMicros} ${fault === "silent" ? pulledAtMicros : fault}`;
@@ -145,7 +147,7 @@ export class HubFaults {
   #faultOf(hub: string): HubFault | undefined {
     const link = this.context.linkTo(hub);
     if (link === undefined) return undefined;
-    if (link.isCopyRefused && damageStateOf(this.context.database()) !== "whole") return "silent";
+    if (link.isCopyRefused && !allows(this.context.database(), "list")) return "silent";
     // The link reports the skew until its next attempt, even if the site's clock has been corrected in the meantime.
     const isOwnFault = link.isOwnFailure || (link.state === "clock-skew" && this.#isSkewCorrected(hub));
     if (isOwnFault || WORKING.has(link.state)) return this.#cannotStore.has(hub) ? "failing" : undefined;
