@@ -4,7 +4,7 @@ import type { Entry } from "../api/entry.js";
 import type { EntryAttribute, EntryKind } from "../api/entry-kinds.js";
 import { storedValue } from "../api/given-value.js";
 import { elementsOf } from "../constraint/indexed-values.js";
-import { rangeOf } from "../constraint/ordered-value.js";
+import { orderedValue } from "../constraint/ordered-value.js";
 import { firstIndex } from "../runtime/first-index.js";
 import { conditionOn, sortValue } from "./matching.js";
 import { compareInOrder, isMissing, type OrderPosition } from "./order-position.js";
@@ -196,11 +196,15 @@ const visitPage = (positions: readonly OrderPosition[], query: ParsedQuery, visi
 /** Returns a function that tells whether a position is before (-1), within (0) or after (1) the range of the matches. */
 const rangeTestOf = ({ conditions, isBackward, keys: [key], missing }: ParsedQuery) => {
   const condition = key && conditionOn(key, conditions);
-  const { from, to } = rangeOf((!key?.collation && condition) || {});
+  const { eq, gt, gte = gt, lt, lte = lt, startsWith } = (!key?.collation && condition) || {};
+  const [from, last] = [eq ?? gte ?? startsWith, eq ?? lte].map((one) => (one === undefined ? one : orderedValue(one)));
+  // Without its two terminating bytes, the encoding of a string starts the encodings of all its continuations.
+  const to = last ?? (startsWith === undefined ? undefined : orderedValue(startsWith).subarray(0, -2));
   return ({ value }: OrderPosition): number => {
     if (value === undefined) return 0;
     if (isMissing(value)) return !condition && missing === "last" ? 0 : isBackward ? -1 : 1;
-    const side = compareKeys(value, from) < 0 ? -1 : compareKeys(value, to) < 0 ? 0 : 1;
+    const side =
+      from && compareKeys(value, from) < 0 ? -1 : to && compareKeys(value.subarray(0, to.length), to) > 0 ? 1 : 0;
     return key?.reverse ? -side : side;
   };
 };

@@ -10,11 +10,11 @@ import { AbortScope, endedByReturn } from "../runtime/abort-scope.js";
 import { CommitSignal } from "../runtime/commit-signal.js";
 import { listedView } from "../view/kind-view.js";
 import { expectLiveQuery, type LivePage, LiveWindow, resultAfter } from "./live-query.js";
-import { LiveTotals } from "./live-totals.js";
 import { type Match, type MatchPage, pageOfMatches } from "./match-page.js";
 import type { MatchSink } from "./match-sink.js";
 import { matchesIn } from "./matching.js";
 import type { AcceptEntry, MemorySearch } from "./memory-index.js";
+import { trackTotals } from "./memory-totals.js";
 import type { KindQueryOptions, ParsedQuery } from "./parsed-query.js";
 import type { ParsedWhere } from "./parsed-where.js";
 import { QuerySource } from "./query-source.js";
@@ -104,11 +104,7 @@ export class MemorySource extends QuerySource {
    */
   liveTotals(options: TotalsOptions | undefined, of: EntryKind, watch: WatchEntries, signals: Signals) {
     const totals = new TotalsQuery(of, options);
-    const live = new LiveTotals(totals);
-    return this.#follow(totals.query, watch, signals, async (changes) => {
-      await live.apply(changes, this);
-      return live.takeRows();
-    });
+    return this.#follow(totals.query, watch, signals, trackTotals(totals, this));
   }
 
   /** Returns at least the matches that are needed for `page`. By default, it returns all matches. */

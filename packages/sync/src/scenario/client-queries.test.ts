@@ -70,7 +70,7 @@ test("lookups, pages and cascades read only their results, also in a transaction
     value: 1,
     values: 3,
     reference: 1,
-    range: 2,
+    range: 3,
     page: 4,
     laterPage: 4,
     transaction: 1,
