@@ -33,7 +33,7 @@ it("a reload applies the windows, and configtest reports a window on a cascading
   await node.editConfig((text) => text + WINDOWS);
   const ignored = { ok: true, warnings: [{ about: "sync.windows.line" }] };
   expect(await node.json("configtest")).toMatchObject(ignored);
-  expect((await node.run("reload")).stdout).toContain("sync.windows.sale.keep");
+  expect((await node.run("reload", "--json")).stdout).toContain("sync.windows.sale.keep");
   await tablet.sync();
   expect((await tablet.kinds.sale.query()).entries).toMatchObject([{ attributes: { title: "open" } }]);
 
