@@ -1,6 +1,7 @@
 import { link, mkdtemp, open, rm, stat } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
 import { ensureDirectory, renameFile, syncDirectory, writeSynced } from "@concordat/storage/durable-files";
+import { codeOf } from "@concordat/storage/internal";
 import { effectiveMode, restrictToOwner, shellWord } from "@concordat/storage/operating-system";
 import {
   type CreateIdentityOptions,
@@ -177,7 +178,7 @@ const openUnlessMissing = async (path: string) => {
   try {
     return await open(path, "r");
   } catch (error) {
-    if (errorCode(error) === "ENOENT") return undefined;
+    if (codeOf(error) === "ENOENT") return undefined;
     throw error;
   }
 };
@@ -187,7 +188,7 @@ const unlessExists = async (placed: Promise<void>): Promise<boolean> => {
     await placed;
     return true;
   } catch (error) {
-    if (errorCode(error) === "EEXIST") return false;
+    if (codeOf(error) === "EEXIST") return false;
     throw error;
   }
 };
@@ -198,19 +199,11 @@ const reportingFailure = async <T>(verb: string, path: string, action: () => Pro
     return await action();
   } catch (cause) {
     if (cause instanceof IdentityError) throw cause;
-    const reason = errorCode(cause) ?? "unknown error";
+    const reason = codeOf(cause) ?? "unknown error";
     throw new IdentityError(
       "identity_file_io",
       `Cannot ${verb} ${path} (${reason}). Check the directory's permissions and free disk space, and that it is on a local file system.`,
       { cause },
     );
   }
-};
-
-/**
- * Returns an error's code without using `instanceof Error`, because under Jest system errors come from another realm.
- */
-const errorCode = (error: unknown): string | undefined => {
-  const { code } = Object(error) as { readonly code?: unknown };
-  return code === undefined ? undefined : String(code);
 };

@@ -1,4 +1,5 @@
 import { StorageError } from "@concordat/storage";
+import { isError } from "@concordat/storage/internal";
 import pg from "pg";
 import { type AuthenticationPolicy, authenticationPolicy, connectWithPolicy } from "./authentication.js";
 import { parseBytea } from "./bytea.js";
@@ -200,4 +201,4 @@ const saysLess = (error: unknown): number => {
  * Returns whether an error may be due to TLS: the server does not offer it, or `pg_hba.conf` requires or forbids it.
  */
 const isAboutEncryption = (error: unknown): boolean =>
-  sqlState(error) === REFUSED_BY_RULES || /\b(ssl|tls)\b/i.test(error instanceof Error ? error.message : "");
+  sqlState(error) === REFUSED_BY_RULES || /\b(ssl|tls)\b/i.test(isError(error) ? error.message : "");

@@ -1,3 +1,4 @@
 // Exports for sibling packages. They may change in any release.
 
+export { codeOf, isError } from "./error-code.js";
 export { brand, type HiddenProperty, hiddenProperty, processWide } from "./package-copies.js";

@@ -2,6 +2,7 @@ import type { ReplicationConfig } from "@concordat/config";
 import { fingerprint } from "@concordat/identity";
 import { type Channel, DEFAULT_LIMITS } from "@concordat/protocol";
 import { listenTls, type Meeting, type TlsListener } from "@concordat/protocol/tls";
+import { isError } from "@concordat/storage/internal";
 import { CommandError, cannotListen, EXIT_CODE, formatAddress } from "@concordat/system";
 import { tlsIdentity } from "../certificates/tls-identity.js";
 import type { Logger } from "../log/logger.js";
@@ -60,7 +61,7 @@ export const listenForPartners = ({
       );
     },
   }).catch((cause: unknown) => {
-    if (cause instanceof TypeError || cause instanceof RangeError) throw badPins(cause);
+    if (isError(cause) && ["TypeError", "RangeError"].includes(cause.name)) throw badPins(cause);
     throw cannotListen(formatAddress({ ...bindAddress, port }), "[replication] bindaddress", cause);
   });
 

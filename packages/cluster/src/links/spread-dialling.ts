@@ -1,6 +1,7 @@
 import { setTimeout as wait } from "node:timers/promises";
 import type { MembershipService } from "@concordat/membership";
 import { DEFAULT_LIMITS } from "@concordat/protocol";
+import { codeOf } from "@concordat/system";
 
 /** These errors mean that this machine is offline. They do not indicate a problem with the partner. */
 const OFFLINE = /^(ENETUNREACH|ENETDOWN|EADDRNOTAVAIL|ENOTFOUND|EAI_AGAIN)$/;
@@ -74,7 +75,7 @@ export class SpreadDialling {
   }
 
   #noteFailure(origin: string, error: Error, elapsedMs: number): void {
-    if (OFFLINE.test(codeOf(error.cause))) return;
+    if (OFFLINE.test(codeOf(error.cause) ?? "")) return;
     // An overloaded hub may time out the handshake before this site's own timeout expires.
     const isDropped = codeOf(error) === "connection_lost" && elapsedMs >= DEFAULT_LIMITS.handshakeTimeoutMs;
     const timeouts = codeOf(error) === "timeout" || isDropped ? (this.#timeouts.get(origin) ?? 0) + 1 : 0;
@@ -89,7 +90,7 @@ export class SpreadDialling {
  * affects only one connection.
  */
 const isUnanswered = (error: Error): boolean =>
-  ["connection_refused", "connection_lost", "name_not_resolved", "timeout"].includes(codeOf(error));
+  ["connection_refused", "connection_lost", "name_not_resolved", "timeout"].includes(codeOf(error) ?? "");
 
 const untilAborted = (attempt: Promise<void>, signal: AbortSignal): Promise<void> =>
   new Promise((resolve, reject) => {
@@ -97,5 +98,3 @@ const untilAborted = (attempt: Promise<void>, signal: AbortSignal): Promise<void
     signal.addEventListener("abort", onAbort, { once: true });
     void attempt.then(resolve, reject).finally(() => signal.removeEventListener("abort", onAbort));
   });
-
-const codeOf = (error: unknown): string => String((Object(error) as { readonly code?: unknown }).code);

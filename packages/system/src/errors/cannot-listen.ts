@@ -1,3 +1,4 @@
+import { isError } from "@concordat/storage/internal";
 import { CommandError } from "./command-error.js";
 import { codeOf } from "./describe-failure.js";
 import { EXIT_CODE } from "./exit-code.js";
@@ -8,7 +9,7 @@ import { EXIT_CODE } from "./exit-code.js";
  */
 export const cannotListen = (address: string, key: string, cause: unknown): CommandError => {
   const code = codeOf(cause) ?? "";
-  const [reason, remedy] = REASONS[code] ?? [cause instanceof Error ? cause.message : code, "Choose another address"];
+  const [reason, remedy] = REASONS[code] ?? [isError(cause) ? cause.message : code, "Choose another address"];
   return new CommandError(`Cannot listen on ${address}: ${reason}.`, {
     exitCode: code === "EACCES" ? EXIT_CODE.denied : EXIT_CODE.failed,
     code: "cannot_listen",

@@ -1,3 +1,4 @@
+import { codeOf, isError } from "@concordat/storage/internal";
 import { CommandError } from "./command-error.js";
 import { EXIT_CODE, type ExitCode } from "./exit-code.js";
 import { systemFailure } from "./system-reason.js";
@@ -18,16 +19,14 @@ export interface Failure {
 export const describeFailure = (error: unknown): Failure => {
   if (error instanceof CommandError) return error;
   const code = codeOf(error);
-  const message = systemFailure(error) ?? (error instanceof Error ? error.message : String(error));
+  const message = systemFailure(error) ?? (isError(error) ? error.message : String(error));
   if (code === undefined) return failure(EXIT_CODE.failed, "unexpected", `Unexpected error: ${message}`);
   if (code === "EACCES" || code === "EPERM") return failure(EXIT_CODE.denied, code, message, DENIED_REMEDY);
   if (code === "key_file_permissions") return failure(EXIT_CODE.denied, code, message);
   return failure(EXIT_CODE.failed, code, message);
 };
 
-/** Returns the `code` property of a library error or an operating system error. */
-export const codeOf = (error: unknown): string | undefined =>
-  error instanceof Error && "code" in error && typeof error.code === "string" ? error.code : undefined;
+export { codeOf };
 
 const DENIED_REMEDY = "Run the command as the user that owns the node's files.";
 

@@ -1,8 +1,9 @@
 import { getSystemErrorMap } from "node:util";
+import { isError } from "@concordat/storage/internal";
 
 /** Describes an operating system error with its code, such as "it is a directory (EISDIR)". */
 export const systemReason = (error: unknown): string => {
-  if (!isSystemError(error)) return error instanceof Error ? error.message : String(error);
+  if (!isSystemError(error)) return isError(error) ? error.message : String(error);
   const words = WORDS[error.code] ?? getSystemErrorMap().get(error.errno)?.[1] ?? error.message;
   return `${words} (${error.code})`;
 };
@@ -30,7 +31,7 @@ interface SystemError extends Error {
 }
 
 const isSystemError = (error: unknown): error is SystemError =>
-  error instanceof Error &&
+  isError(error) &&
   "syscall" in error &&
   "errno" in error &&
   "code" in error &&

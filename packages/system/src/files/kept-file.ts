@@ -1,5 +1,6 @@
 import { readFile } from "node:fs/promises";
 import { strictText } from "@concordat/config";
+import { isError } from "@concordat/storage/internal";
 import * as v from "valibot";
 import { CommandError, type CommandErrorCode } from "../errors/command-error.js";
 import { codeOf } from "../errors/describe-failure.js";
@@ -29,7 +30,7 @@ export const readKeptFile = async <T>(
   } catch (cause) {
     if (codeOf(cause) === "ENOENT") return undefined;
     if (cause instanceof CommandError) throw cause;
-    const reason = cause instanceof Error ? cause.message : String(cause);
+    const reason = isError(cause) ? cause.message : String(cause);
     throw new CommandError(`Cannot read ${path}: ${reason}`, {
       ...unreadable,
       exitCode: EXIT_CODE.badConfiguration,
