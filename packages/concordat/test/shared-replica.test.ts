@@ -97,6 +97,19 @@ it.each([{ directory: "" }, { storage: {} }, { lockTimeoutMs: Number.NaN }, { ad
   },
 );
 
+it.for([
+  ["production", ["note", "tag"]],
+  ["development", ["tag"]],
+] as const)("in %s, a second call with another kind leaves %j", async ([mode, names]) => {
+  vi.stubEnv("NODE_ENV", mode);
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const directory = temporaryFolder();
+  const getDb = share({ directory, kinds });
+  await getDb();
+  await share({ directory, kinds: { tag: kinds.note } })();
+  expect(Object.keys((await getDb()).kinds)).toEqual(names);
+});
+
 it("works without the admin socket if it is turned off or cannot be opened", async () => {
   const [directory, warn] = [temporaryFolder(), vi.fn()];
   const socket = join(directory, "concordat.sock");

@@ -4,6 +4,7 @@ import { RELEASE } from "@concordat/replica/internal";
 import { processWide } from "@concordat/storage/internal";
 import { resolveLinks } from "@concordat/storage-lmdb/internal";
 import { DirectoryOwner } from "./directory-owner.js";
+import { withLaterOptions } from "./later-options.js";
 import { expectSharedOptions, type SharedReplicaOptions } from "./shared-options.js";
 
 /** The result of `sharedReplica`. Call it to get the replica, or pass it to `createSync` or `createApi`. */
@@ -20,7 +21,8 @@ export interface SharedReplica<R> extends ReplicaSource<R> {
  * next call.
  *
  * The latest call of `sharedReplica` for a directory decides `kinds`, `attributes` and `unnamed`, even if the replica is
- * already open. The other options take effect when the replica is opened.
+ * already open. Unless `NODE_ENV` is `development` or `test`, the kinds and attributes that it omits stay declared. The
+ * other options take effect when the replica is opened.
  *
  * @throws ReplicaError `invalid_argument`. The returned function rejects with the errors of `openReplica` and `onOpen`.
  *
@@ -50,7 +52,7 @@ export const sharedReplica = <const S extends Schema = Schema, const All extends
       "invalid_argument",
       `Concordat ${release} already uses ${directory} in this process, so Concordat ${RELEASE} cannot share it. Install only one version, and restart the process.`,
     );
-  owner.options = untyped;
+  if (owner.options !== untyped) owner.options = withLaterOptions(owner.options, untyped);
   const get = () => owner.get() as Promise<unknown> as Promise<OpenedReplica<S, All>>;
   return Object.assign(get, { stopping: owner.stopping, close: () => owner.close() });
 };
