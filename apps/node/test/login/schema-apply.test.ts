@@ -43,6 +43,34 @@ it("schema apply replaces the settings of the attributes in the file, and leaves
   expect((await node.verify()).problems).toEqual([]);
 });
 
+it("schema apply lists the constraints of omitted attributes, and --prune drops them", async () => {
+  const node = await createNode();
+  await node.start();
+  const line = { text: { type: "string" } };
+  await applyKinds(node, {
+    order: { code: { type: "string", required: true } },
+    line: {
+      ...line,
+      order: { reference: "order", belongs: "cascade" },
+      tags: { merge: "set", type: "string", required: true, unique: true },
+      note: { type: "string", index: true },
+    },
+  });
+  const before = await schemaOf(node);
+  const kept = [{ name: "line.order" }, { name: "line.tags" }];
+  for (const flags of [["--dry-run"], []])
+    expect(JSON.parse((await apply(node, { line }, ...flags)).stdout)).toMatchObject({ changed: [], kept });
+  expect(JSON.parse((await apply(node, { line }, "--prune", "--dry-run")).stdout)).toMatchObject({ changed: kept });
+  expect(await schemaOf(node)).toEqual(before);
+  expect(JSON.parse((await apply(node, { line }, "--prune")).stdout)).not.toHaveProperty("kept");
+  expect(await schemaOf(node)).toEqual({
+    ...before,
+    "line.order": "reference=order type=uuid",
+    "line.tags": "merge=set type=string",
+  });
+  await node.put({ kind: "line", text: "Tea" });
+});
+
 it("schema apply changes nothing if any part of the file is invalid, or on a site", async () => {
   const node = await createNode();
   await node.start();

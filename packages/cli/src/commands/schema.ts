@@ -49,23 +49,38 @@ const addApply = (rules: Command): void => {
   const command = rules
     .command("apply")
     .description(
-      "Publish an application's kinds. Replaces the settings of the attributes in the file, all or nothing, and leaves other attributes alone.",
+      "Publish an application's kinds. Replaces the settings of the attributes in the file, all or nothing. Lists the omitted attributes whose constraints stay in force.",
     )
     .argument("<file>", "A file with the result of JSON.stringify(kinds), or - for stdin.")
+    .option(
+      "--prune",
+      "Drop the constraints and cascades of the attributes that the file omits from its kinds. Their types and merge types stay.",
+    )
     .option("--dry-run", "Only list the changes, and count the entries that would violate them.");
-  defineCommand(command, "concordat schema apply kinds.json", async (context, { dryRun = false }, file) => {
+  defineCommand(command, "concordat schema apply kinds.json", async (context, { dryRun = false, prune }, file) => {
     const body = parseKinds(await readText(file), file);
-    const path = `/v1/admin/kinds?dry-run=${dryRun}`;
+    const path = `/v1/admin/kinds?dry-run=${dryRun}${prune ? "&prune=true" : ""}`;
     const answer = await context.withDaemon((daemon) => daemon.json<KindsAnswer>({ method: "POST", path, body }));
-    if (answer.changed.length === 0) return { json: [answer], says: ["✔ No attribute needs to change"] };
+    const notes = keptText(answer);
+    if (answer.changed.length === 0) return { json: [answer], notes, says: ["✔ No attribute needs to change"] };
     const rows = answer.changed.map((one) => [one.name, one.rules.join(" ") || "none"]);
     return {
       json: [answer],
       lines: formatTable([["ATTRIBUTE", "NEW SETTINGS"], ...rows], context.terminal.style.width),
       says: [breaksText(answer), dryRun ? "Nothing was changed (dry run)." : "✔ Applied the kinds"],
+      notes,
     };
   });
 };
+
+const keptText = ({ kept = [] }: KindsAnswer): string[] =>
+  kept.length === 0
+    ? []
+    : [
+        "The file omits these attributes, but their settings stay in force:",
+        ...kept.map(({ name, rules }) => `  ${name}: ${rules.join(" ")}`),
+        "To drop their constraints and cascades, add --prune.",
+      ];
 
 const parseKinds = (text: string, file: string): unknown => {
   try {

@@ -3,7 +3,7 @@ import { isRecord } from "../api/is-record.js";
 import { ReplicaError } from "../api/replica-error.js";
 import { mapValues, storedSchemaOf } from "../constraint/constraints.js";
 import { type Declared, isSameRules, nameOfRule, type RuleList } from "../database/rule-list.js";
-import { declaredBy, schemaOfRules } from "./stated-rules.js";
+import { declaredBy, schemaOfRules, withoutDemands } from "./stated-rules.js";
 
 /**
  * Returns the rules that change if the attributes in `given` replace those in the rule list.
@@ -37,6 +37,23 @@ export const changedByKinds = (list: RuleList, given: Kinds): Declared => {
   });
   return Object.fromEntries(changed.map((name) => [name, declared[name] ?? {}]));
 };
+
+/**
+ * Returns the attributes that `given` omits from its kinds, but whose constraints or cascades are still in force. Each
+ * attribute is mapped to the rules that remain without those, as if an application had stopped declaring it.
+ */
+export const relaxedOmissions = (list: RuleList, given: Kinds): Declared => {
+  const relaxed = Object.entries(list).flatMap(([name, [, , rules]]) => {
+    const [kind = "", stored = ""] = name.split("\0");
+    if (!Object.hasOwn(given, kind) || stored === KIND) return [];
+    const isGiven = Object.entries(given[kind] ?? {}).some(([own, one]) => (one.stored ?? own) === stored);
+    return !isGiven && CONSTRAINTS.some((rule) => rules[rule]) ? [[name, withoutDemands(name, rules)] as const] : [];
+  });
+  return Object.fromEntries(relaxed);
+};
+
+/** The rules that can reject a write that does not name the attribute, or that can move or delete an entry. */
+const CONSTRAINTS = ["required", "unique", "uniqueWith", "belongs"];
 
 /** `checkKinds` leaves the types of these settings to the compiler. */
 const SETTING_TYPES = {
