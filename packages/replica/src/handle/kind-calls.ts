@@ -42,13 +42,13 @@ export class KindCalls extends IndexedKindReader<Queries> {
   readonly modifyAll = copying(async (where: Where, changes: AttributeChanges, options?: unknown): Promise<number> => {
     const batchSize = batchSizeOf(options);
     if (batchSize === undefined) return this.#alone("modifyAll")(where, changes);
-    return this.#inBatches(where, batchSize, (writer, uuid) => writer.modifyExactly(uuid, changes));
+    return this.#inBatches(where, batchSize, changes, (writer, uuid) => writer.modifyExactly(uuid, changes));
   });
 
   readonly deleteAll = async (where: Where, options?: unknown): Promise<number> => {
     const batchSize = batchSizeOf(options);
     if (batchSize === undefined) return this.#alone("deleteAll")(where);
-    return this.#inBatches(where, batchSize, (writer, uuid) => writer.delete(uuid));
+    return this.#inBatches(where, batchSize, undefined, (writer, uuid) => writer.delete(uuid));
   };
 
   override get(uuid: Uuid, options: PastOptions): Promise<PastEntry | undefined>;
@@ -85,6 +85,7 @@ export class KindCalls extends IndexedKindReader<Queries> {
   #inBatches(
     where: Where,
     batchSize: number,
+    changes: AttributeChanges | undefined,
     writeEntry: (writer: EntryKindWriter, uuid: Uuid) => Promise<void>,
   ): Promise<number> {
     expectMembers(where, "conditions");
@@ -92,6 +93,7 @@ export class KindCalls extends IndexedKindReader<Queries> {
       queries: this.source,
       query: this.source.parsed({ where }, this.kind),
       batchSize,
+      changes,
       transact: this.write,
       writeEntry: ({ kinds }, uuid) => writeEntry(kinds[this.kind.name] as EntryKindWriter, uuid),
     });

@@ -38,7 +38,8 @@ export const parseBytesMax = (given: unknown): number => {
   throw new ReplicaError("invalid_argument", `"bytesMax" must be a positive number, but got ${String(given)}.`);
 };
 
-const sizeOf = (value: unknown): number => {
+/** Returns the approximate size of a value in bytes. */
+export const sizeOf = (value: unknown): number => {
   if (typeof value === "string" || value instanceof Uint8Array) return SCALAR_BYTES + value.length;
   let bytes = SCALAR_BYTES;
   if (Array.isArray(value)) for (const element of value) bytes += sizeOf(element);

@@ -4,6 +4,7 @@ import type { ArchiveRow } from "../api/retention.js";
 import type { Constraints } from "../database/constraint-index.js";
 import { kindOfEntry } from "../merge-type/visible-value.js";
 import { ValueBudget } from "../read/value-budget.js";
+import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
 import { entryView } from "../view/entry-view.js";
 import { undatedRow } from "./archive-row.js";
 import type { DueFamily } from "./deletion-order.js";
@@ -12,7 +13,6 @@ import type { ParsedRule } from "./parsed-rule.js";
 
 /** A batch is large enough to compress well, and small enough to keep in memory. */
 const BATCH_ENTRIES = 5_000;
-const BATCH_BYTES = 16 * 1024 * 1024;
 /** Other writes wait for one transaction, so transactions are small. */
 const TRANSACTION_ENTRIES = 8;
 
@@ -29,7 +29,7 @@ export class DeletionBatch {
   readonly rows = new Map<ParsedRule, ArchiveRow[]>();
   readonly transactions: { readonly deletions: Deletion[]; entries: number }[] = [];
   readonly #members = new Set<Uuid>();
-  readonly #budget = new ValueBudget(BATCH_BYTES);
+  readonly #budget = new ValueBudget(REPLICA_LIMITS.batchBytesMax);
 
   /** @param allowance the number of deletions that the history has space for. */
   isFull(allowance: number): boolean {
