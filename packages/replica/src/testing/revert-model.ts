@@ -131,22 +131,33 @@ const withStock = (values: FlatEntry, stock: number): FlatEntry => ({
 const lastEventOf = ({ writes }: ModelEntry): AppliedWrite | undefined =>
   writes.findLast(({ action, isUndone }) => action !== "changed" && !isUndone);
 
+/** Returns the reverted recreation whose values a live entry keeps, because the former entry is still deleted. */
+const keptRecreationOf = (entry: ModelEntry): AppliedWrite | undefined => {
+  const last = entry.writes.findLast(({ action }) => action !== "changed");
+  const isReverted = last?.action === "created" && last.isUndone && last !== entry.writes[0];
+  return isReverted && lastEventOf(entry)?.action !== "created" ? last : undefined;
+};
+
 const intentionFor = (entry: ModelEntry, meant: readonly AppliedWrite[], micros: number): Omit<Intention, "skip"> => {
   const isLive = existsAfter(entry, meant);
   if (!isLive) return { shown: undefined, apply: () => Object.assign(entry, { isLive }) };
   const { writes } = entry;
+  const kept = keptRecreationOf(entry);
+  const isInForce = (write: AppliedWrite): boolean => write === kept || !write.isUndone;
   let replayed: FlatEntry = {};
-  for (const [index, { action, isUndone, values }] of writes.entries())
-    if (index === 0 || !isUndone) replayed = { ...(action === "created" ? {} : replayed), ...values };
-  const written = meant.filter((write) => write !== writes[0]).flatMap(({ values }) => Object.keys(values));
+  for (const write of writes.filter((one, index) => index === 0 || isInForce(one)))
+    replayed = { ...(write.action === "created" ? {} : replayed), ...write.values };
+  const written = meant
+    .filter((write) => write !== writes[0] && write !== kept)
+    .flatMap(({ values }) => Object.keys(values));
   const values = entry.isLive
     ? { ...entry.values, ...Object.fromEntries(written.map((name) => [name, replayed[name]])) }
     : replayed;
   const turned = writes.filter(
     (write, index) =>
       index > 0 &&
-      write.isCounted === write.isUndone &&
-      !writes.slice(index + 1).some(({ isAssignment, isUndone }) => isAssignment && !isUndone),
+      write.isCounted !== isInForce(write) &&
+      !writes.slice(index + 1).some((later) => later.isAssignment && isInForce(later)),
   );
   const stock = turned.reduce((sum, { amount, isCounted }) => sum + (isCounted ? -amount : amount), entry.stock);
   return {

@@ -3,7 +3,7 @@ import { isRevert, microsOf } from "../read/counted-changes.js";
 import type { EntryLog } from "../read/entry-log.js";
 import { isUndoneAt, type LoggedMark, turnAfter } from "../read/history-log.js";
 import { type Timeline, timelineOf } from "../read/timeline.js";
-import type { JudgedChange } from "./existence.js";
+import { type JudgedChange, keptRecreationIn } from "./existence.js";
 
 /*
  * A revert marks whole transactions, even if it has to skip one of their entries. For that entry, the transaction keeps
@@ -37,9 +37,11 @@ export const withSkippedChanges = (entry: EntryLog<MarkedChange>): EntryLog<Judg
     const last = earlier.findLast(({ action }) => action !== "changed");
     const isDeleted = last?.action === "deleted";
     const isHidden = isDeleted && (last.isUndone || isRevert(last));
+    const kept = keptRecreationIn(earlier, (change) => wasUndone(change, micros));
+    const writing = new Set([...marked].filter((change) => change !== kept));
     const isSkipped =
       hasKeptExistence(earlier, marked, micros, isDeleted) ||
-      (!isHidden && (hasKeptField(timeline, marked, micros) || hasKeptCount(timeline, marked, micros)));
+      (!isHidden && (hasKeptField(timeline, writing, micros) || hasKeptCount(timeline, writing, micros)));
     if (isSkipped) for (const change of marked) skipped.add(change);
   }
   return { ...entry, changes: changes.map((one) => (skipped.has(one) ? { ...one, isUndone: !one.isUndone } : one)) };
