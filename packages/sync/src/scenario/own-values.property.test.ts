@@ -90,6 +90,7 @@ const call = fc.oneof(
     "deleteAll",
     price.map((eq) => ({ price: { eq }, code: { present: false } })),
   ),
+  callOf("dish", "expect", is(FIRST), values),
   callOf("dish", "get", is(FIRST)),
   callOf("dish", "getMany", is([FIRST, FIRST])),
   callOf(
