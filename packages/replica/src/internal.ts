@@ -2,8 +2,9 @@
 
 export { isDayText } from "./api/date-value.js";
 export { offsetReader } from "./api/time-zone.js";
+export { isRevertStep, isSubtracted, recordedWriteAt } from "./history/read/recorded-writes.js";
 export { expectComplete } from "./internals/damage-access.js";
 export { findInternals, internalsOf } from "./internals/internals-of.js";
 export { isBackwardCursor } from "./query/order-position.js";
 export { RELEASE } from "./runtime/release.js";
-export { entryToWrite, isUnused } from "./transaction/entry-transaction.js";
+export { assumeUnused, entryToWrite, isUnused } from "./transaction/entry-transaction.js";

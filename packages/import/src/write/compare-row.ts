@@ -14,7 +14,7 @@ import {
 } from "./cells.js";
 import { type CounterEdit, countedFrom, counterEdits } from "./counter-edit.js";
 import { derivedUuid } from "./derived-uuid.js";
-import { type EntryLife, type EntryNote, standingAt } from "./entry-life.js";
+import { type EntryLife, type EntryNote, isReverted, standingAt } from "./entry-life.js";
 import { type LastWrite, showsEdit, verdictByTime } from "./exported-line.js";
 import type { ImportNotes } from "./import-notes.js";
 import type { ImportedRows, ImportRequest, ImportRow } from "./import-request.js";
@@ -176,7 +176,25 @@ class RowComparison {
     const listed = this.#listed(cell);
     const { uuid } = this.entry;
     if (listed === undefined) return this.#exported;
+    if (this.#isBaseUndone(cell, listed))
+      return (_, json) => (json === undefined ? cell.here !== undefined : isEqual(json, cell.here));
     return (name, json) => (json === undefined ? Boolean(listed[name]) : listed[name] === cellHashOf(uuid, name, json));
+  }
+
+  /**
+   * Returns whether the base row only repeated the value of an earlier import, and the undo of that import has since
+   * removed the value. The difference between the base and the entry is then not somebody's edit.
+   */
+  #isBaseUndone(cell: Cell, base: Prints): boolean {
+    const { life, note } = this.entry;
+    const changes = note.places[cell.place];
+    const last = changes?.[life.changeAt(cell.place)];
+    if (changes === undefined || last === undefined || last.run !== undefined) return false;
+    const at = note.listed.findIndex(({ prints }) => prints === base);
+    const name = nameOfCell(cell);
+    const writers = note.listed.slice(0, at + 1).filter(({ change }) => change !== undefined && change in changes);
+    const standing = writers.findLastIndex(({ change, run }) => !this.notes.isUndone(run) && !isReverted(note, change));
+    return writers.slice(standing + 1).some(({ prints }) => prints[name] === base[name]);
   }
 
   /** Returns the last write to a cell, ignoring imports that were undone. */

@@ -1,5 +1,5 @@
 import type { Json, JsonObject } from "@concordat/json";
-import type { ChangeId, Entry, Place, Schema, Uuid } from "@concordat/replica";
+import type { ChangeId, Entry, Place, Schema, ServerUuid, Uuid } from "@concordat/replica";
 import { allPlaces, isCounter, type Places, placeOf } from "./places.js";
 import { isEqual, shortHashOf } from "./print.js";
 
@@ -34,7 +34,8 @@ interface Count extends OfChange {
   readonly by: number;
   /** The change that created the entry. */
   readonly life: string;
-  isBack?: true;
+  /** Set once an undo or a revert has subtracted the increment. */
+  isBack?: true | undefined;
 }
 
 /** A node-local record that is stored for each entry written by an import. */
@@ -58,6 +59,8 @@ export interface EntryNote {
   lines?: Record<string, ImportedLine> | undefined;
   /** Hashes of the file paths from which this entry was imported without a key column. */
   files?: string[];
+  /** The changes of imports that the history has reverted. The rest of such an import may still be in effect. */
+  reverted?: readonly string[] | undefined;
   /** Set if the entry was deleted because the import that created it was undone. */
   isTakenBack?: true | undefined;
   /** Set if a user had deleted the entry before an import restored it. */
@@ -74,6 +77,14 @@ export const blankNote = (): EntryNote => ({ makers: {}, places: {}, counted: []
 export const hashOfAttribute = (name: string): string => shortHashOf(name).slice(-3);
 
 export const nameOfChange = (change: ChangeId | undefined): string => (change ? `${change.ts} ${change.server}` : "");
+
+export const changeNamed = (name: string): ChangeId => {
+  const [micros, server] = name.split(" ");
+  return { ts: Number(micros), server: server as ServerUuid };
+};
+
+export const isReverted = ({ reverted }: EntryNote, change: string | undefined): boolean =>
+  change !== undefined && reverted?.includes(change) === true;
 
 /** The current state of an entry, including hidden values, and the change that wrote each value. */
 export class EntryLife {
@@ -135,15 +146,18 @@ export const noteDifference = (
  */
 export const standingAt = (
   life: EntryLife,
-  { makers, places }: EntryNote,
+  note: EntryNote,
   place: string,
   isUndone: (run: string) => boolean,
 ): Before => {
+  const { makers, places } = note;
   let now: Before = { value: life.here.get(place), change: life.changeAt(place) };
   for (;;) {
     const maker = makers[now.change];
     const before = places[place]?.[now.change] ?? (maker === undefined ? undefined : { run: maker, change: "" });
-    if (before === undefined || (before.run !== undefined && !isUndone(before.run))) return now;
+    // An entry that survives the revert of its creation keeps its initial values.
+    const isGone = maker === undefined && isReverted(note, now.change);
+    if (before === undefined || (before.run !== undefined && !isUndone(before.run) && !isGone)) return now;
     now = before;
   }
 };

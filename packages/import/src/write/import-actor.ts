@@ -12,9 +12,11 @@ export const importActor = (id: Uuid, file?: string): string => {
   return `import ${id} ${name.slice(0, FILE_CHARACTERS_MAX).join("")}`.trim();
 };
 
-/**
- * Returns the actor under which an import's undo is recorded. This actor has the same prefix as the import's actor, so
- * a revert by actor covers both the import and the undo. Otherwise, the revert would subtract increments that the undo
- * has already subtracted.
- */
+/** Returns the actor of the revert that undoes an import. */
 export const undoActor = (id: Uuid): string => `${importActor(id)} (undo)`;
+
+/**
+ * Returns the actor of the ordinary writes that undo an import from its notes. It lacks the import's prefix, because a
+ * revert of the import by its actor would otherwise select those writes, and so apply the import again.
+ */
+export const notesUndoActor = (id: Uuid): string => `undo of ${importActor(id)}`;

@@ -1,8 +1,9 @@
 import type { Replica, Uuid } from "@concordat/replica";
+import { STEP_ENTRIES } from "./each-note.js";
 import { nameOfChange } from "./entry-life.js";
 import { isOfList, withNotes } from "./import-notes.js";
 import type { ImportRow } from "./import-request.js";
-import { listImports, STEP_ENTRIES } from "./import-runs.js";
+import { listImports } from "./import-runs.js";
 import type { RowKey } from "./row-key.js";
 import { SeenUuids } from "./seen-uuids.js";
 

@@ -2,6 +2,7 @@ import { mapMembers, Problem } from "@concordat/json";
 import type { Entry, Uuid } from "@concordat/replica";
 import { rowHashesOf } from "./cells.js";
 import { derivedUuid } from "./derived-uuid.js";
+import type { FirstImport } from "./first-import.js";
 import { type ImportNotes, isOfList } from "./import-notes.js";
 import type { ImportRow } from "./import-request.js";
 import { WITHIN } from "./places.js";
@@ -29,19 +30,24 @@ export class RowUuid {
     this.first = found?.[0]?.uuid ?? key.uuidOf(row);
   }
 
-  /** Prefetches the data that `uuid()` will probably read for each row. */
-  static load(notes: ImportNotes, all: readonly RowUuid[]): Promise<void> {
+  /**
+   * Prefetches the data that `uuid()` will probably read for each row.
+   *
+   * @param first if given, it may know without a lookup that the rows are new
+   */
+  static load(notes: ImportNotes, all: readonly RowUuid[], first?: FirstImport): Promise<void> {
     const uuids: Uuid[] = [];
     const names: Uuid[] = [];
     for (const one of all) {
-      const { first, found, name, row } = one;
-      uuids.push(first);
-      names.push(first, name);
+      const { found, name, row } = one;
+      uuids.push(one.first);
+      names.push(one.first);
+      if (name !== one.first) names.push(name);
       if (found === undefined || (one.#hasKey && found.length > 0)) continue;
       uuids.push(row.uuid, ...(row.former ?? []));
       names.push(row.uuid, one.key.kindlessNameOf(row));
     }
-    return notes.load(uuids, names);
+    return first?.claim(names) ? notes.loadUnused(uuids, names) : notes.load(uuids, names);
   }
 
   /** Returns the UUID of the row's entry. Throws an `invalid_body` problem if several entries have the row's key. */

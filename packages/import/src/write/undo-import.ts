@@ -1,12 +1,11 @@
-import type { Json } from "@concordat/json";
-import { actingAs, type Replica, type Uuid } from "@concordat/replica";
-import { blankNote, type EntryLife, type EntryNote, hashOfAttribute, nameOfChange, standingAt } from "./entry-life.js";
-import { EntryRules } from "./entry-rules.js";
-import { importActor, undoActor } from "./import-actor.js";
+import { actingAs, type Replica, type RevertOutcome, type Uuid } from "@concordat/replica";
+import { recordedWriteAt } from "@concordat/replica/internal";
+import { forEachNote } from "./each-note.js";
+import type { EntryNote } from "./entry-life.js";
+import { followReverts } from "./follow-reverts.js";
+import { importActor, notesUndoActor, undoActor } from "./import-actor.js";
 import { type ImportNotes, withNotes } from "./import-notes.js";
-import { forEachNote, STEP_ENTRIES } from "./import-runs.js";
-import { changesOf, isCounter, placeOf } from "./places.js";
-import { isEqual } from "./print.js";
+import { undoFromNotes } from "./undo-from-notes.js";
 
 /** The result of undoing an import. */
 export interface UndoAnswer {
@@ -25,184 +24,71 @@ export interface UndoAnswer {
 
 const EXAMPLES_MAX = 10;
 
-type IsUndone = (run: string) => boolean;
-
 /**
  * Undoes an import. Restores every attribute, set element and map key that the import wrote to its previous value,
  * unless it has been modified since. An entry that the import created is deleted, unless others have written to it or
  * refer to it. It is safe to rerun after an interruption.
+ *
+ * The undo is a revert of whatever the history has recorded, so that no node can revert those transactions again. The
+ * import's notes undo only the rest.
  */
 export const undoImport = async (replica: Replica, id: Uuid): Promise<UndoAnswer> => {
-  const answer = (await finishRevert(replica, id)) ?? (await undoFromNotes(actingAs(replica, undoActor(id)), id));
-  await withNotes(replica, async (notes) => {
-    await notes.forgetKeyOf(id);
-    notes.noteRun({ id, undoneAt: notes.now });
+  await followReverts(replica);
+  const { recorded, unrecorded, hasOtherUndone } = await withNotes(replica, async (notes) => {
+    notes.noteUndoing(id);
+    const hasOtherUndone = [...notes.runs.keys()].some((run) => run !== id && notes.isUndone(run));
+    return { ...(await splitByHistory(notes, id)), hasOtherUndone };
   });
-  return answer;
-};
-
-/**
- * Reverts the import's remaining transactions if any of its transactions has already been reverted. The import notes do
- * not record reverts, so an undo based on the notes would subtract the import's increments a second time.
- */
-const finishRevert = async (replica: Replica, id: Uuid): Promise<UndoAnswer | undefined> => {
-  if (!(await hasRevertedTransaction(replica, id))) return undefined;
-  const outcome = await actingAs(replica, undoActor(id)).revert({ by: importActor(id) }, { entriesMax: EXAMPLES_MAX });
-  return {
-    removed: outcome.deleted,
-    restored: outcome.changed + outcome.returned,
-    left: outcome.skipped,
-    examples: outcome.skippedEntries.map(({ uuid }) => uuid),
-  };
-};
-
-const hasRevertedTransaction = async (replica: Replica, id: Uuid): Promise<boolean> => {
-  if (replica.status().history === undefined) return false;
-  let after: string | undefined;
-  do {
-    const page = await replica.history({ by: importActor(id), entriesMax: 0, after });
-    if (page.transactions.some(({ isReverted, revert }) => isReverted && revert === undefined)) return true;
-    after = page.next;
-  } while (after !== undefined);
-  return false;
-};
-
-const undoFromNotes = async (replica: Replica, id: Uuid): Promise<UndoAnswer> => {
-  const { written, undo } = await withNotes(replica, async (notes) => {
-    const written = await notes.writtenBy(id);
-    return { written, undo: new Undo((run) => run === id || notes.isUndone(run), written) };
+  const outcome = recorded.size > 0 ? await revertImport(replica, id) : NOTHING_REVERTED;
+  const skipped = new Set(outcome.skippedEntries.map(({ uuid }) => uuid));
+  // The unrecorded part of the import may be what blocked the revert of an entry.
+  const rest = new Set(unrecorded.size > 0 ? [...unrecorded, ...skipped] : []);
+  // A revert uncovers the previous values, which may come from an import that was undone while this one hid them.
+  await forEachNote(replica, hasOtherUndone ? recorded : [], (notes, uuid, note) => {
+    if (!note.isTakenBack && importsIn(note).some((run) => run !== id && notes.isUndone(run))) rest.add(uuid);
   });
-  const referrers = await referrersOf(replica, [...written]);
-  for (let known = -1; known < undo.meant.size; ) {
-    known = undo.meant.size;
-    await forEachNote(replica, referrers, (...entry) => undo.findMeant(...entry));
-  }
-  const { removed, restored, left } = undo;
-  const leave = (uuid: Uuid): void => {
-    for (const done of [removed, restored]) done.delete(uuid);
-    left.add(uuid);
-  };
-  await forEachNote(replica, written, (...entry) => undo.revert(...entry), leave);
+  const noted = await undoFromNotes(actingAs(replica, notesUndoActor(id)), id, rest);
+  await withNotes(replica, (notes) => notes.noteUndone(id));
+
+  // An entry that both steps have written counts once.
+  const isReverted = (uuid: Uuid): boolean => recorded.has(uuid) && !skipped.has(uuid);
+  const repeated = [...noted.removed, ...noted.restored].filter(isReverted).length;
+  const left = [...new Set([...skipped, ...[...noted.left].filter((uuid) => !isReverted(uuid))])].filter(
+    (uuid) => !noted.removed.has(uuid),
+  );
   return {
-    removed: removed.size,
-    restored: restored.size,
-    left: left.size,
-    examples: [...left].slice(0, EXAMPLES_MAX),
+    removed: outcome.deleted + noted.removed.size,
+    restored: Math.max(0, outcome.changed + outcome.returned - repeated) + noted.restored.size,
+    left: left.length,
+    examples: left.slice(0, EXAMPLES_MAX),
   };
 };
 
-/** Finds the entries that refer to any of `uuids` through a reference attribute of any kind. */
-const referrersOf = async (replica: Replica, uuids: readonly Uuid[]): Promise<ReadonlySet<Uuid>> => {
-  const rules = new EntryRules(replica);
-  const referrers = new Set<Uuid>();
-  for (const [schema, kind] of rules.all())
-    for (const name of Object.keys(schema).filter((one) => schema[one]?.reference))
-      for (let at = 0; at < uuids.length; at += STEP_ENTRIES)
-        for (const { uuid } of await rules.entriesWith(name, uuids.slice(at, at + STEP_ENTRIES), kind))
-          referrers.add(uuid);
-  return referrers;
+type Reverted = Pick<RevertOutcome, "changed" | "deleted" | "returned" | "skippedEntries">;
+
+const NOTHING_REVERTED: Reverted = { changed: 0, deleted: 0, returned: 0, skippedEntries: [] };
+
+const revertImport = async (replica: Replica, id: Uuid): Promise<Reverted> => {
+  // `bytesMax` ends the list of changes, but not the list of skipped entries.
+  const options = { entriesMax: Number.POSITIVE_INFINITY, bytesMax: 1, evenIfOff: true };
+  const outcome = await actingAs(replica, undoActor(id)).revert({ by: importActor(id) }, options);
+  await followReverts(replica);
+  return outcome;
 };
 
-class Undo {
-  /** The imported entries that other entries will still refer to after the undo. */
-  readonly meant = new Set<Uuid>();
-  readonly removed = new Set<Uuid>();
-  readonly restored = new Set<Uuid>();
-  readonly left = new Set<Uuid>();
-
-  constructor(
-    private readonly isUndone: IsUndone,
-    private readonly written: ReadonlySet<Uuid>,
-  ) {}
-
-  async findMeant(notes: ImportNotes, from: Uuid, note: EntryNote): Promise<void> {
-    const life = await notes.lifeOf(from);
-    if (life === undefined) return;
-    const isUndone = this.#stays(from, life, note) ? this.#undoneIn(life, note) : this.isUndone;
-    for (const [place, json] of life.here) {
-      const refers = json !== from && life.schema[placeOf(life.schema, place).name]?.reference;
-      if (refers && this.written.has(json as Uuid) && standingAt(life, note, place, isUndone).value === json)
-        this.meant.add(json as Uuid);
-    }
+/** Returns the entries for which the history has a record of the import, and those for which a record is missing. */
+const splitByHistory = async (notes: ImportNotes, id: Uuid): Promise<Record<"recorded" | "unrecorded", Set<Uuid>>> => {
+  const [recorded, unrecorded] = [new Set<Uuid>(), new Set<Uuid>()];
+  for await (const { micros, uuids } of notes.transactionsOf(id)) {
+    const covered = new Set((await recordedWriteAt(notes.transaction, micros, importActor(id)))?.entries());
+    for (const uuid of uuids()) (covered.has(uuid) ? recorded : unrecorded).add(uuid);
   }
+  return { recorded, unrecorded };
+};
 
-  async revert(notes: ImportNotes, uuid: Uuid, note: EntryNote): Promise<void> {
-    const { transaction } = notes;
-    const life = await notes.lifeOf(uuid);
-    if (life === undefined && !note.isTakenBack) this.left.add(uuid);
-    if (life === undefined) return;
-    if (!this.#stays(uuid, life, note)) {
-      await transaction.delete(uuid);
-      // If a user had deleted the entry before the import restored it, later imports must still treat the entry as
-      // deleted.
-      Object.assign(note, blankNote(), note.wasDeleted ? { listed: note.listed } : { isTakenBack: true });
-      this.removed.add(uuid);
-      return;
-    }
-    const maker = note.makers[life.created];
-    const writes = new Map<string, Json | undefined>();
-    // The import may have created the entry even if it is not `maker`, because another node may have created the same
-    // entry earlier.
-    let isLeft = Object.values(note.makers).some(this.isUndone);
-    for (const [place, changes] of Object.entries(note.places)) {
-      const { value, change } = standingAt(life, note, place, this.#undoneIn(life, note));
-      isLeft ||= change === life.changeAt(place) && !(change in changes);
-      if (isEqual(value, life.here.get(place))) continue;
-      writes.set(place, value);
-      changes[nameOfChange(transaction.changeId)] = { value, change };
-    }
-    for (const one of this.#owed(life, note)) {
-      if (one.run === maker) continue;
-      writes.set(one.name, Number(writes.get(one.name) ?? 0) - one.by);
-      one.isBack = true;
-    }
-    if (isLeft) this.left.add(uuid);
-    if (writes.size === 0) return;
-    await transaction.modify(uuid, changesOf(life.schema, writes));
-    this.restored.add(uuid);
-  }
-
-  /**
-   * Returns a predicate that matches undone imports, except the import that created the entry. That import is excluded
-   * because an entry that survives the undo keeps its initial values.
-   */
-  #undoneIn({ created }: EntryLife, { makers }: EntryNote): IsUndone {
-    return (run) => this.isUndone(run) && run !== makers[created];
-  }
-
-  /** Returns the counter increments of undone imports, except those that a later import has already corrected. */
-  #owed({ created }: EntryLife, { counted, listed, makers }: EntryNote): EntryNote["counted"] {
-    const open = counted.filter((one) => one.life === created && !one.isBack);
-    const ofLists = open.filter(({ run }) => run !== makers[created] && listed.some((one) => one.run === run));
-    const corrected = ofLists.filter(({ name }, at) =>
-      ofLists.slice(at).some((later) => later.name === name && !this.isUndone(later.run)),
-    );
-    return open.filter((one) => this.isUndone(one.run) && !corrected.includes(one));
-  }
-
-  /** Returns whether any of the entry's initial attributes has since been removed. */
-  #hasLostAttribute(life: EntryLife, note: EntryNote): boolean {
-    if (!note.made) return false;
-    const isUndone = this.#undoneIn(life, note);
-    const standing = [...life.here.keys(), ...Object.keys(note.places)]
-      .filter((place) => standingAt(life, note, place, isUndone).value !== undefined)
-      .map((place) => placeOf(life.schema, place).name);
-    const counters = Object.keys(life.schema).filter((name) => isCounter(life.schema, name));
-    const present = new Set([...standing, ...counters].map(hashOfAttribute));
-    return note.made.split(" ").some((hash) => !present.has(hash));
-  }
-
-  #stays(uuid: Uuid, life: EntryLife, note: EntryNote): boolean {
-    const { here, created, hasUnread } = life;
-    const maker = note.makers[created];
-    if (!this.written.has(uuid) || maker === undefined || !this.isUndone(maker) || hasUnread || this.meant.has(uuid))
-      return true;
-    if (this.#hasLostAttribute(life, note)) return true;
-    const owed = this.#owed(life, note);
-    const isOthers = (place: string): boolean =>
-      isCounter(life.schema, place)
-        ? Number(here.get(place) ?? 0) !== owed.reduce((sum, { name, by }) => (name === place ? sum + by : sum), 0)
-        : standingAt(life, note, place, this.isUndone).value !== undefined;
-    return [...Object.keys(note.places), ...here.keys(), ...owed.map(({ name }) => name)].some(isOthers);
-  }
-}
+/** Returns the imports that have written an entry. */
+const importsIn = ({ counted, makers, places }: EntryNote): string[] => [
+  ...Object.values(makers),
+  ...counted.map(({ run }) => run),
+  ...Object.values(places).flatMap((changes) => Object.values(changes).flatMap(({ run }) => run ?? [])),
+];

@@ -250,6 +250,13 @@ export interface RevertOptions {
   readonly onProgress?: ((progress: { readonly done: number; readonly total: number }) => void) | undefined;
   /** Stops the revert after the current step. Run the same revert again to finish it. */
   readonly signal?: AbortSignal | undefined;
+  /**
+   * Reverts the records that remain after the history was turned off. The revert itself is still recorded, so that the
+   * transactions cannot be reverted again.
+   *
+   * @internal
+   */
+  readonly evenIfOff?: boolean | undefined;
 }
 
 /** The result of a revert. In a dry run, it describes the changes that the revert would make. */

@@ -39,6 +39,7 @@ export const entriesIn = ({ summary: { created, changed, deleted } }: RecordedTr
  * Describes an actor such as `import ID prices.csv` as "import of prices.csv". Returns `undefined` for other actors.
  */
 export const importIn = (actor: string): string | undefined => {
+  if (/^undo of import [0-9a-f-]{36}$/.test(actor)) return "undo of an import";
   const [, file] = /^import [0-9a-f-]{36} (.+)$/.exec(actor) ?? [];
   if (file === undefined) return undefined;
   return file === "(undo)" ? "undo of an import" : `import of ${fileName(file)}`;

@@ -50,6 +50,7 @@ export const revert = async (
     bytesMax: true,
     onProgress: true,
     signal: true,
+    evenIfOff: true,
   });
   const filter = parseFilter(given);
   const entriesMax = parseEntriesMax(options.entriesMax, ENTRIES_MAX);
@@ -60,7 +61,7 @@ export const revert = async (
       "A revert needs at least one condition: transactions, by, site, since or until.",
     );
   const select = async (database: Database): Promise<Revert> => {
-    expectHistory(database);
+    if (!options.evenIfOff) expectHistory(database);
     const { clock, live } = context.writing;
     const expiredMicros = clock.wallMicros() - live().changelogMaxAgeMs * 1_000;
     return withHistoryLog(database, async (log) => {
@@ -122,7 +123,7 @@ class Revert {
     private readonly budget: ValueBudget,
   ) {}
 
-  async run(runStep: RunStep, { dryRun, onProgress, signal }: RevertOptions): Promise<RevertOutcome> {
+  async run(runStep: RunStep, { dryRun, evenIfOff, onProgress, signal }: RevertOptions): Promise<RevertOutcome> {
     const { entries, gap, hasNewTurns, matched, suggestion } = this.selection;
     let stepEntries: number = REPLICA_LIMITS.recordEntriesMax;
     let done = 0;
@@ -131,7 +132,10 @@ class Revert {
       for (let start = 0; start === 0 || start < pending.length; start += stepEntries) {
         signal?.throwIfAborted();
         const uuids = pending.slice(start, start + stepEntries);
-        const obstacles = await runStep((transaction) => this.#step(transaction, uuids));
+        const obstacles = await runStep(async (transaction) => {
+          if (!evenIfOff) expectHistory(transaction.database);
+          return this.#step(transaction, uuids);
+        });
         blocked.push(...obstacles);
         done += uuids.length - obstacles.length;
         onProgress?.({ done, total: entries.length });
@@ -162,7 +166,6 @@ class Revert {
   async #step(transaction: EntryTransaction, uuids: readonly Uuid[]): Promise<readonly SkippedEntry[]> {
     const { changeId, database } = transaction;
     const { hasNewTurns, marks } = this.selection;
-    expectHistory(database);
     const { skipped, blocked, origins } = await revertEntries(transaction, uuids, this.selection);
     for (const entry of skipped) this.#skip(entry);
     const isFirst = this.#id === undefined;

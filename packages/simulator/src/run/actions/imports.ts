@@ -22,6 +22,7 @@ import { SeededRandom } from "../../seeded-random.js";
 import { defaultWorkload, isNothingToDo, WORKLOAD_UUIDS } from "../../workload.js";
 import { workloadEntriesOf } from "../members.js";
 import type { World } from "../world.js";
+import { excuseImport } from "./reverts.js";
 
 /** The state of the simulated import files in one run. */
 interface Files {
@@ -114,6 +115,7 @@ export const undoRandomImport = (world: World, node: SimulatedNode, { seed }: Ac
       files.restored.add(uuid);
       return before === undefined || name === "hits" || isImported(valueAt(place, before));
     });
+    for (const uuid of await excuseImport(world, node, replica, id)) files.restored.add(uuid);
     await undoImport(undoing, id);
     world.count("import-taken-back");
   });

@@ -99,6 +99,14 @@ export const revert = (world: World, node: SimulatedNode, { seed, target }: Acti
     if (outcome.revert) world.count(chosen.revert ? "revert-reverted" : "workload-reverted");
   });
 
+/** Records what the undo of an import may write as a revert, and returns the entries. */
+export const excuseImport = async (world: World, node: SimulatedNode, replica: Replica, id: Uuid): Promise<Uuid[]> => {
+  if (!world.plan.history) return [];
+  const { transactions } = await replica.history({ by: `import ${id}`, entriesMax: 1_000 });
+  for (const transaction of transactions) excuseEntries(world, node, transaction);
+  return transactions.flatMap(({ entries }) => entries.map(({ uuid }) => uuid));
+};
+
 /** Records what a revert of the transaction may write, because the models cannot predict the resulting values. */
 const excuseEntries = (world: World, { schema }: SimulatedNode, { entries }: RecordedTransaction): void => {
   const { rewrites } = world.history;
