@@ -78,3 +78,13 @@ test("an edit that cannot be saved stays in the form until it is reset", async (
   form.draft().reset();
   expect(form.draft()).toMatchObject({ isDirty: false, values: { place: "here" } });
 });
+
+test("an edit in place of a nested value is saved once it is passed to set", async () => {
+  const { form, stored, type } = await setUp();
+  const notes = form.draft().values.notes as { a: number };
+  notes.a = 2;
+  const saving = type({ notes });
+  notes.a = 3;
+  await saving;
+  expect(await stored()).toMatchObject({ notes: { a: 2 } });
+});

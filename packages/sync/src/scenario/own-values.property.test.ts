@@ -196,6 +196,7 @@ const run = async (side: "replica" | "client", steps: readonly Step[], spoil: (v
   const lives = [
     follow("live", { where: { area: { in: ["north"] } }, orderBy: "price", missing: "last" }),
     follow("live", { include: { "line.dish": true } }),
+    follow("live", { orderBy: ["price"], reverse: true, limit: 1 }),
     follow("liveTotals", { of: "sold", by: ["icon"] }),
   ];
   for (const live of lives) record((await live.next()).value);
@@ -208,7 +209,7 @@ const run = async (side: "replica" | "client", steps: readonly Step[], spoil: (v
     record(client.status());
   }
   // A live query yields only after a change, and may skip the states in between.
-  await dish.create?.({ area: "north", code: "last", icon: Uint8Array.of(9, 9, 9) });
+  await dish.create?.({ area: "north", code: "last", price: 99, icon: Uint8Array.of(9, 9, 9) });
   for (const live of lives) {
     let result: { readonly entries?: unknown } | undefined;
     do result = (await live.next()).value;
