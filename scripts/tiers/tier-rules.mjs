@@ -59,6 +59,7 @@ export const TIER_RULES = [
       "packages/cluster/src/serve/{outbound-only,serve-replica}",
       "packages/http-api/src/routes/query-results",
       "packages/import/src/read/{composite-keys,references}",
+      "packages/import/src/write/import-notes",
       "packages/membership/src/service/{member-capacity,site-rounds,sites,stress}",
       "packages/membership/src/topology",
       "packages/replica/src/constraint/dangling-references",
