@@ -152,6 +152,10 @@ class Undo {
     if (!this.written.has(uuid) || maker === undefined || !this.isUndone(maker) || hasUnread || this.meant.has(uuid))
       return true;
     if (this.#hasLostAttribute(life, note)) return true;
+    // The increments of imports that are still in effect may cancel each other out.
+    const isInEffect = ({ change, life: counted, run }: EntryNote["counted"][number]): boolean =>
+      counted === created && !this.isUndone(run) && !isReverted(note, change);
+    if (note.counted.some(isInEffect)) return true;
     const owed = this.#owed(life, note);
     const isOthers = (place: string): boolean =>
       isCounter(life.schema, place)

@@ -105,6 +105,13 @@ class Model {
     }
   }
 
+  /** A product that a revert has left behind may be deleted by any later undo, because no import in effect needs it. */
+  acceptCleanUp(data: File): void {
+    for (const [sku, { effects, maker }] of this.#products)
+      if (maker?.isInEffect === false && !effects.some(({ by }) => by.isInEffect) && !data[sku])
+        this.#products.delete(sku);
+  }
+
   /** A revert knows only the history, so it cannot see that the notes have undone an import next to this one. */
   isBeyondRevert(one: Import): boolean {
     return [...this.#products.values()].some(({ effects, maker }) => {
@@ -177,6 +184,7 @@ const run = async (isOnAtFirst: boolean, steps: readonly Step[]): Promise<void> 
       await perform(step);
       await here.waitFor(there.token());
       const data = await dataOf(here);
+      if (step.is === "undo") model.acceptCleanUp(data);
       expect(data, JSON.stringify({ step: at, data, expected: model.data })).toEqual(model.data);
     }
     const standing = (await listImports(here)).filter(({ undoneAt }) => undoneAt === undefined);
