@@ -66,7 +66,7 @@ it("after a downgrade, 0.8.0 rejects an import or an undo that needs short notes
   await importing.refusal(edited, ...KEYED);
   expect((await importing.node.run("import", "--undo")).exitCode).not.toBe(0);
   expect(await importing.content()).toEqual(before);
-  await importing.import("sku,name\nC1,Coffee\n", ...KEYED);
+  await importing.import("code,city\nS1,Oslo\n", "--kind", "shop", "--key", "code");
   await importing.undo();
   await switchTo(importing, "new");
   await importing.undo();
