@@ -1,4 +1,3 @@
-import { type DomainUuid, type ServerUuid, UUID_BYTES, type Uuid, writeUuid } from "@concordat/crdt";
 import { malformed } from "./malformed.js";
 import { hasLoneSurrogate } from "./utf8.js";
 
@@ -126,21 +125,6 @@ export class ByteWriter {
     this.raw(bytes);
   }
 
-  uuid(uuid: Uuid | ServerUuid | DomainUuid): void {
-    this.#header(UUID_BYTES, 0, 0, 0xc4, 0xc5);
-    this.#reserve(UUID_BYTES);
-    writeUuid(uuid, this.#bytes, this.#at);
-    this.#at += UUID_BYTES;
-  }
-
-  /** Writes a 64-bit integer as eight big-endian bytes of binary. */
-  binary64(value: bigint): void {
-    this.#header(8, 0, 0, 0xc4, 0xc5);
-    this.#reserve(8);
-    this.#view.setBigUint64(this.#at, value);
-    this.#at += 8;
-  }
-
   /** Copies bytes that are already encoded as MessagePack. */
   raw(bytes: Uint8Array, start = 0, end = bytes.length): void {
     const length = end - start;
@@ -156,13 +140,6 @@ export class ByteWriter {
   /** Writes a part of the current result again. */
   repeat(start: number, end: number): void {
     this.raw(this.#bytes, this.#start + start, this.#start + end);
-  }
-
-  /** Copies already encoded bytes from a Latin-1 string, which has one character per byte. */
-  rawLatin1(text: string): void {
-    this.#reserve(text.length);
-    for (let index = 0; index < text.length; index += 1) this.#bytes[this.#at + index] = text.charCodeAt(index);
-    this.#at += text.length;
   }
 
   #shortAscii(text: string): boolean {
@@ -194,8 +171,8 @@ export class ByteWriter {
       this.#bytes[this.#at++] = count;
     } else if (count < 0x10000) {
       this.#bytes[this.#at++] = code16;
-      this.#bytes[this.#at++] = count >>> 8;
-      this.#bytes[this.#at++] = count;
+      this.#view.setUint16(this.#at, count);
+      this.#at += 2;
     } else {
       this.#bytes[this.#at++] = code16 + 1;
       this.#view.setUint32(this.#at, count);
@@ -212,8 +189,8 @@ export class ByteWriter {
       bytes[this.#at++] = value;
     } else if (value < 0x10000) {
       bytes[this.#at++] = 0xcd;
-      bytes[this.#at++] = value >>> 8;
-      bytes[this.#at++] = value;
+      this.#view.setUint16(this.#at, value);
+      this.#at += 2;
     } else if (value < TWO_TO_THE_32) {
       bytes[this.#at++] = 0xce;
       this.#view.setUint32(this.#at, value);

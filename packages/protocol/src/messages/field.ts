@@ -2,6 +2,7 @@ import { type DomainUuid, type ServerUuid, UUID_BYTES, type Uuid, uuidFromBytes 
 import type { ProtocolLimits } from "../limits.js";
 import type { ByteWriter } from "../messagepack/byte-writer.js";
 import { Malformed, malformed } from "../messagepack/malformed.js";
+import { writeUuidTo } from "../messagepack/write-uuid.js";
 
 /** The protocol limits that apply when a message is decoded. */
 export type MessageLimits = Pick<ProtocolLimits, "attributeNameBytesMax" | "depthMax" | "entryBytesMax" | "serversMax">;
@@ -140,7 +141,7 @@ const UUID_LENGTHS = [UUID_BYTES];
 export const uuid = <U extends Uuid | ServerUuid | DomainUuid>(): Field<U> =>
   scalar(
     (decoded) => uuidFromBytes<U>(exactly(decoded, UUID_LENGTHS), 0),
-    (writer, value) => writer.uuid(value),
+    (writer, value) => writeUuidTo(writer, value),
   );
 
 /** A field that holds an unsigned 64-bit integer as eight big-endian bytes. */
@@ -149,7 +150,11 @@ export const binary64 = scalar(
     const bytes = exactly(decoded, [8]);
     return new DataView(bytes.buffer, bytes.byteOffset).getBigUint64(0);
   },
-  (writer, value) => writer.binary64(value),
+  (writer, value) => {
+    const bytes = new Uint8Array(8);
+    new DataView(bytes.buffer).setBigUint64(0, value);
+    writer.binary(bytes);
+  },
 );
 
 /** Makes a field optional. `undefined` is encoded as nil. */

@@ -4,6 +4,7 @@ import {
   type ChangeId,
   type CounterState,
   type EntryState,
+  elementBytes,
   kindsByName,
   type MapState,
   type RegisterState,
@@ -20,6 +21,7 @@ import { malformed, shapeError } from "../messagepack/malformed.js";
 import { decodeName } from "../messagepack/name-cache.js";
 import { compareUtf8 } from "../messagepack/utf8.js";
 import { WireReader } from "../messagepack/wire-reader.js";
+import { writeUuidTo } from "../messagepack/write-uuid.js";
 import { identityEnd } from "./entry-record.js";
 import { writeRegisterName } from "./recurring-attributes.js";
 
@@ -95,10 +97,10 @@ class EntryEncoder {
   write(writer: ByteWriter, state: EntryState, copied: EncodedAttributes): void {
     const isBareTombstone = state.kind === "tombstone" && namesIn(state.attributes).length === 0;
     writer.array(state.kind === "live" || isBareTombstone ? 4 : 5);
-    writer.uuid(state.uuid);
+    writeUuidTo(writer, state.uuid);
     this.#changeId(writer, state.createdAt);
     if (state.conflictOf === undefined) writer.nil();
-    else writer.uuid(state.conflictOf);
+    else writeUuidTo(writer, state.conflictOf);
     if (state.kind === "tombstone") this.#deletion(writer, state.deletion);
     if (!isBareTombstone) this.#attributes(writer, state.attributes, copied);
   }
@@ -192,7 +194,7 @@ class EntryEncoder {
       writer.array(3);
       this.#changeId(writer, element.changeId);
       writer.boolean(element.present);
-      writer.rawLatin1(key);
+      writer.raw(elementBytes(key));
     }
   }
 
