@@ -67,11 +67,17 @@ export const kindsByName = ({ named }: AttributeState): readonly (MergeKind | Na
  */
 export const visibleKind = (state: AttributeState): MergeKind | NamedKind | undefined => {
   if (isRegisterAlone(state)) return "register";
+  if (kindsOf(state) === 1) {
+    if (state.counter?.totals.size) return "counter";
+    if (state.set?.elements.size) return "set";
+    if (state.map?.keys.size) return "map";
+  }
   let kind: MergeKind | NamedKind | undefined;
   let newest: ChangeId | undefined;
-  for (const candidate of kindsByName(state)) {
+  for (const candidate of state.named ? [...MERGE_KINDS, ...state.named.keys()] : MERGE_KINDS) {
     const change = newestOfKind(state, candidate);
-    if (change === undefined || (newest !== undefined && compareChangeIds(change, newest) <= 0)) continue;
+    const order = change && (newest ? compareChangeIds(change, newest) : 1);
+    if (order === undefined || order < 0 || (order === 0 && candidate > (kind as string))) continue;
     kind = candidate;
     newest = change;
   }

@@ -25,7 +25,11 @@ import { isAlone, isLeft, PARTED_TYPES, statesOf, takesValue, visibleState, visi
 export const visibleValue = (attribute: AttributeState, kind: DeclaredMerge): Value | undefined => {
   const { register, set, map, counter, named } = attribute;
   if (!(kind || set || map || counter || named)) return register?.value && readValue(register.value);
-  const state = visibleState(attribute, kind);
+  return valueOfOneType(visibleState(attribute, kind), kind);
+};
+
+/** Returns the value of a result of `visibleState`. */
+const valueOfOneType = (state: AttributeState, kind: DeclaredMerge): Value | undefined => {
   switch (visibleKind(state)) {
     case "register":
       return state.register?.value && readValue(state.register.value);
@@ -78,11 +82,12 @@ export const partedFor = (
  */
 export const stateFor = (state: AttributeState, rules: AttributeSchema): AttributeState | undefined => {
   const merge = isDefinedKind(rules.merge) ? undefined : rules.merge;
-  for (const one of [state, partedFor(state, rules)?.seen]) {
-    const value = one && visibleValue(one, merge);
-    if (one && value !== undefined && fitsType(value, rules)) return visibleState(one, merge);
-  }
-  return undefined;
+  const fitting = (one: AttributeState | undefined): AttributeState | undefined => {
+    const visible = one && visibleState(one, merge);
+    const value = visible && valueOfOneType(visible, merge);
+    return value !== undefined && fitsType(value, rules) ? visible : undefined;
+  };
+  return fitting(state) ?? fitting(partedFor(state, rules)?.seen);
 };
 
 /** Returns the kind of an entry with these attributes, or `undefined` if that kind is not declared. */
@@ -125,7 +130,7 @@ export const mergeInKind = (
   if (state === undefined || (state.register === undefined && isAlone(state, undefined))) return undefined;
   const rules = kindNamed(ofKinds.entryKinds, named)?.byStored.get(name)?.rules;
   if (rules?.merge === "counter" && !(state.counter && state.register)) return undefined;
-  if (shownNamed(visibleState(state, undefined))) return undefined;
+  if (state.named && shownNamed(visibleState(state, undefined))) return undefined;
   if (rules?.merge === "set" || rules?.merge === "map") {
     const value = visibleValue(state, rules.merge);
     return value !== undefined && fitsType(value, rules) ? rules.merge : undefined;
