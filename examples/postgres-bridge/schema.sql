@@ -1,4 +1,4 @@
--- PostgreSQL owns products and deliveries. Each row has the UUID of its entry.
+-- PostgreSQL owns products and deliveries. Each row has a permanent UUID, which is also the UUID of its entry.
 create table products (
   sku text primary key,
   title text not null,
@@ -7,22 +7,11 @@ create table products (
 );
 
 create table deliveries (
-  id bigint generated always as identity primary key,
+  uuid uuid primary key default gen_random_uuid(),
   shop text not null,
   sku text not null,
-  quantity integer not null,
-  uuid uuid not null unique default gen_random_uuid()
+  quantity integer not null
 );
-
--- A row that moves to another shop becomes a new entry. Otherwise, a restored node could create the same UUID in a
--- second area, and both shops would keep the delivery.
-create function renew_uuid() returns trigger language plpgsql as $$
-begin
-  new.uuid := gen_random_uuid();
-  return new;
-end $$;
-
-create trigger moved before update on deliveries for each row when (old.shop <> new.shop) execute function renew_uuid();
 
 -- The entries that the shops should have. The bridge writes only these attributes.
 create view published as

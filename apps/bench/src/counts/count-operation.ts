@@ -27,14 +27,13 @@ export const countOperation = async (operation: Operation, session: Session): Pr
   const add = (name: keyof typeof totals, amount: number): void => {
     totals[name] += amount;
   };
-  const nodes = new Nodes((directory) => ({
-    ...ports,
-    storage: countedStorage(
+  const nodes = new Nodes(ports, (directory) =>
+    countedStorage(
       lmdbStorage(directory),
       (rows) => add("rows read", rows),
       (rows) => add("rows written", rows),
     ),
-  }));
+  );
   const { items, prepare, run } = await operation(nodes);
   await prepare?.();
   await nodes.restart();

@@ -1,10 +1,12 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { type Channel, channelPair } from "@concordat/protocol";
 import {
+  type Clock,
   type KindReplica,
   type Kinds,
   openReplica,
   type PartnerOptions,
+  type Random,
   type Replica,
   type ReplicaOptions,
 } from "@concordat/replica";
@@ -20,14 +22,16 @@ export interface Node<Db = Replica> {
 export class Nodes {
   readonly #opened = new Map<Node, () => Promise<Replica>>();
 
-  /** @param optionsFor Returns the storage and the ports of a node. */
+  /** @param ports The clock and the randomness of all nodes and clients. */
   constructor(
-    private readonly optionsFor: (directory: string) => Pick<ReplicaOptions, "storage" | "clock" | "random">,
+    readonly ports: { readonly clock: Clock; readonly random: Random },
+    private readonly storageIn: (directory: string) => ReplicaOptions["storage"],
   ) {}
 
   async open<K extends Kinds>(kinds: K, options?: Pick<ReplicaOptions, "area">): Promise<Node<KindReplica<K>>> {
     const directory = temporaryDirectory("counts");
-    const open = () => openReplica({ ...this.optionsFor(directory), ...options, kinds }) as Promise<KindReplica<K>>;
+    const open = () =>
+      openReplica({ ...this.ports, storage: this.storageIn(directory), ...options, kinds }) as Promise<KindReplica<K>>;
     const node = { origin: `repl://node-${this.#opened.size}`, db: await open() };
     this.#opened.set(node, open);
     return node;

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { importFile } from "@concordat/import/file";
 import { defineKinds, type KindReplica, type Uuid } from "@concordat/replica";
 import { sampleAttributes, sampleUuid } from "../sample/sample-entries.js";
+import { createProduct, fillShop, openTill, readPage, SHOP_KINDS, type Shop, SITE } from "../sample/sample-shop.js";
 import { CHAIN_KINDS, orderMaker } from "../sqlite/chain.js";
 import { ORDER_KINDS, orderAt, spread } from "../sqlite/orders.js";
 import { temporaryDirectory } from "../subject/temporary-directory.js";
@@ -75,7 +76,7 @@ const createWithManyKinds: Operation = async (nodes) => {
   return { items: CALLS, run: () => repeat(CALLS, create) };
 };
 
-const SHOP_KINDS = defineKinds({
+const SALE_KINDS = defineKinds({
   product: { area: { type: "string" }, title: { type: "string", required: true } },
   stock: { area: { type: "string" }, product: { reference: "product" }, units: { merge: "counter" } },
   order: {
@@ -93,8 +94,8 @@ const SHOP_KINDS = defineKinds({
 
 /** A sale is one transaction that creates an order with two lines, and decrements the stock of both products. */
 const saleAtSite: Operation = async (nodes) => {
-  const hub = await nodes.open(SHOP_KINDS, { area: "area" });
-  const shop = await nodes.open(SHOP_KINDS, { area: "area" });
+  const hub = await nodes.open(SALE_KINDS, { area: "area" });
+  const shop = await nodes.open(SALE_KINDS, { area: "area" });
   const goods: { readonly product: Uuid; readonly stock: Uuid }[] = [];
   await hub.db.setHistory({ enabled: true });
   await hub.db.transact(({ kinds }) =>
@@ -123,12 +124,13 @@ const pull: Operation = async (nodes) => {
   const { node, modifyBatch } = await openOrders(nodes);
   const consumer = await nodes.open(ORDER_KINDS);
   await refresh(consumer, node);
-  const run = async (): Promise<void> => {
-    const outcome = await consumer.db.pullFrom(openChannel(consumer, node));
-    if (!("entries" in outcome) || outcome.entries !== BATCH)
-      throw new Error(`The pull did not complete: ${JSON.stringify(outcome)}`);
-  };
-  return { items: BATCH, prepare: modifyBatch, run };
+  return { items: BATCH, prepare: modifyBatch, run: () => pullAll(consumer, node, BATCH) };
+};
+
+const pullAll = async (consumer: Node, supplier: Node, entries: number): Promise<void> => {
+  const outcome = await consumer.db.pullFrom(openChannel(consumer, supplier));
+  if (!("entries" in outcome) || outcome.entries !== entries)
+    throw new Error(`The pull did not complete: ${JSON.stringify(outcome)}`);
 };
 
 const refreshOrders: Operation = async (nodes) => {
@@ -174,6 +176,50 @@ const reading =
     return { items: CALLS, run: () => repeat(CALLS, (at) => read(node.db.kinds.order, spread(targets, at))) };
   };
 
+/** Opens a hub with the products of `bench --only W21`. */
+const openShop = async (nodes: Nodes): Promise<Node<Shop>> => {
+  const hub = await nodes.open(SHOP_KINDS, { area: "area" });
+  await fillShop(hub.db, BATCH);
+  return hub;
+};
+
+/** Repeats a call on a shop. */
+const inShop =
+  (call: (shop: Shop, at: number) => Promise<unknown>): Operation =>
+  async (nodes) => {
+    const hub = await openShop(nodes);
+    return { items: CALLS, run: () => repeat(CALLS, (at) => call(hub.db, at)) };
+  };
+
+const pullIncrements: Operation = async (nodes) => {
+  const hub = await openShop(nodes);
+  const consumer = await nodes.open(SHOP_KINDS, { area: "area" });
+  await refresh(consumer, hub);
+  const prepare = (): Promise<unknown> =>
+    hub.db.transact(({ kinds }) =>
+      repeat(BATCH, (at) => kinds.product.modify(sampleUuid(at), { stock: { increment: -1 } })),
+    );
+  return { items: BATCH, prepare, run: () => pullAll(consumer, hub, BATCH) };
+};
+
+/** Each sale starts on a client, which sends it to a site. The hub then pulls all of them. */
+const wholeSale: Operation = async (nodes) => {
+  const hub = await openShop(nodes);
+  const site = await nodes.open(SHOP_KINDS, { area: "area" });
+  await hub.db.setHistory({ enabled: true });
+  hub.db.addPartner({ ...partnerOptions(hub, site), site: SITE });
+  await refresh(site, hub);
+  hub.db.setPartners([]);
+  const run = async (): Promise<void> => {
+    const till = await openTill(site.db, nodes.ports);
+    await repeat(CALLS, till.sell);
+    await till.close();
+    hub.db.addPartner({ ...partnerOptions(hub, site), site: SITE });
+    await hub.db.waitFor(site.db.token());
+  };
+  return { items: CALLS, run };
+};
+
 /** The everyday operations, by name. A pull and a refresh include the work of both nodes. */
 export const OPERATIONS: Readonly<Record<string, Operation>> = {
   create: async (nodes) => ({ items: BATCH, run: (await openOrders(nodes)).createBatch }),
@@ -191,4 +237,9 @@ export const OPERATIONS: Readonly<Record<string, Operation>> = {
     orders.query({ where: { shop, status: "paid" }, orderBy: "placedAt", reverse: true, limit: 20 }),
   ),
   sum: reading((orders) => orders.sum("cents", { by: "shop" })),
+  "product-create": inShop((shop, at) => createProduct(shop, BATCH + at)),
+  "product-get": inShop(({ kinds }, at) => kinds.product.get(sampleUuid(at))),
+  "product-page": inShop(readPage),
+  increments: pullIncrements,
+  "whole-sale": wholeSale,
 };

@@ -3,6 +3,7 @@ export { address, declareKinds, digest, empty, open, setPartners } from "./node.
 export { readHistories, turnHistoryOn, writeEntries } from "./node-history.js";
 export { readFirstOfKind, readOneByOne } from "./node-reads.js";
 export { pull, purgeDeletion, refresh, refreshCounted, refreshWatched } from "./node-replication.js";
+export { addProduct, addProducts, getProducts, openShop, readPages, sell } from "./node-shop.js";
 export {
   addServers,
   commitOneByOne,

@@ -52,8 +52,13 @@ export const writeInTransactions = (transactions: number, size: number): Promise
 export const writeTogether = (writers: number, count: number): Promise<number> =>
   timeOf(() => Promise.all(Array.from({ length: writers }, () => writeOneByOne(count / writers))));
 
-/** Writes one entry, and returns its UUID and the start time on the monotonic clock that all processes share. */
-export const writeOne = async (): Promise<{ readonly uuid: string; readonly atMs: number }> => {
+/** A written entry, and the start time of its write on the monotonic clock that all processes share. */
+export interface Written {
+  readonly uuid: string;
+  readonly atMs: number;
+}
+
+export const writeOne = async (): Promise<Written> => {
   const atMs = machineMs();
   return { uuid: await opened().replica.create({ at: Date.now() }), atMs };
 };
@@ -78,4 +83,4 @@ export const arrivalOf = async (uuid: string): Promise<number> => {
   return arrivals.get(uuid) as number;
 };
 
-const machineMs = (): number => Number(process.hrtime.bigint()) / 1e6;
+export const machineMs = (): number => Number(process.hrtime.bigint()) / 1e6;

@@ -2,7 +2,7 @@ import { randomBytes } from "node:crypto";
 import { createIdentity } from "@concordat/identity";
 import { DEFAULT_LIMITS } from "@concordat/protocol";
 import { type Bandwidth, connectTls, listenTls, type TlsListener } from "@concordat/protocol/tls";
-import { openReplica, type PartnerOptions, type Replica, type Schema } from "@concordat/replica";
+import { openReplica, type PartnerOptions, type Replica, type Schema, type SiteOptions } from "@concordat/replica";
 import { lmdbStorage } from "@concordat/storage-lmdb";
 import { SAMPLE_KINDS } from "../sample/sample-entries.js";
 import { temporaryDirectory } from "./temporary-directory.js";
@@ -82,14 +82,18 @@ export const declareKinds = async (): Promise<void> => {
   });
 };
 
-/** Sets the node's partners. If `links` is true, the node pulls from them automatically instead of only on request. */
-export const setPartners = (partners: readonly NodeAddress[], links = false): void => {
+/**
+ * Sets the node's partners. If `links` is true, the node pulls from them automatically instead of only on request. With
+ * `site`, the partners are sites of this node.
+ */
+export const setPartners = (partners: readonly NodeAddress[], links = false, site?: SiteOptions): void => {
   const { listener, identity, replica } = opened();
   listener.update({ partners: new Map(partners.map(({ origin, certificate }) => [origin, [certificate]])) });
   opened().partners = partners.map(({ origin, port, certificate }) => ({
     origin,
     type: "mutual-pull",
     automaticRefresh: false,
+    site,
     connect: (signal) =>
       connectTls({
         host: "127.0.0.1",

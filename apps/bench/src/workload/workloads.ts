@@ -3,6 +3,7 @@ import { commands, daemonStart, httpReads, httpWrites, importExport } from "./da
 import { entryHistory, historyWrites } from "./history.js";
 import { merge, orderedKind, reads, writes } from "./library.js";
 import { bothWays, earlyLatency, pull, refresh, rejoin, schemaRefresh, warmLatency } from "./replication.js";
+import { shop } from "./shop.js";
 import type { Workload } from "./workload.js";
 
 export const WORKLOADS: readonly Workload[] = [
@@ -24,6 +25,7 @@ export const WORKLOADS: readonly Workload[] = [
   { id: "W18", run: historyWrites },
   { id: "W19", run: entryHistory },
   { id: "W20", isInQuickRun: true, run: warmLatency },
+  { id: "W21", isInQuickRun: true, run: shop },
 ];
 
 /** The same workloads for the other libraries. */

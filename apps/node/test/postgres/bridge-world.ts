@@ -43,7 +43,7 @@ export class BridgeWorld {
   hub: any;
   readonly #shops = new Map<string, any>();
   readonly #offline = new Set<string>();
-  /** The movements of each order by its UUID, and of each delivery by its ID. */
+  /** The movements of each order and delivery, by UUID. */
   readonly #ledger = new Map<string, readonly Movement[]>();
   readonly #prices = new Map<string, number>();
   readonly #openOrders = new Map<string, string[]>();
@@ -113,27 +113,27 @@ export class BridgeWorld {
   }
 
   async deliver({ amount, shop, sku }: Step, sql = this.pool): Promise<void> {
-    const insert = "insert into deliveries (shop, sku, quantity) values ($1, $2, $3) returning id";
-    const [{ id }] = (await sql.query(insert, [shop, sku, amount])).rows;
-    this.#ledger.set(id, [{ shop, sku, quantity: amount, revenue: 0 }]);
-    if (sql === this.pool) this.#deliveries.push(id);
+    const uuid = randomUUID();
+    await sql.query("insert into deliveries values ($1, $2, $3, $4)", [uuid, shop, sku, amount]);
+    this.#ledger.set(uuid, [{ shop, sku, quantity: amount, revenue: 0 }]);
+    if (sql === this.pool) this.#deliveries.push(uuid);
   }
 
   /** Deletes a delivery, or changes its quantity and its shop. */
   async correctDelivery({ amount, shop, sku }: Step): Promise<void> {
-    const id = this.#deliveries[amount % this.#deliveries.length];
-    if (id === undefined || !this.#ledger.has(id)) return;
+    const uuid = this.#deliveries[amount % this.#deliveries.length];
+    if (uuid === undefined || !this.#ledger.has(uuid)) return;
     if (amount % 3 === 0) {
-      await this.query("delete from deliveries where id = $1", [id]);
-      this.#ledger.delete(id);
+      await this.query("delete from deliveries where uuid = $1", [uuid]);
+      this.#ledger.delete(uuid);
     } else {
-      await this.query("update deliveries set shop = $2, sku = $3, quantity = $4 where id = $1", [
-        id,
+      await this.query("update deliveries set shop = $2, sku = $3, quantity = $4 where uuid = $1", [
+        uuid,
         shop,
         sku,
         amount,
       ]);
-      this.#ledger.set(id, [{ shop, sku, quantity: amount, revenue: 0 }]);
+      this.#ledger.set(uuid, [{ shop, sku, quantity: amount, revenue: 0 }]);
     }
   }
 

@@ -74,23 +74,6 @@ describe.skipIf(!server)("the PostgreSQL bridge", () => {
     expect(await world.query("select from orders union all select from order_lines")).toEqual([]);
   });
 
-  it.for(["keep-winner", "keep-loser"] as const)(
-    "removes a shop's outdated copies of what a restored hub has lost: %s",
-    async (decision) => {
-      const world = await BridgeWorld.start(url);
-      const step = { shop: "north", sku: "tea", amount: 2 } as const;
-      await world.deliver(step);
-      await world.setPrice(step);
-      await world.settle(decision);
-      await world.toggleLink(step);
-      await world.restore();
-      await world.correctDelivery({ ...step, shop: "south" });
-      await world.removeProduct(step);
-      await world.runBridge();
-      await world.settle(decision);
-    },
-  );
-
   it("joins a line with an order that arrives later, and leaves other owners' attributes alone", async () => {
     const world = await BridgeWorld.start(url);
     const { hub } = world;

@@ -1,4 +1,3 @@
-import { stat } from "node:fs/promises";
 import type { Command, CommandUnknownOpts, OptionValues } from "@commander-js/extra-typings";
 import type { Config } from "@concordat/config";
 import {
@@ -131,8 +130,6 @@ const perform = async (
 };
 
 const readDbPath = async (file: string): Promise<string | undefined> => {
-  // A pipe can be read only once, by the command itself.
-  if (!(await stat(file).catch(() => undefined))?.isFile()) return undefined;
   const read = await readConfigFile(file).catch(() => undefined);
   return read?.ok ? read.config.dbPath : undefined;
 };
