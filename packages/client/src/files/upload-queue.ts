@@ -155,7 +155,7 @@ export class UploadQueue {
     const change = fileChangeOf(upload);
     const { stored, uuid, value } = change;
     if (!visible.get(uuid)) {
-      if (upload.deletedMicros !== undefined && !state.head.isCleared) return this.#replace(upload, () => []);
+      if (this.#isCancelled(upload) && !state.head.isCleared) return this.#replace(upload, () => []);
       if (state.rejections().some((one) => createsEntry(one, uuid)))
         return this.#settle(upload, { rejected: { code: "entry_not_found" } });
     }
@@ -185,9 +185,18 @@ export class UploadQueue {
   #settle(upload: Upload, { rejected, token }: FileAnswer): Promise<void> {
     return this.#replace(upload, (current) => {
       if (!rejected) return [uploadRow({ ...current, token: token as string })];
-      if (rejected.code === "entry_not_found" && current.deletedMicros !== undefined) return [];
+      if (rejected.code === "entry_not_found" && this.#isCancelled(current)) return [];
       return this.context.order.rowsOfRejection([current], rejected);
     });
+  }
+
+  /**
+   * Returns whether the user has deleted the upload's entry, and that deletion has not been rejected. A rejected
+   * transaction stays in the outbox without its operations, even after the user has discarded it.
+   */
+  #isCancelled({ deletedMicros }: Upload): boolean {
+    const deletion = this.context.state.confirmed().find(({ madeMicros }) => madeMicros === deletedMicros);
+    return deletedMicros !== undefined && deletion?.operations.length !== 0;
   }
 
   /** Tells all tabs that a server has refused an upload temporarily, or that the next attempt has started. */

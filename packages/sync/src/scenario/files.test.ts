@@ -96,6 +96,18 @@ describe("an upload", () => {
     expect([await onNode(), db.status().rejected.length]).toEqual(mayDelete ? [undefined, 0] : ["tea", 1]);
   });
 
+  test("is listed as rejected if the deletion of its entry fails because the entry has left the device", async () => {
+    const { comment, db, id, node, task } = await photoWorld();
+    await comment.putFile(id, "photo", jpeg("tea"));
+    await db.kinds.task.delete(task);
+    await node.db.kinds.task.modify(task, { area: "south" });
+    await db.sync();
+    const writes = db.status().rejected.flatMap((item) => item.writes);
+    expect(writes.map(({ op }) => op).sort()).toEqual(["delete", "modify"]);
+    const photo = writes.find(({ uuid }) => uuid === id)?.changes.photo as { sha256: string };
+    expect(await (await db.getRejectedFile(photo))?.text()).toBe("tea");
+  });
+
   test.for([200, 403, 413])("that a proxy answers with status %i is kept, and blocks no other", async (status) => {
     const { comment, db, device, id, onNode, task } = await photoWorld();
     device.intercept = async (deliver) => (device.requests.length === 2 ? deliver() : new Response("<p>", { status }));
