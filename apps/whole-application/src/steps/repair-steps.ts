@@ -1,6 +1,6 @@
 // The steps in which an operator reverts transactions and resolves conflicts.
 import type { Conflict, RevertOutcome } from "@concordat/replica";
-import { checkRows, findRow, markersIn, markersOf, type Rows } from "../model/row.js";
+import { checkRows, describeRow, findRow, markersIn, markersOf, type Rows } from "../model/row.js";
 import { check } from "../model/violation.js";
 import type { RunContext } from "../world/run-context.js";
 import type { TestNode } from "../world/test-node.js";
@@ -27,7 +27,15 @@ const revert = async (run: RunContext, node: TestNode, transactionId: string): P
       );
   }
   for (const { reason, uuid } of outcome.skippedEntries) run.log(() => `  skipped ${uuid}: ${reason}`);
-  run.ledger.observeRepair(before, await node.rows());
+  const rows = await node.rows();
+  for (const { action, after, uuid } of outcome.entries) {
+    const row = findRow(rows, uuid);
+    if (action === "deleted" || (row === undefined && node.role === "site")) continue;
+    const hasValues = row && markersIn(after).every((marker) => markersOf(row).includes(marker));
+    const isReported = hasValues && (after.points === undefined || after.points === row.points);
+    check(isReported, "a revert reports a change that it has not made", () => `${uuid} is ${describeRow(row)}`);
+  }
+  run.ledger.observeRepair(before, rows);
   await node.reviewConflicts();
   return outcome;
 };
@@ -49,6 +57,12 @@ export const revertEarlier = async (world: World): Promise<void> => {
       )}`,
   );
   await revert(run, node, id);
+  // A reverted write stays undone even if a later write or a deletion hides it for now.
+  for (const { after, before, uuid } of entries) {
+    const points = Number(after.points ?? 0) - Number(before.points ?? 0);
+    const written = markersIn(after).filter((marker) => !markersIn(before).includes(marker));
+    run.ledger.mark([...written, ...run.ledger.incrementsIn({ uuid, points }).keys()], "isReleased");
+  }
 };
 
 /** Makes a transaction and reverts it at once, which must restore the earlier rows exactly. */

@@ -172,7 +172,8 @@ const checkOutcome = (party: Party, before: Rows, writes: readonly Write[], fail
     check(hasCause, "a valid write is rejected", describe);
     return;
   }
-  check(!isForbidden, "a site accepts a forbidden write", describe);
+  // A write that changes nothing needs no rights.
+  check(!isForbidden || differenceOf(after, before) === undefined, "a site accepts a forbidden write", describe);
   // A site cannot know the keys of an area that it does not read.
   const readable = after.filter((row) => mayRead(party.rights, row));
   const isAccepted = party.role !== "tablet" && uniqueViolationOf(before, readable, writes) === "certain";
