@@ -53,7 +53,7 @@ export class Scheduler {
 
   /** Resolves once every job has stopped after the replica has closed. Never rejects. */
   async settled(): Promise<void> {
-    await Promise.all(this.jobs.map((job) => job.settled?.() ?? this.#runs.get(job)?.ended));
+    await Promise.all(this.jobs.flatMap((job) => job.settled?.() ?? this.#runs.get(job)?.ended ?? []));
   }
 
   #wake(job: BackgroundJob): void {
