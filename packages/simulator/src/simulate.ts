@@ -1,4 +1,5 @@
 import type { Kinds, Replica, Schema } from "@concordat/replica";
+import { DEFAULT_KINDS } from "./kinds-workload.js";
 import { SITE_SCHEMA, siteKinds } from "./model/site-schema.js";
 import { SiteWrites } from "./model/site-writes.js";
 import { boot } from "./run/boot.js";
@@ -36,7 +37,8 @@ export interface SimulationOptions {
   /**
    * The kinds (collections) of each version of an application. Different nodes run different versions at the same time,
    * and a node switches to the next version each time it starts. A workload finds the current version in
-   * `WorkloadContext.kinds`, and can use its kinds in the transactions of `writer`.
+   * `WorkloadContext.kinds`, and can use its kinds in the transactions of `writer`. By default, most seeds write through
+   * built-in kinds, unless other options specify what to run.
    */
   readonly kinds?: readonly Kinds[];
   /** A function that makes one write on one node. The simulator calls it repeatedly. */
@@ -123,6 +125,9 @@ export type SimulationOutcome = SimulationReport &
 
 const STEPS_DEFAULT = 1_000;
 
+/** The fraction of the seeds without sites that write through kinds, unless the options specify what to run. */
+const KINDS_SHARE = 0.65;
+
 /**
  * Runs many replicas on simulated networks, disks and clocks, injects the faults that `seed` determines, ends all
  * faults, and checks every guarantee of the data model (docs/internals/data-model.md).
@@ -146,7 +151,7 @@ export const simulate = async (options: SimulationOptions): Promise<SimulationOu
   const world = new World({
     plan,
     schema: siteWrites ? SITE_SCHEMA : (options.schema ?? DEFAULT_SCHEMA),
-    kinds: siteWrites ? siteKinds(siteWrites.features) : (options.kinds ?? []),
+    kinds: siteWrites ? siteKinds(siteWrites.features) : (options.kinds ?? (plan.throughKinds ? DEFAULT_KINDS : [])),
     siteWrites,
     workload: siteWrites ? (context) => siteWrites.write(context) : (options.workload ?? defaultWorkload),
   });
@@ -176,10 +181,23 @@ const planOf = (options: SimulationOptions): Plan => {
   const { seed, sites, history, alsoFaults = [], check, faults, kinds, nodes, schema, workload } = options;
   const isPlain = alsoFaults.length === 0 && (check ?? faults ?? kinds ?? nodes ?? schema ?? workload) === undefined;
   const drawn = drawPlan(options, SeededRandom.of(seed, 1));
-  const plan = (sites ?? (isPlain && seed % 10 === 9)) ? withSites(drawn, SeededRandom.of(seed, 16)) : drawn;
+  const hasSites = sites ?? (isPlain && seed % 10 === 9);
+  const plan = hasSites ? withSites(drawn, SeededRandom.of(seed, 16)) : withKinds(drawn, options, isPlain);
   const askedProbability = drawn.faults.reverted ?? 0;
   const raced = withDeletionRaces(plan, isPlain, drawn.faults["deletion-raced"] ?? 0, SeededRandom.of(seed, 24));
   return withHistory(raced, { history, isPlain, askedProbability }, SeededRandom.of(seed, 22));
+};
+
+/** A given schedule says itself whether it writes through kinds, so that recorded schedules keep their meaning. */
+const withKinds = (
+  plan: Plan,
+  { actions, history, memorySnapshots, seed }: SimulationOptions,
+  isPlain: boolean,
+): Plan => {
+  const isDrawn =
+    isPlain && (history ?? memorySnapshots) === undefined && SeededRandom.of(seed, 61).chance(KINDS_SHARE);
+  const throughKinds = actions ? actions.some((action) => action.kind === "write" && action.throughKinds) : isDrawn;
+  return throughKinds ? { ...plan, throughKinds } : plan;
 };
 
 const asViolation = (error: unknown): never => {
@@ -194,11 +212,19 @@ const play = async (
 ): Promise<void> => {
   const startMs = world.time.nowMs;
   const isOver = (): boolean => given === undefined && world.steps >= steps;
-  await performAll(world, given ?? drawActions(world.plan, SeededRandom.of(seed, 2)), { startMs, done, isOver });
+  await performAll(world, given ?? asPlanned(drawActions(world.plan, SeededRandom.of(seed, 2)), world.plan), {
+    startMs,
+    done,
+    isOver,
+  });
   if (given !== undefined) return;
   const last = drawLastActions(world.plan, world.time.nowMs - startMs, SeededRandom.of(seed, 3));
-  await performAll(world, last, { startMs, done, isOver: () => false });
+  await performAll(world, asPlanned(last, world.plan), { startMs, done, isOver: () => false });
 };
+
+function* asPlanned(actions: Iterable<Action>, { throughKinds }: Plan): Generator<Action> {
+  for (const action of actions) yield throughKinds && action.kind === "write" ? { ...action, throughKinds } : action;
+}
 
 /** Performs each action at its time, or immediately if that time has passed. */
 const performAll = async (

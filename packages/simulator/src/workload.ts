@@ -94,7 +94,7 @@ const writeOnce = async (transaction: Transaction, random: SeededRandom, turn: n
 export const bringBack = (transaction: Transaction, uuid: Uuid, turn: number): Promise<Uuid> =>
   transaction.create({ title: `t${turn}`, tags: ["new"], hits: turn % 7, born: turn }, { uuid, again: true });
 
-const drawChanges = (random: SeededRandom, turn: number): AttributeChanges => {
+export const drawChanges = (random: SeededRandom, turn: number): AttributeChanges => {
   const key = `k${random.below(3)}`;
   switch (random.below(13)) {
     case 0:

@@ -27,6 +27,7 @@ import {
   type RecordedChange,
   type RecordedOperation,
 } from "./history.js";
+import { storedChangesOf, storedSchemaOf } from "./kind-changes.js";
 import { changesIn } from "./stored-marks.js";
 import { valueName } from "./value-name.js";
 
@@ -37,6 +38,8 @@ export interface RecordedWriter {
 
 export interface RecordedNode {
   readonly index: number;
+  /** The kinds of the application version that is running on the node. */
+  readonly kinds?: Kinds | undefined;
   /** Returns the stored state for one instance (creation) of an entry, whether or not that instance is visible. */
   stateOf(creation: Creation): EntryState | undefined;
   /** Returns each instance (creation) of the entry `uuid` that has not been deleted. */
@@ -177,27 +180,23 @@ export class RecordingTransaction implements Transaction {
       this.operations.push({ kind: "delete", creation });
   }
 
-  /** The typed API for kinds. The model records which attributes these calls write, but not the resulting values. */
+  /** The typed API for kinds. */
   get kinds(): KindTransaction<Kinds>["kinds"] {
     const { kinds } = this.inner as KindTransaction<Kinds>;
-    return Object.fromEntries(Object.entries(kinds).map(([name, kind]) => [name, this.#recordingKind(kind)]));
+    return Object.fromEntries(
+      Object.entries(kinds).map(([name, kind]) => [name, this.#recordingKind(kind, this.node.kinds?.[name] ?? {})]),
+    );
   }
 
-  #recordingKind(kind: KindWriter<Kinds, Kinds[string]>): KindWriter<Kinds, Kinds[string]> {
-    const noteKind = async (uuid: Uuid, before: Entry | undefined): Promise<void> => {
+  #recordingKind(kind: KindWriter<Kinds, Kinds[string]>, declared: Kinds[string]): KindWriter<Kinds, Kinds[string]> {
+    const schema = storedSchemaOf(declared);
+    /** Records a write of `given`, which has just been made to the entry `before`, or has created the entry. */
+    const noteWrite = async (uuid: Uuid, before: Entry | undefined, given: AttributeChanges, how: KindWrite) => {
       const after = await this.inner.get(uuid);
-      if (!after) return;
-      const created = { uuid, ...this.inner.changeId };
-      if (!before) this.operations.push({ kind: "create", creation: created });
-      const creations = before ? [creationOf(before), ...this.#othersOf(before)] : [created];
-      for (const name of new Set([before, after].flatMap((one) => Object.keys(one?.attributes ?? {}))))
-        for (const creation of creations) this.#note(creation, name, UNTOLD);
-    };
-    const noted = async <T>(uuid: Uuid, write: () => Promise<T>): Promise<T> => {
-      const before = await this.inner.get(uuid);
-      const result = await write();
-      await noteKind(uuid, before);
-      return result;
+      if (after === undefined) return;
+      const changes = storedChangesOf(declared, given, { before, after, isPut: how.isPut });
+      if (before) this.#noteChanges(before, changes, how.isPut === true, schema);
+      else this.#noteCreation(uuid, changes as Attributes, how.again, schema);
     };
     // The simulator calls only these methods.
     const recording: Partial<typeof kind> = {
@@ -207,11 +206,27 @@ export class RecordingTransaction implements Transaction {
       count: (where) => kind.count(where),
       create: async (attributes, options) => {
         const uuid = await kind.create(attributes, options);
-        await noteKind(uuid, undefined);
+        await noteWrite(uuid, undefined, attributes as Attributes, { again: options?.again });
         return uuid;
       },
-      put: (uuid, attributes, options) => noted(uuid, () => kind.put(uuid, attributes, options)),
-      modify: (uuid, changes, options) => noted(uuid, () => kind.modify(uuid, changes, options)),
+      put: async (uuid, attributes, options) => {
+        const before = await this.inner.get(uuid);
+        const outcome = await kind.put(uuid, attributes, options);
+        await noteWrite(uuid, before, attributes as Attributes, { again: options?.again, isPut: true });
+        return outcome;
+      },
+      modify: async (uuid, changes, options) => {
+        const before = await this.inner.get(uuid);
+        await kind.modify(uuid, changes, options);
+        await noteWrite(uuid, before, changes as AttributeChanges, {});
+      },
+      save: async (attributes, options) => {
+        const { entries } = await this.inner.query();
+        const uuid = await kind.save(attributes, options);
+        const before = entries.find((entry) => entry.uuid === uuid);
+        await noteWrite(uuid, before, attributes as Attributes, {});
+        return uuid;
+      },
       delete: async (uuid) => {
         if (await kind.get(uuid)) await this.delete(uuid);
       },
@@ -219,25 +234,25 @@ export class RecordingTransaction implements Transaction {
     return recording as typeof kind;
   }
 
-  #noteCreation(uuid: Uuid, attributes: Attributes, isStart = false): void {
+  #noteCreation(uuid: Uuid, attributes: Attributes, isStart = false, schema = this.replica.schema): void {
     const creation = { uuid, ...this.inner.changeId };
     this.operations.push({ kind: "create", creation });
     for (const [name, value] of Object.entries(attributes)) {
-      const effect = this.#effectOf({ held: undefined, read: undefined }, name, value, true);
-      this.#note(creation, name, isStart && effect?.kind === "counter" ? { ...effect, isStart } : effect);
+      const effect = effectOf({ held: undefined, read: undefined }, mergeKindOf(schema, name), value, true);
+      this.#note(creation, name, isStart && effect.kind === "counter" ? { ...effect, isStart } : effect);
     }
   }
 
-  #noteChanges(before: Entry, changes: AttributeChanges, isReplacement: boolean): void {
+  #noteChanges(before: Entry, changes: AttributeChanges, isReplacement: boolean, schema = this.replica.schema): void {
     const creation = creationOf(before);
     const { attributes } = this.#readOf(before);
     for (const [name, change] of Object.entries(changes)) {
       const held = before.attributes[name];
-      const effect = this.#effectOf({ held, read: attributes[name] }, name, change, isReplacement);
+      const effect = effectOf({ held, read: attributes[name] }, mergeKindOf(schema, name), change, isReplacement);
       this.#note(creation, name, effect);
       // If the UUID was created several times, a new value is stored in the first instance of the entry, and replaces
       // the values in the other instances.
-      for (const other of this.#othersOf(before)) this.#note(other, name, effect && replacingEffect(effect));
+      for (const other of this.#othersOf(before)) this.#note(other, name, replacingEffect(effect));
     }
   }
 
@@ -253,37 +268,38 @@ export class RecordingTransaction implements Transaction {
   #note(creation: Creation, attribute: string, effect: Effect | undefined): void {
     if (effect) this.operations.push({ kind: "attribute", creation, attribute, effect });
   }
-
-  /**
-   * Returns the effect of `change` on an attribute whose stored value is `held`, and which the writer saw as `read`.
-   */
-  #effectOf(
-    { held, read }: { readonly held: Value | undefined; readonly read: Value | undefined },
-    name: string,
-    change: AttributeChange,
-    isReplacement: boolean,
-  ): Effect | undefined {
-    switch (mergeKindOf(this.replica.schema, name)) {
-      case "register": {
-        const value = change as Value | undefined;
-        return valueName(held) === valueName(value)
-          ? { kind: "register", value, isSame: true }
-          : { kind: "register", value };
-      }
-      case "set":
-        return setEffect(elementsOf(held), elementsOf(read), change, isReplacement);
-      case "map":
-        return mapEffect(keysOf(held), change, isReplacement);
-      case "counter":
-        return counterEffect(held, change);
-      default:
-        // Only the application that defined a custom merge type knows its effect.
-        return UNTOLD;
-    }
-  }
 }
 
-const UNTOLD: Effect = { kind: "untold" };
+interface KindWrite {
+  readonly again?: boolean | undefined;
+  readonly isPut?: boolean;
+}
+
+/** Returns the effect of `change` on an attribute whose stored value is `held`, and which the writer saw as `read`. */
+const effectOf = (
+  { held, read }: { readonly held: Value | undefined; readonly read: Value | undefined },
+  merge: ReturnType<typeof mergeKindOf>,
+  change: AttributeChange,
+  isReplacement: boolean,
+): Effect => {
+  switch (merge) {
+    case "register": {
+      const value = change as Value | undefined;
+      return valueName(held) === valueName(value)
+        ? { kind: "register", value, isSame: true }
+        : { kind: "register", value };
+    }
+    case "set":
+      return setEffect(elementsOf(held), elementsOf(read), change, isReplacement);
+    case "map":
+      return mapEffect(keysOf(held), change, isReplacement);
+    case "counter":
+      return counterEffect(held, change);
+    default:
+      // Only the application that defined a custom merge type knows its effect.
+      return { kind: "untold" };
+  }
+};
 
 const creationOf = ({ uuid, createdAt }: Entry): Creation => ({ uuid, ...createdAt });
 

@@ -1,6 +1,7 @@
 import { ReplicaError } from "@concordat/replica";
 import { isForRoom } from "../../disk/disk-faults.js";
 import { storedStates } from "../../disk/stored-states.js";
+import { writeThroughKinds } from "../../kinds-workload.js";
 import { recordingWriter } from "../../model/recording-replica.js";
 import type { SimulatedNode } from "../../node/simulated-node.js";
 import type { ActionOf } from "../../schedule/action.js";
@@ -12,7 +13,7 @@ import { expectStates } from "../expect-states.js";
 import { refreshNode } from "../replace-content.js";
 import type { World } from "../world.js";
 
-export const write = (world: World, original: SimulatedNode, { seed }: ActionOf<"write">): boolean => {
+export const write = (world: World, original: SimulatedNode, { seed, throughKinds }: ActionOf<"write">): boolean => {
   // While a clone of a site is running, the clone receives half of that site's writes.
   const node = (seed % 2 === 1 && world.siteCopies.get(original)) || original;
   const { replica, index, process } = node;
@@ -22,7 +23,7 @@ export const write = (world: World, original: SimulatedNode, { seed }: ActionOf<
   const { kinds } = node;
   const context = { writer, replica, kinds, random: SeededRandom.of(seed), node: index, turn: world.turns };
   process.writes += 1;
-  const writing = world.workload(context).finally(() => {
+  const writing = (throughKinds ? writeThroughKinds : world.workload)(context).finally(() => {
     process.writes -= 1;
     // The history does not record the writes of a run with sites.
     if (world.plan.sites) world.counters.note(storedStates(original.disk));
