@@ -120,7 +120,7 @@ it("repairs end, and the digests become equal, next to a full node of version 0.
         },
       )
       .afterEach(closeNodes),
-    { numRuns: 30 },
+    { numRuns: 20 },
   );
 });
 

@@ -1,4 +1,4 @@
-import type { ConflictJson, EntryJson } from "@concordat/http-api/json";
+import type { ConflictPageJson, EntryJson } from "@concordat/http-api/json";
 import { expect, it } from "vitest";
 import { eventually } from "../testing/eventually.js";
 import { createNode } from "../testing/nodes.js";
@@ -12,7 +12,7 @@ it("`conflicts resolve --merge` merges a UUID that was created in two areas, in 
   const path = `/v1/entries/${uuid}`;
   await hq.ask("PUT", path, { attributes: { area: "office", title: "Report" } });
   await shop.ask("PUT", path, { attributes: { area: "shop-1", pages: 3 } });
-  const listed = (): Promise<ConflictJson[]> => hq.json("conflicts", "list");
+  const listed = async () => (await hq.ask<ConflictPageJson>("GET", "/v1/conflicts")).conflicts;
   const [conflict] = await eventually(listed, (conflicts) => conflicts.length > 0);
   const id = conflict?.id as string;
 
