@@ -1,13 +1,9 @@
-import {
-  type AttributeChanges,
-  defineKinds,
-  type Kinds,
-  type KindTransaction,
-  type KindWriter,
-  type Transaction,
-} from "@concordat/replica";
+import { defineKinds, type Kinds, type KindTransaction, type KindWriter, type Transaction } from "@concordat/replica";
 import type { SeededRandom } from "./seeded-random.js";
 import { drawChanges, WORKLOAD_UUIDS, type WorkloadContext } from "./workload.js";
+
+type Note = KindWriter<Kinds, Kinds[string]>;
+type NoteChanges = Parameters<Note["modify"]>[1];
 
 const COMMON = {
   born: { type: "integer", required: true },
@@ -40,7 +36,7 @@ export const writeThroughKinds = async (context: WorkloadContext): Promise<void>
 };
 
 const writeOnce = async (transaction: Transaction, { kinds, random, turn }: WorkloadContext): Promise<void> => {
-  const { note } = (transaction as KindTransaction<Kinds>).kinds as Record<"note", KindWriter<Kinds, Kinds[string]>>;
+  const { note } = (transaction as KindTransaction<Kinds>).kinds as Record<"note", Note>;
   const title = kinds?.note?.heading ? "heading" : "title";
   const values = { [title]: `t${turn}`, born: turn };
   const uuid = random.pick(WORKLOAD_UUIDS);
@@ -59,10 +55,10 @@ const writeOnce = async (transaction: Transaction, { kinds, random, turn }: Work
 };
 
 /** Draws a change like the default workload. The kind has its own unique value, reference and integer. */
-const drawKindChanges = (random: SeededRandom, turn: number, title: string): AttributeChanges =>
+const drawKindChanges = (random: SeededRandom, turn: number, title: string): NoteChanges =>
   Object.fromEntries(
     Object.entries(drawChanges(random, turn)).map(([name, change]) => {
       if (name === "mixed") return ["rank", change && random.between(1, 3)];
       return [{ title, name: "code", owner: "next" }[name] ?? name, change];
     }),
-  );
+  ) as NoteChanges;
