@@ -33,6 +33,10 @@ const OPERATIONS = [
   [{ ...modify, changes: { notes: { merge: "map", set: { a: 1 }, remove: ["b"], seen: { b: 2 } } } }],
   [{ ...modify, changes: { parent: register(FOREIGN), area: register("other", "own") } }],
   [{ op: "delete", kind: "task", uuid: FOREIGN, changes: {} }],
+  [
+    { ...modify, isCondition: true, changes: { notes: register({ a: 1 }, { a: 1 }) } },
+    { op: "delete", kind: "task", uuid: FOREIGN, seen: { task: "AAAAAAAA" }, changes: {} },
+  ],
 ];
 
 const WORDS = [...JSON_WORDS, OWN, FOREIGN, '"__proto__"', '"kind"', '"counter"', '"delete"', '"token":"AQ",'];
@@ -51,6 +55,7 @@ export const openSyncTarget = async (): Promise<FuzzTarget> => {
     rightsOf: () => ({ user: "ann", reads: ["own"], writes: ["own"], kinds: ["task"] }),
     replicationTimeoutMs: 0,
     onError: (error) => errors.push(error),
+    onRejection: () => undefined,
   });
   const bodiesAfter = (last: number): string[] =>
     OPERATIONS.map((operations) => {

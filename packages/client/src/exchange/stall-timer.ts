@@ -4,6 +4,9 @@ import type { UploadOrder } from "../write/upload-order.js";
 /** How long an upload may delay unrelated transactions while the server is accepting requests. */
 const STALL_MS = 60_000;
 
+/** How long the next upload may take directly after a stall, because the transactions have already waited. */
+const FURTHER_MS = 10_000;
+
 /** A longer time between two responses counts as this much, because the device may have been asleep. */
 const STEP_MS_MAX = 20_000;
 
@@ -13,7 +16,7 @@ const STEP_MS_MAX = 20_000;
  */
 export class StallTimer {
   #situation: string | undefined;
-  #waitedMs = 0;
+  #leftMs = STALL_MS;
   #lastMs: number | undefined;
 
   constructor(
@@ -28,9 +31,11 @@ export class StallTimer {
   async observeResponse(nowMs: number): Promise<void> {
     const situation = this.#situationNow();
     const stepMs = Math.min(Math.max(nowMs - (this.#lastMs ?? nowMs), 0), STEP_MS_MAX);
-    this.#waitedMs = situation !== undefined && situation === this.#situation ? this.#waitedMs + stepMs : 0;
+    const isAfterStall = this.#leftMs <= 0 && situation !== undefined;
+    if (situation !== undefined && situation === this.#situation) this.#leftMs -= stepMs;
+    else this.#leftMs = isAfterStall ? FURTHER_MS : STALL_MS;
     [this.#situation, this.#lastMs] = [situation, nowMs];
-    if (this.#waitedMs < STALL_MS) return;
+    if (this.#leftMs > 0) return;
     await this.state.update(() => {
       const hold = this.#situationNow() === situation && this.order.firstHold();
       return hold ? this.order.rowsOfRejection(hold.uploads, { code: "upload_stalled" }) : new Map();

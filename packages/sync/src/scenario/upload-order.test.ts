@@ -150,6 +150,15 @@ describe("a slow upload", () => {
     expect([codesOf(db), await onNode(), await counts()]).toEqual([[], "signature", { submitted: 1, sales: 1 }]);
   });
 
+  test("does not give each further upload another minute", async () => {
+    const { comment, counts, db, device, sell, sign, syncFor, task } = await reportWorld();
+    device.intercept = reset;
+    for (const _ of [1, 2, 3]) await sign(await comment.create({ task }));
+    await sell();
+    await syncFor(120_000);
+    expect([codesOf(db), await counts()]).toEqual([Array(3).fill("upload_stalled"), { submitted: 0, sales: 1 }]);
+  });
+
   test.for([true, false])("that never ends is given up, in any tab (autoSync: %s)", async (autoSync) => {
     const { counts, db, device, sell, sign, world } = await reportWorld();
     const sleep = (ms: number, signal?: AbortSignal): Promise<void> => {
