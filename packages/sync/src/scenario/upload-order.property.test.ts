@@ -92,5 +92,8 @@ const run = async (steps: readonly Step[]): Promise<void> => {
 
 test("files and transactions arrive in order, and nothing is lost", async () => {
   const numRuns = Math.ceil((fc.readConfigureGlobal().numRuns ?? 100) / 4);
-  await fc.assert(fc.asyncProperty(fc.array(step, { minLength: 10, maxLength: 30 }), run), { numRuns, endOnFailure: true });
+  await fc.assert(fc.asyncProperty(fc.array(step, { minLength: 10, maxLength: 30 }), run), {
+    numRuns,
+    endOnFailure: true,
+  });
 });

@@ -216,6 +216,21 @@ describe("a confirmed upload whose node is lost", () => {
     expect([db.status(), await counts(other)]).toMatchObject([{ unsent: 0, rejected: [] }, { submitted: 2 }]);
   });
 
+  test("is resent before a new transaction, even if the node lacks nothing else", async () => {
+    const { world, comment, counts, db, device, id, onNode } = await reportWorld();
+    const other = await world.addNode();
+    await comment.putFile(id, "photo", jpeg("signature"));
+    await db.sync();
+    await comment.modify(id, { text: "submitted" });
+    device.node = other;
+    await db.sync();
+    expect([codesOf(db), await onNode(id, other), await counts(other)]).toMatchObject([
+      [],
+      "signature",
+      { submitted: 1 },
+    ]);
+  });
+
   test("is not resent if it had replicated, so a removed file stays removed", async () => {
     const { world, comment, db, device, id, node, onNode, sell } = await reportWorld();
     const other = await world.addNode();
