@@ -14,7 +14,7 @@ import {
   versionsOf,
 } from "@concordat/crdt";
 import { type CreationKey, creationKeyOf } from "../database/creation-key.js";
-import { lineNoteOf, type MemberName } from "./line-note.js";
+import { lineNoteOf, type MemberName } from "../database/line-note.js";
 
 /**
  * A line is the sequence of creations of one UUID: the original entry, and each copy that was made to restore the entry
@@ -66,18 +66,6 @@ export const joinedLine = (lines: readonly Line[]): Line => ({
   names: lines.flatMap(({ names }) => names).sort(earliestFirst),
   sources: new Set(lines.flatMap(({ sources }) => [...sources])),
 });
-
-/**
- * Returns whether a UUID stands for several entries in different areas. A deleted creation counts too, unless it has
- * been merged into a copy, and all live creations are such copies.
- */
-export const hasApart = (creations: readonly EntryState[]): boolean => {
-  const isMerged = (marked: EntryState): boolean => {
-    const isCopyOfMarked = (other: EntryState) => lineNoteOf(other)?.sources.some((name) => sameCreation(name, marked));
-    return creations.some(isCopyOfMarked) && creations.every((one) => one.kind === "tombstone" || isCopyOfMarked(one));
-  };
-  return creations.some((creation) => apartBy(creation) !== undefined && !isMerged(creation));
-};
 
 export const isRestored = ({ sources }: Line): boolean => sources.size > 0;
 

@@ -8,10 +8,10 @@ import {
   type Tombstone,
 } from "@concordat/crdt";
 import type { DeclaredMerge, DeclaredMerges } from "../database/constraint-index.js";
+import { type MemberRole, writtenLineNote } from "../database/line-note.js";
 import { storableState } from "../merge-type/visible-state.js";
 import { contributionOf, isSource, joinedLine, type Line } from "./entry-line.js";
 import { copiedCounter, isCounterIn, type MemberState, mergedCounter } from "./line-counter.js";
-import { type MemberRole, writtenLineNote } from "./line-note.js";
 import { contributionsByAttribute } from "./line-state.js";
 import { joinedStates, mergedStates } from "./merged-members.js";
 

@@ -15,11 +15,11 @@ import {
 } from "@concordat/crdt";
 import { encodeValue } from "@concordat/protocol";
 import { creationKeyOf } from "../database/creation-key.js";
+import { isCopy } from "../database/line-note.js";
 import { countedRowsOf, encodeRows, type Rows, sumOfRows } from "../merge-type/client-counts.js";
 import { COPY_ROW, memberRowKey, NUMBER_ROW, parseMemberRowKey } from "../merge-type/copy-rows.js";
 import { visibleEntry } from "../merge-type/visible-state.js";
 import { visibleValue } from "../merge-type/visible-value.js";
-import { isCopy } from "./line-note.js";
 import { mergedVersions } from "./merged-members.js";
 
 /** An attribute's state in one instance of a restored entry (the original or a copy). */

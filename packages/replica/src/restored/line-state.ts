@@ -8,9 +8,9 @@ import {
   type Version,
   versionsOf,
 } from "@concordat/crdt";
+import { deletionMarksIn, isCopy } from "../database/line-note.js";
 import { contributionOf, isRestored, isSource, type Line, linesOf, rootOf } from "./entry-line.js";
 import { counterView, isCounterIn, type MemberState, mergedCounter } from "./line-counter.js";
-import { deletionMarksIn, isCopy } from "./line-note.js";
 import { mergedStates, mergedVersions } from "./merged-members.js";
 
 /** Returns a UUID's creations, after merging each original with its restored copies. */

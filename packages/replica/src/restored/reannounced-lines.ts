@@ -8,9 +8,9 @@ import {
   versionsOf,
 } from "@concordat/crdt";
 import { type CreationKey, creationKeyOf, numbersOfKey } from "../database/creation-key.js";
+import { isCopy } from "../database/line-note.js";
 import { encodeRows, mergedRows, type Rows } from "../merge-type/client-counts.js";
 import { memberRowKey, parseMemberRowKey } from "../merge-type/copy-rows.js";
-import { isCopy } from "./line-note.js";
 
 /** Describes the changes that have moved to a new server UUID, after a fork or a timestamp correction. */
 export interface MovedChanges {

@@ -3,8 +3,8 @@
 
 import { LINE, type Uuid } from "@concordat/crdt";
 import { describe, expect, it } from "vitest";
+import { writtenLineNote } from "../database/line-note.js";
 import { defineKinds } from "../index.js";
-import { writtenLineNote } from "../restored/line-note.js";
 import { goBack, photographDisk } from "../testing/disks.js";
 import { DAY_MS, historyNodes, purgeAfter, writeAs } from "../testing/history-nodes.js";
 import { openShops } from "../testing/shops.js";

@@ -1,12 +1,12 @@
 import { type EntryState, sameCreation, type Tombstone, type Uuid } from "@concordat/crdt";
 import { parentOf } from "../areas/parents.js";
 import { placementOf } from "../database/area.js";
+import { isNewCopy } from "../database/line-note.js";
 import { CONFIRMATION, type EntryDiff, entryDiffOf } from "../history/record/entry-diff.js";
 import { fieldKey, type HeldContent, heldContentOf } from "../history/record/fields.js";
 import { type AreaChanges, packRecords } from "../history/record/pack-records.js";
 import { RecordRules } from "../history/record/record-rules.js";
 import { visibleEntry } from "../merge-type/visible-state.js";
-import { isNewCopy } from "../restored/line-note.js";
 import { statesOfLines } from "../restored/line-state.js";
 import { inTurns } from "../runtime/in-turns.js";
 import type { EntryTransaction } from "./entry-transaction.js";

@@ -1,8 +1,8 @@
 import { compareChangeIds, isElsewhere, type Tombstone } from "@concordat/crdt";
 import { isIn, placementOf } from "../database/area.js";
+import { isCopy, lineNoteOf, markedDeleted } from "../database/line-note.js";
 import type { Line } from "../restored/entry-line.js";
 import { type CopyWrite, copyOfLines, type LineCopy } from "../restored/line-copy.js";
-import { isCopy, lineNoteOf, markedDeleted } from "../restored/line-note.js";
 import type { EntryTransaction } from "./entry-transaction.js";
 
 /**

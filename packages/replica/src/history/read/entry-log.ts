@@ -1,9 +1,9 @@
 import { type ChangeId, compareChangeIds, type EntryState, seenIn, type Uuid } from "@concordat/crdt";
 import { type CreationKey, creationKeyOf } from "../../database/creation-key.js";
 import type { HistoryRecord } from "../../database/history-record.js";
+import { isCopy, type MemberRole } from "../../database/line-note.js";
 import { creationsOf } from "../../database/stored-state.js";
 import { isRestored, type Line, linesOf, rootOf } from "../../restored/entry-line.js";
-import { isCopy, type MemberRole } from "../../restored/line-note.js";
 import { stateOfLine } from "../../restored/line-state.js";
 import type { EntryDiff } from "../record/entry-diff.js";
 import { everVisible, type HeldContent, heldContentOf } from "../record/fields.js";

@@ -3,7 +3,7 @@ import type { RecordedChange } from "../../api/history.js";
 import { ReplicaError } from "../../api/replica-error.js";
 import { creationKeyOf } from "../../database/creation-key.js";
 import type { HistoryRecord } from "../../database/history-record.js";
-import { isCopy } from "../../restored/line-note.js";
+import { isCopy } from "../../database/line-note.js";
 import type { EntryDiff } from "../record/entry-diff.js";
 import { changeView } from "./change-view.js";
 import { type HeldEntry, heldEntryOf, readHeldEntry, recordedPart } from "./entry-log.js";

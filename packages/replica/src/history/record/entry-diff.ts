@@ -11,8 +11,8 @@ import {
   type ValueBytes,
 } from "@concordat/crdt";
 import { type CreationKey, creationKeyOf } from "../../database/creation-key.js";
+import { isNewCopy } from "../../database/line-note.js";
 import { countedRowsOf } from "../../merge-type/client-counts.js";
-import { isNewCopy } from "../../restored/line-note.js";
 import { counterIn, type Field, type HeldContent, heldVersions, typeOf, versionsByPart } from "./fields.js";
 import type { EntryRules } from "./record-rules.js";
 

@@ -13,15 +13,15 @@ import {
 } from "@concordat/import/write";
 import { attributesToJson, type Json, type JsonObject } from "@concordat/json";
 import type { Replica } from "@concordat/replica";
-import { isOfDisk } from "../../disk/disk-error.js";
 import { recordingWriter } from "../../model/recording-replica.js";
 import { type ChangedPlace, watchedReplica } from "../../model/watched-replica.js";
 import type { SimulatedNode } from "../../node/simulated-node.js";
 import type { ActionOf } from "../../schedule/action.js";
 import { SeededRandom } from "../../seeded-random.js";
-import { defaultWorkload, isNothingToDo, WORKLOAD_UUIDS } from "../../workload.js";
+import { defaultWorkload, WORKLOAD_UUIDS } from "../../workload.js";
 import { workloadEntriesOf } from "../members.js";
 import type { World } from "../world.js";
+import { isRefusal } from "./import-refusal.js";
 import { excuseImport } from "./reverts.js";
 
 /** The state of the simulated import files in one run. */
@@ -194,12 +194,3 @@ const newFiles = (): Files => ({
   restored: new Set(),
   busy: new Set(),
 });
-
-/**
- * Returns whether an import was rejected for an expected reason. For example, disconnected nodes may have given the
- * same name to two entries.
- */
-export const isRefusal = (error: unknown): boolean => {
-  const { code, cause = error } = Object(error) as { code?: string; cause?: unknown };
-  return code === "invalid_body" || isNothingToDo(cause) || isOfDisk(cause);
-};
