@@ -1,12 +1,12 @@
 import type { Uuid } from "@concordat/crdt";
-import { memoryStorage } from "@concordat/storage";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { type LiveResult, openReplica, type Replica } from "../index.js";
+import { countingStorage, readsOf } from "../testing/counted-reads.js";
 
 let replica: Replica;
 
 beforeEach(async () => {
-  replica = await openReplica({ storage: memoryStorage(), attributes: { name: { ordered: true } } });
+  replica = await openReplica({ storage: countingStorage(), attributes: { name: { ordered: true } } });
   for (const name of ["a", "b"]) await replica.create({ name });
 });
 
@@ -18,14 +18,19 @@ const namesOf = (result: LiveResult | undefined): unknown[] =>
 const open = (signal?: AbortSignal): AsyncIterator<LiveResult> =>
   replica.live({ orderBy: "name" }, signal)[Symbol.asyncIterator]();
 
-test("identical live queries share one result, and each reader receives every change", async () => {
+test("identical live queries share their reads, and each reader receives every change", async () => {
   const [first, second] = [open(), open()];
-  const [one, two] = [(await first.next()).value, (await second.next()).value] as [LiveResult, LiveResult];
+  const one = (await first.next()).value as LiveResult;
+  let two = one;
+  const reads = await readsOf(async () => {
+    two = (await second.next()).value;
+  });
+  expect(reads).toEqual({ entries: 0, others: 0 });
   expect([namesOf(one), namesOf(two)]).toEqual([
     ["a", "b"],
     ["a", "b"],
   ]);
-  expect(two.added[0]).toBe(one.added[0]);
+  expect(two.added).toEqual(one.added);
   await replica.create({ name: "c" });
   expect(namesOf((await first.next()).value)).toEqual(["a", "b", "c"]);
   // A reader that joins later sees the earlier writes.
