@@ -2,10 +2,8 @@ import { type Blame, ProtocolError } from "../protocol-error.js";
 
 /** An internal error for bytes or values that violate the format. `shapeError` converts it to a `ProtocolError`. */
 export class Malformed extends Error {
-  override readonly name = "Malformed";
-
   constructor(
-    readonly problem: string,
+    problem: string,
     /** The byte offset of the problem. It is set only when decoding. */
     readonly offset?: number,
   ) {
@@ -21,5 +19,5 @@ export function malformed(problem: string, offset?: number): never {
 export const shapeError = (error: unknown, where: () => string, blame: Blame): unknown => {
   if (!(error instanceof Malformed)) return error;
   const place = error.offset === undefined ? "" : ` (at byte ${error.offset})`;
-  return new ProtocolError("shape", `${where()}: ${error.problem}${place}`, { blame });
+  return new ProtocolError("shape", `${where()}: ${error.message}${place}`, { blame });
 };

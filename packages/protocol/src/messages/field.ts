@@ -260,4 +260,4 @@ export const array = <T extends object>(
 };
 
 const ofField = (name: string, error: unknown): unknown =>
-  error instanceof Malformed ? new Malformed(`${name}: ${error.problem}`) : error;
+  error instanceof Malformed ? new Malformed(`${name}: ${error.message}`) : error;
