@@ -1,5 +1,5 @@
 import type { Conflict } from "@concordat/replica";
-import type { Fact } from "../model/ledger.js";
+import type { EntryHistory, Fact } from "../model/ledger.js";
 import { describeRow, findRow, markersOf, type Row, type Rows } from "../model/row.js";
 import { check } from "../model/violation.js";
 import type { RunContext } from "../world/run-context.js";
@@ -35,14 +35,18 @@ export const checkLedger = (run: RunContext, rows: Rows, conflicts: readonly Con
     else checkAbsent(run, fact, row, disputed.has(fact.uuid));
   }
   for (const row of rows) {
-    const { creations, isDeleted, isRepaired } = ledger.entry(row.uuid);
+    const { creations, deletions, isRepaired } = ledger.entry(row.uuid);
     check(creations > 0, "an entry exists that no node has created", () => describeRow(row));
-    const isAllowed = !isDeleted || isRepaired || exemptions.cover({ "deletion-of-one-creation": creations > 1 });
+    const isAllowed = deletions === 0 || isRepaired || exemptions.cover({ "deletion-of-one-creation": creations > 1 });
     check(isAllowed, "a deleted entry is back", () => describeRow(row));
   }
-  for (const [uuid, { creations, isDeleted }] of ledger.entries)
-    check(creations === 0 || isDeleted || findRow(rows, uuid), "an entry is lost", () => uuid);
+  for (const [uuid, { creations, deletions }] of ledger.entries)
+    check(creations === 0 || deletions > 0 || findRow(rows, uuid), "an entry is lost", () => uuid);
 };
+
+/** Returns whether a deletion may have missed one of an entry's creations. A restored copy is another creation. */
+const mayOutliveDeletion = ({ creations, deletions, isRepaired }: EntryHistory): boolean =>
+  deletions > 0 && (creations > 1 || (isRepaired && deletions > 1));
 
 const checkPresent = ({ exemptions, ledger }: RunContext, fact: Fact): void => {
   const entry = ledger.entry(fact.uuid);
@@ -54,7 +58,7 @@ const checkPresent = ({ exemptions, ledger }: RunContext, fact: Fact): void => {
   const isCovered = exemptions.cover({
     "repaired-entry": entry.isRepaired,
     "applied-on-two-nodes": fact.executions > 1,
-    "deletion-of-one-creation": entry.creations > 1 && entry.isDeleted,
+    "deletion-of-one-creation": mayOutliveDeletion(entry),
   });
   check(isCovered, "a removed value is back", () => describeFact(fact));
 };
@@ -68,7 +72,7 @@ const checkAbsent = (
 ): void => {
   const entry = ledger.entry(fact.uuid);
   if (fact.executions === 0) {
-    const isGone = entry.isDeleted || entry.creations === 0;
+    const isGone = entry.deletions > 0 || entry.creations === 0;
     const isCancelled = fact.isSuperseded || (fact.field === "image" && fact.isWithdrawn && isGone);
     check(fact.rejection || isCancelled, "a queued write has vanished", () => describeFact(fact));
     return;
@@ -78,8 +82,8 @@ const checkAbsent = (
   if ((isCounter || fact.isBuried) && (row === undefined || isDisputed)) return;
   const hasRival = entry.facts.some((other) => other !== fact && other.field === fact.field && other.executions > 0);
   const isCovered = exemptions.cover({
-    "deletion-of-one-creation": entry.creations > 1 && entry.isDeleted && (isCounter || fact.isBuried),
-    "latest-value-only": entry.isDeleted && hasRival && !isCounter && fact.field !== "tags",
+    "deletion-of-one-creation": mayOutliveDeletion(entry) && (isCounter || fact.isBuried),
+    "latest-value-only": entry.deletions > 0 && hasRival && !isCounter && fact.field !== "tags",
     "rejected-but-applied": entry.isRejectedButApplied && isCounter,
   });
   check(isCovered, "an acknowledged write is lost", () => `${describeFact(fact)}, which is ${describeRow(row)}`);

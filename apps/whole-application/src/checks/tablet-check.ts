@@ -43,9 +43,9 @@ export const checkOwnWrites = async (run: RunContext, tablet: Tablet): Promise<v
   const rows = await tablet.rows();
   for (const fact of run.ledger.facts.values()) {
     if (fact.author !== tablet.name || fact.madeAtMs < run.nowMs - DAY_MS / 2 || fact.field === "image") continue;
-    const { isDeleted, isRejectedButApplied } = run.ledger.entry(fact.uuid);
+    const { deletions, isRejectedButApplied } = run.ledger.entry(fact.uuid);
     const isRemoved = fact.isReplaced || fact.isReleased || tablet.replacedMarkers.has(fact.id);
-    if (fact.rejection || isRemoved || isDeleted || isRejectedButApplied) continue;
+    if (fact.rejection || isRemoved || deletions > 0 || isRejectedButApplied) continue;
     const row = findRow(rows, fact.uuid);
     const isDeclared = fact.field !== "channel" || tablet.server.schemaVersion === 2;
     check(

@@ -35,9 +35,7 @@ export interface EntryHistory {
   readonly facts: Fact[];
   creations: number;
   increments: number;
-  isDeleted: boolean;
-  /** Whether the entry has been given another area or parent. */
-  isMoved: boolean;
+  deletions: number;
   hasNewParent: boolean;
   /** Whether a write has stored or removed a default value, which makes no difference to readers. */
   hasHiddenChange: boolean;
@@ -63,7 +61,7 @@ export class Ledger {
   entry(uuid: string): EntryHistory {
     const known = this.entries.get(uuid);
     if (known) return known;
-    const flags = { isDeleted: false, isMoved: false, hasNewParent: false, hasHiddenChange: false, isRepaired: false };
+    const flags = { deletions: 0, hasNewParent: false, hasHiddenChange: false, isRepaired: false };
     const entry = { facts: [], creations: 0, increments: 0, isRejectedButApplied: false, mayDangle: false, ...flags };
     this.entries.set(uuid, entry);
     return entry;
@@ -147,7 +145,7 @@ export class Ledger {
       if (row === old) continue;
       const entry = this.entry(old.uuid);
       if (row === undefined) {
-        entry.isDeleted = true;
+        entry.deletions += 1;
         this.mark(markersOf(old), "isBuried");
         continue;
       }
@@ -155,7 +153,6 @@ export class Ledger {
       const replaced = markersOf(old).filter((marker) => !kept.includes(marker));
       this.mark(replaced, "isReplaced");
       entry.hasNewParent ||= PARENT[row.kind] !== undefined && parentUuidOf(row) !== parentUuidOf(old);
-      entry.isMoved ||= entry.hasNewParent || row.fields.area !== old.fields.area;
     }
   }
 

@@ -12,7 +12,7 @@ import { codeOf } from "./write-transaction.js";
 
 const FAULTS: readonly (NetworkFault | undefined)[] = [
   ...([undefined, undefined, undefined, "lose-response", "lose-response", "lose-response", "lose-response"] as const),
-  ...(["lose-request", "delay", "sign-out", "other-user", "proxy-busy", "damage-upload"] as const),
+  ...(["lose-request", "delay", "sign-out", "other-user", "proxy-busy", "damage-upload", "damage-upload"] as const),
 ];
 
 export const pullOnce = async ({ links, run }: World): Promise<void> => {

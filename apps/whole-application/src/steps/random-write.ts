@@ -20,14 +20,22 @@ export const randomWrite = (run: RunContext, writer: Writer): Write | undefined 
   const { isReckless, party } = writer;
   const kind = isReckless && chance.is(0.3) ? "product" : chance.pick(plan.kinds);
   if (kind === "product" && party.role !== "hub" && !isReckless) return undefined;
-  const old = chance.is(plan.reuse) ? chance.pickByUuid(writableRows(writer, kind)) : undefined;
+  const old = chance.is(plan.reuse) ? pickTarget(run, writer, kind) : undefined;
   if (old === undefined) return randomCreation(run, writer, kind);
   if (run.has("delete") && chance.is(plan.deleting)) return { ...NO_CHANGES, op: "delete", kind, uuid: old.uuid };
   return randomModification(run, writer, old);
 };
 
-const writableRows = ({ isReckless, party, rows }: Writer, kind: KindName): Rows =>
-  rows.filter((row) => row.kind === kind && (isReckless || mayWrite(party.rights, row)));
+/** Chooses an entry that the writer may write to. A reckless writer prefers the other entries. */
+export const pickTarget = (
+  { chance }: RunContext,
+  { isReckless, party, rows }: Writer,
+  kind: KindName,
+): Row | undefined => {
+  const pickAmong = (isWritable: boolean): Row | undefined =>
+    chance.pickByUuid(rows.filter((row) => row.kind === kind && mayWrite(party.rights, row) === isWritable));
+  return (isReckless && chance.is(0.7) ? pickAmong(false) : undefined) ?? pickAmong(true);
+};
 
 const randomCreation = (run: RunContext, writer: Writer, kind: KindName): Write | undefined => {
   const names = changeableAttributes(run, writer, kind).filter((name) => name === "placedAt" || run.chance.is(0.55));
@@ -62,7 +70,7 @@ const changeableAttributes = (run: RunContext, { party }: Writer, kind: KindName
 const randomPlace = (run: RunContext, writer: Writer, kind: KindName, old: Row | undefined): Scalar | undefined => {
   const { isReckless, party } = writer;
   const parent = REFERENCES[placementOf(kind)];
-  if (parent) return run.chance.pickByUuid(writableRows(writer, parent))?.uuid;
+  if (parent) return pickTarget(run, writer, parent)?.uuid;
   if (kind === "product") return CATALOGUE;
   if (isReckless) return randomValue(run, "area");
   return run.chance.pick(party.role === "hub" || (old && party.role === "site") ? SHOPS : party.rights.writes);

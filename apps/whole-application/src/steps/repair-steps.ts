@@ -80,7 +80,7 @@ export const revertAtOnce = async (world: World): Promise<void> => {
   // A revert may bring back the loser of a conflict, and a site cannot take back an entry that it has given away.
   const isPredictable = (uuid: string): boolean =>
     !conflicts.some((one) => one.uuid === uuid && (one.kind === "overwrite" || one.kind === "deletion")) &&
-    (node.role === "hub" || run.ledger.entry(uuid).isDeleted || findRow(written, uuid) !== undefined);
+    (node.role === "hub" || run.ledger.entry(uuid).deletions > 0 || findRow(written, uuid) !== undefined);
   const predictable = (rows: Rows): Rows => rows.filter(({ uuid }) => isPredictable(uuid));
   checkRows(predictable(after), predictable(before), "a revert does not undo its transaction", node.name);
 };

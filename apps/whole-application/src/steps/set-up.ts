@@ -25,6 +25,8 @@ export const setUp = async (world: World): Promise<void> => {
   world.listPartners();
   for (const site of sites)
     await refresh({ consumer: site, supplier: site.hub ?? hubs[0] }, { discardLocalChanges: true });
+  // A user can only try a forbidden write to an entry that they can read.
+  if (run.uses("forbidden", 0.5)) tablets[2].rights = { ...tablets[2].rights, writes: SHOPS.slice(1) };
   for (const tablet of tablets) {
     tablet.autoSync = run.has("autoSync") && chance.is(0.7);
     tablet.network.pageBytes = run.has("pages") ? chance.pick([600, 2_000]) : undefined;

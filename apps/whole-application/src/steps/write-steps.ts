@@ -14,6 +14,7 @@ import { Tablet } from "../world/tablet.js";
 import type { World } from "../world/world.js";
 import { randomFilter } from "./random-question.js";
 import { randomValue } from "./random-value.js";
+import { pickTarget } from "./random-write.js";
 import { codeOf, observeFamilies, observeReplaced, recordWrites, rowsAfter } from "./write-transaction.js";
 
 const expectEffect = async (
@@ -53,10 +54,7 @@ export const writeFile = async ({ run, tablets }: World): Promise<void> => {
   const { chance } = run;
   const tablet = chance.pick(tablets);
   const before = await tablet.rows();
-  const isReckless = run.uses("forbidden", 0.1);
-  const photo = chance.pickByUuid(
-    before.filter((row) => row.kind === "photo" && (isReckless || mayWrite(tablet.rights, row))),
-  );
+  const photo = pickTarget(run, { party: tablet, rows: before, isReckless: run.uses("forbidden", 0.25) }, "photo");
   if (photo === undefined) return;
   const name = chance.is(0.85) ? run.nextMarker() : undefined;
   const write: Write = { ...NO_CHANGES, op: "modify", kind: "photo", uuid: photo.uuid, fields: { image: name } };

@@ -91,10 +91,16 @@ export class TabletNetwork {
     // Files are read by the checks, which do not resume the connection.
     const isRead = request.method === "GET";
     if (!isRead) await this.#passable(signal);
-    const reply = await this.#exchange(request, isRead ? undefined : this.faults.shift(), signal);
+    const reply = await this.#exchange(request, isRead ? undefined : this.#takeFault(request), signal);
     if (!isRead) await this.#passable(signal);
     return new Response(reply.body.length > 0 ? reply.body : null, reply);
   };
+
+  /** Uploads are rare, so their damage waits until one is sent. */
+  #takeFault({ body }: ClientRequest): NetworkFault | undefined {
+    const at = this.faults.findIndex((fault) => fault !== "damage-upload" || body instanceof Uint8Array);
+    return at < 0 ? undefined : this.faults.splice(at, 1)[0];
+  }
 
   #parse(url: string, init: Omit<SyncRequestInit, "signal">): ClientRequest {
     if (init.method !== "POST") return { ...init, url: new URL(url), sync: undefined };
@@ -107,7 +113,7 @@ export class TabletNetwork {
     const { server } = this;
     const { body, sync } = request;
     const isDamaged = fault === "damage-upload" && body instanceof Uint8Array;
-    this.hasFailed ||= fault !== undefined && (fault !== "damage-upload" || isDamaged);
+    this.hasFailed ||= fault !== undefined;
     if (fault === "proxy-busy") return { status: 503, headers: new Headers(), body: new Uint8Array() };
     if (fault === "delay" && sync?.writes.length) this.delayed.push(() => this.#deliver(server, request));
     if (fault === "delay" || fault === "lose-request") throw new TypeError("The request was lost.");
