@@ -243,6 +243,23 @@ describe("allows", () => {
     expect(db.status().rejected).toMatchObject([{ code: "not_allowed", reason, message: reason, writes: [{}] }]);
   });
 
+  test("sees the move of a new child as a move, and not as a second creation", async () => {
+    const { world, db, id } = await setUp();
+    const changes: string[] = [];
+    world.grant("ann", ["north", "south"], {
+      allows: ({ before, kind }) => {
+        if (kind === "comment") changes.push(before ? "move" : "creation");
+        return true;
+      },
+    });
+    await db.transact(async ({ kinds }) => {
+      await kinds.comment.create({ task: id });
+      await kinds.task.modify(id, { area: "south" });
+    });
+    await db.sync();
+    expect(changes).toEqual(["creation", "move"]);
+  });
+
   test("sees the other transactions of the same commit", async () => {
     const { world, a, id } = await setUp();
     world.grant("ann", ["north"], { allows: async (_, { kinds }) => (await kinds.comment.count({ task: id })) <= 1 });
