@@ -16,7 +16,7 @@ import { World } from "./world/world.js";
 /** The number of the step in which everything is delivered and checked. */
 const FINAL_STEP = 9_999;
 
-/** A run takes less than a second of CPU time, so only a hanging run reaches this limit. */
+/** A run takes a few seconds at most, so only a hanging run reaches this limit. */
 const TIMEOUT_MS = 120_000;
 
 /** Returns the numbers of the steps of a complete run. */

@@ -11,7 +11,8 @@ import type { Tablet } from "../world/tablet.js";
  *
  * @param rows the rows of a node before it executes the transaction for the first time.
  */
-export const checkIntent = ({ ledger }: RunContext, tablet: Tablet, rows: Rows, writes: readonly Write[]): void => {
+export const checkIntent = (run: RunContext, tablet: Tablet, rows: Rows, writes: readonly Write[]): void => {
+  const { exemptions, ledger } = run;
   for (const write of writes) {
     const row = findRow(rows, write.uuid);
     const isPayment = write.addedTags.some((tag) => tablet.payments.has(tag));
@@ -25,12 +26,13 @@ export const checkIntent = ({ ledger }: RunContext, tablet: Tablet, rows: Rows, 
       upload.field === "image" &&
       upload.author === tablet.name &&
       upload.madeAtMs < fact.madeAtMs &&
-      !(upload.executions > 0 || upload.rejection || upload.isSuperseded || upload.isStray);
+      !(upload.executions > 0 || upload.rejection || upload.isSuperseded || upload.isWithdrawn || upload.isStray);
     // The client follows the parents that it sees, so a child with a new parent may belong to another family there.
     const family = familyOf(rows, row).map(({ uuid }) => uuid);
     if (family.some((uuid) => ledger.entry(uuid).hasNewParent || tablet.reparentedUuids.has(uuid))) continue;
     const overtaken = family.flatMap((uuid) => ledger.entry(uuid).facts).find(isOvertaken);
-    check(!overtaken, "a transaction overtakes an upload", () => `${describeWrite(write)} before ${overtaken?.id}`);
+    const isAllowed = !overtaken || exemptions.cover({ "parent-left-window": run.has("windows") });
+    check(isAllowed, "a transaction overtakes an upload", () => `${describeWrite(write)} before ${overtaken?.id}`);
   }
 };
 

@@ -9,6 +9,7 @@ export const EXEMPTIONS = {
   "latest-value-only": "guides/retention.md#late-writes",
   "applied-on-two-nodes": "guides/browser-client.md#what-can-still-go-wrong",
   "rejected-but-applied": "guides/browser-client.md#what-can-still-go-wrong",
+  "parent-left-window": "guides/files.md#limits",
   "write-waits": "guides/partial-replication.md#decide-on-waiting-writes",
   "repaired-entry": "guides/recover-from-a-mistake.md#if-nodes-are-offline",
   "split-by-old-node": "guides/partial-replication.md#limits",

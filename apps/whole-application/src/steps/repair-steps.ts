@@ -1,6 +1,15 @@
 // The steps in which an operator reverts transactions and resolves conflicts.
 import type { Conflict, RevertOutcome } from "@concordat/replica";
-import { checkRows, describeRow, findRow, markersIn, markersOf, type Rows } from "../model/row.js";
+import {
+  checkRows,
+  describeRow,
+  differenceOf,
+  familyOf,
+  findRow,
+  markersIn,
+  markersOf,
+  type Rows,
+} from "../model/row.js";
 import { check } from "../model/violation.js";
 import type { RunContext } from "../world/run-context.js";
 import type { TestNode } from "../world/test-node.js";
@@ -70,6 +79,7 @@ export const revertAtOnce = async (world: World): Promise<void> => {
   const { run } = world;
   const node = pickOperatorNode(world);
   const [before, conflicts] = [await node.rows(), await node.reviewConflicts()];
+  const restored = before.filter(({ uuid }) => run.ledger.entry(uuid).deletions > 0);
   const transactionId = await writeTransaction(run, node);
   if (transactionId === undefined) return;
   const written = await node.rows();
@@ -82,7 +92,12 @@ export const revertAtOnce = async (world: World): Promise<void> => {
     !conflicts.some((one) => one.uuid === uuid && (one.kind === "overwrite" || one.kind === "deletion")) &&
     (node.role === "hub" || run.ledger.entry(uuid).deletions > 0 || findRow(written, uuid) !== undefined);
   const predictable = (rows: Rows): Rows => rows.filter(({ uuid }) => isPredictable(uuid));
-  checkRows(predictable(after), predictable(before), "a revert does not undo its transaction", node.name);
+  if (differenceOf(predictable(after), predictable(before)) === undefined) return;
+  // A revert also merges the late writes to a restored entry, which can move the entry's family.
+  const merged = restored.flatMap((row) => familyOf(before, row));
+  const others = (rows: Rows): Rows => predictable(rows).filter(({ uuid }) => !findRow(merged, uuid));
+  checkRows(others(after), others(before), "a revert does not undo its transaction", node.name);
+  run.exemptions.add("repaired-entry");
 };
 
 /** Resolves a conflict in one of the ways that it offers. */
