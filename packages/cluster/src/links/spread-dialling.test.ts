@@ -9,7 +9,7 @@ const retriesAtOnce = async (spreadMs: number, code: string, origin = "hub"): Pr
   vi.spyOn(Math, "random").mockReturnValue(0.9);
   const dialling = new SpreadDialling({ site: undefined, spreadMs });
   const stop = new AbortController();
-  const failure = new Error("Cannot reach the hub.", { cause: { code } });
+  const failure = new Error("Cannot reach the hub.", { cause: Object.assign(new Error(code), { code }) });
   await expect(dialling.dial("hub", stop.signal, () => Promise.reject(failure))).rejects.toBe(failure);
   const connect = vi.fn(async () => undefined);
   const next = dialling.dial(origin, stop.signal, connect);
