@@ -42,13 +42,15 @@ export const settle = async (world: World): Promise<void> => {
   world.settledAtMs = run.nowMs;
 };
 
-/** A site's write may wait if it gives a new parent to a child whose former parent has moved. The operator accepts it. */
+/** A site's write may wait if it restores, or gives a new parent to, an entry that has moved. The operator accepts it. */
 const acceptWaitingWrites = async (world: World): Promise<void> => {
   const { exemptions, ledger } = world.run;
   for (const hub of world.hubs) {
     for (const { id, kind, uuid } of await hub.reviewConflicts()) {
       if (kind !== "waiting" || !(await hub.db.conflict(id))) continue;
-      if (!exemptions.cover({ "write-waits": ledger.entry(uuid).hasNewParent })) continue;
+      const { deletions, hasNewParent, isRepaired } = ledger.entry(uuid);
+      const isRestored = isRepaired && deletions > 0 && world.run.has("move");
+      if (!exemptions.cover({ "write-waits": hasNewParent || isRestored })) continue;
       world.run.log(() => `  ${hub.name} accepts the waiting write to ${uuid}`);
       await hub.db.resolveConflict(id, { action: "keep-loser" });
       await hub.reviewConflicts();
