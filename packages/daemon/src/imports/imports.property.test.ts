@@ -41,6 +41,8 @@ interface Event {
   readonly by?: number;
   /** Whether a counter increment came from a row without a UUID. */
   readonly isListed?: boolean | undefined;
+  /** The import that made a counter increment, even if `run` has been reassigned since. */
+  readonly addedBy?: string;
 }
 interface Life {
   readonly uuid: Uuid;
@@ -89,6 +91,7 @@ class PlainModel {
     const now = this.state();
     this.undone.add(run);
     this.#handOver(run);
+    this.#lowerLaterRows(run);
     const made = this.#lives((one) => this.undone.has(one)).filter(
       ({ at, maker, runs }) => this.undone.has(maker) && runs.has(run) && (run === maker || this.whole.has(at)),
     );
@@ -119,6 +122,16 @@ class PlainModel {
       if (one.run !== run || !one.isListed || at < made || this.events[made]?.run === run) continue;
       const isHeir = (later: Event) => later.uuid === one.uuid && later.isListed && !this.undone.has(later.run);
       one.run = this.events.slice(at).find(isHeir)?.run ?? run;
+    }
+  }
+
+  /** Subtracts an import's increments from the later rows too, so that importing their values again adds them back. */
+  #lowerLaterRows(run: string): void {
+    for (const { uuid, by = 0, addedBy } of this.events.filter((one) => one.run === run && one.isListed)) {
+      const rows = this.said.get(uuid) ?? [];
+      const own = rows.findIndex((row) => row.run === addedBy);
+      for (const { values, names } of own < 0 ? [] : rows.slice(own + 1))
+        if ("hits" in names) values.set("hits", Number(values.get("hits")) - by);
     }
   }
 
@@ -171,7 +184,7 @@ class PlainModel {
           if (isCounted) put({ by: Number(file.get(place)) - Number(from ?? 0) });
         } else if (place === "hits") {
           const by = Number(file.get(place) ?? 0) - Number((base ?? here).get(place) ?? 0);
-          if (by !== 0 && attributes.hits !== null) put({ by, isListed });
+          if (by !== 0 && attributes.hits !== null) put({ by, isListed, addedBy: run });
         } else if (base === undefined ? f !== "" || !isListed : h === b) put({ value: file.get(place) });
         else if (base !== undefined && f !== b)
           if (b === "") next.delete(place);

@@ -4,7 +4,7 @@ import { allPlaces, isCounter, type Places, placeOf } from "./places.js";
 import { isEqual, shortHashOf } from "./print.js";
 
 /** The state of an attribute, set element or map key before a change. */
-interface Before {
+export interface Before {
   /** The import that made the change. Absent if the change was an undo. */
   readonly run?: string;
   readonly value?: Json | undefined;
@@ -29,7 +29,7 @@ export interface OfChange {
   readonly change?: string | undefined;
 }
 
-interface Count extends OfChange {
+export interface Count extends OfChange {
   readonly name: string;
   readonly by: number;
   /** The change that created the entry. */
@@ -85,6 +85,15 @@ export const changeNamed = (name: string): ChangeId => {
 
 export const isReverted = ({ reverted }: EntryNote, change: string | undefined): boolean =>
   change !== undefined && reverted?.includes(change) === true;
+
+/** Returns the writes that imports have made to an entry. */
+export const importedWritesIn = ({ counted, makers, places }: EntryNote): OfChange[] => [
+  ...Object.entries(makers).map(([change, run]) => ({ change, run })),
+  ...counted.map(({ life, run, change = life }) => ({ change, run })),
+  ...Object.values(places).flatMap((changes) =>
+    Object.entries(changes).flatMap(([change, { run }]) => (run === undefined ? [] : { change, run })),
+  ),
+];
 
 /** The current state of an entry, including hidden values, and the change that wrote each value. */
 export class EntryLife {

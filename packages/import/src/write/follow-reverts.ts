@@ -1,16 +1,32 @@
-import type { Replica, Uuid } from "@concordat/replica";
+import { actingAs, type Replica, type Uuid } from "@concordat/replica";
 import { isRevertStep, isSubtracted, recordedWriteAt } from "@concordat/replica/internal";
 import { forEachNote } from "./each-note.js";
-import { changeNamed, type EntryLife, type EntryNote, nameOfChange } from "./entry-life.js";
-import { importActor } from "./import-actor.js";
+import {
+  type Before,
+  changeNamed,
+  type EntryLife,
+  type EntryNote,
+  importedWritesIn,
+  isReverted,
+  nameOfChange,
+} from "./entry-life.js";
+import { importActor, notesUndoActor } from "./import-actor.js";
 import { type ImportNotes, type RevertNote, withNotes } from "./import-notes.js";
+import { noteSubtracted } from "./noted-counts.js";
 import { isEqual } from "./print.js";
+import { undoFromNotes } from "./undo-from-notes.js";
 
 /** One transaction of an import whose notes are behind the history. */
 interface Turn extends RevertNote {
   readonly run: Uuid;
   readonly micros: number;
   readonly change: string;
+}
+
+/** A reverted transaction whose entries may still have values from an undone import. */
+interface IncompleteRevert extends Turn {
+  /** The entries that the notes have to complete. */
+  readonly rest: readonly Uuid[];
 }
 
 /** What the history says about the imports, where the notes do not reflect it yet. */
@@ -30,26 +46,47 @@ interface Findings extends Pick<News, "reverted"> {
 /**
  * Reconciles the import notes with the history. The notes are local, but any node can revert an import's transactions,
  * or reapply them by reverting that revert. It is safe to rerun after an interruption.
+ *
+ * A revert knows only the history, so it treats an undone import without records as still in effect. This function
+ * completes such a revert with the notes, and therefore may write to entries.
  */
 export const followReverts = async (replica: Replica): Promise<void> => {
   if (!replica.status().history?.records) return;
   const { reverted, runs, turns } = await withNotes(replica, readNews);
   const findings: Findings = { reverted, isRevertByChange: new Map() };
+  const incomplete: IncompleteRevert[] = [];
   for (const turn of turns) {
-    const open: Uuid[] = [];
+    const [open, rest]: [Uuid[], Uuid[]] = [[], []];
     await forEachNote(replica, turn.open, async (notes, uuid, note) => {
-      if (!(await new EntryTurn(notes, findings, turn, uuid, note).follow())) open.push(uuid);
+      const entry = new EntryTurn(notes, findings, turn, uuid, note);
+      if (!(await entry.follow())) open.push(uuid);
+      if (turn.isReverted && entry.hasUnrecordedUndo()) rest.push(uuid);
     });
     await withNotes(replica, async (notes) => {
-      notes.noteRevert(turn.run, turn.micros, { isReverted: turn.isReverted, open });
+      // An undo completes its own revert, so that it can count the entries.
+      const isBeingUndone = await notes.isBeingUndone(turn.run);
+      if (rest.length > 0 && !isBeingUndone) incomplete.push({ ...turn, open, rest });
+      // The entries in `rest` stay open until they have been written, in case of an interruption.
+      notes.noteRevert(turn.run, turn.micros, { isReverted: turn.isReverted, open: [...new Set([...open, ...rest])] });
       const [isUndone, summary] = [runs.get(turn.run), notes.runs.get(turn.run)];
       // The import's last turn completes the import, so that an interruption cannot leave the summary ahead or behind.
       if (isUndone === undefined || !summary || turn !== turns.findLast(({ run }) => run === turn.run)) return;
       // The marks of a revert are written with its first step, but an interrupted undo has to stay open.
-      if (isUndone && !summary.undoneAt && !(await notes.isBeingUndone(turn.run)))
-        await notes.noteUndone(turn.run, true);
+      if (isUndone && !summary.undoneAt && !isBeingUndone) await notes.noteUndone(turn.run, true);
       else if (!isUndone && !turn.isReverted)
         notes.noteRun({ id: turn.run, undoneAt: undefined, isReverted: undefined });
+    });
+  }
+  await completeReverts(replica, incomplete);
+};
+
+/** Handles all transactions of an import together, because their entries may refer to each other. */
+const completeReverts = async (replica: Replica, all: readonly IncompleteRevert[]): Promise<void> => {
+  for (const run of new Set(all.map((one) => one.run))) {
+    const own = all.filter((one) => one.run === run);
+    await undoFromNotes(actingAs(replica, notesUndoActor(run)), new Set(own.flatMap(({ rest }) => rest)));
+    await withNotes(replica, (notes) => {
+      for (const { micros, open } of own) notes.noteRevert(run, micros, { isReverted: true, open });
     });
   }
 };
@@ -109,6 +146,14 @@ class EntryTurn {
     return (await this.#followValues(life)) && areCountsDone && life.created !== change;
   }
 
+  /** Returns whether an undone import has written the entry, and the history does not show that write as reverted. */
+  hasUnrecordedUndo(): boolean {
+    const { findings, note, notes } = this;
+    return importedWritesIn(note).some(
+      ({ run, change = "" }) => (notes.isUndone(run) || isReverted(note, change)) && !findings.reverted.has(change),
+    );
+  }
+
   /** An entry that a revert has deleted is imported again, unlike an entry that a user has deleted. */
   async #followDeletion(): Promise<boolean> {
     const found = await this.notes.transaction.lookup(this.uuid);
@@ -117,26 +162,14 @@ class EntryTurn {
     return this.turn.isReverted;
   }
 
-  /**
-   * The next import adds the difference between its value and the value of the previous import. Reverting an earlier
-   * increment changes what the later imports have effectively set, so their recorded values move with it.
-   */
   async #followCounts(): Promise<boolean> {
     const { note } = this;
     const { change, isReverted } = this.turn;
-    const own = note.listed.findIndex((row) => row.change === change);
     let isDone = true;
     for (const count of note.counted.filter((one) => one.change === change)) {
-      const { by, name } = count;
-      const isBack = await isSubtracted(this.notes.transaction, changeNamed(change), this.uuid, name);
+      const isBack = await isSubtracted(this.notes.transaction, changeNamed(change), this.uuid, count.name);
       isDone &&= isBack === isReverted;
-      if (isBack === (count.isBack ?? false)) continue;
-      count.isBack = isBack || undefined;
-      note.listed = note.listed.map((row, at) => {
-        const value = row.prints[name] ?? "";
-        if (own < 0 || at <= own || !/^-?\d+$/.test(value)) return row;
-        return { ...row, prints: { ...row.prints, [name]: String(Number(value) + (isBack ? -by : by)) } };
-      });
+      noteSubtracted(note, count, isBack);
     }
     return isDone;
   }
@@ -150,8 +183,14 @@ class EntryTurn {
       const now = life.changeAt(place);
       isDone &&= now !== this.turn.change;
       if (before === undefined || now === "" || now in changes) continue;
-      while (reverted.has(before.change) && changes[before.change]) before = changes[before.change] ?? before;
-      if (isEqual(before.value, life.here.get(place)) && (await this.#isRevert(now)))
+      const isRestored = ({ value }: Before): boolean => isEqual(value, life.here.get(place));
+      // A revert skips the values of reverted imports, and the values that earlier reverts wrote.
+      while (!isRestored(before)) {
+        const earlier: Before | undefined = changes[before.change];
+        if (earlier === undefined || (earlier.run !== undefined && !reverted.has(before.change))) break;
+        before = earlier;
+      }
+      if (isRestored(before) && (await this.#isRevert(now)))
         changes[now] = { value: before.value, change: before.change };
     }
     return isDone;

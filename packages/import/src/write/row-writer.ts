@@ -9,6 +9,7 @@ import type { ImportNotes } from "./import-notes.js";
 import type { DifferentValue, ImportedRows, ImportRequest, ImportRow, RowOutcome } from "./import-request.js";
 import { type ImportWarnings, mayBeRawKey } from "./import-warnings.js";
 import { changesType, typeOfValue } from "./known-columns.js";
+import { noteRevertedCounts } from "./noted-counts.js";
 import { changesOf, isCounter, placesOf, WITHIN } from "./places.js";
 import { hashOf, textOf } from "./print.js";
 
@@ -63,6 +64,7 @@ export class RowWriter {
       Object.assign(note, { listed: [], wasDeleted: isDeleted || undefined });
       return this.#put(notes, uuid, row, undefined);
     }
+    await noteRevertedCounts(notes.transaction, uuid, note);
     const { key, isKeyRemembered } = answer;
     const compared = compareRow(notes, { ...request, key, isKeyRemembered, warn: report.warn }, row, {
       uuid,

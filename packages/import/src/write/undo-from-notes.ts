@@ -1,10 +1,8 @@
 import type { Json } from "@concordat/json";
 import type { Replica, Uuid } from "@concordat/replica";
-import { isSubtracted } from "@concordat/replica/internal";
 import { forEachNote, STEP_ENTRIES } from "./each-note.js";
 import {
   blankNote,
-  changeNamed,
   type EntryLife,
   type EntryNote,
   hashOfAttribute,
@@ -14,16 +12,22 @@ import {
 } from "./entry-life.js";
 import { EntryRules } from "./entry-rules.js";
 import { type ImportNotes, withNotes } from "./import-notes.js";
+import { noteRevertedCounts, noteSubtracted } from "./noted-counts.js";
 import { changesOf, isCounter, placeOf } from "./places.js";
 import { isEqual } from "./print.js";
 
 type IsUndone = (run: string) => boolean;
 
-/** Undoes an import in the entries `written`, with ordinary writes that it derives from their notes. */
+/**
+ * Removes what remains of undone imports from the entries `written`, with ordinary writes that it derives from their
+ * notes.
+ *
+ * @param id an import that is being undone, and is not yet recorded as undone
+ */
 export const undoFromNotes = async (
   replica: Replica,
-  id: Uuid,
   written: ReadonlySet<Uuid>,
+  id?: Uuid,
 ): Promise<Readonly<Record<"removed" | "restored" | "left", ReadonlySet<Uuid>>>> => {
   const undo = await withNotes(replica, (notes) => new Undo((run) => run === id || notes.isUndone(run), written));
   const referrers = await referrersOf(replica, [...written]);
@@ -80,10 +84,7 @@ class Undo {
     const life = await notes.lifeOf(uuid);
     if (life === undefined && !note.isTakenBack) this.left.add(uuid);
     if (life === undefined) return;
-    // The records of a revert may have expired before this node compared them with its notes.
-    for (const one of note.counted)
-      if (one.change && !one.isBack && (await isSubtracted(transaction, changeNamed(one.change), uuid, one.name)))
-        one.isBack = true;
+    await noteRevertedCounts(transaction, uuid, note);
     if (!this.#stays(uuid, life, note)) {
       await transaction.delete(uuid);
       // If a user had deleted the entry before the import restored it, later imports must still treat the entry as
@@ -107,7 +108,7 @@ class Undo {
     for (const one of this.#owed(life, note)) {
       if (one.run === maker) continue;
       writes.set(one.name, Number(writes.get(one.name) ?? 0) - one.by);
-      one.isBack = true;
+      noteSubtracted(note, one, true);
     }
     if (isLeft) this.left.add(uuid);
     if (writes.size === 0) return;

@@ -1,28 +1,20 @@
 // Mixes imports, undos, reverts on two nodes and repeated imports, while the history is turned on and off or expires.
 // The data must always equal a model in which each import is either in effect or not.
 
-import { randomUUID } from "node:crypto";
-import { connect, openReplica, type Replica, systemClock, type Uuid } from "@concordat/replica";
-import { memoryStorage } from "@concordat/storage";
+import { connect, systemClock, type Uuid } from "@concordat/replica";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { uuidOfText } from "./derived-uuid.js";
 import { importActor } from "./import-actor.js";
-import { importRows } from "./import-rows.js";
 import { listImports } from "./import-runs.js";
-import { RowSearch } from "./row-search.js";
+import {
+  expireHistory,
+  type File,
+  importProducts,
+  openShop,
+  productsOf,
+  type Values,
+} from "./testing/product-imports.js";
 import { undoImport } from "./undo-import.js";
-
-const KINDS = {
-  product: { sku: { type: "string", unique: true }, price: { type: "integer" }, stock: { merge: "counter" } },
-} as const;
-
-interface Values {
-  readonly price: number;
-  readonly stock: number;
-}
-
-type File = Readonly<Record<string, Values>>;
 
 /** The products that exist before the first import. A third product is created by the imports. */
 const INITIAL: File = { tea: { price: 480, stock: 10 }, coffee: { price: 650, stock: 20 } };
@@ -58,10 +50,16 @@ interface Import {
   isUndoneByNotes: boolean;
 }
 
+/** The values with which a product was created, and the changes since then. */
+interface Product {
+  readonly start: Values;
+  readonly maker?: Import | undefined;
+  readonly effects: Effect[];
+}
+
 class Model {
   readonly imports: Import[] = [];
-  /** The values with which each product was created, and the changes since then. */
-  readonly #products = new Map<string, { readonly start: Values; readonly maker?: Import; readonly effects: Effect[] }>(
+  readonly #products = new Map<string, Product>(
     Object.entries(INITIAL).map(([sku, start]) => [sku, { start, effects: [] }]),
   );
 
@@ -100,52 +98,34 @@ class Model {
       for (const [at, effect] of effects.entries())
         if (!effect.by.isInEffect && (!effect.by.isUndoneByNotes || at > lastSet)) effect.added = 0;
       const isNeeded = maker === undefined || maker.isInEffect || effects.some(({ by }) => by.isInEffect);
-      // A revert deletes only the entries that the reverted transactions have created.
-      if (!isNeeded && (way === "undo" || maker === gone)) this.#products.delete(sku);
+      // A revert deletes only the entries that the reverted transactions have created, unless the notes complete it.
+      const usesNotes = way === "undo" || writersOf({ effects, maker }).some(isUnrecordedUndo);
+      if (!isNeeded && (usesNotes || maker === gone)) this.#products.delete(sku);
     }
   }
 
-  /** A product that a revert has left behind may be deleted by any later undo, because no import in effect needs it. */
-  acceptCleanUp(data: File): void {
-    for (const [sku, { effects, maker }] of this.#products)
-      if (maker?.isInEffect === false && !effects.some(({ by }) => by.isInEffect) && !data[sku])
+  /** An undo may delete a product of its own file that a revert has left behind, if no import in effect needs it. */
+  acceptCleanUp(undone: Import, data: File): void {
+    for (const [sku, product] of this.#products)
+      if (undone.file[sku] && !data[sku] && product.maker && !writersOf(product).some((one) => one.isInEffect))
         this.#products.delete(sku);
   }
 
-  /** A revert knows only the history, so it cannot see that the notes have undone an import next to this one. */
-  isBeyondRevert(one: Import): boolean {
-    return [...this.#products.values()].some(({ effects, maker }) => {
-      const writers = [maker, ...effects.map(({ by }) => by)];
-      return writers.includes(one) && writers.some((writer) => writer?.isUndoneByNotes);
-    });
+  /** Returns whether a revert of the import is complete only after the importing node has reconciled its notes. */
+  isNextToUnrecordedUndo(one: Import): boolean {
+    return [...this.#products.values()].map(writersOf).some((all) => all.includes(one) && all.some(isUnrecordedUndo));
   }
 }
 
-const dataOf = async (replica: Replica): Promise<File> => {
-  const { entries } = await replica.list();
-  return Object.fromEntries(entries.map(({ attributes: { price, sku, stock } }) => [sku, { price, stock }]));
-};
+const writersOf = ({ effects, maker }: Pick<Product, "effects" | "maker">): Import[] =>
+  [maker ?? [], effects.map(({ by }) => by)].flat();
 
-/** Imports each row in its own transaction. */
-const importProducts = async (replica: Replica, { file, id }: Import): Promise<void> => {
-  const request = { id, file: "products.csv", line: 1, key: "sku", kind: "product" };
-  const search = await RowSearch.open(replica, request);
-  for (const [sku, own] of Object.entries(file)) {
-    const row = {
-      uuid: uuidOfText(JSON.stringify([sku, own])),
-      attributes: { sku, ...own },
-      isDerived: true,
-      isPart: true,
-    };
-    await importRows(replica, { ...request, rows: [row] }, search);
-  }
-};
+const isUnrecordedUndo = ({ isInEffect, isRecorded }: Import): boolean => !isInEffect && !isRecorded;
 
 const run = async (isOnAtFirst: boolean, steps: readonly Step[]): Promise<void> => {
   let [isOn, skippedMicros] = [isOnAtFirst, 0];
   const clock = { ...systemClock, wallMicros: () => systemClock.wallMicros() + skippedMicros };
-  const open = async () => (await openReplica({ storage: memoryStorage(), kinds: KINDS, clock })) as unknown as Replica;
-  const [here, there] = [await open(), await open()];
+  const [here, there] = [await openShop(clock), await openShop(clock)];
   await here.setHistory({ enabled: isOn });
   for (const [sku, own] of Object.entries(INITIAL)) await here.create({ kind: "product", sku, ...own });
   connect(here, there);
@@ -160,21 +140,22 @@ const run = async (isOnAtFirst: boolean, steps: readonly Step[]): Promise<void> 
       // A server node compares its notes with the history every hour, long before the records expire.
       await listImports(here);
       skippedMicros += 1_000_000;
-      await here.setHistory({ bytesMax: 1 });
-      await here.purge();
-      await here.setHistory({ bytesMax: 2 ** 30 });
+      await expireHistory(here);
       for (const one of model.imports) one.isRecorded = false;
     } else if (step.is === "import" || step.is === "import again") {
       const file = step.is === "import" ? step.file : (chosen?.file ?? {});
-      const one = { id: randomUUID() as Uuid, file, isRecorded: isOn, isInEffect: true, isUndoneByNotes: false };
-      await importProducts(here, one);
-      model.apply(one);
+      const id = await importProducts(here, file);
+      model.apply({ id, file, isRecorded: isOn, isInEffect: true, isUndoneByNotes: false });
     } else if (chosen && step.is === "undo") {
       await undoImport(here, chosen.id);
       model.remove(chosen, "undo");
-    } else if (chosen && step.is === "revert" && isOn && !model.isBeyondRevert(chosen)) {
+      model.acceptCleanUp(chosen, await productsOf(here));
+    } else if (chosen && step.is === "revert" && isOn) {
       await (step.isRemote && chosen.isRecorded ? there : here).revert({ by: importActor(chosen.id) });
+      const needsNotes = model.isNextToUnrecordedUndo(chosen);
       if (chosen.isRecorded) model.remove(chosen, "revert");
+      await here.waitFor(there.token());
+      if (needsNotes) await listImports(here);
     }
   };
 
@@ -183,8 +164,7 @@ const run = async (isOnAtFirst: boolean, steps: readonly Step[]): Promise<void> 
       await there.waitFor(here.token());
       await perform(step);
       await here.waitFor(there.token());
-      const data = await dataOf(here);
-      if (step.is === "undo") model.acceptCleanUp(data);
+      const data = await productsOf(here);
       expect(data, JSON.stringify({ step: at, data, expected: model.data })).toEqual(model.data);
     }
     const standing = (await listImports(here)).filter(({ undoneAt }) => undoneAt === undefined);

@@ -1,7 +1,7 @@
 import { actingAs, type Replica, type RevertOutcome, type Uuid } from "@concordat/replica";
 import { recordedWriteAt } from "@concordat/replica/internal";
 import { forEachNote } from "./each-note.js";
-import type { EntryNote } from "./entry-life.js";
+import { importedWritesIn } from "./entry-life.js";
 import { followReverts } from "./follow-reverts.js";
 import { importActor, notesUndoActor, undoActor } from "./import-actor.js";
 import { type ImportNotes, withNotes } from "./import-notes.js";
@@ -45,9 +45,10 @@ export const undoImport = async (replica: Replica, id: Uuid): Promise<UndoAnswer
   const rest = new Set(unrecorded.size > 0 ? [...unrecorded, ...skipped] : []);
   // A revert uncovers the previous values, which may come from an import that was undone while this one hid them.
   await forEachNote(replica, hasOtherUndone ? recorded : [], (notes, uuid, note) => {
-    if (!note.isTakenBack && importsIn(note).some((run) => run !== id && notes.isUndone(run))) rest.add(uuid);
+    if (!note.isTakenBack && importedWritesIn(note).some(({ run }) => run !== id && notes.isUndone(run)))
+      rest.add(uuid);
   });
-  const noted = await undoFromNotes(actingAs(replica, notesUndoActor(id)), id, rest);
+  const noted = await undoFromNotes(actingAs(replica, notesUndoActor(id)), rest, id);
   await withNotes(replica, (notes) => notes.noteUndone(id));
 
   // An entry that both steps have written counts once.
@@ -85,10 +86,3 @@ const splitByHistory = async (notes: ImportNotes, id: Uuid): Promise<Record<"rec
   }
   return { recorded, unrecorded };
 };
-
-/** Returns the imports that have written an entry. */
-const importsIn = ({ counted, makers, places }: EntryNote): string[] => [
-  ...Object.values(makers),
-  ...counted.map(({ run }) => run),
-  ...Object.values(places).flatMap((changes) => Object.values(changes).flatMap(({ run }) => run ?? [])),
-];
