@@ -1,6 +1,6 @@
 import type { Value } from "@concordat/crdt";
 import type { AttributeHistory, Claimed } from "./attribute-history.js";
-import { whyNotSum } from "./expected-counter.js";
+import { hasRivalStarts, whyNotSum } from "./expected-counter.js";
 import { newestOf, whyNotField } from "./expected-field.js";
 import { type AttributeOperation, changesAnything, type Effect, isKnownTo, kindsWritten } from "./history.js";
 import { valueName } from "./value-name.js";
@@ -27,7 +27,7 @@ export const whyNotShown: Check = (shown, creations, claimed) => {
     case "map":
       return whyNotKeys(shown, creations, claimed);
     case "counter":
-      return whyNotSum(shown, creations, claimed);
+      return whyNotCounter(shown, creations, claimed);
     default:
       return whyNotWritten(shown, operations, claimed);
   }
@@ -67,6 +67,13 @@ const convertedOperations = (
   const startingWith = (effect: Effect): AttributeOperation[] => [{ change: last.change, effect }, ...added];
   if (Array.isArray(value)) return startingWith({ kind: "set", present: value, absent: [] });
   return typeof value === "number" ? startingWith({ kind: "counter", amount: value }) : undefined;
+};
+
+const whyNotCounter: Check = (shown, creations, claimed) => {
+  const why = whyNotSum(shown, creations, claimed);
+  const operations = operationsIn(creations);
+  const isUndecided = why !== undefined && hasRivalStarts(operations) && claimed.exempt("mixed-merge-types");
+  return isUndecided ? whyNotWritten(shown, operations, claimed) : why;
 };
 
 const whyNotRegister: Check = (shown, creations, claimed) => {

@@ -29,7 +29,7 @@ export const whyNotSum = (
   const isDue = ({ change }: AttributeOperation): boolean => claimed.isCertain(change) || claimed.hasRestamped(change);
   const remaining = creations.filter(({ liveness }) => liveness !== "deleted");
   const due = remaining.flatMap(({ liveness, operations }) => (liveness === "live" ? operations.filter(isDue) : []));
-  if (shown === undefined) return due.length > 0 ? "has no value, although it was incremented" : undefined;
+  if (shown === undefined) return due.every(isRemoval) ? undefined : "has no value, although it was incremented";
   if (typeof shown !== "number") return `has the value ${valueName(shown)}, but is a counter`;
 
   const newest = newestOf(due.filter(isStart));
@@ -45,6 +45,17 @@ export const whyNotSum = (
   if (sums?.includes(shown) ?? claimed.exempt("too-many-sums")) return undefined;
   return `has the value ${shown}, but its increments add up to ${sums?.slice(0, 10).join(" or ")}`;
 };
+
+/**
+ * Returns whether a counter may be no plain sum. Removing an initial value is a write to a register, so two concurrent
+ * removals subtract only once, and a removal can reveal the initial value of another creation.
+ */
+export const hasRivalStarts = (operations: readonly AttributeOperation[]): boolean => {
+  const [starts, removals] = [operations.filter(isStart), operations.filter(isRemoval)];
+  return starts.length > 0 && removals.length > 0 && starts.length + removals.length > 2;
+};
+
+const isRemoval = ({ effect }: AttributeOperation): boolean => effect.kind === "counter" && effect.isRemoval === true;
 
 const isStart = ({ effect }: AttributeOperation): boolean => effect.kind === "counter" && effect.isStart === true;
 

@@ -99,8 +99,11 @@ export type Effect =
       readonly isSame?: boolean;
     }
   | { readonly kind: "map"; readonly values: Readonly<Record<string, Value>>; readonly removed: readonly string[] }
-  /** `isStart` marks the initial value of a counter in a restored entry. If there are several, the newest one wins. */
-  | { readonly kind: "counter"; readonly amount: number; readonly isStart?: boolean }
+  /**
+   * `isStart` marks the initial value of a counter in a restored entry, which is stored as a register. If there are
+   * several, the newest one wins. `isRemoval` marks the removal of a counter, which may empty that register.
+   */
+  | { readonly kind: "counter"; readonly amount: number; readonly isStart?: boolean; readonly isRemoval?: boolean }
   /** The effect of the write is unknown to the recorder. */
   | { readonly kind: "untold" };
 

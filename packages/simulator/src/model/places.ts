@@ -39,7 +39,10 @@ export const writesOf = (effect: Effect): readonly PlaceWrite[] | undefined => {
         ...effect.removed.map((key) => ({ place: keyPlace(key), isPresent: false })),
       ];
     case "counter":
-      return [COUNTER_PLACE, ...(effect.isStart ? [REGISTER_PLACE] : [])].map((place) => ({ place, isPresent: true }));
+      return [
+        { place: COUNTER_PLACE, isPresent: true },
+        ...(effect.isStart || effect.isRemoval ? [{ place: REGISTER_PLACE, isPresent: !effect.isRemoval }] : []),
+      ];
     case "untold":
       return undefined;
   }

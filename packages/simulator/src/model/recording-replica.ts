@@ -313,7 +313,7 @@ const replacingEffect = (effect: Effect): Effect | undefined => {
     case "map":
       return { kind: "map", values: {}, removed: [...effect.removed, ...Object.keys(effect.values)] };
     case "counter":
-      return undefined;
+      return effect.isRemoval ? { ...effect, amount: 0 } : undefined;
     case "untold":
       return effect;
   }
@@ -372,7 +372,7 @@ const mapEffect = (
 
 const counterEffect = (shown: Value | undefined, change: AttributeChange): Effect => {
   const before = typeof shown === "number" ? shown : 0;
-  if (change === undefined) return { kind: "counter", amount: -before };
+  if (change === undefined) return { kind: "counter", amount: -before, isRemoval: true };
   if (typeof change === "number") return { kind: "counter", amount: change - before };
   return { kind: "counter", amount: (change as { readonly increment: number }).increment };
 };
