@@ -1,3 +1,4 @@
+import { stat } from "node:fs/promises";
 import type { Command, CommandUnknownOpts, OptionValues } from "@commander-js/extra-typings";
 import type { Config } from "@concordat/config";
 import {
@@ -130,6 +131,8 @@ const perform = async (
 };
 
 const readDbPath = async (file: string): Promise<string | undefined> => {
+  // A pipe can be read only once, and the command needs its content.
+  if ((await stat(file).catch(() => undefined))?.isFile() !== true) return undefined;
   const read = await readConfigFile(file).catch(() => undefined);
   return read?.ok ? read.config.dbPath : undefined;
 };
