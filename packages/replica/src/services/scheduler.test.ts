@@ -10,7 +10,7 @@ import { backupOf, inPieces } from "../testing/backups.js";
 import { settled } from "../testing/event-loop.js";
 import { Gate } from "../testing/gate.js";
 import { admit, follow, give } from "../testing/sites.js";
-import { type TestNode, testNode } from "../testing/test-topology.js";
+import { restart, type TestNode, testNode } from "../testing/test-topology.js";
 import { Scheduler } from "./scheduler.js";
 
 const HOUR_MS = 3_600_000;
@@ -199,4 +199,19 @@ test("a waiting write is counted even if the jobs are woken just before its comm
   await give(site, hq);
   await vi.waitFor(() => expect(hq.replica.status().waitingWrites).toEqual({ entries: 1, sites: ["repl://s1"] }));
   await Promise.all([hq.replica.close(), site.replica.close()]);
+});
+
+test("an overdue purge starts only after the application has had a turn to add its partners", async () => {
+  const { node } = await open({ changelogMaxAgeMs: HOUR_MS });
+  await passHour(node);
+  await node.replica.close();
+  node.clock.advance(2 * HOUR_MS);
+  const run = vi.spyOn(Purging.prototype, "run");
+  await restart(node);
+  await settled();
+  expect(run).not.toHaveBeenCalled();
+  node.clock.advance(0);
+  await settled();
+  expect(run).toHaveBeenCalledOnce();
+  await node.replica.close();
 });
