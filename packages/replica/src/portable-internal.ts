@@ -5,6 +5,7 @@ export { declaresFiles, unindexedKindsOf } from "./api/entry-kinds.js";
 export { FILE_BYTES_MAX, type FileDescriptor, type StoredFile } from "./api/file-value.js";
 export { setOwn } from "./merge-type/visible-value.js";
 export { MemoryIndex } from "./query/memory-index.js";
+export type { IndexedEntries } from "./query/memory-source.js";
 export { PlainMutex } from "./runtime/mutex.js";
 export { expectAlone, expectValues } from "./transaction/expected-values.js";
 export { isUnreadable, withoutSubstitutes } from "./transaction/substitutes.js";

@@ -135,7 +135,16 @@ interface ExportedName {
  * Functions whose types are inferred from an application's kinds. The compiler cannot compare these types between
  * versions, so the test compiles an application that uses the functions instead.
  */
-const GENERIC = ["createSync", "defineKinds", "openClient", "openReplica", "useDraft"];
+const GENERIC = [
+  "createSync",
+  "defineKinds",
+  "jwtRights",
+  "openClient",
+  "openReplica",
+  "sharedReplica",
+  "useClient",
+  "useDraft",
+];
 
 const claimOf = ({ name, isType, parameters }: ExportedName): string => {
   if (GENERIC.includes(name)) return `{ type O = typeof Old.${name}; type N = typeof New.${name}; }`;

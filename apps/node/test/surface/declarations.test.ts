@@ -38,6 +38,7 @@ it.each([
   ["totals-program.ts", "8500a0a"],
   ["client-program.ts", "262a7a6"],
   ["draft-program.ts", "bc1cb67"],
+  ["login-program.ts", "d8bd058"],
 ])("%s compiles against both release %s and this version", (file, release) => {
   const program = readFileSync(new URL(`../released/${file}`, import.meta.url), "utf8");
   expect(compileProgram(program, releasedPackages(release))).toEqual([]);

@@ -1,5 +1,5 @@
-import { AbortScope, CommitSignal, type MemoryEntries } from "@concordat/replica/portable";
-import { PlainMutex } from "@concordat/replica/portable/internal";
+import { AbortScope, CommitSignal } from "@concordat/replica/portable";
+import { type IndexedEntries, PlainMutex } from "@concordat/replica/portable/internal";
 import type { ClientPorts } from "../api/client.js";
 import { asClientError, type ClientError } from "../api/client-error.js";
 import type { FileAnswer } from "../api/file-messages.js";
@@ -22,7 +22,7 @@ const ATTEMPTS_BEFORE_SKIPPING = 3;
 
 export interface UploadContext extends ClientPorts {
   readonly state: LocalState;
-  readonly visible: MemoryEntries;
+  readonly visible: IndexedEntries;
   readonly store: FileStore;
   readonly route: FileRoute;
   readonly loop: SyncLoop;

@@ -1,12 +1,12 @@
-import { type Entry, type EntryKinds, KIND, type MemoryEntries, type Uuid } from "@concordat/replica/portable";
-import { MemoryIndex } from "@concordat/replica/portable/internal";
+import { type Entry, type EntryKinds, KIND, type Uuid } from "@concordat/replica/portable";
+import { type IndexedEntries, MemoryIndex } from "@concordat/replica/portable/internal";
 import { decodeValue } from "../api/decode-value.js";
 import type { LocalState } from "./local-state.js";
 import { decodeValues, entryWith } from "./prediction.js";
 import { type Bucket, bucketKeyOf, type CachedEntry, ENTRIES } from "./stored-rows.js";
 
 /** The entries that the server has sent, with their indexes. An entry is decoded when it is first used. */
-export class CachedEntries implements MemoryEntries {
+export class CachedEntries implements IndexedEntries {
   readonly #decoded = new WeakMap<CachedEntry, Entry>();
   readonly #indexes = new Map<string, MemoryIndex<CachedEntry>>();
   /** The indexes and the decoded entries are valid only for this area attribute. */
@@ -34,7 +34,7 @@ export class CachedEntries implements MemoryEntries {
     return row?.uuid === undefined ? undefined : this.#entryOf(row);
   }
 
-  readonly find: MemoryEntries["find"] = (kind, search, accept) => this.#indexes.get(kind)?.find(search, accept);
+  readonly find: IndexedEntries["find"] = (kind, search, accept) => this.#indexes.get(kind)?.find(search, accept);
 
   /** Updates the indexes after a bucket has been replaced, and returns the old and new rows of the changed entries. */
   noteChange(key: string, before: Bucket = {}): CachedEntry[] {

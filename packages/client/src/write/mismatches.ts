@@ -1,5 +1,6 @@
 import type { Json } from "@concordat/json/portable";
-import type { Attributes, EntryAttribute, EntryKinds, MemoryEntries, Uuid, Value } from "@concordat/replica/portable";
+import type { Attributes, EntryAttribute, EntryKinds, Uuid, Value } from "@concordat/replica/portable";
+import type { IndexedEntries } from "@concordat/replica/portable/internal";
 import type { Mismatch } from "../api/client.js";
 import { decodeValue } from "../api/decode-value.js";
 import type { Operation, ValueChange } from "../api/messages.js";
@@ -18,7 +19,7 @@ interface FieldWrite {
 export const mismatchesOf = (
   operations: readonly Operation[],
   kinds: EntryKinds,
-  visible: MemoryEntries,
+  visible: IndexedEntries,
 ): Mismatch[] => {
   const fields = new Map<string, FieldWrite & { readonly uuid: Uuid; readonly attribute: EntryAttribute }>();
   for (const { changes, kind, uuid } of operations)

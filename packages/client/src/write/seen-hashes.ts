@@ -1,4 +1,5 @@
-import { type EntryKinds, KIND, type MemoryEntries, type Uuid } from "@concordat/replica/portable";
+import { type EntryKinds, KIND, type Uuid } from "@concordat/replica/portable";
+import type { IndexedEntries } from "@concordat/replica/portable/internal";
 import { entryHashesOf } from "../api/entry-hashes.js";
 import type { Upload } from "../local/stored-rows.js";
 import { fileChangeOf } from "./file-change.js";
@@ -6,7 +7,7 @@ import { fileChangeOf } from "./file-change.js";
 interface DeletionContext {
   readonly kinds: EntryKinds;
   /** The entries as they were before the deleting transaction. */
-  readonly visible: MemoryEntries;
+  readonly visible: IndexedEntries;
   readonly uploads: readonly Upload[];
 }
 

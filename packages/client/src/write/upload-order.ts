@@ -1,4 +1,5 @@
-import { type EntryKinds, KIND, type MemoryEntries, type Uuid } from "@concordat/replica/portable";
+import { type EntryKinds, KIND, type Uuid } from "@concordat/replica/portable";
+import type { IndexedEntries } from "@concordat/replica/portable/internal";
 import type { Operation, RejectionReason } from "../api/messages.js";
 import type { LocalState } from "../local/local-state.js";
 import {
@@ -28,7 +29,7 @@ export interface Hold {
 export class UploadOrder {
   constructor(
     private readonly state: LocalState,
-    private readonly visible: MemoryEntries,
+    private readonly visible: IndexedEntries,
     private readonly kinds: EntryKinds,
   ) {}
 

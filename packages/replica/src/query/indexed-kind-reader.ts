@@ -29,7 +29,7 @@ export class IndexedKindReader<S extends QuerySource> extends KindReader<S> {
       mayEndEarly: false,
       hasTotal: false,
     });
-    const holder = unique && entries.length > 1 ? await this.source.holderOf?.(this.kind, unique) : undefined;
+    const holder = unique && entries.length > 1 ? await this.source.holderOf(this.kind, unique) : undefined;
     return (entries.find(({ uuid }) => uuid === holder) ?? entries[0]) as IncludingEntry | undefined;
   }
 
@@ -38,7 +38,7 @@ export class IndexedKindReader<S extends QuerySource> extends KindReader<S> {
     const [only] = by;
     const isUnfiltered = query.conditions.length + query.tests.length === 0 && !query.filter;
     const isPlainCount = only && by.length === 1 && !only.periodOf && attribute === undefined && isUnfiltered;
-    const counted = isPlainCount ? await this.source.storedCounts?.(this.kind, only.attribute) : undefined;
+    const counted = isPlainCount ? await this.source.storedCounts(this.kind, only.attribute) : undefined;
     return counted ?? super.groupsOf(totals, GroupTotals);
   }
 

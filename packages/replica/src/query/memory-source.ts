@@ -1,6 +1,5 @@
 import { type Uuid, uuidToBytes } from "@concordat/crdt";
 import { uuidArgument } from "../api/arguments.js";
-import { copyOf } from "../api/copy-of.js";
 import type { Entry } from "../api/entry.js";
 import type { EntryKind, EntryKinds } from "../api/entry-kinds.js";
 import type { Change } from "../api/reading.js";
@@ -23,13 +22,13 @@ import { type TotalsOptions, TotalsQuery } from "./totals-query.js";
 /** In-memory entries, whose attributes use their stored names. Each change to an entry creates a new object. */
 export interface MemoryEntries {
   get(uuid: Uuid): Entry | undefined;
-  /** Passes at least the entries of a kind that a search asks for to `accept`, each of them once. */
-  readonly find: (kind: string, search: MemorySearch, accept: AcceptEntry) => void;
+  ofKind(kind: string): readonly Entry[];
 }
 
-/** Entries without indexes, as released versions of the client provide them. */
-interface ListedEntries extends Pick<MemoryEntries, "get"> {
-  ofKind(kind: string): readonly Entry[];
+/** In-memory entries that have indexes. */
+export interface IndexedEntries extends Pick<MemoryEntries, "get"> {
+  /** Passes at least the entries of a kind that a search asks for to `accept`, each of them once. */
+  readonly find: (kind: string, search: MemorySearch, accept: AcceptEntry) => void;
 }
 
 /** Calls `listener` with the UUIDs and the kinds of the entries that change, until the returned function is called. */
@@ -42,11 +41,12 @@ const SINGLE_CHANGES_MAX = 500;
 
 /** Runs kind queries against in-memory entries. If they have no indexes, every query scans its kind. */
 export class MemorySource extends QuerySource {
+  override readonly keepsEntries = true;
   readonly #views = new WeakMap<Entry, Entry | undefined>();
 
   constructor(
     private readonly declared: EntryKinds,
-    private readonly entries: MemoryEntries | ListedEntries,
+    private readonly entries: IndexedEntries | MemoryEntries,
   ) {
     super();
   }
@@ -58,10 +58,6 @@ export class MemorySource extends QuerySource {
   override get constraints(): Constraints {
     // A query on a kind needs only the `declared` field of the constraints.
     return { declared: this.declared } as Constraints;
-  }
-
-  override released<T>(entries: T): T {
-    return copyOf(entries);
   }
 
   async get(uuid: Uuid): Promise<Entry | undefined> {
