@@ -2,13 +2,14 @@ import { elementKey } from "@concordat/crdt";
 
 /**
  * In Node.js, `Buffer` is many times faster than `btoa` and `atob`. Browsers have no `Buffer`, or a polyfill that lacks
- * the URL-safe form.
+ * the URL-safe form. Each use tests `globalThis.Buffer` again, so that the client's bundle omits the branch.
  */
-const NodeBuffer = globalThis.Buffer?.isEncoding("base64url") ? globalThis.Buffer : undefined;
+const hasUrlSafeForm = globalThis.Buffer?.isEncoding("base64url");
 
 /** Encodes bytes in base64. The URL-safe form has no padding. */
 export const base64Of = (bytes: Uint8Array, form: "base64" | "base64url" = "base64"): string => {
-  if (NodeBuffer) return NodeBuffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString(form);
+  if (globalThis.Buffer && hasUrlSafeForm)
+    return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString(form);
   // The key of an element has one character for each byte, as `btoa` expects.
   const text = btoa(elementKey(bytes));
   return form === "base64" ? text : text.replaceAll("+", "-").replaceAll("/", "_").replaceAll("=", "");
@@ -16,7 +17,7 @@ export const base64Of = (bytes: Uint8Array, form: "base64" | "base64url" = "base
 
 /** Decodes either form of base64. Malformed input produces arbitrary bytes instead of throwing an error. */
 export const bytesOfBase64 = (text: string): Uint8Array => {
-  if (NodeBuffer) return new Uint8Array(NodeBuffer.from(text, "base64"));
+  if (globalThis.Buffer && hasUrlSafeForm) return new Uint8Array(Buffer.from(text, "base64"));
   const digits = text
     .replaceAll("-", "+")
     .replaceAll("_", "/")
