@@ -278,7 +278,10 @@ it("a site survives the loss of any one page, including the pages of the server 
     });
     expect((await collect(exported.entries())).length, `offset ${at}`).toBeGreaterThan(25);
     await exported.close();
-    await meet(await damaged.open(), await partner.open());
+    const { holes } = (await damaged.open()).db.status();
+    // The site would wait for 30 seconds before it gives up history records that only the site had.
+    if (holes?.isHistoryOnly) await damaged.db.acknowledgeLoss(holes.id);
+    await meet(damaged, await partner.open());
     const found = await totals(partner);
     if (damaged.db.status().losses) expect(found.entries, `offset ${at}`).toBeGreaterThan(25);
     else expect(found, `offset ${at}`).toEqual({ entries: 78, sold: 25 });

@@ -95,7 +95,7 @@ describe("the systemd unit file", () => {
   const EARLIER = `Description Documentation Wants After StartLimitIntervalSec Type NotifyAccess ExecStart ExecReload
     Restart RestartSec RestartPreventExitStatus TimeoutStopSec TimeoutStartSec User Group StateDirectory
     StateDirectoryMode ConfigurationDirectory ConfigurationDirectoryMode UMask LimitNOFILE CapabilityBoundingSet
-    NoNewPrivileges ProtectSystem ProtectHome PrivateTmp PrivateDevices PrivateUsers ProtectControlGroups
+    NoNewPrivileges ProtectSystem ReadWritePaths ProtectHome PrivateTmp PrivateDevices PrivateUsers ProtectControlGroups
     ProtectKernelModules ProtectKernelTunables RemoveIPC RestrictAddressFamilies RestrictNamespaces RestrictRealtime
     LockPersonality SystemCallArchitectures SystemCallFilter SystemCallErrorNumber WantedBy`.split(/\s+/);
 

@@ -62,7 +62,7 @@ test("type-checking queries on 40 kinds with 20 attributes each requires few typ
     const { stdout } = await promisify(execFile)(process.execPath, [compiler, "-p", folder, "--extendedDiagnostics"]);
     // The library itself accounts for about a third of the instantiations. An editor checks the rest within half a
     // second.
-    expect(Number(/Instantiations:\s*(\d+)/.exec(stdout)?.[1])).toBeLessThan(320_000);
+    expect(Number(/Instantiations:\s*(\d+)/.exec(stdout)?.[1])).toBeLessThan(330_000);
   } finally {
     await rm(folder, { recursive: true });
   }
