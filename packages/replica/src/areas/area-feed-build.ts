@@ -15,26 +15,19 @@ const ROWS_PER_COMMIT = 1_024;
  * and after an older version has written to the database. An interrupted build continues where it stopped.
  */
 export const areaFeedBuild = (
-  { closing, database, log, writeLock }: ReplicaContext,
+  { database, log }: ReplicaContext,
   areaAttribute: () => string | undefined,
-): BackgroundJob => {
-  const dueAttribute = (): string | undefined => {
+): BackgroundJob => ({
+  needs: "write",
+  dueAtMs: () => {
     const { site, state } = database();
     const attribute = areaAttribute();
-    return attribute === undefined || site || isCompleteFor(state.areaFeed, attribute) ? undefined : attribute;
-  };
-  return {
-    needs: "write",
-    dueAtMs: () => (dueAttribute() === undefined ? undefined : NOW),
-    step: () =>
-      writeLock.run(async () => {
-        const attribute = dueAttribute();
-        if (attribute !== undefined && !closing.aborted) await buildPage(database(), attribute);
-      }),
-    onFailure: (message, failures) =>
-      log.debug("area_feed_not_built", `Could not index the change feed by area: ${message}`, { failures }),
-  };
-};
+    return attribute === undefined || site || isCompleteFor(state.areaFeed, attribute) ? undefined : NOW;
+  },
+  step: (locked) => locked((current) => buildPage(current, areaAttribute() as string)),
+  onFailure: (message, failures) =>
+    log.debug("area_feed_not_built", `Could not index the change feed by area: ${message}`, { failures }),
+});
 
 /** Removes one page of outdated rows or, if none are left, lists the next page of entries. */
 const buildPage = async (database: Database, attribute: string): Promise<void> => {

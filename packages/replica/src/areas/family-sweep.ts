@@ -1,7 +1,7 @@
 import { type ChangeId, seenIn, type Uuid } from "@concordat/crdt";
 import { ownChangeIn } from "../batch/own-change.js";
 import { WriteBatch } from "../batch/write-batch.js";
-import { type BackgroundJob, NOW } from "../database/background-job.js";
+import { type BackgroundJob, type Locked, NOW } from "../database/background-job.js";
 import { withSurviving } from "../database/combined-rows.js";
 import type { Database } from "../database/database.js";
 import { entriesAfter, uuidAtEnd } from "../database/key-space.js";
@@ -18,10 +18,12 @@ export interface SweepContext extends ReplicaContext {
   readonly hasPartners: () => boolean;
 }
 
-/** Everything that determines a child's area, apart from the entries themselves. */
-interface Circumstances extends Pick<Database, "index" | "rules"> {
+/** One pass over the entries, with everything that determines a child's area apart from the entries themselves. */
+interface Sweep extends Pick<Database, "index" | "rules"> {
   readonly database: Database;
   readonly attribute: string | undefined;
+  reached?: Uuid | undefined;
+  isDone: boolean;
 }
 
 /**
@@ -31,9 +33,7 @@ interface Circumstances extends Pick<Database, "index" | "rules"> {
  */
 export class FamilySweep implements BackgroundJob {
   readonly needs = "write";
-  #last: Circumstances | undefined;
-  /** The unfinished sweep for `#last`, and the entry that it has reached. */
-  #sweep: { readonly circumstances: Circumstances; readonly attribute: string; reached?: Uuid | undefined } | undefined;
+  #sweep: Sweep | undefined;
   /** The last change of the writer that this replica continues after opening, until the sweep may write. */
   #inherited: ChangeId | undefined;
 
@@ -43,29 +43,26 @@ export class FamilySweep implements BackgroundJob {
 
   dueAtMs(): number | undefined {
     if (this.#awaitsRenewal()) return undefined;
-    if (this.#last === undefined || !this.#isCurrent(this.#last)) {
-      const database = this.context.database();
-      const attribute = this.context.placing();
-      const { index, rules, site } = database;
-      this.#last = { database, index, rules, attribute };
+    const [database, attribute, last] = [this.context.database(), this.context.placing(), this.#sweep];
+    const { index, rules, site } = database;
+    if (last?.database !== database || last.index !== index || last.rules !== rules || last.attribute !== attribute) {
       // Grandchildren are found through the reference rows, which must be complete.
       const hasRows = index.rows === "whole" && index.constraints.former === undefined;
       const isNeeded = attribute !== undefined && hasRows && !site && parentRulesOf(database).size > 0;
-      this.#sweep = isNeeded ? { circumstances: this.#last, attribute } : undefined;
+      this.#sweep = { database, index, rules, attribute, isDone: !isNeeded };
     }
-    return this.#sweep && NOW;
+    return this.#sweep?.isDone ? undefined : NOW;
   }
 
   followsCommits(): boolean {
     return this.#inherited !== undefined && this.context.placing() !== undefined;
   }
 
-  step(): Promise<void> {
-    return this.context.writeLock.run(async () => {
-      const sweep = this.#sweep;
-      if (sweep === undefined || !this.#isCurrent(sweep.circumstances)) return;
-      sweep.reached = await sweepPage(sweep.circumstances, sweep.attribute, sweep.reached);
-      if (sweep.reached === undefined && sweep === this.#sweep) this.#sweep = undefined;
+  step(locked: Locked): Promise<void> {
+    return locked(async () => {
+      const sweep = this.#sweep as Sweep;
+      sweep.reached = await sweepPage(sweep);
+      sweep.isDone = sweep.reached === undefined;
     });
   }
 
@@ -86,23 +83,17 @@ export class FamilySweep implements BackgroundJob {
     if (!isUnchanged || this.context.hasPartners()) this.#inherited = undefined;
     return this.#inherited !== undefined;
   }
-
-  #isCurrent({ attribute, database, index, rules }: Circumstances): boolean {
-    const { closing, database: served, placing } = this.context;
-    const isSameSchema = database.index === index && database.rules === rules;
-    return !closing.aborted && served() === database && isSameSchema && placing() === attribute;
-  }
 }
 
 /** Moves the children in one page of entries. Returns the page's last entry, or `undefined` if the sweep is complete. */
-const sweepPage = async (circumstances: Circumstances, attribute: string, after?: Uuid): Promise<Uuid | undefined> => {
-  const { database } = circumstances;
-  const fingerprint = fingerprintOf(circumstances);
+const sweepPage = async (sweep: Sweep): Promise<Uuid | undefined> => {
+  const { attribute, database, reached } = sweep;
+  const fingerprint = fingerprintOf(sweep);
   if ((await FAMILIES_PLACED.read(database.store)) === fingerprint) return undefined;
-  const { rows, more } = await withSurviving(database, (visible) => pageOf(visible, entriesAfter(after)));
+  const { rows, more } = await withSurviving(database, (visible) => pageOf(visible, entriesAfter(reached)));
   const uuids = rows.map(({ key }) => uuidAtEnd(key));
   const batch = new WriteBatch(database);
-  await moveChildren(batch, uuids, attribute, ownChangeIn(batch));
+  await moveChildren(batch, uuids, attribute as string, ownChangeIn(batch));
   if (!more) batch.builder.addOperations([FAMILIES_PLACED.write(fingerprint)]);
   await batch.commit();
   return more ? uuids.at(-1) : undefined;
@@ -117,7 +108,7 @@ const lastOwnChange = ({ state, writerUuid }: Database): ChangeId | undefined =>
  * The fingerprint includes the time at which each rule was published, so that removing and redeclaring a rule causes
  * another sweep.
  */
-const fingerprintOf = ({ attribute, index, rules }: Circumstances): string => {
+const fingerprintOf = ({ attribute, index, rules }: Sweep): string => {
   const statements = Object.entries(rules).filter(([, [, , { belongs }]]) => belongs);
   const text = JSON.stringify([
     attribute,

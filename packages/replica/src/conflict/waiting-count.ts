@@ -1,6 +1,6 @@
 import type { Uuid } from "@concordat/crdt";
 import type { WaitingWrites } from "../api/replica-status.js";
-import { hasWaitingChange, tagOfWaiting, takeWaitingChange, WAITING, waitingOf } from "../areas/waiting-writes.js";
+import { tagOfWaiting, WAITING, waitingOf } from "../areas/waiting-writes.js";
 import { placementOf } from "../database/area.js";
 import { type BackgroundJob, NOW } from "../database/background-job.js";
 import type { Database, DatabaseState } from "../database/database.js";
@@ -64,7 +64,7 @@ export class WaitingCount implements BackgroundJob {
 
   dueAtMs(): number | undefined {
     const [database, counted] = [this.context.database(), this.#counted];
-    if (counted?.database !== database || hasWaitingChange(database)) return NOW;
+    if (counted?.database !== database || database.hasWaitingChange) return NOW;
     const isOutdated = this.#stored.size > 0 && (this.#hasNewHello || counted.state !== database.state);
     return isOutdated ? counted.atMs + PAUSE_MS + this.#stored.size : undefined;
   }
@@ -77,7 +77,8 @@ export class WaitingCount implements BackgroundJob {
     const { clock, writeLock } = this.context;
     const database = this.context.database();
     this.#counted = undefined;
-    if (hasWaitingChange(database)) await writeLock.run(async () => takeWaitingChange(database));
+    // The batch that has set the flag holds the write lock until it is committed.
+    if (database.hasWaitingChange) await writeLock.run(async () => (database.hasWaitingChange = false));
     this.#hasNewHello = false;
     const { state } = database;
     await this.#count(database);

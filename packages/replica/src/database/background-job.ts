@@ -1,8 +1,12 @@
 import type { RetryBounds } from "../runtime/retry-delay.js";
 import type { OperationClass } from "./damage-state.js";
+import type { Database } from "./database.js";
 
 /** The due time of a job that must run at once. */
 export const NOW = Number.NEGATIVE_INFINITY;
+
+/** Runs `work` under the write lock, unless the job has been stopped or is no longer due by the time it has the lock. */
+export type Locked = <T>(work: (database: Database) => Promise<T>) => Promise<T | undefined>;
 
 /** Work that a replica does in the background. The scheduler runs one step of a job at a time. */
 export interface BackgroundJob {
@@ -10,7 +14,7 @@ export interface BackgroundJob {
   readonly needs: OperationClass;
   /** Returns the monotonic time of the next step, or `undefined` if there is nothing to do. It must be cheap. */
   dueAtMs(): number | undefined;
-  step(): Promise<unknown>;
+  step(locked: Locked): Promise<unknown>;
   /**
    * Returns whether a commit can make the job due. Other jobs are asked for their due time only after a change of the
    * schema, the settings or the partners, after a repair, and after a replacement of the database.

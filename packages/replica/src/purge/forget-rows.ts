@@ -3,37 +3,36 @@ import type { KeyRange, Operation, Row } from "@concordat/storage";
 import { CommitBuilder } from "../database/commit-builder.js";
 import type { Database } from "../database/database.js";
 import { commitsBefore, historiesFrom, historyBefore, numberOfKey, wholeHistoryOf } from "../database/key-space.js";
+import type { ReplicaContext } from "../database/replica-context.js";
 import { firstPageOf, removalsOfRows } from "../database/snapshot-reads.js";
 import { isWriterOf } from "../database/writer-uuid.js";
 import { type ForgetScope, forgetHistoryOperations, ownCommitBefore } from "../lineage/own-history.js";
 import { newestChangeBy, newestShared } from "../lineage/own-writers.js";
 import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
-import type { PurgeContext } from "./purge.js";
 
 /**
  * Removes old bookkeeping rows whose only purpose is to let partners resume. A partner that reconnects later is served
  * by a full scan, which is always correct. Each page is a separate commit, so other writers can run in between. See
  * section 7 of the data model.
  */
-export const forgetRows = async (context: PurgeContext, scope: ForgetScope, signal: AbortSignal): Promise<void> => {
+export const forgetRows = async (context: ReplicaContext, scope: ForgetScope): Promise<void> => {
   // Store the agreements now. An idle node makes no other commit that would store them, and they are needed if its disk
   // is copied.
-  await inPages(context, signal, async ({ agreements }) => agreements.takeOperations());
+  await inPages(context, async ({ agreements }) => agreements.takeOperations());
   // Remove the history of local commits last, because it is used to determine the age of the other rows.
-  await inPages(context, signal, (database) => forgetCommits(database, scope));
-  await inPages(context, signal, (database) => forgetHistoryOperations(database, database.writerUuid, scope));
-  await inPages(context, signal, (database) => forgetHistoryOperations(database, database.serverUuid, scope));
-  await inPages(context, signal, (database) => forgetFormerHistory(database, scope));
+  await inPages(context, (database) => forgetCommits(database, scope));
+  await inPages(context, (database) => forgetHistoryOperations(database, database.writerUuid, scope));
+  await inPages(context, (database) => forgetHistoryOperations(database, database.serverUuid, scope));
+  await inPages(context, (database) => forgetFormerHistory(database, scope));
 };
 
 /** Repeatedly calls `page` under the write lock and commits its operations, until it returns no more operations. */
 const inPages = async (
-  { database, writeLock }: PurgeContext,
-  signal: AbortSignal,
+  { closing, database, writeLock }: ReplicaContext,
   page: (database: Database) => Promise<readonly Operation[]>,
 ): Promise<void> => {
   let hasMore = true;
-  while (hasMore && !signal.aborted) {
+  while (hasMore && !closing.aborted) {
     hasMore = await writeLock.run(async () => {
       const operations = await page(database());
       await new CommitBuilder(database()).commit(operations);

@@ -25,22 +25,19 @@ interface LostHistoryContext extends ReplicaContext {
 
 /** Ends the holes that hold only history records, if no partner has filled them, and leaves a gap in the history. */
 export const lostHistoryJob = (context: LostHistoryContext): BackgroundJob => {
-  const { clock, database, isReplacing, maintainsFiles, writeLock } = context;
-  const lostRecords = (): Holes | undefined =>
-    damageStateOf(database()) === "history-holes" ? database().holes : undefined;
+  const { clock, database, isReplacing, maintainsFiles } = context;
   let graceEndsAtMs: number | undefined;
   return {
     needs: "write",
     dueAtMs: () => {
-      const holes = maintainsFiles() ? lostRecords() : undefined;
+      const holes = maintainsFiles() && damageStateOf(database()) === "history-holes" ? database().holes : undefined;
       graceEndsAtMs = holes && (graceEndsAtMs ?? clock.monotonicMs() + GRACE_MS);
       return holes?.isAcknowledged ? NOW : graceEndsAtMs;
     },
-    step: () =>
-      writeLock.run(async () => {
+    step: (locked) =>
+      locked(async ({ holes }) => {
         if (isReplacing()) throw new Error("The database is being replaced, which may end the holes.");
-        const holes = lostRecords();
-        if (holes) await giveUpRecords(context, holes);
+        await giveUpRecords(context, holes as Holes);
       }),
   };
 };

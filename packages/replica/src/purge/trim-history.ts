@@ -14,9 +14,6 @@ import { firstPageOf } from "../database/snapshot-reads.js";
 import { stateOfRecord } from "../database/stored-state.js";
 import { isWriterOf } from "../database/writer-uuid.js";
 import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
-import type { PurgeContext } from "./purge.js";
-
-type TrimContext = PurgeContext & Pick<ReplicaContext, "live">;
 
 /** An upper bound for the size of a gap notice excluding the names of its area and area attribute. */
 const NOTICE_BYTES = 128;
@@ -33,7 +30,7 @@ export const excessOfHistory = ({ rules, state }: Database): number =>
  * so other writers can run in between. If a record is removed before any partner has received it, a gap notice tells
  * the partners that it is missing.
  */
-export const trimHistory = async (context: TrimContext, signal: AbortSignal): Promise<void> => {
+export const trimHistory = async (context: ReplicaContext): Promise<void> => {
   let reached: Uint8Array | undefined;
   let removedMicros: number | undefined;
   const trimPage = async (): Promise<boolean> => {
@@ -72,7 +69,7 @@ export const trimHistory = async (context: TrimContext, signal: AbortSignal): Pr
     return hasMore;
   };
   let hasMore = true;
-  while (hasMore && !signal.aborted) hasMore = await context.writeLock.run(trimPage);
+  while (hasMore && !context.closing.aborted) hasMore = await context.writeLock.run(trimPage);
 };
 
 /**

@@ -21,10 +21,10 @@ export const collectStatus = (services: Services): ReplicaStatus => {
   const { records = 0, bytes = 0 } = state.history ?? {};
   const history = historySettingsOf(database.rules);
   const { ahead } = restamping;
-  const following = services.following.status;
+  const following = context.following.status;
   const differingAttributes = following ? services.schema.ownAttributes : [];
   const site = following && differingAttributes.length > 0 ? { ...following, differingAttributes } : following;
-  const rollback = services.rollbacks.statusOf(database);
+  const rollback = context.rollbacks.statusOf(database);
   const serverLimit = serverLimitOf(database, context.limits, services.settings.remedies);
   const searchIndex = services.queries.textIndexes.status;
   const writerWarnings = services.writerWarnings.status;

@@ -32,8 +32,7 @@ export class Greetings {
   }
 
   observeHello({ partner, peerCertificate }: ConnectionPeer, hello: Hello, dialled: boolean): void {
-    const { context, hubFaults, links, jobs, membershipDigests, restamping, served, waiting, writerWarnings } =
-      this.services;
+    const { context, links, jobs, membershipDigests, restamping, served, waiting, writerWarnings } = this.services;
     const link = links.get(partner);
     if (link?.site) expectSiteFeature(hello, partner);
     context.partnerClocks.observe(partner, hello.clockMicros);
@@ -43,7 +42,7 @@ export class Greetings {
     waiting.observeHello();
     jobs.wake();
     this.#certificates?.hear({ partner, peerCertificate, certificates: hello.certificates, dialled });
-    if (hello.site && !link?.site) hubFaults.observeHello(partner, hello, dialled);
+    if (hello.site && !link?.site) context.hubFaults.observeHello(partner, hello, dialled);
     if (dialled && hello.site) membershipDigests?.hear(partner, undefined);
     if (dialled) link?.record.observePeer(hello);
     else link?.observeHello(hello);
@@ -55,8 +54,8 @@ export class Greetings {
   }
 
   #changingFeatures(isForSite: boolean): string[] {
-    const { context, served, storageFailures } = this.services;
-    if (isForSite) return storageFailures.cannotStore() ? [CANNOT_STORE_FEATURE] : [];
+    const { context, served } = this.services;
+    if (isForSite) return context.storageFailures.cannotStore() ? [CANNOT_STORE_FEATURE] : [];
     // A read-only node cannot erase the unchecked origins that it receives.
     const checksOrigins = !served.current.site && !context.live().readOnly;
     return checksOrigins ? [checkedOriginsFeature(served.current.uncheckedOriginsMicros)] : [];

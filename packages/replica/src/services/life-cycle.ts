@@ -3,7 +3,7 @@ import type { PartnerOptions } from "../api/partner.js";
 import { ReplicaError } from "../api/replica-error.js";
 import { damageMessage } from "../database/damage.js";
 import { allows } from "../database/damage-state.js";
-import type { Database, DatabaseState } from "../database/database.js";
+import type { Database } from "../database/database.js";
 import { keepUnwritten } from "../database/keep-unwritten.js";
 import { announceUnclaimed } from "../replication/consumer/applied-stream.js";
 import { expectPartnerOptions } from "../replication/site/site-rights.js";
@@ -104,9 +104,9 @@ export class LifeCycle {
     this.services.jobs.wake();
   }
 
-  observeCommit(state: DatabaseState): void {
+  observeCommit(): void {
     const { jobs, links, served, writerWarnings } = this.services;
-    links.observeCommit(state);
+    links.observeCommit(served.current.state);
     writerWarnings.check(served.current);
     jobs.observeCommit();
   }

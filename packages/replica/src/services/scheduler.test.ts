@@ -1,11 +1,12 @@
 // Each case makes one of a replica's real jobs due. The tests then hold or fail that job's steps.
 import type { Uuid } from "@concordat/crdt";
-import { memoryStorage } from "@concordat/storage";
+import { memoryStorage, StorageError } from "@concordat/storage";
 import { afterEach, describe, expect, test, vi } from "vitest";
 import { type BackgroundJob, NOW } from "../database/background-job.js";
 import { internalsOf } from "../internals/internals-of.js";
 import { setRetention } from "../internals/retention-access.js";
 import { Purging } from "../purge/purging.js";
+import type { StorageFailures } from "../replication/link/storage-failures.js";
 import { backupOf, inPieces } from "../testing/backups.js";
 import { settled } from "../testing/event-loop.js";
 import { Gate } from "../testing/gate.js";
@@ -28,7 +29,7 @@ const changeArea = ({ replica }: TestNode, round: number): void =>
   replica.adjust({ area: round === 0 ? "area" : "zone" });
 
 /** The ways to make each job due, in the order of the scheduler's list. `round` is 0 the first time, and then 1. */
-const CASES: Record<string, (node: TestNode, round: number) => unknown> = {
+const CASES: Record<string, (node: TestNode, round: number, job: BackgroundJob) => unknown> = {
   "the index build": ({ replica }, round) => replica.setSchema({ [`name${round}`]: { index: true } }),
   "the family sweep": changeArea,
   "the build of the area feed": changeArea,
@@ -59,6 +60,10 @@ const CASES: Record<string, (node: TestNode, round: number) => unknown> = {
     Object.assign(node.options.storage, { recovery: { enableChecksums: () => undefined } });
     await node.replica.enableChecksums();
     node.replica.adjust({});
+  },
+  "the trial commit after a storage failure": (_node, _round, job) => {
+    (job as StorageFailures).observe("repl://partner", new StorageError("store_full", "The disk is full."));
+    (job as StorageFailures).observe("repl://partner");
   },
   retention: ({ replica }) => setRetention(replica, { order: { by: "at", keepMs: HOUR_MS } }),
 };
@@ -95,7 +100,7 @@ describe.each(Object.entries(CASES).map(([name, makeDue], at) => ({ name, makeDu
       const { node, scheduler } = await open({ kinds: KINDS });
       const job = scheduler.jobs[at] as BackgroundJob;
       const step = vi.spyOn(job, "step").mockRejectedValue(new Error("The disk is full."));
-      await makeDue(node, 0);
+      await makeDue(node, 0, job);
       await passHour(node);
       expect(step).toHaveBeenCalled();
       step.mockClear();
@@ -129,11 +134,11 @@ describe.each(Object.entries(CASES).map(([name, makeDue], at) => ({ name, makeDu
       const { node, scheduler } = await open({ kinds: KINDS });
       const job = scheduler.jobs[at] as BackgroundJob;
       const [gate, realStep] = [new Gate(), job.step.bind(job)];
-      const step = vi.spyOn(job, "step").mockImplementationOnce(() => realStep().then(() => gate.pass()));
-      await makeDue(node, 0);
+      const step = vi.spyOn(job, "step").mockImplementationOnce((locked) => realStep(locked).then(() => gate.pass()));
+      await makeDue(node, 0, job);
       await passHour(node);
       await gate.reached;
-      await makeDue(node, 1);
+      await makeDue(node, 1, job);
       await passHour(node);
       expect(step).toHaveBeenCalledOnce();
       gate.open();
@@ -154,6 +159,20 @@ test("a job that is stuck in its step delays no other job", async () => {
   await vi.waitFor(() => expect(databaseOf(node).state.areaFeed?.phase).toBe("complete"));
   await node.replica.close();
   gate.open();
+});
+
+test("a step that has waited for the write lock does nothing if the database has been damaged meanwhile", async () => {
+  const { node } = await open();
+  const gate = new Gate();
+  const holding = node.replica.transact(() => gate.pass());
+  await gate.reached;
+  node.replica.adjust({ area: "area" });
+  databaseOf(node).damage = { reason: "A page is damaged." };
+  gate.open();
+  await holding;
+  await settled();
+  expect(databaseOf(node).state.areaFeed).toBeUndefined();
+  await node.replica.close();
 });
 
 test("a commit on a node without sites, history or losses asks no job whether it is due", async () => {

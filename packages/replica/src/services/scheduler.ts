@@ -1,12 +1,12 @@
 import { messageOf } from "../api/replica-error.js";
-import type { BackgroundJob } from "../database/background-job.js";
+import type { BackgroundJob, Locked } from "../database/background-job.js";
 import { allows } from "../database/damage-state.js";
 import type { Database } from "../database/database.js";
 import type { ReplicaContext } from "../database/replica-context.js";
 import { AbortScope } from "../runtime/abort-scope.js";
 import { retryDelayMs } from "../runtime/retry-delay.js";
 
-type SchedulerContext = Pick<ReplicaContext, "clock" | "closing" | "database" | "live" | "random">;
+type SchedulerContext = Pick<ReplicaContext, "clock" | "closing" | "database" | "live" | "random" | "writeLock">;
 
 /** A job that is in a step, or is sleeping until its next one. */
 interface Run {
@@ -74,7 +74,9 @@ export class Scheduler {
   }
 
   async #run(job: BackgroundJob, run: Run): Promise<void> {
-    const { clock, closing } = this.context;
+    const { clock, closing, database, writeLock } = this.context;
+    const locked: Locked = (work) =>
+      writeLock.run(async () => (this.#dueAtMs(job, run) === undefined ? undefined : work(database())));
     let failures = 0;
     // A timer may fire slightly before the monotonic clock has reached its time.
     let sleptUntilMs: number | undefined;
@@ -90,7 +92,7 @@ export class Scheduler {
       }
       [sleptUntilMs, run.sleep, run.retryAtMs] = [undefined, undefined, undefined];
       try {
-        await job.step();
+        await job.step(locked);
         failures = 0;
       } catch (error) {
         failures += 1;
