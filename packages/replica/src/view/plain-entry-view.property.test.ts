@@ -10,10 +10,12 @@ import {
   type LiveEntry,
   mergeRegisters,
   type NamedKind,
+  type RegisterState,
   type ServerUuid,
   STANDING,
   type Uuid,
   type Value,
+  versionsOf,
   writtenRegister,
 } from "@concordat/crdt";
 import { encodeEntry, encodeValue, readEntry } from "@concordat/protocol";
@@ -97,6 +99,9 @@ const note: fc.Arbitrary<AttributeState> = fc.oneof(
   named(max.name as NamedKind, scalar),
 );
 
+const changesIn = (register: RegisterState): string[] =>
+  versionsOf(register).map(({ changeId }) => `${changeId.ts} ${changeId.server}`);
+
 const attribute: fc.Arbitrary<AttributeState> = fc
   .oneof(
     { weight: 4, arbitrary: fc.tuple(part) },
@@ -105,7 +110,12 @@ const attribute: fc.Arbitrary<AttributeState> = fc
     { weight: 1, arbitrary: fc.tuple(part, part) },
     { weight: 1, arbitrary: fc.tuple(note) },
   )
-  .map((parts) => Object.assign({}, ...parts));
+  .map((parts): AttributeState => Object.assign({}, ...parts))
+  // A change writes an attribute either as a register or as a map, but never as both.
+  .filter(({ map, register }) => {
+    const written = new Set(register ? changesIn(register) : []);
+    return ![...(map?.keys.values() ?? [])].flatMap(changesIn).some((change) => written.has(change));
+  });
 
 const attributes = fc
   .tuple(
