@@ -5,7 +5,7 @@ import type { AttributeName } from "./recurring-attributes.js";
 
 /**
  * Locates a fixed set of attributes in validated records without decoding them. Each `find` overwrites the previous
- * result. Without this fast path, building an index during a refresh takes twice the CPU time.
+ * result.
  */
 export class PlainValues {
   /** The attribute names, sorted by their UTF-8 bytes. The offset arrays below use the same order. */

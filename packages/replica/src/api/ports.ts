@@ -64,7 +64,7 @@ export interface CreateHash {
    * incremental hash.
    */
   readonly hexadecimalOf?: (bytes: Uint8Array) => string;
-  /** Returns the SHA-256 of `bytes` as a string with one character from U+0000 to U+00FF for each byte. */
+  /** @deprecated The replica no longer calls this function. */
   readonly latin1Of?: (bytes: Uint8Array) => string;
 }
 

@@ -3,7 +3,6 @@ import {
   type ChangeId,
   type EntryState,
   elementBytes,
-  elementKey,
   parseUuid,
   type UniqueClaim,
   type Uuid,
@@ -60,12 +59,6 @@ export const valueKeyOf = (value: Omit<VisibleValue, "changeId">, createHash: Cr
   const text = createHash.hexadecimalOf?.(bytes) ?? hexadecimal(sha256Of(createHash, bytes));
   return text.slice(0, 2 * CLAIM_KEY_BYTES) as ValueKey;
 };
-
-/**
- * Returns a Latin-1 string that starts with the bytes of `valueKeyOf`. This form is faster when hashing many values.
- */
-export const valueTextOf = (value: Omit<VisibleValue, "changeId">, createHash: CreateHash): string =>
-  createHash.latin1Of?.(hashed(value)) ?? elementKey(valueKeyBytes(valueKeyOf(value, createHash)));
 
 const hashed = ({ attribute, bytes }: Omit<VisibleValue, "changeId">): Uint8Array =>
   joinedBytes([prefixOf(attribute), bytes]);

@@ -1,12 +1,11 @@
 import type { EntryState } from "@concordat/crdt";
-import type { PackedRecords, ValidatedEntry } from "@concordat/protocol";
+import type { PackedRecords } from "@concordat/protocol";
 import type { Operation, Store } from "@concordat/storage";
 import type { RowRules } from "../database/constraint-index.js";
 import type { Database } from "../database/database.js";
 import { stateOfRecord } from "../database/stored-state.js";
 import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
 import { allRowsOf, conflictRowsOf } from "../view/derived-rows.js";
-import { PlainRows } from "./plain-rows.js";
 import { RowRun, RunWriter } from "./row-run.js";
 import { appliedOperations } from "./view-schema.js";
 
@@ -18,7 +17,6 @@ export class BulkRows {
   #run = new RowRun();
   #runBytesMax: number = REPLICA_LIMITS.indexRunBytesMin;
   #committing = Promise.resolve();
-  readonly #plain: PlainRows | undefined;
   readonly #writer = new RunWriter();
   /**
    * Whether any UUID was created more than once. The index rows for such a UUID depend on all of its creations, so this
@@ -26,18 +24,12 @@ export class BulkRows {
    */
   #hasLater = false;
 
-  constructor(private readonly index: RowRules) {
-    this.#plain = PlainRows.of(index);
-  }
+  constructor(private readonly index: RowRules) {}
 
   /** Adds the rows of validated records. Their UUIDs must be greater than those of all earlier entries. */
-  addRecords(database: Database, records: PackedRecords, validated: readonly ValidatedEntry[]): void {
+  addRecords(database: Database, records: PackedRecords): void {
     const { named } = this.index.constraints;
-    const { servers } = database.table;
-    for (let at = 0; at < records.length; at += 1) {
-      if (validated[at]?.isPlain && this.#plain?.add(this.#run, records, at, servers)) continue;
-      this.add(stateOfRecord(database, records.at(at), named));
-    }
+    for (let at = 0; at < records.length; at += 1) this.add(stateOfRecord(database, records.at(at), named));
   }
 
   /** Adds the rows of one entry. The state may omit attributes that have no rules. */

@@ -24,28 +24,15 @@ export class RowRun {
   }
 
   add(key: Uint8Array, value: Uint8Array): void {
-    this.write(key);
-    this.write(value);
-    this.endRow();
-  }
-
-  /** Appends bytes to the current row. The key is written first, and then the value. */
-  write(bytes: Uint8Array, start = 0, end = bytes.length): void {
-    const at = this.#end - start;
-    this.#reserve(end - start);
-    // For so few bytes, a loop is faster than creating a view.
-    for (let index = start; index < end; index += 1) this.#bytes[at + index] = bytes[index] as number;
-  }
-
-  /** Appends the first `length` characters of `text` to the current row, as one byte each. */
-  writeLatin1(text: string, length: number): void {
-    const at = this.#end;
-    this.#reserve(length);
-    for (let index = 0; index < length; index += 1) this.#bytes[at + index] = text.charCodeAt(index);
-  }
-
-  endRow(): void {
+    this.#write(key);
+    this.#write(value);
     this.#starts.push(this.#end);
+  }
+
+  #write(bytes: Uint8Array): void {
+    const at = this.#end;
+    this.#reserve(bytes.length);
+    this.#bytes.set(bytes, at);
   }
 
   /** Returns the rows sorted by key, with the rows of equal keys combined. */

@@ -54,7 +54,6 @@ export const systemHash: CreateHash = Object.assign(
   },
   {
     hexadecimalOf: (bytes: Uint8Array) => crypto.hash("sha256", bytes, "hex"),
-    latin1Of: (bytes: Uint8Array) => crypto.hash("sha256", bytes, "binary"),
   },
 );
 
