@@ -164,6 +164,25 @@ describe("a late write to a restored entry", () => {
     expect([await shown(hq, order), await shown(north, order)]).toEqual([{ area: "south", hits: 7 }, undefined]);
   });
 
+  it.each(["keep-winner", "keep-loser"] as const)(
+    "a revert does not apply a late write from another area, and works again after %s",
+    async (action) => {
+      const { hq, hq2, sync } = await openShops({ attributes: SCHEMA, history: true });
+      const order = await hq.replica.create({ area: "north", hits: 10 });
+      await sync();
+      await hq.replica.revert({ transactions: [await writeAs(hq, "ann", (tx) => tx.delete(order))] });
+      await hq2.replica.modify(order, { area: "south" });
+      await sync();
+      await writeAs(hq, "job", (tx) => tx.modify(order, { hits: { increment: 5 } }));
+      expect(await hq.replica.revert(JOB)).toMatchObject({ changed: 0, skippedEntries: [{ uuid: order }] });
+      expect(await shown(hq, order)).toEqual({ area: "north", hits: 15 });
+
+      await hq.replica.resolveConflict((await conflictsAt(hq))[0]?.id ?? "", { action });
+      expect(await hq.replica.revert(JOB)).toMatchObject({ changed: 1, skipped: 0 });
+      expect(await shown(hq, order)).toEqual({ area: action === "keep-loser" ? "south" : "north", hits: 10 });
+    },
+  );
+
   it.each(["a timestamp correction", "a fork"])(
     "each increment in a restored entry is counted once after %s",
     async (event) => {

@@ -3,7 +3,8 @@ import { ProtocolError } from "@concordat/protocol";
 import type { SkippedEntry } from "../../api/history.js";
 import { ReplicaError } from "../../api/replica-error.js";
 import { parentOf } from "../../areas/parents.js";
-import { linesOf, rootOf } from "../../restored/entry-line.js";
+import { type Line, linesOf, rootOf } from "../../restored/entry-line.js";
+import { isInOneArea } from "../../restored/keep-lines.js";
 import { isOutdated } from "../../restored/outdated-line.js";
 import type { EntryTransaction } from "../../transaction/entry-transaction.js";
 import { copyIn } from "../../transaction/restored-writes.js";
@@ -13,7 +14,7 @@ import { fieldKey, type HeldContent } from "../record/fields.js";
 import { plannedState } from "./apply-plan.js";
 import { type EntryWrite, putUnblockedWrites } from "./blocked-writes.js";
 import { existenceOf, type JudgedChange } from "./existence.js";
-import { type EntryPlan, planEntry } from "./plan-entry.js";
+import { declined, type EntryPlan, planEntry } from "./plan-entry.js";
 import type { RevertSelection } from "./revert-selection.js";
 import { type MarkedChange, withSkippedChanges } from "./skipped-changes.js";
 import { rejectedEntry, skippedEntry } from "./skipped-entry.js";
@@ -97,7 +98,19 @@ class StepPlanner {
 
   #planned(entry: EntryLog<JudgedChange>, ignored: string | undefined): PlannedEntry {
     const plan = planEntry(entry, { ignored, gap: this.selection.gap });
+    if (this.#wouldResolveConflict(entry, plan)) return { plan: declined("late-write"), write: undefined };
     return { plan, write: entry.content && this.#writeOf(entry.uuid, entry.content, plan) };
+  }
+
+  /**
+   * Returns whether the plan would also apply a restored entry's late writes from another area. That decision is left to
+   * an operator, unless the revert undoes a move of the entry.
+   */
+  #wouldResolveConflict({ content, lines }: HeldEntry, { action, fields }: EntryPlan): boolean {
+    const { area, constraints } = this.transaction;
+    if (content?.visible.kind !== "live" || action === "delete") return false;
+    const isDisputed = (line: Line): boolean => !isInOneArea(line, area) && isOutdated(line, constraints.merges);
+    return !fields.some(({ attribute }) => attribute === area) && [...(lines?.values() ?? [])].some(isDisputed);
   }
 
   #writeOf(uuid: Uuid, content: HeldContent, plan: EntryPlan): EntryWrite | undefined {

@@ -6,6 +6,7 @@ export type SkipCause =
   | "changed-since"
   | "deleted-since"
   | "deleted-unseen"
+  | "late-write"
   | "not-revertible"
   | "ambiguous"
   | "unrecorded-write"
@@ -31,6 +32,11 @@ export const skippedEntry = (uuid: Uuid, { cause, attributes }: Skip): SkippedEn
       return skipped(
         "changed-since",
         `${subject} was kept although another transaction also deleted it, because somebody has written to it since.`,
+      );
+    case "late-write":
+      return skipped(
+        "changed-since",
+        `${subject} was left alone, because somebody has written to it in another area. Resolve its conflict, and run the revert again.`,
       );
     case "not-revertible":
       return skipped(
