@@ -89,3 +89,16 @@ test("a client does not recount a kind when that kind or another kind changes", 
   await expect.poll(() => totals.at(-1)?.[0]?.count).toBe(2);
   expect(scan).not.toHaveBeenCalled();
 });
+
+test("a client's live result drops a rejected write that lies beneath a later unsent write", async () => {
+  const { db, device, id, node } = await oneDevice(1);
+  await node.db.kinds.task.create({ area: "north", title: "Door", code: "taken" });
+  await db.sync();
+  await db.kinds.task.modify(id, { code: "taken" });
+  await db.kinds.task.modify(id, { votes: { increment: 1 } });
+  const results = await follow(db.kinds.task.live({ where: { votes: 1 } }));
+  device.faultOf = () => (db.status().rejected.length > 0 ? "lose-request" : undefined);
+  await expect(db.sync()).rejects.toMatchObject({ code: "offline" });
+  expect(db.status()).toMatchObject({ unsent: 1, rejected: [{ code: "unique_violation" }] });
+  await expect.poll(() => results.map(({ entries }) => entries[0]?.attributes.code)).toEqual(["taken", undefined]);
+});
