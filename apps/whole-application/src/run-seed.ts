@@ -1,10 +1,10 @@
-import { checkFinalState } from "./checks/final-check.js";
+import { checkDigests, checkFinalState } from "./checks/final-check.js";
 import { RouteWatcher } from "./checks/route-watcher.js";
 import type { Exemptions } from "./model/exemptions.js";
 import type { Tally } from "./model/tally.js";
 import { Violation } from "./model/violation.js";
 import { setUp } from "./steps/set-up.js";
-import { settle } from "./steps/settle.js";
+import { meet, settle } from "./steps/settle.js";
 import { chooseStep } from "./steps/step-table.js";
 import { codeOf } from "./steps/write-transaction.js";
 import { type Overrides, planOf } from "./world/plan.js";
@@ -18,6 +18,9 @@ const FINAL_STEP = 9_999;
 
 /** A run takes a few seconds at most, so only a hanging run reaches this limit. */
 const TIMEOUT_MS = 120_000;
+
+/** Returns how long this process has worked or idled. Unlike the wall clock, this ignores waiting for a busy machine. */
+const spentMs = (): number => process.cpuUsage().user / 1_000 + performance.nodeTiming.idleTime;
 
 /** Returns the numbers of the steps of a complete run. */
 export const allSteps = (count = 160): number[] => Array.from({ length: count }, (_, at) => at + 1);
@@ -52,20 +55,21 @@ export const runSeed = async (seed: number, options: RunOptions = {}): Promise<R
   });
   let timer: NodeJS.Timeout | undefined;
   const timeout = new Promise<never>((_, reject) => {
-    timer = setTimeout(() => reject(new Violation("the run hangs", `for ${TIMEOUT_MS} ms`)), TIMEOUT_MS);
+    const endMs = spentMs() + TIMEOUT_MS;
+    timer = setInterval(
+      () => spentMs() > endMs && reject(new Violation("the run hangs", `for ${TIMEOUT_MS} ms`)),
+      1_000,
+    );
   });
   let failure: Failure | undefined;
   try {
-    await Promise.race([perform(world, steps), timeout]);
+    await Promise.race([perform(world, steps).catch((error) => endAfterSplit(world, error)), timeout]);
   } catch (error) {
     // An error from background work is usually the cause of a later one.
     failure = failureOf(run.errors[0] ?? error, run.step);
   }
   await Promise.race([world.close(), timeout]).catch(() => undefined);
-  clearTimeout(timer);
-  // The model has no rules for an entry that has split, so the run ends there.
-  if (failure?.rule === SPLIT_RULE && run.exemptions.cover({ "split-by-old-node": run.has("released") }))
-    failure = undefined;
+  clearInterval(timer);
   return { failure, exemptions: run.exemptions, events: run.events };
 };
 
@@ -88,6 +92,25 @@ const perform = async (world: World, steps: readonly number[]): Promise<void> =>
   await settle(world);
   await checkFinalState(world);
   run.throwErrors();
+};
+
+/**
+ * Ends a run in which a node of version 0.8.0 has split an entry, and rethrows any other failure. The model has no rules
+ * for such an entry, but the repairs of old and new nodes must still end, with equal digests.
+ */
+const endAfterSplit = async (world: World, error: unknown): Promise<void> => {
+  const { hubs, nodes, run } = world;
+  const isSplit = failureOf(run.errors[0] ?? error, run.step).rule === SPLIT_RULE;
+  if (!isSplit || !run.exemptions.cover({ "split-by-old-node": run.has("released") })) throw error;
+  run.hasSplit = true;
+  for (const node of nodes) {
+    await node.racingWork;
+    await node.recover();
+  }
+  run.errors.length = 0;
+  run.log(() => "all nodes meet after a split");
+  await meet(world);
+  await checkDigests(hubs);
 };
 
 const failureOf = (error: unknown, step: number): Failure => {

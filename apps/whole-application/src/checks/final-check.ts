@@ -35,11 +35,14 @@ export const checkFinalState = async ({ hubs, nodes, parties, run }: World): Pro
         () => name,
       );
   }
-  checkEqual(await hubs[1].db.digest(), await hubs[0].db.digest(), "the digests differ", () => hubs[1].name);
+  await checkDigests(hubs);
   for (const row of rows) checkConstraints(run, rows, row, conflicts);
   for (const party of parties) await inspectParty(run, party);
   checkLedger(run, rows, conflicts);
 };
+
+export const checkDigests = async ([first, second]: World["hubs"]): Promise<void> =>
+  checkEqual(await second.db.digest(), await first.db.digest(), "the digests differ", () => second.name);
 
 /** Checks that a row follows its parent, and that exactly its violations of the schema are listed as conflicts. */
 const checkConstraints = ({ ledger }: RunContext, rows: Rows, row: Row, conflicts: readonly Conflict[]): void => {

@@ -1,5 +1,5 @@
 import type { Conflict } from "@concordat/replica";
-import type { EntryHistory, Fact } from "../model/ledger.js";
+import type { Fact } from "../model/ledger.js";
 import { describeRow, findRow, markersOf, type Row, type Rows } from "../model/row.js";
 import { check } from "../model/violation.js";
 import type { RunContext } from "../world/run-context.js";
@@ -35,18 +35,15 @@ export const checkLedger = (run: RunContext, rows: Rows, conflicts: readonly Con
     else checkAbsent(run, fact, row, disputed.has(fact.uuid));
   }
   for (const row of rows) {
-    const { creations, deletions, isRepaired } = ledger.entry(row.uuid);
+    const { creations, deletions, hasMissedCreation, restoredOn } = ledger.entry(row.uuid);
     check(creations > 0, "an entry exists that no node has created", () => describeRow(row));
-    const isAllowed = deletions === 0 || isRepaired || exemptions.cover({ "deletion-of-one-creation": creations > 1 });
+    const isAllowed =
+      deletions === 0 || restoredOn.size > 0 || exemptions.cover({ "deletion-of-one-creation": hasMissedCreation });
     check(isAllowed, "a deleted entry is back", () => describeRow(row));
   }
   for (const [uuid, { creations, deletions }] of ledger.entries)
     check(creations === 0 || deletions > 0 || findRow(rows, uuid), "an entry is lost", () => uuid);
 };
-
-/** Returns whether a deletion may have missed one of an entry's creations. A restored copy is another creation. */
-const mayOutliveDeletion = ({ creations, deletions, isRepaired }: EntryHistory): boolean =>
-  deletions > 0 && (creations > 1 || (isRepaired && deletions > 1));
 
 const checkPresent = ({ exemptions, ledger }: RunContext, fact: Fact): void => {
   const entry = ledger.entry(fact.uuid);
@@ -56,9 +53,9 @@ const checkPresent = ({ exemptions, ledger }: RunContext, fact: Fact): void => {
   check(isExplained, "a write is visible that no node has accepted", () => describeFact(fact));
   if (!fact.isReplaced) return;
   const isCovered = exemptions.cover({
-    "repaired-entry": entry.isRepaired,
+    "repaired-entry": fact.isBroughtBack,
     "applied-on-two-nodes": fact.executions > 1,
-    "deletion-of-one-creation": mayOutliveDeletion(entry),
+    "deletion-of-one-creation": entry.hasMissedCreation,
   });
   check(isCovered, "a removed value is back", () => describeFact(fact));
 };
@@ -72,8 +69,10 @@ const checkAbsent = (
 ): void => {
   const entry = ledger.entry(fact.uuid);
   if (fact.executions === 0) {
-    const isGone = entry.deletions > 0 || entry.creations === 0;
-    const isCancelled = fact.isSuperseded || (fact.field === "image" && fact.isWithdrawn && isGone);
+    // An upload is cancelled if a node has executed its author's deletion of the entry, or if the entry never existed.
+    const isDeleted = (uuid: string): boolean =>
+      entry.creations === 0 || (entry.deletions > 0 && ledger.entry(uuid).deletedBy.has(fact.author));
+    const isCancelled = fact.isSuperseded || (fact.field === "image" && fact.withdrawnBy.some(isDeleted));
     check(fact.rejection || isCancelled, "a queued write has vanished", () => describeFact(fact));
     return;
   }
@@ -82,7 +81,8 @@ const checkAbsent = (
   if ((isCounter || fact.isBuried) && (row === undefined || isDisputed)) return;
   const hasRival = entry.facts.some((other) => other !== fact && other.field === fact.field && other.executions > 0);
   const isCovered = exemptions.cover({
-    "deletion-of-one-creation": mayOutliveDeletion(entry) && (isCounter || fact.isBuried),
+    "reverted-while-hidden": fact.isRevertedWhileHidden,
+    "deletion-of-one-creation": entry.hasMissedCreation && (isCounter || fact.isBuried),
     "latest-value-only": entry.deletions > 0 && hasRival && !isCounter && fact.field !== "tags",
     "rejected-but-applied": entry.isRejectedButApplied && isCounter,
   });

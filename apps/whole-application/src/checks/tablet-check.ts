@@ -1,6 +1,6 @@
 import { checkRows, findRow, inFirstVersion, type Rows } from "../model/row.js";
 import { check } from "../model/violation.js";
-import { describeWrites } from "../model/write.js";
+import { describeWrites, type Write } from "../model/write.js";
 import { writeOfRejected } from "../world/client-messages.js";
 import type { RunContext } from "../world/run-context.js";
 import type { Tablet } from "../world/tablet.js";
@@ -19,20 +19,33 @@ export const checkSynced = async (tablet: Tablet): Promise<void> => {
 };
 
 /** Records the tablet's rejected writes in the ledger, and checks that a node has rejected them for that reason. */
-export const reviewRejections = ({ ledger }: RunContext, { db, name, expectedRejections }: Tablet): void => {
+export const reviewRejections = (run: RunContext, tablet: Tablet): void => {
+  const { db, expectedRejections, name, reviewedRejections } = tablet;
   for (const item of db.status().rejected) {
     const writes = item.writes.map(writeOfRejected);
-    const isReceived = writes.some(({ uuid }) => expectedRejections.has(`${item.code} ${uuid}`));
-    // The client itself rejects an upload whose entry was never created, or that has delayed other writes for long.
-    const isOfUpload =
-      ["entry_not_found", "upload_stalled"].includes(item.code) && "image" in (writes[0]?.fields ?? {});
-    const facts = writes.flatMap((write) => ledger.factsOf(write));
-    // The device may have dropped a confirmed file by the time that it has to send the file again.
-    const isEvicted = item.code === "file_lost" && facts.some(({ executions, isStray }) => executions > 0 || isStray);
+    const isExplained =
+      reviewedRejections.has(item.id) ||
+      writes.some(({ uuid }) => expectedRejections.has(`${item.code} ${uuid}`)) ||
+      mayRejectUpload(run, tablet, item.code, writes);
     const describe = (): string => `${name} lists ${describeWrites(writes)} with ${item.code}`;
-    check(isReceived || isOfUpload || isEvicted, "a client lists a rejection that no node has sent", describe);
-    for (const fact of facts) ledger.reject(fact, item.mayHaveBeenApplied ? "uncertain" : "certain");
+    check(isExplained, "a client lists a rejection that no node has sent", describe);
+    reviewedRejections.add(item.id);
+    for (const fact of writes.flatMap((write) => run.ledger.factsOf(write)))
+      run.ledger.reject(fact, item.mayHaveBeenApplied ? "uncertain" : "certain");
   }
+};
+
+/** Returns whether a client has a reason to reject an upload itself, together with the writes that depend on it. */
+const mayRejectUpload = (run: RunContext, tablet: Tablet, code: string, writes: readonly Write[]): boolean => {
+  const [upload] = writes;
+  if (upload === undefined || !("image" in upload.fields)) return false;
+  // The entry's creation has been rejected.
+  if (code === "entry_not_found") return [...tablet.expectedRejections].some((one) => one.endsWith(upload.uuid));
+  // The device may have dropped a confirmed file by the time that it has to send the file again.
+  const isConfirmed = run.ledger.factsOf(upload).some(({ executions, isStray }) => executions > 0 || isStray);
+  // Only an upload that fails can delay other writes for long.
+  const isStalled = code === "upload_stalled" && tablet.network.hasFailedUpload;
+  return run.exemptions.cover({ "upload-given-up": isStalled || (code === "file_lost" && isConfirmed) });
 };
 
 /**

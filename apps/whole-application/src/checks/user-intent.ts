@@ -26,10 +26,16 @@ export const checkIntent = (run: RunContext, tablet: Tablet, rows: Rows, writes:
       upload.field === "image" &&
       upload.author === tablet.name &&
       upload.madeAtMs < fact.madeAtMs &&
-      !(upload.executions > 0 || upload.rejection || upload.isSuperseded || upload.isWithdrawn || upload.isStray);
+      !(
+        upload.executions > 0 ||
+        upload.rejection ||
+        upload.isSuperseded ||
+        upload.withdrawnBy.length > 0 ||
+        upload.isStray
+      );
     // The client follows the parents that it sees, so a child with a new parent may belong to another family there.
     const family = familyOf(rows, row).map(({ uuid }) => uuid);
-    if (family.some((uuid) => ledger.entry(uuid).hasNewParent || tablet.reparentedUuids.has(uuid))) continue;
+    if (family.some((uuid) => ledger.entry(uuid).reparentedOn.size > 0 || tablet.reparentedUuids.has(uuid))) continue;
     const overtaken = family.flatMap((uuid) => ledger.entry(uuid).facts).find(isOvertaken);
     const isAllowed = !overtaken || exemptions.cover({ "parent-left-window": run.has("windows") });
     check(isAllowed, "a transaction overtakes an upload", () => `${describeWrite(write)} before ${overtaken?.id}`);

@@ -1,4 +1,14 @@
-import { findRow, isMarker, isSameRow, markersOf, PARENT, parentUuidOf, type Row, type Rows } from "./row.js";
+import {
+  findRow,
+  isMarker,
+  isSameRow,
+  markersOf,
+  PARENT,
+  parentUuidOf,
+  placementOf,
+  type Row,
+  type Rows,
+} from "./row.js";
 import { check } from "./violation.js";
 import type { Write } from "./write.js";
 
@@ -24,11 +34,17 @@ export interface Fact {
   isBuried: boolean;
   /** Whether the client may skip the write, because its user has replaced a queued file or a retried value. */
   isSuperseded: boolean;
-  /** Whether the author has deleted the entry on the device, which cancels a queued upload unless the deletion fails. */
-  isWithdrawn: boolean;
+  /** Whether an operator has reverted the write while a later write or a deletion was hiding it. */
+  isRevertedWhileHidden: boolean;
+  /** Whether a revert or a conflict resolution has made the marker visible again. */
+  isBroughtBack: boolean;
+  /** The targets of the deletions with which the author has removed the entry on the device. They cancel an upload. */
+  readonly withdrawnBy: string[];
   /** Whether a node has confirmed the write although it will never replicate it. The client then has to resend it. */
   isStray: boolean;
 }
+
+type Flag = Extract<keyof Fact, `is${string}`>;
 
 /** What has happened to one UUID, on any node. */
 export interface EntryHistory {
@@ -36,7 +52,18 @@ export interface EntryHistory {
   creations: number;
   increments: number;
   deletions: number;
-  hasNewParent: boolean;
+  /** How often all nodes had met when the entry was last created. */
+  createdAfterMeetings: number;
+  /** Whether a node may have deleted the entry without having all of its creations. */
+  hasMissedCreation: boolean;
+  /** The authors of the executed deletions that name this entry. */
+  readonly deletedBy: Set<string>;
+  /** The areas and the parents that writes have given the entry. */
+  readonly places: Set<string>;
+  /** The nodes that have given the entry another parent. */
+  readonly reparentedOn: Set<string>;
+  /** The nodes that have restored the entry after a deletion. */
+  readonly restoredOn: Set<string>;
   /** Whether a write has stored or removed a default value, which makes no difference to readers. */
   hasHiddenChange: boolean;
   /** Whether a revert or a conflict resolution has written to the entry. */
@@ -54,6 +81,8 @@ const POWERS = 24;
 export class Ledger {
   readonly facts = new Map<string, Fact>();
   readonly entries = new Map<string, EntryHistory>();
+  /** How often all nodes have exchanged all of their writes. */
+  meetings = 0;
 
   /** @param sign whether the run's increments are positive or negative. */
   constructor(readonly sign: 1 | -1) {}
@@ -61,10 +90,29 @@ export class Ledger {
   entry(uuid: string): EntryHistory {
     const known = this.entries.get(uuid);
     if (known) return known;
-    const flags = { deletions: 0, hasNewParent: false, hasHiddenChange: false, isRepaired: false };
-    const entry = { facts: [], creations: 0, increments: 0, isRejectedButApplied: false, mayDangle: false, ...flags };
+    const entry: EntryHistory = {
+      facts: [],
+      creations: 0,
+      increments: 0,
+      deletions: 0,
+      createdAfterMeetings: 0,
+      hasMissedCreation: false,
+      deletedBy: new Set(),
+      places: new Set(),
+      reparentedOn: new Set(),
+      restoredOn: new Set(),
+      hasHiddenChange: false,
+      isRepaired: false,
+      isRejectedButApplied: false,
+      mayDangle: false,
+    };
     this.entries.set(uuid, entry);
     return entry;
+  }
+
+  /** Returns every area in which an entry, or one of its present or former ancestors, has been. */
+  areasOf(uuid: string): string[] {
+    return [...this.entry(uuid).places].flatMap((place) => (this.entries.has(place) ? this.areasOf(place) : place));
   }
 
   /** Returns an amount that the entry has not been incremented by, or 0 if none is left. A creation uses `sign`. */
@@ -88,23 +136,22 @@ export class Ledger {
   /** Registers the facts of a write that a node has committed, or that a client has queued. */
   issue(write: Write, author: string, madeAtMs: number): void {
     for (const [id, field] of this.#idsOf(write)) {
-      const flags = {
-        rejection: undefined,
-        isReplaced: false,
-        isReleased: false,
-        isBuried: false,
-        isSuperseded: false,
-      };
-      const fact = {
+      const fact: Fact = {
         id,
         uuid: write.uuid,
         field,
         author,
         madeAtMs,
         executions: 0,
-        isWithdrawn: false,
+        rejection: undefined,
+        isReplaced: false,
+        isReleased: false,
+        isBuried: false,
+        isSuperseded: false,
+        isRevertedWhileHidden: false,
+        isBroughtBack: false,
+        withdrawnBy: [],
         isStray: false,
-        ...flags,
       };
       this.facts.set(id, fact);
       this.entry(write.uuid).facts.push(fact);
@@ -116,12 +163,20 @@ export class Ledger {
   }
 
   /** Records that a node has executed a transaction. Call `observe` for the values that it has replaced. */
-  execute(writes: readonly Write[]): void {
-    for (const write of writes) {
+  execute(writes: readonly Write[], node: string, author = node): void {
+    for (const write of writes.filter(({ isCondition }) => !isCondition)) {
       const entry = this.entry(write.uuid);
-      if (write.op === "create") entry.creations += 1;
-      else if (!write.isCondition && "status" in write.fields && (write.fields.status ?? "open") === "open")
-        entry.hasHiddenChange = true;
+      const place = write.fields[placementOf(write.kind)];
+      if (place !== undefined) entry.places.add(String(place));
+      if (write.op === "delete") entry.deletedBy.add(author);
+      else if (write.op === "create") {
+        entry.creations += 1;
+        entry.createdAfterMeetings = this.meetings;
+        entry.hasMissedCreation ||= entry.deletions > 0;
+      } else {
+        if (place !== undefined && write.kind in PARENT) entry.reparentedOn.add(node);
+        entry.hasHiddenChange ||= "status" in write.fields && (write.fields.status ?? "open") === "open";
+      }
       for (const fact of this.factsOf(write)) {
         fact.executions += 1;
         if (fact.rejection) this.reject(fact, fact.rejection);
@@ -146,23 +201,31 @@ export class Ledger {
       const entry = this.entry(old.uuid);
       if (row === undefined) {
         entry.deletions += 1;
+        entry.hasMissedCreation ||= entry.creations > 1 && entry.createdAfterMeetings === this.meetings;
         this.mark(markersOf(old), "isBuried");
         continue;
       }
       const kept = markersOf(row);
       const replaced = markersOf(old).filter((marker) => !kept.includes(marker));
       this.mark(replaced, "isReplaced");
-      entry.hasNewParent ||= PARENT[row.kind] !== undefined && parentUuidOf(row) !== parentUuidOf(old);
     }
   }
 
   /** Records the effect of a revert or a conflict resolution, which the model does not predict. */
-  observeRepair(before: Rows, after: Rows): void {
+  observeRepair(node: string, before: Rows, after: Rows): void {
     for (const uuid of new Set([...before, ...after].map((row) => row.uuid))) {
       const [old, row] = [findRow(before, uuid), findRow(after, uuid)];
       if (isSameRow(old, row)) continue;
-      this.entry(uuid).isRepaired = true;
-      if (old === undefined || row === undefined) continue;
+      const entry = this.entry(uuid);
+      entry.isRepaired = true;
+      if (row === undefined) continue;
+      const returned = markersOf(row).filter((marker) => !old || !markersOf(old).includes(marker));
+      this.mark(returned, "isBroughtBack");
+      if (old === undefined) {
+        entry.restoredOn.add(node);
+        continue;
+      }
+      if (parentUuidOf(row) !== parentUuidOf(old)) entry.reparentedOn.add(node);
       const kept = [...markersOf(row), ...this.incrementsIn(row).keys()];
       const undone = [...markersOf(old), ...this.incrementsIn(old).keys()].filter((id) => !kept.includes(id));
       this.mark(undone, "isReleased");
@@ -176,7 +239,7 @@ export class Ledger {
       if (!findRow(after, write.uuid)) for (const fact of this.factsOf(write)) fact.isReleased = true;
   }
 
-  mark(ids: Iterable<string>, flag: "isReplaced" | "isReleased" | "isBuried" | "isSuperseded" | "isWithdrawn"): void {
+  mark(ids: Iterable<string>, flag: Flag): void {
     for (const id of ids) {
       const fact = this.facts.get(id);
       if (fact) fact[flag] = true;

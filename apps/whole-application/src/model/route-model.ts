@@ -14,6 +14,8 @@ export interface RouteSetting {
   readonly hasRules: boolean;
   /** Whether the route accepts a reference to an entry of which it has a tombstone. */
   readonly acceptsDeleted: boolean;
+  /** Returns whether some node has deleted an entry. */
+  readonly mayHaveTombstone: (uuid: string) => boolean;
   /** Returns whether the user had seen a row as it is now when they deleted it. It is `undefined` if that is unclear. */
   readonly hasSeen: (row: Row) => boolean | undefined;
 }
@@ -60,6 +62,9 @@ export const judgeTransaction = (before: Rows, writes: readonly Write[], setting
       if (write.op === "delete") causes.add("entry_not_found");
       continue;
     }
+    // A repeated creation does not revive a deleted entry, so later writes of the transaction may miss that entry.
+    if (write.op === "create" && setting.mayHaveTombstone(write.uuid) && write !== writes.at(-1))
+      causes.add("entry_not_found");
     const after = applyWrite(rows, write, !setting.isSite);
     const codes = isKindAllowed ? [...causesOf(rows, after, write, setting)] : ["not_allowed"];
     if (codes.length > 0) return { rows, causes: new Set([...causes, ...codes]), mustReject: true };

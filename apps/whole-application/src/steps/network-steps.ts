@@ -69,7 +69,7 @@ export const race = async ({ links, run, tablets }: World): Promise<void> => {
       throw error;
     }
     ledger.issue(write, node.name, run.nowMs);
-    ledger.execute([write]);
+    ledger.execute([write], node.name);
   };
   const soon = (work: () => Promise<unknown>): Promise<unknown> => turns(chance.below(4)).then(work);
   const work = Promise.all([soon(() => pull(link)), soon(modify)]).finally(() => {

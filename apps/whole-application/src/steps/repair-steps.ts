@@ -1,15 +1,7 @@
 // The steps in which an operator reverts transactions and resolves conflicts.
 import type { Conflict, RevertOutcome } from "@concordat/replica";
-import {
-  checkRows,
-  describeRow,
-  differenceOf,
-  familyOf,
-  findRow,
-  markersIn,
-  markersOf,
-  type Rows,
-} from "../model/row.js";
+import { contains } from "../checks/ledger-check.js";
+import { checkRows, describeRow, differenceOf, findRow, markersIn, markersOf, type Row } from "../model/row.js";
 import { check } from "../model/violation.js";
 import type { RunContext } from "../world/run-context.js";
 import type { TestNode } from "../world/test-node.js";
@@ -28,7 +20,11 @@ const revert = async (run: RunContext, node: TestNode, transactionId: string): P
     run.log(
       () => `  ${action} ${uuid} ${JSON.stringify(undone, withoutBytes)} to ${JSON.stringify(after, withoutBytes)}`,
     );
-    run.ledger.entry(uuid).isRepaired = true;
+    // A site does not return an entry that the revert has put in a foreign area.
+    const entry = run.ledger.entry(uuid);
+    entry.isRepaired = true;
+    if (action === "created") entry.restoredOn.add(node.name);
+    run.ledger.mark(markersIn(after), "isBroughtBack");
     if (action === "changed")
       run.ledger.mark(
         markersIn(undone).filter((one) => !markersIn(after).includes(one)),
@@ -44,7 +40,7 @@ const revert = async (run: RunContext, node: TestNode, transactionId: string): P
     const isReported = hasValues && (after.points === undefined || after.points === row.points);
     check(isReported, "a revert reports a change that it has not made", () => `${uuid} is ${describeRow(row)}`);
   }
-  run.ledger.observeRepair(before, rows);
+  run.ledger.observeRepair(node.name, before, rows);
   await node.reviewConflicts();
   return outcome;
 };
@@ -66,11 +62,15 @@ export const revertEarlier = async (world: World): Promise<void> => {
       )}`,
   );
   await revert(run, node, id);
-  // A reverted write stays undone even if a later write or a deletion hides it for now.
+  // A reverted write stays undone if a later write or a deletion hides it for now. A skipped write stays in effect.
+  const rows = await node.rows();
   for (const { after, before, uuid } of entries) {
     const points = Number(after.points ?? 0) - Number(before.points ?? 0);
-    const written = markersIn(after).filter((marker) => !markersIn(before).includes(marker));
-    run.ledger.mark([...written, ...run.ledger.incrementsIn({ uuid, points }).keys()], "isReleased");
+    const markers = markersIn(after).filter((marker) => !markersIn(before).includes(marker));
+    for (const written of [...markers, ...run.ledger.incrementsIn({ uuid, points }).keys()]) {
+      const fact = run.ledger.facts.get(written);
+      if (fact && !contains(run, findRow(rows, uuid), fact)) fact.isRevertedWhileHidden = true;
+    }
   }
 };
 
@@ -79,7 +79,9 @@ export const revertAtOnce = async (world: World): Promise<void> => {
   const { run } = world;
   const node = pickOperatorNode(world);
   const [before, conflicts] = [await node.rows(), await node.reviewConflicts()];
-  const restored = before.filter(({ uuid }) => run.ledger.entry(uuid).deletions > 0);
+  const contested = conflicts.filter(({ kind, uuid }) => kind === "overwrite" && run.ledger.entry(uuid).isRepaired);
+  const restored = before.filter(({ uuid }) => run.ledger.entry(uuid).restoredOn.size > 0);
+  const deletions = before.map(({ uuid }) => run.ledger.entry(uuid).deletions);
   const transactionId = await writeTransaction(run, node);
   if (transactionId === undefined) return;
   const written = await node.rows();
@@ -87,16 +89,18 @@ export const revertAtOnce = async (world: World): Promise<void> => {
   const { skippedEntries } = await revert(run, node, transactionId);
   if (skippedEntries.length > 0) return;
   const after = await node.rows();
-  // A revert may bring back the loser of a conflict, and a site cannot take back an entry that it has given away.
-  const isPredictable = (uuid: string): boolean =>
-    !conflicts.some((one) => one.uuid === uuid && (one.kind === "overwrite" || one.kind === "deletion")) &&
-    (node.role === "hub" || run.ledger.entry(uuid).deletions > 0 || findRow(written, uuid) !== undefined);
-  const predictable = (rows: Rows): Rows => rows.filter(({ uuid }) => isPredictable(uuid));
-  if (differenceOf(predictable(after), predictable(before)) === undefined) return;
-  // A revert also merges the late writes to a restored entry, which can move the entry's family.
-  const merged = restored.flatMap((row) => familyOf(before, row));
-  const others = (rows: Rows): Rows => predictable(rows).filter(({ uuid }) => !findRow(merged, uuid));
-  checkRows(others(after), others(before), "a revert does not undo its transaction", node.name);
+  // A site cannot take back an entry that it has given away.
+  const isGivenAway = ({ uuid }: Row, at: number): boolean =>
+    !findRow(written, uuid) && run.ledger.entry(uuid).deletions === deletions[at];
+  const expected = node.role === "site" ? before.filter((row, at) => !isGivenAway(row, at)) : before;
+  if (differenceOf(after, expected) === undefined) return;
+  // A site leaves it to its hub to merge the late writes to a restored entry, unless it reverts a write to that entry.
+  const isMerged = (row: Row): boolean =>
+    node.role === "site" && findRow(restored, row.uuid)?.fields.area === row.fields.area;
+  // A change that has lost a conflict against an earlier revert returns with the next revert.
+  const isContested = (row: Row): boolean => contested.some(({ uuid }) => uuid === row.uuid);
+  const others = after.map((row) => (isMerged(row) || isContested(row) ? (findRow(before, row.uuid) ?? row) : row));
+  checkRows(others, expected, "a revert does not undo its transaction", node.name);
   run.exemptions.add("repaired-entry");
 };
 
@@ -121,7 +125,7 @@ export const resolveConflict = async (world: World): Promise<void> => {
   }
   await node.disk.idle();
   const after = await node.rows();
-  run.ledger.observeRepair(before, after);
+  run.ledger.observeRepair(node.name, before, after);
   run.ledger.entry(uuid).isRepaired = true;
   if (action === "keep-winner") recordDismissal(run, conflict);
   if (kind !== "overwrite" && kind !== "deletion") return;

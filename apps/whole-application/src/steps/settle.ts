@@ -1,6 +1,7 @@
 import { check } from "../model/violation.js";
 import { type Link, pull } from "../world/replication.js";
 import { HOUR_MS } from "../world/test-clock.js";
+import type { TestNode } from "../world/test-node.js";
 import type { World } from "../world/world.js";
 import { syncTablet } from "./sync-tablet.js";
 
@@ -22,6 +23,7 @@ export const meet = async ({ links, run }: World): Promise<void> => {
       run.throwErrors();
     }
   }
+  run.ledger.meetings += 1;
 };
 
 /** Delivers all writes to all nodes and tablets. */
@@ -42,15 +44,20 @@ export const settle = async (world: World): Promise<void> => {
   world.settledAtMs = run.nowMs;
 };
 
-/** A site's write may wait if it restores, or gives a new parent to, an entry that has moved. The operator accepts it. */
+/**
+ * A site's write may wait if it restores, or gives a new parent to, an entry that has been outside the site's writable
+ * areas. The operator accepts the write.
+ */
 const acceptWaitingWrites = async (world: World): Promise<void> => {
   const { exemptions, ledger } = world.run;
   for (const hub of world.hubs) {
     for (const { id, kind, uuid } of await hub.reviewConflicts()) {
       if (kind !== "waiting" || !(await hub.db.conflict(id))) continue;
-      const { deletions, hasNewParent, isRepaired } = ledger.entry(uuid);
-      const isRestored = isRepaired && deletions > 0 && world.run.has("move");
-      if (!exemptions.cover({ "write-waits": hasNewParent || isRestored })) continue;
+      const { reparentedOn, restoredOn } = ledger.entry(uuid);
+      const mayWait = ({ name, rights }: TestNode): boolean =>
+        (reparentedOn.has(name) || restoredOn.has(name)) &&
+        ledger.areasOf(uuid).some((area) => !rights.writes.includes(area));
+      if (!exemptions.cover({ "write-waits": world.sites.some(mayWait) })) continue;
       world.run.log(() => `  ${hub.name} accepts the waiting write to ${uuid}`);
       await hub.db.resolveConflict(id, { action: "keep-loser" });
       await hub.reviewConflicts();

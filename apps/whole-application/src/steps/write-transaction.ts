@@ -19,6 +19,7 @@ import type { AllKindCalls } from "../world/kind-calls.js";
 import type { Party } from "../world/party.js";
 import type { RunContext } from "../world/run-context.js";
 import { Tablet } from "../world/tablet.js";
+import { TestNode } from "../world/test-node.js";
 import { maybePlanCrash } from "./plan-crash.js";
 import { randomQuestion } from "./random-question.js";
 import { randomWrite } from "./random-write.js";
@@ -44,7 +45,7 @@ export const recordWrites = (run: RunContext, party: Party, before: Rows, writes
   }
   if (party instanceof Tablet) observeFamilies(run, party, before, writes);
   else {
-    ledger.execute(writes);
+    ledger.execute(writes, party.name);
     ledger.releaseDeleted(writes, rows);
   }
 };
@@ -61,7 +62,8 @@ export const observeFamilies = (
     if (op === "modify" && (PARENT[kind] ?? "") in fields) tablet.reparentedUuids.add(uuid);
   const deleted = before.filter(({ uuid }) => !findRow(after, uuid));
   tablet.deletedRows.push(...deleted);
-  ledger.mark(deleted.flatMap(markersOf), "isWithdrawn");
+  const targets = writes.filter(({ op }) => op === "delete").map(({ uuid }) => uuid);
+  for (const marker of deleted.flatMap(markersOf)) ledger.facts.get(marker)?.withdrawnBy.push(...targets);
   return after;
 };
 
@@ -79,6 +81,8 @@ export const observeReplaced = ({ replacedMarkers }: Tablet, before: Rows, after
 export const writeTransaction = async (run: RunContext, party: Party): Promise<string | undefined> => {
   const before = await party.rows();
   const writes: Write[] = [];
+  const tokenOf = (): string | undefined => (party instanceof TestNode ? party.db.token() : undefined);
+  const token = tokenOf();
   maybePlanCrash(run, party, 1);
   let failure: unknown;
   const transactionId = await party
@@ -93,7 +97,7 @@ export const writeTransaction = async (run: RunContext, party: Party): Promise<s
   const [after, expected] = [await party.rows(), rowsAfter(party, before, writes)];
   // After a crash, the transaction may have been stored although it has failed.
   const isCommitted = failure === undefined || (hasCrashed && differenceOf(after, before) !== undefined);
-  if (!hasCrashed) checkOutcome(party, before, writes, failure);
+  if (!hasCrashed) checkOutcome(party, before, writes, { failure, isStored: tokenOf() !== token });
   if (isCommitted) recordWrites(run, party, before, writes);
   checkRows(after, isCommitted ? expected : before, "a write has the wrong effect", party.name);
   const isUnsent = party.role !== "hub" && !hasCrashed && differenceOf(after, before) !== undefined;
@@ -161,7 +165,12 @@ const save = async (party: Party, kinds: AllKindCalls, rows: Rows, write: Write)
 };
 
 /** Checks that a transaction has failed if and only if it had to. A client leaves rights and unique keys to the server. */
-const checkOutcome = (party: Party, before: Rows, writes: readonly Write[], failure: unknown): void => {
+const checkOutcome = (
+  party: Party,
+  before: Rows,
+  writes: readonly Write[],
+  { failure, isStored }: { readonly failure: unknown; readonly isStored: boolean },
+): void => {
   const describe = (): string => `${party.name}: ${describeWrites(writes)}: ${failure}`;
   const after = writes.reduce((rows, write) => applyWrite(rows, write, party.role !== "site"), before);
   const isForbidden = party.role === "site" && writes.some((write) => !siteMayWrite(party, before, after, write));
@@ -172,8 +181,9 @@ const checkOutcome = (party: Party, before: Rows, writes: readonly Write[], fail
     check(hasCause, "a valid write is rejected", describe);
     return;
   }
-  // A write that changes nothing needs no rights.
-  check(!isForbidden || differenceOf(after, before) === undefined, "a site accepts a forbidden write", describe);
+  // Rights apply to what a site stores, and a site does not store a write that repeats the current values.
+  const isChange = isStored || differenceOf(after, before) !== undefined;
+  check(!(isForbidden && isChange), "a site accepts a forbidden write", describe);
   // A site cannot know the keys of an area that it does not read.
   const readable = after.filter((row) => mayRead(party.rights, row));
   const isAccepted = party.role !== "tablet" && uniqueViolationOf(before, readable, writes) === "certain";

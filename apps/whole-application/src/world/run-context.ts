@@ -19,6 +19,8 @@ export class RunContext {
   /** The true time. Each node and device has a clock of its own. */
   nowMs = START_MS;
   step = 0;
+  /** Whether a split entry has been accepted, after which only the nodes' convergence is checked. */
+  hasSplit = false;
   /** The random choices of the current step. */
   chance: Chance;
   #markers = 0;

@@ -52,6 +52,8 @@ export class Tablet implements Party {
   hasRunReleased = false;
   /** The rejections that have had a cause, each as a code and the UUID of an entry of the transaction. */
   readonly expectedRejections = new Set<string>();
+  /** The IDs of the rejected items whose cause has been checked. */
+  readonly reviewedRejections = new Set<string>();
   /** The entry with which the user has opened a form. */
   form: Rows[number] | undefined;
   /** The tab in which the user works. */
