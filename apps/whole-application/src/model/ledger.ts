@@ -36,7 +36,7 @@ export interface Fact {
   isSuperseded: boolean;
   /** Whether an operator has reverted the write while a later write or a deletion was hiding it. */
   isRevertedWhileHidden: boolean;
-  /** Whether a revert or a conflict resolution has made the marker visible again. */
+  /** Whether a revert or a conflict resolution has written the marker again. */
   isBroughtBack: boolean;
   /** The targets of the deletions with which the author has removed the entry on the device. They cancel an upload. */
   readonly withdrawnBy: string[];

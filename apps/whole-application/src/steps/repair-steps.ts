@@ -132,6 +132,8 @@ export const resolveConflict = async (world: World): Promise<void> => {
   const isListed = (await node.reviewConflicts()).some((one) => one.id === id);
   check(!isListed, "a resolved conflict is still listed", () => conflict.message);
   const [row, kept] = [findRow(after, uuid), action === "keep-loser" ? conflict.losers[0] : conflict.winner];
+  // A resolution is a new write, even if it keeps the winner.
+  run.ledger.mark(markersIn(kept?.value), "isBroughtBack");
   const lacking = markersIn(kept?.value).find((marker) => row && !markersOf(row).includes(marker));
   check(!lacking, "a resolution keeps the wrong value", () => `${uuid} lacks ${lacking}`);
 };
