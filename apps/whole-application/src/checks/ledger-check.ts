@@ -81,7 +81,7 @@ const checkAbsent = (
   if ((isCounter || fact.isBuried) && (row === undefined || isDisputed)) return;
   const hasRival = entry.facts.some((other) => other !== fact && other.field === fact.field && other.executions > 0);
   const isCovered = exemptions.cover({
-    "reverted-while-hidden": fact.isRevertedWhileHidden,
+    "repaired-entry": fact.isRevertedWhileHidden,
     "deletion-of-one-creation": entry.hasMissedCreation && (isCounter || fact.isBuried),
     "latest-value-only": entry.deletions > 0 && hasRival && !isCounter && fact.field !== "tags",
     "rejected-but-applied": entry.isRejectedButApplied && isCounter,

@@ -61,10 +61,9 @@ export const checkOwnWrites = async (run: RunContext, tablet: Tablet): Promise<v
     if (fact.rejection || isRemoved || deletions > 0 || isRejectedButApplied) continue;
     const row = findRow(rows, fact.uuid);
     const isDeclared = fact.field !== "channel" || tablet.server.schemaVersion === 2;
-    check(
-      !row || !isDeclared || contains(run, row, fact),
-      "a user's own write is missing",
-      () => `${fact.id} on ${tablet.name}`,
-    );
+    if (!row || !isDeclared || contains(run, row, fact)) continue;
+    const isForgotten = fact.executions > 0 && fact.madeAtMs < tablet.renewedAtMs && run.hasLastedForADay;
+    const isCovered = run.exemptions.cover({ "forgotten-after-gap": isForgotten });
+    check(isCovered, "a user's own write is missing", () => `${fact.id} on ${tablet.name}`);
   }
 };

@@ -9,11 +9,11 @@ export const EXEMPTIONS = {
   "latest-value-only": "guides/retention.md#late-writes",
   "applied-on-two-nodes": "guides/browser-client.md#what-can-still-go-wrong",
   "rejected-but-applied": "guides/browser-client.md#what-can-still-go-wrong",
+  "forgotten-after-gap": "guides/browser-client.md#what-can-still-go-wrong",
   "parent-left-window": "guides/files.md#limits",
   "upload-given-up": "guides/browser-client.md#what-can-still-go-wrong",
   "write-waits": "guides/partial-replication.md#decide-on-waiting-writes",
-  "repaired-entry": "guides/recover-from-a-mistake.md#if-nodes-are-offline",
-  "reverted-while-hidden": "guides/recover-from-a-mistake.md#entries-that-a-revert-leaves-alone",
+  "repaired-entry": "guides/recover-from-a-mistake.md#revert-it",
   "split-by-old-node": "guides/partial-replication.md#limits",
 } as const;
 

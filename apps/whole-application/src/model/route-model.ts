@@ -67,8 +67,9 @@ export const judgeTransaction = (before: Rows, writes: readonly Write[], setting
       causes.add("entry_not_found");
     const after = applyWrite(rows, write, !setting.isSite);
     const codes = isKindAllowed ? [...causesOf(rows, after, write, setting)] : ["not_allowed"];
-    if (codes.length > 0) return { rows, causes: new Set([...causes, ...codes]), mustReject: true };
+    // The target may have been purged, or may have been deleted in an area that the user cannot read.
     if (setting.acceptsDeleted && missingTargetsOf(rows, write).length > 0) causes.add("entry_not_found");
+    if (codes.length > 0) return { rows, causes: new Set([...causes, ...codes]), mustReject: true };
     rows = after;
   }
   const isGuarded = !setting.isReleased && writes.some((write) => write.isGuarded);

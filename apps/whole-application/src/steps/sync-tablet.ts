@@ -19,6 +19,7 @@ export const syncTablet = async (
   faults: readonly (NetworkFault | undefined)[] = [],
 ): Promise<void> => {
   const { network, server } = tablet;
+  const { clientId } = network;
   const isWrongSite = tablet.isAtWrongSite;
   const crashesBefore = run.events.counts.get("crashes of a node");
   const hasCrashed = (): boolean =>
@@ -45,6 +46,7 @@ export const syncTablet = async (
   await tablet.recover();
   await server.recover();
 
+  if (clientId !== undefined && clientId !== network.clientId) tablet.renewedAtMs = run.nowMs;
   reviewRejections(run, tablet);
   tablet.isUpToDate = failure === undefined && !isWrongSite && !isRacing && !(tablet.autoSync && isDisturbed);
   if (tablet.isUpToDate) await checkSynced(tablet);

@@ -4,7 +4,7 @@ import { Ledger } from "../model/ledger.js";
 import { Tally } from "../model/tally.js";
 import { Chance } from "./chance.js";
 import type { Feature, Plan } from "./plan.js";
-import { TestClock } from "./test-clock.js";
+import { DAY_MS, TestClock } from "./test-clock.js";
 
 const START_MS = Date.UTC(2027, 0, 20, 0, 10);
 
@@ -33,6 +33,11 @@ export class RunContext {
   ) {
     this.ledger = new Ledger(plan.sign);
     this.chance = new Chance(`${plan.seed} start`);
+  }
+
+  /** Whether a client's first transactions may have expired. */
+  get hasLastedForADay(): boolean {
+    return this.nowMs - START_MS > DAY_MS;
   }
 
   /** Starts a step. Its random numbers depend only on the seed and on `step`, so that the shrinker can remove others. */

@@ -51,6 +51,8 @@ export class TabletNetwork {
   pageBytes: number | undefined;
   /** The node at which a long poll of the client is waiting. */
   pollingAt: TestNode | undefined;
+  /** The client ID in the latest request. */
+  clientId: string | undefined;
   readonly delayed: (() => Promise<unknown>)[] = [];
   #requests = 0;
   #waiting: (() => void)[] | undefined = [];
@@ -107,6 +109,7 @@ export class TabletNetwork {
   #parse(url: string, init: Omit<SyncRequestInit, "signal">): ClientRequest {
     if (init.method !== "POST") return { ...init, url: new URL(url), sync: undefined };
     const sent = JSON.parse(init.body);
+    this.clientId = sent.client;
     const sync = { ...sent, pageBytes: this.pageBytes ?? sent.pageBytes };
     return { ...init, url: new URL(url), sync, body: this.pageBytes ? JSON.stringify(sync) : init.body };
   }

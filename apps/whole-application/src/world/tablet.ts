@@ -54,6 +54,8 @@ export class Tablet implements Party {
   readonly expectedRejections = new Set<string>();
   /** The IDs of the rejected items whose cause has been checked. */
   readonly reviewedRejections = new Set<string>();
+  /** When the client last began to use a new ID, with which it cannot resend its earlier transactions. */
+  renewedAtMs = 0;
   /** The entry with which the user has opened a form. */
   form: Rows[number] | undefined;
   /** The tab in which the user works. */
