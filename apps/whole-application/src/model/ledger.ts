@@ -52,7 +52,7 @@ export interface EntryHistory {
   creations: number;
   increments: number;
   deletions: number;
-  /** How often all nodes had met when the entry was last created. */
+  /** How often all nodes had met when the entry was last created or restored. */
   createdAfterMeetings: number;
   /** Whether a node may have deleted the entry without having all of its creations. */
   hasMissedCreation: boolean;
@@ -201,7 +201,8 @@ export class Ledger {
       const entry = this.entry(old.uuid);
       if (row === undefined) {
         entry.deletions += 1;
-        entry.hasMissedCreation ||= entry.creations > 1 && entry.createdAfterMeetings === this.meetings;
+        const hasSeveralCreations = entry.creations + entry.restoredOn.size > 1;
+        entry.hasMissedCreation ||= hasSeveralCreations && entry.createdAfterMeetings === this.meetings;
         this.mark(markersOf(old), "isBuried");
         continue;
       }
@@ -222,7 +223,7 @@ export class Ledger {
       const returned = markersOf(row).filter((marker) => !old || !markersOf(old).includes(marker));
       this.mark(returned, "isBroughtBack");
       if (old === undefined) {
-        entry.restoredOn.add(node);
+        this.restore(uuid, node);
         continue;
       }
       if (parentUuidOf(row) !== parentUuidOf(old)) entry.reparentedOn.add(node);
@@ -231,6 +232,14 @@ export class Ledger {
       this.mark(undone, "isReleased");
     }
     this.observe(before, after);
+  }
+
+  /** Records that a node has restored a deleted entry. The restored copy is another creation. */
+  restore(uuid: string, node: string): void {
+    const entry = this.entry(uuid);
+    entry.restoredOn.add(node);
+    entry.createdAfterMeetings = this.meetings;
+    entry.hasMissedCreation ||= entry.deletions > 1;
   }
 
   /** Lets the facts of a transaction be absent if it has also deleted their entries, because a revert undoes both. */

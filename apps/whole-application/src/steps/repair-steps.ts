@@ -21,9 +21,8 @@ const revert = async (run: RunContext, node: TestNode, transactionId: string): P
       () => `  ${action} ${uuid} ${JSON.stringify(undone, withoutBytes)} to ${JSON.stringify(after, withoutBytes)}`,
     );
     // A site does not return an entry that the revert has put in a foreign area.
-    const entry = run.ledger.entry(uuid);
-    entry.isRepaired = true;
-    if (action === "created") entry.restoredOn.add(node.name);
+    run.ledger.entry(uuid).isRepaired = true;
+    if (action === "created") run.ledger.restore(uuid, node.name);
     run.ledger.mark(markersIn(after), "isBroughtBack");
     if (action === "changed")
       run.ledger.mark(
