@@ -49,10 +49,7 @@ export interface RunResult {
 export const runSeed = async (seed: number, options: RunOptions = {}): Promise<RunResult> => {
   const { overrides = {}, steps = allSteps(), trace } = options;
   const run = new RunContext(planOf(seed, overrides), trace);
-  const world = new World(run, (tablet) => {
-    const watcher = new RouteWatcher(run, tablet);
-    return (...request) => watcher.watch(...request);
-  });
+  const world = new World(run, (tablet) => new RouteWatcher(run, tablet));
   let timer: NodeJS.Timeout | undefined;
   const timeout = new Promise<never>((_, reject) => {
     const endMs = spentMs() + TIMEOUT_MS;

@@ -1,10 +1,12 @@
 // The steps in which an operator restarts, upgrades and reconfigures nodes and tablets.
-import { CATALOGUE, SHOPS } from "../model/rights.js";
-import { checkRows, inFirstVersion, KINDS } from "../model/row.js";
+import { CATALOGUE, mayRead, mayWrite, SHOPS } from "../model/rights.js";
+import { checkRows, inFirstVersion, KINDS, type Row } from "../model/row.js";
 import { CURRENT_LIBRARY } from "../world/library.js";
-import { refresh } from "../world/replication.js";
+import { pull, refresh } from "../world/replication.js";
 import type { TestNode } from "../world/test-node.js";
 import { rightsIn, type World } from "../world/world.js";
+import { syncTablet } from "./sync-tablet.js";
+import { editNote } from "./write-steps.js";
 
 /** Restarts a node or reloads a page, possibly with a newer schema or a newer version of the product. */
 export const restart = async ({ nodes, parties, run }: World): Promise<void> => {
@@ -35,17 +37,24 @@ export const changeRights = async (world: World): Promise<void> => {
     site.rights = { ...site.rights, reads: [CATALOGUE, ...reads] };
     run.log(() => `${site.name} now reads ${reads.join()}`);
     world.listPartners();
-    return refreshSite(world, site);
+    // Without an operator's refresh, the site learns of its new areas in a pull.
+    return chance.is(0.5) ? refreshSite(world, site) : pull({ consumer: site, supplier: site.hub ?? world.hubs[0] });
   }
   const tablet = chance.pick([...tablets, tablets[2]]);
   const areas =
     tablet === tablets[2] ? SHOPS.filter((area) => area === "office" || chance.is(0.6)) : tablet.rights.writes;
   const writes = areas.length > 1 && chance.is(0.3) ? areas.slice(1) : areas;
   const kinds = chance.is(0.3) ? KINDS.filter((kind) => kind !== "customer") : KINDS;
+  // The rights of a client with `autoSync` change while its long poll is open.
+  if (tablet.autoSync) await syncTablet(run, tablet);
+  const { rights: former, server } = tablet;
   tablet.rights = { ...rightsIn(areas), writes, kinds };
   tablet.isUpToDate = false;
-  tablet.server.endLongPolls();
   run.log(() => `${tablet.name} now has the rights ${JSON.stringify(tablet.rights)}`);
+  const isLost = (row: Row): boolean => mayRead(former, row) && !mayRead(tablet.rights, row);
+  const lost = chance.pickByUuid((await server.rows()).filter((row) => isLost(row) && mayWrite(server.rights, row)));
+  if (lost && chance.is(0.5)) await editNote(run, server, lost);
+  server.endLongPolls();
 };
 
 export const switchHub = (world: World): Promise<void> => {

@@ -1,11 +1,13 @@
 import { expiringRows } from "../model/retention-model.js";
-import { checkRows, describeRow, findRow, type KindName } from "../model/row.js";
+import { checkRows, describeRow, familyOf, findRow, type KindName, type Row, type Rows } from "../model/row.js";
 import { check } from "../model/violation.js";
+import { applyWrite } from "../model/write.js";
 import { rowOf } from "../world/conversions.js";
 import { pull } from "../world/replication.js";
 import { HOUR_MS } from "../world/test-clock.js";
 import { KEEP_MS } from "../world/test-node.js";
 import type { World } from "../world/world.js";
+import { editNote } from "./write-steps.js";
 import { codeOf } from "./write-transaction.js";
 
 /** Runs a retention pass, and checks that it archives and deletes exactly the families that are due. */
@@ -19,12 +21,12 @@ export const runRetention = async (world: World): Promise<void> => {
   world.run.log(() => `${hub.name} runs retention ${circumstances}`);
   if (hasPulled) await pull({ consumer: hub, supplier: partner });
 
-  const [before, conflicts, { entries }] = [
+  const [rows, conflicts, { entries }] = [
     await hub.rows(),
     await hub.reviewConflicts(),
     await hub.db.list({ limit: 1_000 }),
   ];
-  const due = expiringRows(before, {
+  const due = expiringRows(rows, {
     // The partner may have renewed any entry that was not yet due at the last pull.
     placedBeforeMs: hub.pulledAtMs - KEEP_MS,
     createdBeforeMs: hub.clock.nowMs - KEEP_MS,
@@ -32,18 +34,32 @@ export const runRetention = async (world: World): Promise<void> => {
     conflicting: new Set(conflicts.filter(({ kind }) => kind === "overwrite").map(({ uuid }) => uuid)),
   });
   hub.archive.length = 0;
+  let before = rows;
+  /** The family that is edited while it is being archived. The pass may leave it for the next pass. */
+  let edited: Rows = [];
+  const target = chance.is(0.3) ? chance.pickByUuid(due) : undefined;
+  if (target)
+    hub.duringArchive = async () => {
+      before = applyWrite(rows, await editNote(world.run, hub, target), true);
+      edited = due
+        .map((row) => familyOf(due, row))
+        .filter((family) => family.includes(target))
+        .flat();
+    };
   await hub.db.runRetention().catch((error: unknown) => {
     if (!(hub.isArchiveBroken && codeOf(error) === "retention_failed")) throw error;
   });
+  hub.duringArchive = undefined;
   await hub.disk.idle();
   const after = await hub.rows();
   const gone = before.filter(({ uuid }) => !findRow(after, uuid));
   for (const { uuid } of gone) world.run.log(() => `  ${uuid} expires`);
   events.add("expired entries", gone.length);
 
-  const early = gone.find((row) => hub.isArchiveBroken || !due.includes(row));
+  const early = gone.find((row) => hub.isArchiveBroken || !findRow(due, row.uuid));
   check(!early, "retention deletes an entry that it must keep", () => describeRow(early));
-  if (hasPulled && !hub.isArchiveBroken) checkRows(gone, due, "retention keeps a due entry", hub.name);
+  const kept = due.find(({ uuid }) => findRow(after, uuid) && !findRow(edited, uuid));
+  check(!(kept && hasPulled && !hub.isArchiveBroken), "retention keeps a due entry", () => describeRow(kept));
   checkRows(
     after,
     before.filter((row) => !gone.includes(row)),
@@ -53,7 +69,11 @@ export const runRetention = async (world: World): Promise<void> => {
   const archived = hub.archive.map(({ attributes, kind, rest, uuid }) =>
     rowOf({ uuid, attributes: { ...rest, ...attributes } }, kind as KindName),
   );
-  checkRows(archived, gone, "the archive differs from the deleted entries", hub.name);
+  const isSuperseded = ({ uuid }: Row, at: number): boolean =>
+    findRow(edited, uuid) !== undefined &&
+    (findRow(after, uuid) ?? findRow(archived.slice(at + 1), uuid)) !== undefined;
+  const latest = archived.filter((row, at) => !isSuperseded(row, at));
+  checkRows(latest, gone, "the archive differs from the deleted entries", hub.name);
   ledger.observe(before, after);
   hub.isArchiveBroken = false;
 };

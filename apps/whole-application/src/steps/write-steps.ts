@@ -3,7 +3,7 @@
 import { reviewRejections } from "../checks/tablet-check.js";
 import { matchingRows } from "../model/query-model.js";
 import { mayWrite } from "../model/rights.js";
-import { checkRows, findRow, markersIn, markersOf, type Rows } from "../model/row.js";
+import { checkRows, findRow, markersIn, markersOf, type Row, type Rows } from "../model/row.js";
 import { checkEqual } from "../model/violation.js";
 import { describeWrite, describeWrites, NO_CHANGES, type Write } from "../model/write.js";
 import { writeOfRejected } from "../world/client-messages.js";
@@ -11,6 +11,7 @@ import { changesOf, FILE_TYPE, fileBytesOf, whereOf } from "../world/conversions
 import type { Party } from "../world/party.js";
 import type { RunContext } from "../world/run-context.js";
 import { Tablet } from "../world/tablet.js";
+import type { TestNode } from "../world/test-node.js";
 import type { World } from "../world/world.js";
 import { randomFilter } from "./random-question.js";
 import { randomValue } from "./random-value.js";
@@ -26,6 +27,16 @@ const expectEffect = async (
 ): Promise<void> => {
   recordWrites(run, party, before, writes);
   checkRows(await party.rows(), rowsAfter(party, before, writes), rule, party.name);
+};
+
+/** Gives an entry a new note on a node, and returns that write. */
+export const editNote = async (run: RunContext, node: TestNode, { kind, uuid }: Row): Promise<Write> => {
+  const write: Write = { ...NO_CHANGES, op: "modify", kind, uuid, fields: { note: run.nextMarker() } };
+  run.log(() => `  meanwhile, ${node.name}: ${describeWrite(write)}`);
+  const before = await node.rows();
+  await node.kinds[kind].modify(uuid, changesOf(write, node.schemaVersion));
+  recordWrites(run, node, before, [write]);
+  return write;
 };
 
 /** Calls `modifyAll` or `deleteAll` on a node, in small batches. */

@@ -2,7 +2,7 @@ import type { SyncRequestInit } from "@concordat/client";
 import { check } from "../model/violation.js";
 import { type ClientRequest, isWriting } from "./client-messages.js";
 import { turns } from "./test-clock.js";
-import { type TestNode, USER_HEADER } from "./test-node.js";
+import { LONG_POLL_MS, type TestNode, USER_HEADER } from "./test-node.js";
 
 /** What can happen to a request. A delayed request fails for the client, and reaches its node in a later step. */
 export type NetworkFault =
@@ -20,8 +20,13 @@ export interface Reply {
   readonly body: Uint8Array<ArrayBuffer>;
 }
 
-/** Passes a writing request to a node by calling `send`, and checks what the node does with it. */
-export type WatchRequest = (node: TestNode, request: ClientRequest, send: () => Promise<Reply>) => Promise<Reply>;
+/** The checks of one tablet's requests. */
+export interface RequestWatcher {
+  /** Passes a writing request to a node by calling `send`, and checks what the node does with it. */
+  watch(node: TestNode, request: ClientRequest, send: () => Promise<Reply>): Promise<Reply>;
+  /** Checks the reply to any request, at the moment when the node has made it. */
+  checkReply(node: TestNode, request: ClientRequest, reply: Reply): void;
+}
 
 /** A client that needs more requests than this for one step is in a loop. */
 const REQUESTS_MAX = 400;
@@ -62,7 +67,7 @@ export class TabletNetwork {
   constructor(
     public server: TestNode,
     private readonly user: string,
-    private readonly watch: WatchRequest,
+    private readonly watcher: RequestWatcher,
     private readonly onError: (error: unknown) => void,
   ) {}
 
@@ -110,8 +115,9 @@ export class TabletNetwork {
     if (init.method !== "POST") return { ...init, url: new URL(url), sync: undefined };
     const sent = JSON.parse(init.body);
     this.clientId = sent.client;
-    const sync = { ...sent, pageBytes: this.pageBytes ?? sent.pageBytes };
-    return { ...init, url: new URL(url), sync, body: this.pageBytes ? JSON.stringify(sync) : init.body };
+    // A client shortens its polls after failures, but the steps recognize a node's poll by the length of its timer.
+    const sync = { ...sent, pageBytes: this.pageBytes ?? sent.pageBytes, waitMs: sent.waitMs && LONG_POLL_MS };
+    return { ...init, url: new URL(url), sync, body: JSON.stringify(sync) };
   }
 
   async #exchange(request: ClientRequest, fault: NetworkFault | undefined, signal: AbortSignal): Promise<Reply> {
@@ -139,12 +145,16 @@ export class TabletNetwork {
   }
 
   async #deliver(node: TestNode, request: ClientRequest, signal?: AbortSignal): Promise<Reply> {
-    const send = (): Promise<Reply> => sendRequest(node, request, this.user, signal);
+    const send = async (): Promise<Reply> => {
+      const reply = await sendRequest(node, request, this.user, signal);
+      this.watcher.checkReply(node, request, reply);
+      return reply;
+    };
     try {
       this.#requests += 1;
       check(this.#requests <= REQUESTS_MAX, "a client keeps sending requests", () => `${this.user} to ${node.name}`);
       if (!isWriting(request)) return await send();
-      const reply = this.#writing.then(() => this.watch(node, request, send));
+      const reply = this.#writing.then(() => this.watcher.watch(node, request, send));
       this.#writing = reply.catch(() => undefined);
       return await reply;
     } catch (error) {

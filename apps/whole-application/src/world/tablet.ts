@@ -9,7 +9,7 @@ import type { Crash, Party } from "./party.js";
 import type { RunContext } from "./run-context.js";
 import { SCHEMAS, type SchemaVersion } from "./schema.js";
 import { TabletDisk } from "./tablet-disk.js";
-import { TabletNetwork, type WatchRequest } from "./tablet-network.js";
+import { type RequestWatcher, TabletNetwork } from "./tablet-network.js";
 import type { TestClock } from "./test-clock.js";
 import type { TestNode } from "./test-node.js";
 
@@ -20,8 +20,8 @@ export interface TabletOptions {
   readonly user: string;
   readonly rights: Rights;
   readonly server: TestNode;
-  /** Creates the check of the tablet's writing requests. */
-  readonly watcherOf: (tablet: Tablet) => WatchRequest;
+  /** Creates the checks of the tablet's requests. */
+  readonly watcherOf: (tablet: Tablet) => RequestWatcher;
 }
 
 /** A device with a client, and what its user has seen and done. */

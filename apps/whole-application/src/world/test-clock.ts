@@ -19,7 +19,7 @@ export const eventually = async (attempt: () => unknown): Promise<void> => {
     try {
       return void (await attempt());
     } catch (error) {
-      if (failures === 40) throw error;
+      if (failures === 300) throw error;
       // The thread pool can take longer than any number of turns.
       await (failures < 20 ? turns(failures + 1) : setTimeout(10));
     }

@@ -20,7 +20,7 @@ export const KEEP_MS = HOUR_MS;
 export const SPLIT_RULE = "an entry has split in two";
 
 /** No other timer of a node has this length. */
-const LONG_POLL_MS = 24_321;
+export const LONG_POLL_MS = 24_321;
 
 /** The header in which the test's network names the signed-in user. */
 export const USER_HEADER = "x-user";
@@ -51,6 +51,8 @@ export class TestNode implements Party {
   pulledAtMs = 0;
   readonly archive: ArchiveRow[] = [];
   isArchiveBroken = false;
+  /** Runs once, while the next rows are being archived. */
+  duringArchive: (() => Promise<void>) | undefined;
   /** The entries about which the route has asked `allows`, which shows whether it has executed a transaction. */
   readonly checkedUuids = new Set<string>();
   /** The codes that the route has passed to `onRejection`. */
@@ -96,6 +98,9 @@ export class TestNode implements Party {
     const archive = async (rows: readonly ArchiveRow[]): Promise<void> => {
       if (this.isArchiveBroken) throw new Error("The archive's disk is full.");
       this.archive.push(...rows);
+      const work = this.duringArchive;
+      this.duringArchive = undefined;
+      await work?.();
     };
     const rule = { by: "placedAt", keepMs: KEEP_MS, where: { status: "paid" }, archive };
     this.db = await library.openReplica({
