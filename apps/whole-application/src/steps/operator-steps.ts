@@ -1,4 +1,5 @@
 // The steps in which an operator restarts, upgrades and reconfigures nodes and tablets.
+import { inspectParty } from "../checks/inspect-party.js";
 import { CATALOGUE, mayRead, mayWrite, SHOPS } from "../model/rights.js";
 import { checkRows, inFirstVersion, KINDS, type Row } from "../model/row.js";
 import { CURRENT_LIBRARY } from "../world/library.js";
@@ -38,7 +39,8 @@ export const changeRights = async (world: World): Promise<void> => {
     run.log(() => `${site.name} now reads ${reads.join()}`);
     world.listPartners();
     // Without an operator's refresh, the site learns of its new areas in a pull.
-    return chance.is(0.5) ? refreshSite(world, site) : pull({ consumer: site, supplier: site.hub ?? world.hubs[0] });
+    await (chance.is(0.5) ? refreshSite(world, site) : pull({ consumer: site, supplier: site.hub ?? world.hubs[0] }));
+    return inspectParty(run, site);
   }
   const tablet = chance.pick([...tablets, tablets[2]]);
   const areas =
