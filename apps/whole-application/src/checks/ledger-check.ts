@@ -31,7 +31,7 @@ export const checkLedger = (run: RunContext, rows: Rows, conflicts: readonly Con
   const disputed = new Set<string>(conflicts.filter(({ kind }) => kind === "deletion").map(({ uuid }) => uuid));
   for (const fact of ledger.facts.values()) {
     const row = findRow(rows, fact.uuid);
-    if (contains(run, row, fact)) checkPresent(run, fact);
+    if (contains(run, row, fact)) checkPresent(run, fact, disputed.has(fact.uuid));
     else checkAbsent(run, fact, row, disputed.has(fact.uuid));
   }
   for (const row of rows) {
@@ -45,7 +45,7 @@ export const checkLedger = (run: RunContext, rows: Rows, conflicts: readonly Con
     check(creations === 0 || deletions > 0 || findRow(rows, uuid), "an entry is lost", () => uuid);
 };
 
-const checkPresent = ({ exemptions, ledger }: RunContext, fact: Fact): void => {
+const checkPresent = ({ exemptions, ledger }: RunContext, fact: Fact, isDisputed: boolean): void => {
   const entry = ledger.entry(fact.uuid);
   const isExplained =
     fact.executions > 0 ||
@@ -53,7 +53,7 @@ const checkPresent = ({ exemptions, ledger }: RunContext, fact: Fact): void => {
   check(isExplained, "a write is visible that no node has accepted", () => describeFact(fact));
   if (!fact.isReplaced) return;
   const isCovered = exemptions.cover({
-    "repaired-entry": fact.isBroughtBack,
+    "repaired-entry": fact.isBroughtBack || (isDisputed && entry.restoredOn.size > 0),
     "applied-on-two-nodes": fact.executions > 1,
     "deletion-of-one-creation": entry.hasMissedCreation,
   });

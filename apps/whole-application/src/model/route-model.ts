@@ -53,6 +53,7 @@ export const breaksPaymentRule = (before: Row | undefined, after: Row | undefine
 export const judgeTransaction = (before: Rows, writes: readonly Write[], setting: RouteSetting): Verdict => {
   const causes = new Set<string>();
   let rows = before;
+  let hasForbiddenCascade = false;
   for (const write of writes) {
     const old = findRow(rows, write.uuid);
     const isRepeated = write.op === "create" ? old !== undefined : write.op === "delete" && old === undefined;
@@ -69,6 +70,9 @@ export const judgeTransaction = (before: Rows, writes: readonly Write[], setting
     const codes = isKindAllowed ? [...causesOf(rows, after, write, setting)] : ["not_allowed"];
     // The target may have been purged, or may have been deleted in an area that the user cannot read.
     if (setting.acceptsDeleted && missingTargetsOf(rows, write).length > 0) causes.add("entry_not_found");
+    // The route checks the cascades last, so a later write can fail first.
+    hasForbiddenCascade ||= isCascadeForbidden(rows, after, write, setting);
+    if (hasForbiddenCascade) causes.add("not_allowed");
     if (codes.length > 0) return { rows, causes: new Set([...causes, ...codes]), mustReject: true };
     rows = after;
   }
@@ -80,7 +84,7 @@ export const judgeTransaction = (before: Rows, writes: readonly Write[], setting
     causes.add("not_allowed");
   const violation = uniqueViolationOf(before, rows, writes);
   if (violation) causes.add("unique_violation");
-  return { rows, causes, mustReject: violation === "certain" || sightings.includes(false) };
+  return { rows, causes, mustReject: hasForbiddenCascade || violation === "certain" || sightings.includes(false) };
 };
 
 /** Returns the absent entries to which a write refers, apart from a parent. */
@@ -109,9 +113,13 @@ function* causesOf(before: Rows, after: Rows, write: Write, setting: RouteSettin
   if (setting.hasRules && !setting.isReleased && breaksPaymentRule(old, written, order)) yield "not_allowed";
   if (written && !mayWrite(rights, written)) yield "area_not_writable";
   if (setting.hasRules && breaksEntryRule(old, written)) yield "not_allowed";
-  for (const child of old ? familyOf(before, old).slice(1) : []) {
-    const now = findRow(after, child.uuid);
-    if (now !== child && !mayWrite(rights, child)) yield "not_allowed";
-    if (setting.hasRules && breaksEntryRule(child, now)) yield "not_allowed";
-  }
 }
+
+const isCascadeForbidden = (before: Rows, after: Rows, write: Write, { hasRules, rights }: RouteSetting): boolean => {
+  const old = findRow(before, write.uuid);
+  const children = old && !write.isCondition ? familyOf(before, old).slice(1) : [];
+  return children.some((child) => {
+    const now = findRow(after, child.uuid);
+    return (now !== child && !mayWrite(rights, child)) || (hasRules && breaksEntryRule(child, now));
+  });
+};
