@@ -62,6 +62,7 @@ export const changeRights = async (world: World): Promise<void> => {
 export const switchHub = (world: World): Promise<void> => {
   const site = world.run.chance.pick(world.sites);
   site.hub = world.hubs.find((hub) => hub !== site.hub);
+  site.hasSwitchedHub = true;
   world.run.log(() => `${site.name} switches to ${site.hub?.name}`);
   return refreshSite(world, site);
 };

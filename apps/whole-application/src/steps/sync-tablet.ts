@@ -25,7 +25,8 @@ export const syncTablet = async (
   const hasCrashed = (): boolean =>
     tablet.disk.hasCrashed || run.events.counts.get("crashes of a node") !== crashesBefore;
   const isRacing = server.racingWork !== undefined;
-  const hasFailed = (): boolean => network.hasFailed || (network.isHeldBack && tablet.hasChangedServer);
+  const mayBeBehind = tablet.hasChangedServer || server.hasSwitchedHub;
+  const hasFailed = (): boolean => network.hasFailed || (network.isHeldBack && mayBeBehind);
   network.resume(faults);
   let failure: unknown;
   try {

@@ -45,6 +45,7 @@ export class TestNode implements Party {
   library = CURRENT_LIBRARY;
   /** The hub that a site follows. */
   hub: TestNode | undefined;
+  hasSwitchedHub = false;
   /** The nodes that a hub lists as its partners. */
   partners: readonly TestNode[] = [];
   /** When the node's last complete pull from a hub began, by its own clock. */
