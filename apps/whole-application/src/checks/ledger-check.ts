@@ -73,7 +73,9 @@ const checkAbsent = (
     const isDeleted = (uuid: string): boolean =>
       entry.creations === 0 || (entry.deletions > 0 && ledger.entry(uuid).deletedBy.has(fact.author));
     const isCancelled = fact.isSuperseded || (fact.field === "image" && fact.withdrawnBy.some(isDeleted));
-    check(fact.rejection || isCancelled, "a queued write has vanished", () => describeFact(fact));
+    const isDropped = fact.field === "image" && fact.isWithdrawnByOldClient;
+    const isExplained = fact.rejection || isCancelled || exemptions.cover({ "upload-given-up": isDropped });
+    check(isExplained, "a queued write has vanished", () => describeFact(fact));
     return;
   }
   if (fact.isReplaced || fact.isReleased) return;

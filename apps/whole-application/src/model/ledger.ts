@@ -40,6 +40,8 @@ export interface Fact {
   isBroughtBack: boolean;
   /** The targets of the deletions with which the author has removed the entry on the device. They cancel an upload. */
   readonly withdrawnBy: string[];
+  /** Whether a client of version 0.8.0 has made such a deletion. It may drop the upload even if the deletion fails. */
+  isWithdrawnByOldClient: boolean;
   /** Whether a node has confirmed the write although it will never replicate it. The client then has to resend it. */
   isStray: boolean;
 }
@@ -151,6 +153,7 @@ export class Ledger {
         isRevertedWhileHidden: false,
         isBroughtBack: false,
         withdrawnBy: [],
+        isWithdrawnByOldClient: false,
         isStray: false,
       };
       this.facts.set(id, fact);

@@ -64,6 +64,7 @@ export const observeFamilies = (
   tablet.deletedRows.push(...deleted);
   const targets = writes.filter(({ op }) => op === "delete").map(({ uuid }) => uuid);
   for (const marker of deleted.flatMap(markersOf)) ledger.facts.get(marker)?.withdrawnBy.push(...targets);
+  if (tablet.library.isReleased) ledger.mark(deleted.flatMap(markersOf), "isWithdrawnByOldClient");
   return after;
 };
 
