@@ -62,6 +62,8 @@ export interface EntryHistory {
   readonly deletedBy: Set<string>;
   /** The areas and the parents that writes have given the entry. */
   readonly places: Set<string>;
+  /** The nodes that have created the entry. */
+  readonly createdOn: Set<string>;
   /** The nodes that have given the entry another parent. */
   readonly reparentedOn: Set<string>;
   /** The nodes that have restored the entry after a deletion. */
@@ -101,6 +103,7 @@ export class Ledger {
       hasMissedCreation: false,
       deletedBy: new Set(),
       places: new Set(),
+      createdOn: new Set(),
       reparentedOn: new Set(),
       restoredOn: new Set(),
       hasHiddenChange: false,
@@ -174,6 +177,7 @@ export class Ledger {
       if (write.op === "delete") entry.deletedBy.add(author);
       else if (write.op === "create") {
         entry.creations += 1;
+        entry.createdOn.add(node);
         entry.createdAfterMeetings = this.meetings;
         entry.hasMissedCreation ||= entry.deletions > 0;
       } else {
