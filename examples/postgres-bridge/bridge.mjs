@@ -97,8 +97,15 @@ const applyChanges = async (db, sql, entriesByUuid) => {
   await storeEntries(sql, live, false);
   // A deletion has no kind, so it goes to every table.
   for (const { name } of Object.values(TABLES)) await deleteRows(sql, name, deleted);
+  for (const uuid of owned) await mergeCopies(db, uuid);
   // If anybody else has changed an entry that PostgreSQL owns, PostgreSQL's values return.
   await publish(db, sql, [...owned, ...deleted]);
+};
+
+/** After a restore, a shop can return an entry that the bridge has meanwhile created again for another shop. */
+const mergeCopies = async (db, uuid) => {
+  for (const { id, kind } of (await db.conflicts({ uuid })).conflicts)
+    if (kind === "creation") await db.resolveConflict(id, { action: "merge" });
 };
 
 const storeEntries = async (sql, entries, archived) => {

@@ -56,6 +56,18 @@ describe.skipIf(!server)("the PostgreSQL bridge", () => {
     await world.expectNoEcho();
   });
 
+  it("counts a delivery once if the hub has lost it, and it has been moved to another shop since", async () => {
+    const world = await BridgeWorld.start(url);
+    const step = { shop: "north", sku: "tea", amount: 2 } as const;
+    await world.deliver(step);
+    await world.settle("keep-winner");
+    await world.toggleLink(step);
+    await world.restore();
+    await world.correctDelivery({ ...step, shop: "south" });
+    await world.runBridge();
+    await world.settle("keep-winner");
+  });
+
   it("keeps what only SQL has after a restore, and notices a deletion that was purged", async () => {
     const world = await BridgeWorld.start(url);
     const step = { shop: "north", sku: "tea", amount: 2 } as const;
