@@ -16,10 +16,11 @@ import type { RefreshService } from "../replacement/refresh-service.js";
 import type { RestoreInPlaceContext } from "../replacement/restore.js";
 import type { PullingContext } from "../replication/consumer/pull.js";
 import type { MemberLinks, MembershipDigests } from "../replication/link/member-links.js";
-import type { LinkContext } from "../replication/link/partner-link.js";
 import type { PartnerLinks } from "../replication/link/partner-links.js";
 import type { Remedies } from "../replication/link/remedies.js";
+import type { StorageFailures } from "../replication/link/storage-failures.js";
 import type { Supplying } from "../replication/link/supplying.js";
+import type { HubFaults } from "../replication/site/hub-faults.js";
 import type { RetentionJob } from "../retention/retention-job.js";
 import type { Mutex } from "../runtime/mutex.js";
 import type { Writer } from "../transaction/writer.js";
@@ -40,7 +41,8 @@ export interface Services {
   readonly queries: Queries;
   readonly writer: Writer;
   /** The context for operations that are plain functions and not services, such as backup, restore and verify. */
-  readonly context: PullingContext & RestoreInPlaceContext & Pick<LinkContext, "hubFaults" | "storageFailures">;
+  readonly context: PullingContext &
+    RestoreInPlaceContext & { readonly hubFaults: HubFaults; readonly storageFailures: StorageFailures };
   readonly remedies: Remedies;
   readonly links: PartnerLinks;
   readonly supplying: Supplying;
