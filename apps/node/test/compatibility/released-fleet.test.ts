@@ -1,7 +1,7 @@
 import { rm } from "node:fs/promises";
 import type { CreatedTokenAnswer, InviteAnswer } from "@concordat/daemon";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { CLUSTER_RELEASES, EARLY_RELEASES, HISTORY_RELEASES } from "../released/releases.js";
+import { CLUSTER_RELEASES, EARLY_RELEASES, HISTORY_RELEASES, sampleOf } from "../released/releases.js";
 import { withApiPort } from "../testing/api-port.js";
 import { CLI } from "../testing/command.js";
 import { eventually } from "../testing/eventually.js";
@@ -12,7 +12,7 @@ import { joinShop, shopToken, siteIs } from "../testing/sites.js";
 /** The first release does not support cluster membership. */
 const WITH_MEMBERS = [...EARLY_RELEASES.filter((release) => release !== "06b3216"), ...CLUSTER_RELEASES];
 
-describe.each(WITH_MEMBERS)("a full node running release %s", (release) => {
+describe.each(sampleOf(WITH_MEMBERS))("a full node running release %s", (release) => {
   let directory: string;
 
   beforeAll(async () => {

@@ -1,14 +1,14 @@
 import { rm } from "node:fs/promises";
 import type { MembersAnswer } from "@concordat/daemon";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { RELEASES } from "../released/releases.js";
+import { RELEASES, sampleOf } from "../released/releases.js";
 import { CLI, runCommand } from "../testing/command.js";
 import { eventually } from "../testing/eventually.js";
 import { converge, type TestNode } from "../testing/node.js";
 import { createNode, createPair } from "../testing/nodes.js";
 import { commandLineOf, unpackProgram } from "../testing/released-program.js";
 
-describe.each(RELEASES)("a cluster that mixes release %s and this version", (release) => {
+describe.each(sampleOf(RELEASES))("a cluster that mixes release %s and this version", (release) => {
   let directory: string;
   let program: string;
 

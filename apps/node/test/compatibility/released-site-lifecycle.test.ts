@@ -2,7 +2,7 @@ import { cp, readdir, readFile, rm } from "node:fs/promises";
 import { join } from "node:path";
 import type { MembersAnswer } from "@concordat/daemon";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { CLUSTER_RELEASES } from "../released/releases.js";
+import { CLUSTER_RELEASES, sampleOf } from "../released/releases.js";
 import { CLI } from "../testing/command.js";
 import { eventually } from "../testing/eventually.js";
 import type { TestNode } from "../testing/node.js";
@@ -17,7 +17,7 @@ const MEMBERSHIP_DEADLINE_MS = 90_000;
 
 const arrives = (uuid: string, at: TestNode) => eventually(() => at.has(uuid), Boolean, MEMBERSHIP_DEADLINE_MS);
 
-describe.each(CLUSTER_RELEASES)("the site lifecycle in a cluster with release %s", (release) => {
+describe.each(sampleOf(CLUSTER_RELEASES))("the site lifecycle in a cluster with release %s", (release) => {
   let directory: string;
 
   beforeAll(async () => {

@@ -2,7 +2,7 @@
 // parent references, composite keys and changes to permissions.
 import { rm } from "node:fs/promises";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { CLUSTER_RELEASES } from "../released/releases.js";
+import { CLUSTER_RELEASES, sampleOf } from "../released/releases.js";
 import { eventually } from "../testing/eventually.js";
 import { converge, type TestNode } from "../testing/node.js";
 import { createCaller, createNode } from "../testing/nodes.js";
@@ -31,7 +31,7 @@ const run = async (node: TestNode, command: string): Promise<void> => {
 const join = async (node: TestNode, inviter: TestNode, ...options: string[]): Promise<void> =>
   run(node, `join ${(await inviter.json<{ token: string }>("invite", ...options)).token}`);
 
-describe.each(CLUSTER_RELEASES)("release %s", (release) => {
+describe.each(sampleOf(CLUSTER_RELEASES))("release %s", (release) => {
   /** Version 0.4.0 ignores `--gives` and composite keys. Later releases reject the writes that violate them. */
   const enforcesRules = release !== "700e82c";
   let directory: string;

@@ -1,7 +1,7 @@
 import { readFile, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { CLUSTER_RELEASES, EARLY_RELEASES } from "../released/releases.js";
+import { CLUSTER_RELEASES, EARLY_RELEASES, sampleOf } from "../released/releases.js";
 import { CLI } from "../testing/command.js";
 import { eventually } from "../testing/eventually.js";
 import { converge, type TestNode } from "../testing/node.js";
@@ -11,7 +11,7 @@ import { holdsItsPart, shopToken, startShop } from "../testing/sites.js";
 
 const arrives = (uuid: string, at: TestNode): Promise<unknown> => eventually(() => at.has(uuid), Boolean);
 
-describe.each(EARLY_RELEASES)("a node running release %s in a cluster with sites", (release) => {
+describe.each(sampleOf(EARLY_RELEASES))("a node running release %s in a cluster with sites", (release) => {
   const hasMembers = release !== "06b3216";
   let directory: string;
   let program: string;
@@ -89,7 +89,7 @@ describe.each(EARLY_RELEASES)("a node running release %s in a cluster with sites
   );
 });
 
-describe.each(CLUSTER_RELEASES)("a rolling upgrade from %s", (release) => {
+describe.each(sampleOf(CLUSTER_RELEASES))("a rolling upgrade from %s", (release) => {
   let directory: string;
 
   beforeAll(async () => {

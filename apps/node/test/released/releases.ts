@@ -30,3 +30,12 @@ export const FILE_RELEASES = RELEASES.slice(RELEASES.indexOf("d8bd058"));
 
 /** The releases from before sites, outbound-only nodes and the shared schema. */
 export const EARLY_RELEASES = RELEASES.slice(0, RELEASES.indexOf("700e82c"));
+
+/**
+ * Returns the releases for a test that runs whole clusters of daemons. With `CONCORDAT_TEST_RELEASES=sample`, these are only
+ * the oldest and the newest, so that the time of a run does not grow with each release.
+ */
+export const sampleOf = <Release>(releases: readonly Release[]): readonly Release[] =>
+  process.env.CONCORDAT_TEST_RELEASES === "sample"
+    ? releases.filter((_, index) => index === 0 || index === releases.length - 1)
+    : releases;
