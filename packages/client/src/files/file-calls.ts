@@ -76,7 +76,7 @@ export class FileCalls {
   async getRejected(file: Pick<FileDescriptor, "sha256">): Promise<Blob | undefined> {
     const { state, store } = this.context;
     if (typeof file?.sha256 !== "string")
-      throw invalid("getRejectedFile needs a file's descriptor. Pass a value from the changes of a rejected write.");
+      throw invalid("getRejectedFile needs a file's descriptor. Pass one from a rejected write.");
     const changes = state.rejections().flatMap((one) => (one.operations.length === 1 ? fileChangeOf(one) : []));
     const change = changes.find(({ value }) => value?.sha256 === file.sha256);
     if (change?.value === undefined) return undefined;
@@ -121,8 +121,7 @@ const storedNameOf = (kind: EntryKind, name: string): string => {
 
 /** Checks the argument of `putFile`, and returns its name and its type. */
 const labelsOf = (blob: Blob & { readonly name?: string }): Pick<FileDescriptor, "name" | "type"> => {
-  if (typeof blob?.arrayBuffer !== "function")
-    throw invalid("putFile needs a Blob or a File with the method arrayBuffer().");
+  if (typeof blob?.arrayBuffer !== "function") throw invalid("putFile needs a Blob or a File with arrayBuffer().");
   if (blob.size > FILE_BYTES_MAX)
     throw new ReplicaError(
       "entry_too_large",

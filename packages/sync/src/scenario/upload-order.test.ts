@@ -200,6 +200,20 @@ describe("a slow upload", () => {
 });
 
 describe("a confirmed upload whose node is lost", () => {
+  test("does not replace a newer file that was attached after the device's clock was set back", async () => {
+    const { world, db, device, id, onNode } = await photoWorld();
+    const other = await world.addNode();
+    await db.kinds.comment.putFile(id, "photo", jpeg("older"));
+    await db.sync();
+    await db.close();
+    const clock = { ...world.clock, wallMicros: () => world.clock.wallMicros() - 3_600_000_000 };
+    const reloaded = await device.open({ ports: { clock, random: world.random() } });
+    await reloaded.kinds.comment.putFile(id, "photo", jpeg("newer"));
+    device.node = other;
+    await reloaded.sync();
+    expect([await onNode(id, other), codesOf(reloaded)]).toEqual(["newer", []]);
+  });
+
   test.for(["no gap", "a gap"])("is resent before the next transaction, to a node with %s", async (gap) => {
     const { world, comment, counts, db, device, id, onNode, sign, task } = await reportWorld();
     const other = await world.addNode();
