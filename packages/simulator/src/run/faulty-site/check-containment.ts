@@ -28,7 +28,9 @@ export const checkContainment = async (world: World): Promise<void> => {
   const tills = await createTills(world);
   const siteTills = tills.filter(({ site }) => site);
   await expectSales(world, world.nodes, tills);
-  if (hubs.length > 1) await expectFailover(world, random.pick(siteTills));
+  // A hub's clone lacks the links that were removed when it was made, so a site may know only one of several hubs.
+  const switchable = siteTills.filter(({ site }) => (site?.partners.size ?? 0) > 1);
+  if (switchable.length > 0) await expectFailover(world, random.pick(switchable));
 
   const faulty = new FaultySite(world);
   const scenesFor = (some: readonly Till[]): Scene[] =>
