@@ -116,3 +116,26 @@ test.each(["before", "after"])(
     await closeAll(nodes);
   },
 );
+
+test.each([
+  { writes: [undefined, { increment: 3 }], sales: 3 },
+  { writes: [10, { increment: 3 }], sales: 13 },
+  { writes: [{ increment: 4 }, 10, { increment: 3 }], sales: 13 },
+  { writes: [{ increment: 3 }, 10], sales: 10 },
+])("one transaction applies $writes to the counter of a recreated entry", async ({ writes, sales }) => {
+  await a.replica.create({ name: "Anna", sales: 2 }, { uuid: ONE, again: true });
+  await a.replica.transact(async (transaction) => {
+    for (const write of writes) await transaction.modify(ONE, { sales: write });
+  });
+  expect(await shown(a, ONE)).toEqual({ name: "Anna", sales });
+});
+
+test("one transaction removes a recreated entry's value of a former merge type, and then adds an element", async () => {
+  await a.replica.create({ name: "Anna", tags: ["old"] }, { uuid: ONE, again: true });
+  for (const { replica } of [a, b]) await replica.setSchema({ tags: { merge: "set" } });
+  await a.replica.transact(async (transaction) => {
+    await transaction.modify(ONE, { tags: undefined });
+    await transaction.modify(ONE, { tags: { add: ["new"] } });
+  });
+  expect(await shown(a, ONE)).toEqual({ name: "Anna", tags: ["new"] });
+});
