@@ -133,7 +133,11 @@ describe.runIf(canBeContainer)("the container image", () => {
     for (let delayMs = 10; delayMs < 1_500; delayMs += 120) {
       const container = start(...image.command);
       const ended = once(container, "close");
-      await firstProcess(container);
+      // The kernel drops a signal for PID 1 until tini handles signals, which it does before it starts its child.
+      const init = await firstProcess(container);
+      await vi.waitFor(() => expect(readFileSync(`/proc/${init}/task/${init}/children`, "utf8")).not.toBe(""), {
+        interval: 5,
+      });
       await sleep(delayMs);
       await stop(container);
       await ended;
