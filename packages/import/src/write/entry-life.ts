@@ -35,7 +35,7 @@ export interface Count extends OfChange {
   /** The change that created the entry. */
   readonly life: string;
   /** Set once an undo or a revert has subtracted the increment. */
-  isBack?: true | undefined;
+  isBack?: true;
 }
 
 /** A node-local record that is stored for each entry written by an import. */

@@ -11,7 +11,8 @@ import { type Count, changeNamed, type EntryNote, isReverted } from "./entry-lif
 export const noteSubtracted = (note: EntryNote, count: Count, isBack: boolean): void => {
   const { by, change, name } = count;
   if (isBack === (count.isBack ?? false)) return;
-  count.isBack = isBack || undefined;
+  if (isBack) count.isBack = true;
+  else delete count.isBack;
   const own = change === undefined ? -1 : note.listed.findIndex((row) => row.change === change);
   note.listed = note.listed.map((row, at) => {
     const value = row.prints[name] ?? "";

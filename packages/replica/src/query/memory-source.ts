@@ -17,7 +17,7 @@ import { trackTotals } from "./memory-totals.js";
 import type { KindQueryOptions, ParsedQuery } from "./parsed-query.js";
 import type { ParsedWhere } from "./parsed-where.js";
 import { QuerySource } from "./query-source.js";
-import { type TotalsOptions, TotalsQuery } from "./totals-query.js";
+import { type TotalsOptions, TotalsQuery, type TotalsRow } from "./totals-query.js";
 
 /** In-memory entries, whose attributes use their stored names. Each change to an entry creates a new object. */
 export interface MemoryEntries {
@@ -98,7 +98,12 @@ export class MemorySource extends QuerySource {
    * Yields the rows of `totals`, and then new rows whenever they change. The iteration ends when any of `signals`
    * aborts.
    */
-  liveTotals(options: TotalsOptions | undefined, of: EntryKind, watch: WatchEntries, signals: Signals) {
+  liveTotals(
+    options: TotalsOptions | undefined,
+    of: EntryKind,
+    watch: WatchEntries,
+    signals: Signals,
+  ): AsyncGenerator<readonly TotalsRow[], any, any> {
     const totals = new TotalsQuery(of, options);
     return this.#follow(totals.query, watch, signals, trackTotals(totals, this));
   }
