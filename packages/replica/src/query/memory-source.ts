@@ -103,7 +103,7 @@ export class MemorySource extends QuerySource {
     of: EntryKind,
     watch: WatchEntries,
     signals: Signals,
-  ): AsyncGenerator<readonly TotalsRow[], any, any> {
+  ): AsyncGenerator<readonly TotalsRow[]> {
     const totals = new TotalsQuery(of, options);
     return this.#follow(totals.query, watch, signals, trackTotals(totals, this));
   }
