@@ -19,7 +19,9 @@ const FINAL_STEP = 9_999;
 /** A run takes a few seconds at most, so only a hanging run reaches this limit. */
 const TIMEOUT_MS = 120_000;
 
-/** Returns how long this process has worked or idled. Unlike the wall clock, this ignores waiting for a busy machine. */
+/**
+ * Returns how long this process has worked or idled. Unlike the wall clock, this ignores waiting for a busy machine.
+ */
 const spentMs = (): number => process.cpuUsage().user / 1_000 + performance.nodeTiming.idleTime;
 
 /** Returns the numbers of the steps of a complete run. */
@@ -92,8 +94,8 @@ const perform = async (world: World, steps: readonly number[]): Promise<void> =>
 };
 
 /**
- * Ends a run in which a node of version 0.8.0 has split an entry, and rethrows any other failure. The model has no rules
- * for such an entry, but the repairs of old and new nodes must still end, with equal digests.
+ * Ends a run in which a node of version 0.8.0 has split an entry, and rethrows any other failure. The model has no
+ * rules for such an entry, but the repairs of old and new nodes must still end, with equal digests.
  */
 const endAfterSplit = async (world: World, error: unknown): Promise<void> => {
   const { hubs, nodes, run } = world;

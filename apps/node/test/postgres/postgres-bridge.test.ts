@@ -1,5 +1,5 @@
-// Runs examples/postgres-bridge with PostgreSQL, a hub and two sites. Seeded steps write on both sides, kill the bridge,
-// partition the shops and restore the hub. Afterwards, SQL and the shops must agree with a ledger.
+// Runs examples/postgres-bridge with PostgreSQL, a hub and two sites. Seeded steps write on both sides, kill the
+// bridge, partition the shops and restore the hub. Afterwards, SQL and the shops must agree with a ledger.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtemp, rm } from "node:fs/promises";

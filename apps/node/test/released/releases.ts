@@ -32,8 +32,8 @@ export const FILE_RELEASES = RELEASES.slice(RELEASES.indexOf("d8bd058"));
 export const EARLY_RELEASES = RELEASES.slice(0, RELEASES.indexOf("700e82c"));
 
 /**
- * Returns the releases for a test that runs whole clusters of daemons. With `CONCORDAT_TEST_RELEASES=sample`, these are only
- * the oldest and the newest, so that the time of a run does not grow with each release.
+ * Returns the releases for a test that runs whole clusters of daemons. With `CONCORDAT_TEST_RELEASES=sample`, these are
+ * only the oldest and the newest, so that the time of a run does not grow with each release.
  */
 export const sampleOf = <Release>(releases: readonly Release[]): readonly Release[] =>
   process.env.CONCORDAT_TEST_RELEASES === "sample"

@@ -43,8 +43,8 @@ export const checkIntent = (run: RunContext, tablet: Tablet, rows: Rows, writes:
 };
 
 /**
- * Returns whether the user had seen a node's row when they deleted it. Returns `undefined` if the user has deleted several
- * versions of the row, or if the row may differ in a way that the test cannot read.
+ * Returns whether the user had seen a node's row when they deleted it. Returns `undefined` if the user has deleted
+ * several versions of the row, or if the row may differ in a way that the test cannot read.
  */
 export const hasSeenRow = ({ ledger }: RunContext, tablet: Tablet, row: Row): boolean | undefined => {
   const { facts, hasHiddenChange, isRepaired } = ledger.entry(row.uuid);

@@ -16,7 +16,9 @@ export interface RouteSetting {
   readonly acceptsDeleted: boolean;
   /** Returns whether some node has deleted an entry. */
   readonly mayHaveTombstone: (uuid: string) => boolean;
-  /** Returns whether the user had seen a row as it is now when they deleted it. It is `undefined` if that is unclear. */
+  /**
+   * Returns whether the user had seen a row as it is now when they deleted it. It is `undefined` if that is unclear.
+   */
   readonly hasSeen: (row: Row) => boolean | undefined;
 }
 

@@ -165,7 +165,9 @@ const save = async (party: Party, kinds: AllKindCalls, rows: Rows, write: Write)
   return { ...write, uuid, op: holders.length > 0 ? "modify" : "create" };
 };
 
-/** Checks that a transaction has failed if and only if it had to. A client leaves rights and unique keys to the server. */
+/**
+ * Checks that a transaction has failed if and only if it had to. A client leaves rights and unique keys to the server.
+ */
 const checkOutcome = (
   party: Party,
   before: Rows,
