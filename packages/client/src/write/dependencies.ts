@@ -1,5 +1,5 @@
 import type { Operation } from "../api/messages.js";
-import { type LocalTransaction, type StoredRejection, UPLOAD } from "../local/stored-rows.js";
+import { type LocalTransaction, type QueuedTransaction, type StoredRejection, UPLOAD } from "../local/stored-rows.js";
 
 /*
  * A transaction depends on an earlier transaction if it overwrites the same register or map key, has a condition on that
@@ -54,16 +54,19 @@ export const dependentGroups = <T extends StoredRejection>(transactions: readonl
  * Returns the later transactions that are pointless without a rejected transaction. They use an entry that was never
  * created, or do nothing but continue the rejected edit. The server decides about all other dependent transactions.
  */
-export const followersOf = <T extends LocalTransaction>(rejected: LocalTransaction, later: readonly T[]): T[] => {
+export const followersOf = (rejected: LocalTransaction, later: readonly QueuedTransaction[]): QueuedTransaction[] => {
   const missing = new Set<unknown>(rejected.operations.flatMap(providedBy));
   const isMissing = (needed: unknown): boolean => missing.has(needed);
   const continuesEdit = (operation: Operation): boolean =>
     operation.op === "modify" &&
     Object.values(operation.changes).every((change) => change.merge === "register" || change.merge === "map") &&
     overwrittenBy(operation).every(isMissing);
-  return later.filter(({ operations }) => {
+  return later.filter(({ attempts, former, operations }) => {
+    // Only a server can decide about a transaction that may have been applied, and so about its own followers.
     const follows =
-      operations.flatMap(usedBy).some(isMissing) || (operations.length > 0 && operations.every(continuesEdit));
+      attempts === 0 &&
+      !former &&
+      (operations.flatMap(usedBy).some(isMissing) || (operations.length > 0 && operations.every(continuesEdit)));
     for (const provided of operations.flatMap(providedBy)) {
       if (follows) missing.add(provided);
       else missing.delete(provided);
