@@ -26,7 +26,6 @@ export const reviewRejections = (run: RunContext, tablet: Tablet): void => {
     const isExplained =
       reviewedRejections.has(item.id) ||
       writes.some(({ uuid }) => expectedRejections.has(`${item.code} ${uuid}`)) ||
-      followsUnsettledCreation(run, tablet, item.code, writes) ||
       mayRejectUpload(run, tablet, item.code, writes);
     const describe = (): string => `${name} lists ${describeWrites(writes)} with ${item.code}`;
     check(isExplained, "a client lists a rejection that no node has sent", describe);
@@ -34,17 +33,6 @@ export const reviewRejections = (run: RunContext, tablet: Tablet): void => {
     for (const fact of writes.flatMap((write) => run.ledger.factsOf(write)))
       run.ledger.reject(fact, item.mayHaveBeenApplied ? "uncertain" : "certain");
   }
-};
-
-/**
- * Returns whether an item can be the rest of another rejected item. The two are listed separately while the creation
- * that links them still waits for a node's answer.
- */
-const followsUnsettledCreation = (run: RunContext, tablet: Tablet, code: string, writes: readonly Write[]): boolean => {
-  const { rejected, unsent } = tablet.db.status();
-  const isUncreated = (uuid: unknown): boolean => run.ledger.entries.get(String(uuid))?.creations === 0;
-  const used = writes.flatMap(({ fields, op, uuid }) => [op !== "create" && uuid, ...Object.values(fields)]);
-  return unsent > 0 && used.some(isUncreated) && rejected.filter((item) => item.code === code).length > 1;
 };
 
 /** Returns whether a client has a reason to reject an upload itself, together with the writes that depend on it. */

@@ -28,7 +28,8 @@ export const meet = async ({ links, run }: World): Promise<void> => {
 
 /** Delivers all writes to all nodes and tablets. */
 export const settle = async (world: World): Promise<void> => {
-  const { hubs, run, tablets } = world;
+  const { hubs, nodes, run, tablets } = world;
+  const tokens = (): string => nodes.map(({ db }) => db.token()).join();
   for (const tablet of tablets) {
     tablet.network.delayed.length = 0;
     if (tablet.isAtWrongSite) tablet.roamTo(hubs[0]);
@@ -38,7 +39,10 @@ export const settle = async (world: World): Promise<void> => {
     await meet(world);
     await acceptWaitingWrites(world);
     isBusy = tablets.some(({ db }) => db.status().unsent > 0);
+    const before = tokens();
     for (const tablet of tablets) await syncTablet(run, tablet);
+    // A node also stores a receipt for the empty transaction that takes the place of a rejected one.
+    isBusy ||= tokens() !== before;
     if (tablets.some(({ network }) => network.isHeldBack)) world.passTime(HOUR_MS);
   }
   world.settledAtMs = run.nowMs;

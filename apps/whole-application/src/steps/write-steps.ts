@@ -174,6 +174,10 @@ export const retryRejected = async ({ run, tablets }: World): Promise<void> => {
     tablet.retriedUuids.add(write.uuid);
   }
   for (const { uuid } of before) if (!findRow(after, uuid)) tablet.retriedUuids.add(uuid);
+  // An unsent write cannot be visible before the creation of its entry, which is now behind it in the queue.
+  for (const { uuid } of writes.filter(({ op }) => op === "create"))
+    for (const { author, executions, id, rejection } of ledger.entry(uuid).facts)
+      if (author === tablet.name && executions === 0 && !rejection) tablet.replacedMarkers.add(id);
   const visible = new Set(after.flatMap(markersOf));
   for (const fact of writes.flatMap((write) => ledger.factsOf(write))) {
     fact.rejection = undefined;
