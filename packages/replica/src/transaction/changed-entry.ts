@@ -28,6 +28,7 @@ import type { Constraints, DeclaredMerges } from "../database/constraint-index.j
 import { withoutAssignments } from "../merge-type/counter-assignments.js";
 import { isAlone, visibleState } from "../merge-type/visible-state.js";
 import { kindOfEntry, partedFor, unreadView, visibleValue } from "../merge-type/visible-value.js";
+import { repeatableWrite } from "./repeated-write.js";
 import { transformedEdit } from "./unchanged-parts.js";
 import { withAssignment, withStandings } from "./write-notes.js";
 import { type WritePlan, writePlanOf } from "./write-plan.js";
@@ -53,6 +54,8 @@ export interface Modification {
    */
   readonly isExclusive?: boolean | undefined;
   readonly hasHistory: boolean;
+  /** Returns an attribute of the entry as it was before the transaction. */
+  readonly readOriginal: (name: string) => AttributeState | undefined;
 }
 
 /**
@@ -167,13 +170,14 @@ const writeValue = (
   change: AttributeChange,
   state: AttributeState | undefined,
   schema: Schema,
-  { changeId, hidden, rules: { isTyped, kind }, write }: Modification,
+  { changeId, hidden, readOriginal, rules: { isTyped, kind }, write }: Modification,
   isNew: boolean,
 ): AttributeState | undefined => {
   if (isTyped && (change !== undefined || state === undefined)) expectNamed(name, schema, state);
   const merge = mergeKindOf(schema, name);
   const rules = rulesOf(schema, name);
-  const writeAs = merge === "register" && takesObjects(rules?.type) ? replacedAttribute : write;
+  const takesAnyValue = merge === "register" && takesObjects(rules?.type);
+  const writeAs = repeatableWrite(takesAnyValue ? replacedAttribute : write, () => readOriginal(name));
   const held = merge === "register" && state && isRecord(change) ? visibleKind(visibleState(state, undefined)) : merge;
   const current = (): Value | undefined =>
     (state && visibleValue(state, merge)) ?? (isNew ? undefined : kind?.byStored.get(name)?.default);
