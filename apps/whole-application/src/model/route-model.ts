@@ -56,6 +56,10 @@ export const judgeTransaction = (before: Rows, writes: readonly Write[], setting
   const causes = new Set<string>();
   let rows = before;
   let hasForbiddenCascade = false;
+  const isGuarded = !setting.isReleased && writes.some((write) => write.isGuarded);
+  /** Returns whether the user had seen each of the rows that are missing from `after`. */
+  const sightingsBefore = (after: Rows): (boolean | undefined)[] =>
+    isGuarded ? before.filter(({ uuid }) => !findRow(after, uuid)).map(setting.hasSeen) : [];
   for (const write of writes) {
     const old = findRow(rows, write.uuid);
     const isRepeated = write.op === "create" ? old !== undefined : write.op === "delete" && old === undefined;
@@ -75,11 +79,14 @@ export const judgeTransaction = (before: Rows, writes: readonly Write[], setting
     // The route checks the cascades last, so a later write can fail first.
     hasForbiddenCascade ||= isCascadeForbidden(rows, after, write, setting);
     if (hasForbiddenCascade) causes.add("not_allowed");
-    if (codes.length > 0) return { rows, causes: new Set([...causes, ...codes]), mustReject: true };
+    if (codes.length > 0) {
+      // The check of a deletion can fail before this write does.
+      if (sightingsBefore(after).some((hasSeen) => !hasSeen)) causes.add("version_mismatch");
+      return { rows, causes: new Set([...causes, ...codes]), mustReject: true };
+    }
     rows = after;
   }
-  const isGuarded = !setting.isReleased && writes.some((write) => write.isGuarded);
-  const sightings = isGuarded ? before.filter(({ uuid }) => !findRow(rows, uuid)).map(setting.hasSeen) : [];
+  const sightings = sightingsBefore(rows);
   if (sightings.some((hasSeen) => !hasSeen)) causes.add("version_mismatch");
   // The rule may also see an entry as it was before the transaction.
   if (setting.hasRules && before.some((row) => breaksEntryRule(row, findRow(rows, row.uuid))))

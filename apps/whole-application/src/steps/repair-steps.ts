@@ -78,7 +78,9 @@ export const revertAtOnce = async (world: World): Promise<void> => {
   const { run } = world;
   const node = pickOperatorNode(world);
   const [before, conflicts] = [await node.rows(), await node.reviewConflicts()];
-  const contested = conflicts.filter(({ kind, uuid }) => kind === "overwrite" && run.ledger.entry(uuid).isRepaired);
+  const contested = conflicts.filter(
+    ({ kind, uuid }) => (kind === "overwrite" || kind === "deletion") && run.ledger.entry(uuid).isRepaired,
+  );
   const restored = before.filter(({ uuid }) => run.ledger.entry(uuid).restoredOn.size > 0);
   const deletions = before.map(({ uuid }) => run.ledger.entry(uuid).deletions);
   const transactionId = await writeTransaction(run, node);
@@ -96,7 +98,8 @@ export const revertAtOnce = async (world: World): Promise<void> => {
   // A site leaves it to its hub to merge the late writes to a restored entry, unless it reverts a write to that entry.
   const isMerged = (row: Row): boolean =>
     node.role === "site" && findRow(restored, row.uuid)?.fields.area === row.fields.area;
-  // A change that has lost a conflict against an earlier revert returns with the next revert.
+  // A change that has lost a conflict against an earlier revert returns with the next revert. So does a late write
+  // from the former area of a restored entry.
   const isContested = (row: Row): boolean => contested.some(({ uuid }) => uuid === row.uuid);
   const others = after.map((row) => (isMerged(row) || isContested(row) ? (findRow(before, row.uuid) ?? row) : row));
   checkRows(others, expected, "a revert does not undo its transaction", node.name);
