@@ -167,6 +167,9 @@ export const retryRejected = async ({ run, tablets }: World): Promise<void> => {
   if (isDiscarded) return checkRows(after, before, "a discard changes the data", tablet.name);
 
   observeReplaced(tablet, before, after);
+  // A retried file replaces a queued one, as a newly attached file does.
+  for (const { uuid } of writes.filter(({ fields }) => "image" in fields))
+    ledger.mark(markersIn(findRow(before, uuid)?.fields.image), "isSuperseded");
   // The item does not say where its transactions begin, so a deletion may have seen any of the intermediate states.
   let rows = before;
   for (const write of writes) {
