@@ -127,7 +127,9 @@ export const resolveConflict = async (world: World): Promise<void> => {
   }
   await node.disk.idle();
   const after = await node.rows();
-  run.ledger.observeRepair(node.name, before, after);
+  // A site no longer returns an entry that the resolution has put in a foreign area.
+  const isGivenAway = node.role === "site" && kind === "overwrite" && !findRow(after, uuid);
+  if (!isGivenAway) run.ledger.observeRepair(node.name, before, after);
   run.ledger.entry(uuid).isRepaired = true;
   if (action === "keep-winner") recordDismissal(run, conflict);
   if (kind !== "overwrite" && kind !== "deletion") return;
