@@ -68,7 +68,7 @@ export interface EntryHistory {
   readonly reparentedOn: Set<string>;
   /** The nodes that have restored the entry after a deletion. */
   readonly restoredOn: Set<string>;
-  /** Whether a write has stored or removed a default value, which makes no difference to readers. */
+  /** Whether a write, even a rejected one, has stored or removed a default value, which readers cannot notice. */
   hasHiddenChange: boolean;
   /** Whether a revert or a conflict resolution has written to the entry. */
   isRepaired: boolean;
@@ -140,6 +140,8 @@ export class Ledger {
 
   /** Registers the facts of a write that a node has committed, or that a client has queued. */
   issue(write: Write, author: string, madeAtMs: number): void {
+    const { fields, op, uuid } = write;
+    this.entry(uuid).hasHiddenChange ||= op === "modify" && "status" in fields && (fields.status ?? "open") === "open";
     for (const [id, field] of this.#idsOf(write)) {
       const fact: Fact = {
         id,
@@ -180,10 +182,7 @@ export class Ledger {
         entry.createdOn.add(node);
         entry.createdAfterMeetings = this.meetings;
         entry.hasMissedCreation ||= entry.deletions > 0;
-      } else {
-        if (place !== undefined && write.kind in PARENT) entry.reparentedOn.add(node);
-        entry.hasHiddenChange ||= "status" in write.fields && (write.fields.status ?? "open") === "open";
-      }
+      } else if (place !== undefined && write.kind in PARENT) entry.reparentedOn.add(node);
       for (const fact of this.factsOf(write)) {
         fact.executions += 1;
         if (fact.rejection) this.reject(fact, fact.rejection);
