@@ -94,13 +94,13 @@ const perform = async (world: World, steps: readonly number[]): Promise<void> =>
 };
 
 /**
- * Ends a run in which a node of version 0.8.0 has split an entry, and rethrows any other failure. The model has no
- * rules for such an entry, but the repairs of old and new nodes must still end, with equal digests.
+ * Ends a run in which an entry has split in a documented way, and rethrows any other failure. The model has no rules for
+ * such an entry, but the repairs of old and new nodes must still end, with equal digests.
  */
 const endAfterSplit = async (world: World, error: unknown): Promise<void> => {
   const { hubs, nodes, run } = world;
   const isSplit = failureOf(run.errors[0] ?? error, run.step).rule === SPLIT_RULE;
-  if (!isSplit || !run.exemptions.cover({ "split-by-old-node": run.has("released") })) throw error;
+  if (!isSplit || !run.exemptions.cover({ "known-split": run.has("released") || run.hasReusedUuid })) throw error;
   run.hasSplit = true;
   for (const node of nodes) {
     await node.racingWork;

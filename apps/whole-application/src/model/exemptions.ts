@@ -14,7 +14,7 @@ export const EXEMPTIONS = {
   "upload-given-up": "guides/browser-client.md#what-can-still-go-wrong",
   "write-waits": "guides/partial-replication.md#decide-on-waiting-writes",
   "repaired-entry": "guides/recover-from-a-mistake.md#revert-it",
-  "split-by-old-node": "guides/partial-replication.md#limits",
+  "known-split": "guides/partial-replication.md#limits",
 } as const;
 
 export type ExemptionName = keyof typeof EXEMPTIONS;

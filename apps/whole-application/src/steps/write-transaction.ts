@@ -152,16 +152,19 @@ const performWrite = async (
     const { number, placedAt } = write.fields;
     const place = placementOf(write.kind);
     const fields = { [place]: write.fields[place], number, note: run.nextMarker(), ...(placedAt && { placedAt }) };
-    return save(party, kinds, rows, { ...write, ...NO_CHANGES, fields });
+    return save(run, party, kinds, rows, { ...write, ...NO_CHANGES, fields });
   } else return { ...write, uuid: await calls.create(changes) };
   return write;
 };
 
-const save = async (party: Party, kinds: AllKindCalls, rows: Rows, write: Write): Promise<Write> => {
+const save = async (run: RunContext, party: Party, kinds: AllKindCalls, rows: Rows, write: Write): Promise<Write> => {
   const uuid = await kinds[write.kind].save(changesOf(write, party.schemaVersion));
   const holders = rows.filter((row) => uniqueKeyOf(row) === uniqueKeyOf(write));
   const isRight = holders.length > 0 ? findRow(holders, uuid) : !findRow(rows, uuid);
   check(isRight, "save chooses the wrong entry", () => `${party.name}: ${describeWrites([write])} returns ${uuid}`);
+  // After a purge, a site has forgotten the entries that have left its areas, and derives their UUIDs again.
+  const hasLeft = run.ledger.areasOf(uuid).some((area) => !party.rights.reads.includes(area));
+  run.hasReusedUuid ||= holders.length === 0 && hasLeft && run.events.counts.has("steps: purge");
   return { ...write, uuid, op: holders.length > 0 ? "modify" : "create" };
 };
 

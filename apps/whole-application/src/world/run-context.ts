@@ -21,6 +21,8 @@ export class RunContext {
   step = 0;
   /** Whether a split entry has been accepted, after which only the nodes' convergence is checked. */
   hasSplit = false;
+  /** Whether a site has saved a new entry under the UUID of an entry that has left it long ago. */
+  hasReusedUuid = false;
   /** The random choices of the current step. */
   chance: Chance;
   #markers = 0;
