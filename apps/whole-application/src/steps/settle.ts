@@ -63,6 +63,8 @@ const acceptWaitingWrites = async (world: World): Promise<void> => {
         ledger.areasOf(uuid).some((area) => !rights.writes.includes(area));
       if (!exemptions.cover({ "write-waits": world.sites.some(mayWait) })) continue;
       world.run.log(() => `  ${hub.name} accepts the waiting write to ${uuid}`);
+      // A hub does not trust a site's claim that its restored copy belongs to a copy in another area.
+      world.run.maySplit ||= restoredOn.size > 1;
       await hub.db.resolveConflict(id, { action: "keep-loser" });
       await hub.reviewConflicts();
       await meet(world);

@@ -8,6 +8,7 @@ import {
   findRow,
   markersOf,
   PARENT,
+  parentUuidOf,
   placementOf,
   type Rows,
   uniqueKeyOf,
@@ -26,9 +27,17 @@ import { randomWrite } from "./random-write.js";
 
 export const codeOf = (error: unknown): string | undefined => (error as { code?: string } | undefined)?.code;
 
+/** A client puts every child that it writes in its parent's area, even if it has received only a part of a move. */
+const withParent = (rows: Rows, write: Write): Write => {
+  const [name, row] = [PARENT[write.kind], findRow(rows, write.uuid)];
+  return name && row ? { ...write, fields: { [name]: parentUuidOf(row), ...write.fields } } : write;
+};
+
 /** Applies writes to a party's rows. A site no longer returns an entry that it has moved out of its areas. */
 export const rowsAfter = (party: Party, before: Rows, writes: readonly Write[]): Rows => {
-  const rows = writes.reduce((all, write) => applyWrite(all, write, party.role !== "site"), before);
+  const apply = (all: Rows, write: Write): Rows =>
+    applyWrite(all, party.role === "tablet" ? withParent(all, write) : write, party.role !== "site");
+  const rows = writes.reduce(apply, before);
   return party.role === "site" ? rows.filter((row) => mayRead(party.rights, row)) : rows;
 };
 
@@ -164,7 +173,7 @@ const save = async (run: RunContext, party: Party, kinds: AllKindCalls, rows: Ro
   check(isRight, "save chooses the wrong entry", () => `${party.name}: ${describeWrites([write])} returns ${uuid}`);
   // After a purge, a site has forgotten the entries that have left its areas, and derives their UUIDs again.
   const hasLeft = run.ledger.areasOf(uuid).some((area) => !party.rights.reads.includes(area));
-  run.hasReusedUuid ||= holders.length === 0 && hasLeft && run.events.counts.has("steps: purge");
+  run.maySplit ||= holders.length === 0 && hasLeft && run.events.counts.has("steps: purge");
   return { ...write, uuid, op: holders.length > 0 ? "modify" : "create" };
 };
 

@@ -21,8 +21,8 @@ export class RunContext {
   step = 0;
   /** Whether a split entry has been accepted, after which only the nodes' convergence is checked. */
   hasSplit = false;
-  /** Whether a site has saved a new entry under the UUID of an entry that has left it long ago. */
-  hasReusedUuid = false;
+  /** Whether a site has created or restored an entry that the hubs keep apart from another entry with its UUID. */
+  maySplit = false;
   /** The random choices of the current step. */
   chance: Chance;
   #markers = 0;
