@@ -85,6 +85,31 @@ describe("a revert does not apply what an earlier revert has skipped", () => {
     expect(await read(hq)).toEqual(kept);
   });
 
+  test.for(
+    [
+      ["blocked", "free"],
+      ["free", "blocked"],
+      ["blocked", "free", "blocked"],
+      ["blocked", "free", "free"],
+      ["free", "blocked", "free"],
+      ["free", "blocked", "free", "blocked"],
+    ].map((turns) => turns.join(", ")),
+  )("if a write's revert and the reverts of that revert were %s", async (turns) => {
+    const { hq } = await open({ attributes: {}, kinds });
+    await hq.replica.create({ kind: "item", code: "a", stock: 1 }, { uuid });
+    let latest = await write(hq, (one) => one.modify(uuid, { code: "b", stock: { increment: 5 } }));
+    for (const turn of turns.split(", ")) {
+      const code = (await read(hq))?.code === "a" ? "b" : "a";
+      const rival = turn === "blocked" ? await hq.replica.create({ kind: "item", code }) : undefined;
+      latest = (await revert(hq, latest)).revert?.id as Uuid;
+      if (rival) await hq.replica.delete(rival);
+    }
+    const kept = await read(hq);
+    expect(kept?.stock).toBe(kept?.code === "a" ? 1 : 6);
+    await revert(hq, await write(hq, (one) => one.modify(uuid, { note: "typo" })));
+    expect(await read(hq)).toEqual(kept);
+  });
+
   test("if it undoes a later write to the same attributes", async () => {
     const { hq, kept } = await openBlocked();
     await revert(hq, await write(hq, (one) => one.modify(uuid, { note: "typo", stock: { increment: 70 } })));

@@ -79,6 +79,19 @@ export const plannedCounts = (
   return { totals, isSuperseded };
 };
 
+/** Returns whether the recorded compensations before `micros` have left an increment undone. */
+export const wasCompensated = (
+  count: KnownCount<JudgedChange>,
+  { counts }: CounterTimeline<JudgedChange>,
+  micros: number,
+): boolean => {
+  const isEarlierRevert = (change: JudgedChange): boolean => isRevert(change) && microsOf(change) < micros;
+  const sent = new Set(counts.map(({ changes, client }) => changes.some(isEarlierRevert) && client?.by));
+  let turn = 0;
+  while (sent.has(`${nameOfCount(count)} ${turn + 1}`)) turn += 1;
+  return turn % 2 === 1;
+};
+
 /**
  * Returns a name for an increment. The name is the same on every node, and does not change when timestamps are
  * corrected.

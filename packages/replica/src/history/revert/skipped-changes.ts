@@ -4,6 +4,7 @@ import type { EntryLog } from "../read/entry-log.js";
 import { isUndoneAt, type LoggedMark, turnAfter } from "../read/history-log.js";
 import { type Timeline, timelineOf } from "../read/timeline.js";
 import { type JudgedChange, keptRecreationIn } from "./existence.js";
+import { wasCompensated } from "./plan-counts.js";
 
 /*
  * A revert marks whole transactions, even if it has to skip one of their entries. For that entry, the transaction keeps
@@ -78,15 +79,16 @@ const hasKeptField = ({ fields }: Timeline<MarkedChange>, marked: ReadonlySet<Ma
     return !sameValue(earlier[0]?.value, wanted?.value);
   });
 
-/** Returns whether one of the `marked` changes has added an amount that no assignment had replaced by `micros`. */
+/** Returns whether the revert at `micros` should have undone or reapplied an increment of one of the `marked` changes. */
 const hasKeptCount = ({ counters }: Timeline<MarkedChange>, marked: ReadonlySet<MarkedChange>, micros: number) =>
-  counters.some(({ counts }) => {
-    const assignedMicros = counts
+  counters.some((counter) => {
+    const assignedMicros = counter.counts
       .flatMap(({ changes: [change], isAssignment }) => (isAssignment ? change : []))
       .filter((change) => microsOf(change) < micros && !wasUndone(change, micros))
       .reduce((latest, change) => Math.max(latest, microsOf(change)), 0);
-    return counts.some(
-      ({ amount, changes }) =>
-        amount !== 0 && changes.some((one) => marked.has(one) && microsOf(one) >= assignedMicros),
-    );
+    return counter.counts.some((count) => {
+      const change = count.changes.find((one) => marked.has(one) && microsOf(one) >= assignedMicros);
+      // If the previous revert has skipped the increment, this revert had nothing to do.
+      return count.amount !== 0 && change && wasCompensated(count, counter, micros) !== wasUndone(change, micros);
+    });
   });
