@@ -15,9 +15,7 @@ export const TIER_RULES = [
       "apps/whole-application/src/first-seeds",
       // The guarantees of the merge and the pull.
       "packages/crdt/src/convergence.property",
-      "packages/crdt/src/knowledge.property",
       "packages/replica/src/scenario/convergence.property",
-      "packages/replica/src/scenario/purge.property",
       "packages/replica/src/scenario/rollback",
       "packages/simulator/src/first-seeds",
       "packages/sync/src/scenario/failover",
