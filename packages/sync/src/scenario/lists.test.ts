@@ -90,6 +90,20 @@ test("a client does not recount a kind when that kind or another kind changes", 
   expect(scan).not.toHaveBeenCalled();
 });
 
+test("a client's live result changes when an unsent child follows its parent to another area", async () => {
+  const { db, device, id, node } = await oneDevice(1);
+  await db.sync();
+  await db.kinds.task.modify(id, { title: "Mine" });
+  await db.kinds.comment.create({ task: id });
+  const results = await follow(db.kinds.comment.live({}));
+  const { version } = results[0]?.entries[0] ?? {};
+  await node.db.kinds.task.modify(id, { area: "south", title: "Theirs" });
+  device.faultOf = () => (db.status().rejected.length > 0 ? "lose-request" : undefined);
+  await expect(db.sync()).rejects.toMatchObject({ code: "offline" });
+  expect(db.status()).toMatchObject({ unsent: 1, rejected: [{ code: "version_mismatch" }] });
+  await expect.poll(() => results.at(-1)?.entries[0]?.version).not.toBe(version);
+});
+
 test("a client's live result drops a rejected write that lies beneath a later unsent write", async () => {
   const { db, device, id, node } = await oneDevice(1);
   await node.db.kinds.task.create({ area: "north", title: "Door", code: "taken" });
