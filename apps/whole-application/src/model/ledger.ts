@@ -72,6 +72,8 @@ export interface EntryHistory {
   hasHiddenChange: boolean;
   /** Whether a revert or a conflict resolution has written to the entry. */
   isRepaired: boolean;
+  /** Whether a site's revert has skipped a part of the entry. A site lacks the history records of the hubs. */
+  isSkippedOnSite: boolean;
   /** Whether a client has listed a write to the entry as rejected, although a node has executed that write. */
   isRejectedButApplied: boolean;
   /** Whether an operator has accepted the entry's dangling reference. */
@@ -108,6 +110,7 @@ export class Ledger {
       restoredOn: new Set(),
       hasHiddenChange: false,
       isRepaired: false,
+      isSkippedOnSite: false,
       isRejectedButApplied: false,
       mayDangle: false,
     };

@@ -30,7 +30,11 @@ const revert = async (run: RunContext, node: TestNode, transactionId: string): P
         "isReleased",
       );
   }
-  for (const { reason, uuid } of outcome.skippedEntries) run.log(() => `  skipped ${uuid}: ${reason}`);
+  for (const { reason, uuid } of outcome.skippedEntries) {
+    run.log(() => `  skipped ${uuid}: ${reason}`);
+    const isWritten = outcome.entries.some((entry) => entry.uuid === uuid);
+    run.ledger.entry(uuid).isSkippedOnSite ||= node.role === "site" && isWritten;
+  }
   const rows = await node.rows();
   for (const { action, after, uuid } of outcome.entries) {
     const row = findRow(rows, uuid);
@@ -101,7 +105,10 @@ export const revertAtOnce = async (world: World): Promise<void> => {
   // A change that has lost a conflict against an earlier revert returns with the next revert. So does a late write
   // from the former area of a restored entry.
   const isContested = (row: Row): boolean => contested.some(({ uuid }) => uuid === row.uuid);
-  const others = after.map((row) => (isMerged(row) || isContested(row) ? (findRow(before, row.uuid) ?? row) : row));
+  // A hub may complete a site's revert, because it knows which of its own writes are undone.
+  const isCompleted = ({ uuid }: Row): boolean => node.role === "hub" && run.ledger.entry(uuid).isSkippedOnSite;
+  const mayDiffer = (row: Row): boolean => isMerged(row) || isContested(row) || isCompleted(row);
+  const others = after.map((row) => (mayDiffer(row) ? (findRow(before, row.uuid) ?? row) : row));
   checkRows(others, expected, "a revert does not undo its transaction", node.name);
   run.exemptions.add("repaired-entry");
 };
