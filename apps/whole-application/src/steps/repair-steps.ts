@@ -1,7 +1,16 @@
 // The steps in which an operator reverts transactions and resolves conflicts.
 import type { Conflict, RevertOutcome } from "@concordat/replica";
 import { contains } from "../checks/ledger-check.js";
-import { checkRows, describeRow, differenceOf, findRow, markersIn, markersOf, type Row } from "../model/row.js";
+import {
+  checkRows,
+  describeRow,
+  differenceOf,
+  findRow,
+  markersIn,
+  markersOf,
+  parentUuidOf,
+  type Row,
+} from "../model/row.js";
 import { check } from "../model/violation.js";
 import type { RunContext } from "../world/run-context.js";
 import type { TestNode } from "../world/test-node.js";
@@ -97,7 +106,12 @@ export const revertAtOnce = async (world: World): Promise<void> => {
   // A site cannot take back an entry that it has given away.
   const isGivenAway = ({ uuid }: Row, at: number): boolean =>
     !findRow(written, uuid) && run.ledger.entry(uuid).deletions === deletions[at];
-  const expected = node.role === "site" ? before.filter((row, at) => !isGivenAway(row, at)) : before;
+  // A child that a site's move has left behind catches up when it gets its parent back.
+  const caughtUp = (row: Row): Row => {
+    const area = findRow(after, parentUuidOf(row))?.fields.area;
+    return area && area === findRow(after, row.uuid)?.fields.area ? { ...row, fields: { ...row.fields, area } } : row;
+  };
+  const expected = node.role === "site" ? before.filter((row, at) => !isGivenAway(row, at)).map(caughtUp) : before;
   if (differenceOf(after, expected) === undefined) return;
   // A site leaves it to its hub to merge the late writes to a restored entry, unless it reverts a write to that entry.
   const isMerged = (row: Row): boolean =>
