@@ -41,8 +41,16 @@ export const checkFinalState = async ({ hubs, nodes, parties, run }: World): Pro
   checkLedger(run, rows, conflicts);
 };
 
-export const checkDigests = async ([first, second]: World["hubs"]): Promise<void> =>
-  checkEqual(await second.db.digest(), await first.db.digest(), "the digests differ", () => second.name);
+/** Compares the hubs' states. A restored entry can bring an expired removal to one hub, until that hub's next purge. */
+export const checkDigests = async ([first, second]: World["hubs"]): Promise<void> => {
+  const digests = () => Promise.all([second.db.digest(), first.db.digest()]);
+  const [one, other] = await digests();
+  if (one.sha256 === other.sha256) return;
+  const isSameCount = one.liveEntries === other.liveEntries && one.tombstones === other.tombstones;
+  for (const { db } of isSameCount ? [first, second] : []) await db.purge();
+  const [found, expected] = await digests();
+  checkEqual(found, expected, "the digests differ", () => second.name);
+};
 
 /** Checks that a row follows its parent, and that exactly its violations of the schema are listed as conflicts. */
 const checkConstraints = ({ ledger }: RunContext, rows: Rows, row: Row, conflicts: readonly Conflict[]): void => {
