@@ -5,7 +5,8 @@ import { applyWrite, uniqueViolationOf, type Write, withDefaults } from "./write
 /** The circumstances in which a node receives a client's transaction. */
 export interface RouteSetting {
   readonly rights: Rights;
-  readonly isSite: boolean;
+  /** The rights of the node, if it is a site. */
+  readonly site: Rights | undefined;
   /** Whether the node's schema declares the attribute `channel`. */
   readonly knowsChannel: boolean;
   /** Whether the node runs version 0.8.0, which has no reader for `allows` and does not check deletions. */
@@ -72,7 +73,7 @@ export const judgeTransaction = (before: Rows, writes: readonly Write[], setting
     // A repeated creation does not revive a deleted entry, so later writes of the transaction may miss that entry.
     if (write.op === "create" && setting.mayHaveTombstone(write.uuid) && write !== writes.at(-1))
       causes.add("entry_not_found");
-    const after = applyWrite(rows, write, !setting.isSite);
+    const after = applyWrite(rows, write, setting.site);
     const codes = isKindAllowed ? [...causesOf(rows, after, write, setting)] : ["not_allowed"];
     // The target may have been purged, or may have been deleted in an area that the user cannot read.
     if (setting.acceptsDeleted && missingTargetsOf(rows, write).length > 0) causes.add("entry_not_found");

@@ -1,3 +1,4 @@
+import { mayWrite, type Rights } from "./rights.js";
 import {
   type Fields,
   familyOf,
@@ -37,13 +38,14 @@ export const withDefaults = (kind: KindName, fields: Fields): Fields =>
 /**
  * Returns the rows after a write.
  *
- * @param movesChildren false on a site, which leaves it to its hub to move the children of a moved entry.
+ * @param site the rights of the node, if it is a site. A site leaves it to its hub to move the children of a moved
+ * entry, and deletes only the children that it may write.
  */
-export const applyWrite = (rows: Rows, write: Write, movesChildren: boolean): Rows => {
+export const applyWrite = (rows: Rows, write: Write, site?: Rights): Rows => {
   const { kind, uuid } = write;
   if (write.isCondition) return rows;
   const old = findRow(rows, uuid);
-  const family = old ? familyOf(rows, old) : [];
+  const family = old ? familyOf(site ? rows.filter((row) => mayWrite(site, row)) : rows, old) : [];
   if (write.op === "delete") return rows.filter((row) => !family.includes(row));
 
   const fields = { ...old?.fields, ...write.fields };
@@ -57,7 +59,7 @@ export const applyWrite = (rows: Rows, write: Write, movesChildren: boolean): Ro
     tags: [...new Set([...keptTags, ...write.addedTags])].sort(),
     points: (old?.points ?? 0) + write.increment,
   };
-  const followers = movesChildren && old?.fields.area !== fields.area ? family : [];
+  const followers = !site && old?.fields.area !== fields.area ? family : [];
   const others = rows
     .filter((row) => row !== old)
     .map((row) => (followers.includes(row) ? { ...row, fields: { ...row.fields, area: fields.area } } : row));

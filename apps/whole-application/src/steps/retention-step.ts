@@ -40,7 +40,7 @@ export const runRetention = async (world: World): Promise<void> => {
   const target = chance.is(0.3) ? chance.pickByUuid(due) : undefined;
   if (target)
     hub.duringArchive = async () => {
-      before = applyWrite(rows, await editNote(world.run, hub, target), true);
+      before = applyWrite(rows, await editNote(world.run, hub, target));
       edited = due
         .map((row) => familyOf(due, row))
         .filter((family) => family.includes(target))

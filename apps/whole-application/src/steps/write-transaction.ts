@@ -17,7 +17,7 @@ import { check, Violation } from "../model/violation.js";
 import { applyWrite, describeWrites, NO_CHANGES, uniqueViolationOf, type Write } from "../model/write.js";
 import { changesOf } from "../world/conversions.js";
 import type { AllKindCalls } from "../world/kind-calls.js";
-import type { Party } from "../world/party.js";
+import { type Party, siteRightsOf } from "../world/party.js";
 import type { RunContext } from "../world/run-context.js";
 import { Tablet } from "../world/tablet.js";
 import { TestNode } from "../world/test-node.js";
@@ -36,7 +36,7 @@ const withParent = (rows: Rows, write: Write): Write => {
 /** Applies writes to a party's rows. A site no longer returns an entry that it has moved out of its areas. */
 export const rowsAfter = (party: Party, before: Rows, writes: readonly Write[]): Rows => {
   const apply = (all: Rows, write: Write): Rows =>
-    applyWrite(all, party.role === "tablet" ? withParent(all, write) : write, party.role !== "site");
+    applyWrite(all, party.role === "tablet" ? withParent(all, write) : write, siteRightsOf(party));
   const rows = writes.reduce(apply, before);
   return party.role === "site" ? rows.filter((row) => mayRead(party.rights, row)) : rows;
 };
@@ -46,7 +46,7 @@ export const recordWrites = (run: RunContext, party: Party, before: Rows, writes
   const { ledger, nowMs } = run;
   let rows = before;
   for (const write of writes) {
-    const next = applyWrite(rows, write, party.role !== "site");
+    const next = applyWrite(rows, write, siteRightsOf(party));
     ledger.issue(write, party.name, nowMs);
     if (party instanceof Tablet) observeReplaced(party, rows, next);
     else ledger.observe(rows, next);
@@ -187,7 +187,7 @@ const checkOutcome = (
   { failure, isStored }: { readonly failure: unknown; readonly isStored: boolean },
 ): void => {
   const describe = (): string => `${party.name}: ${describeWrites(writes)}: ${failure}`;
-  const after = writes.reduce((rows, write) => applyWrite(rows, write, party.role !== "site"), before);
+  const after = writes.reduce((rows, write) => applyWrite(rows, write, siteRightsOf(party)), before);
   const isForbidden = party.role === "site" && writes.some((write) => !siteMayWrite(party, before, after, write));
   const duplicate = party.role === "tablet" ? undefined : uniqueViolationOf(before, after, writes);
   if (failure !== undefined) {

@@ -35,3 +35,5 @@ export interface Party {
   /** Cancels the planned crash. If it has already happened, reopens the party and returns true. */
   recover(): Promise<boolean>;
 }
+
+export const siteRightsOf = ({ rights, role }: Party): Rights | undefined => (role === "site" ? rights : undefined);
