@@ -94,8 +94,8 @@ const perform = async (world: World, steps: readonly number[]): Promise<void> =>
 };
 
 /**
- * Ends a run in which an entry has split in a documented way, and rethrows any other failure. The model has no rules for
- * such an entry, but the repairs of old and new nodes must still end, with equal digests.
+ * Ends a run in which an entry has split in a documented way, and rethrows any other failure. The model has no rules
+ * for such an entry, but the repairs of old and new nodes must still end, with equal digests.
  */
 const endAfterSplit = async (world: World, error: unknown): Promise<void> => {
   const { hubs, nodes, run } = world;

@@ -1,5 +1,5 @@
-// Tests that several writes to one attribute have the same result in one transaction as in separate transactions. All of
-// a transaction's writes share one change ID, so the stored state cannot tell their order.
+// Tests that several writes to one attribute have the same result in one transaction as in separate transactions.
+// All of a transaction's writes share one change ID, so the stored state cannot tell their order.
 import { isDeepStrictEqual } from "node:util";
 import type { Uuid } from "@concordat/crdt";
 import { memoryStorage } from "@concordat/storage";

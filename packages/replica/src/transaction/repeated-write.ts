@@ -8,7 +8,8 @@ import { visibleValue } from "../merge-type/visible-value.js";
 /**
  * Adapts `write` to an attribute that the transaction may already have written. After a change of the merge type, a
  * complete set or map is stored as a plain value, next to the elements or keys. All writes of a transaction share one
- * change ID, so readers could not tell which of the two came last. The transaction therefore keeps only the plain value.
+ * change ID, so readers could not tell which of the two came last. The transaction therefore keeps only the plain
+ * value.
  *
  * @param readOriginal returns the attribute as it was before the transaction.
  */

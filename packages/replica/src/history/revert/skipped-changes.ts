@@ -79,7 +79,7 @@ const hasKeptField = ({ fields }: Timeline<MarkedChange>, marked: ReadonlySet<Ma
     return !sameValue(earlier[0]?.value, wanted?.value);
   });
 
-/** Returns whether the revert at `micros` should have undone or reapplied an increment of one of the `marked` changes. */
+/** Returns whether the revert at `micros` should have undone or reapplied an increment of a `marked` change. */
 const hasKeptCount = ({ counters }: Timeline<MarkedChange>, marked: ReadonlySet<MarkedChange>, micros: number) =>
   counters.some((counter) => {
     const assignedMicros = counter.counts
