@@ -9,7 +9,7 @@ import { syncTablet } from "./sync-tablet.js";
 const ROUNDS_MAX = 8;
 
 /** Replicates over all links until no node receives anything more. */
-export const meet = async ({ links, run }: World): Promise<void> => {
+export const meet = async ({ hubs, links, run }: World): Promise<void> => {
   /** The state of each link's supplier at the link's last pull. */
   const pulledRevisions = new Map<Link, number>();
   const isDue = (link: Link): boolean => pulledRevisions.get(link) !== link.supplier.disk.revision;
@@ -23,7 +23,9 @@ export const meet = async ({ links, run }: World): Promise<void> => {
       run.throwErrors();
     }
   }
-  run.ledger.meetings += 1;
+  // A hub has not merged a site's restored copy while that copy waits, so a deletion can still miss the copy.
+  const conflicts = await Promise.all(hubs.map((hub) => hub.reviewConflicts()));
+  if (!conflicts.flat().some(({ kind }) => kind === "waiting")) run.ledger.meetings += 1;
 };
 
 /** Delivers all writes to all nodes and tablets. */
