@@ -66,6 +66,8 @@ export interface EntryHistory {
   readonly createdOn: Set<string>;
   /** The nodes that have given the entry another parent. */
   readonly reparentedOn: Set<string>;
+  /** The nodes that have given the entry another area. */
+  readonly movedOn: Set<string>;
   /** The nodes that have restored the entry after a deletion. */
   readonly restoredOn: Set<string>;
   /** Whether a write, even a rejected one, has stored or removed a default value, which readers cannot notice. */
@@ -107,6 +109,7 @@ export class Ledger {
       places: new Set(),
       createdOn: new Set(),
       reparentedOn: new Set(),
+      movedOn: new Set(),
       restoredOn: new Set(),
       hasHiddenChange: false,
       isRepaired: false,
@@ -185,7 +188,7 @@ export class Ledger {
         entry.createdOn.add(node);
         entry.createdAfterMeetings = this.meetings;
         entry.hasMissedCreation ||= entry.deletions > 0;
-      } else if (place !== undefined && write.kind in PARENT) entry.reparentedOn.add(node);
+      } else if (place !== undefined) entry[write.kind in PARENT ? "reparentedOn" : "movedOn"].add(node);
       for (const fact of this.factsOf(write)) {
         fact.executions += 1;
         if (fact.rejection) this.reject(fact, fact.rejection);

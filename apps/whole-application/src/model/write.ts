@@ -50,7 +50,8 @@ export const applyWrite = (rows: Rows, write: Write, site?: Rights): Rows => {
 
   const fields = { ...old?.fields, ...write.fields };
   const parent = findRow(rows, write.fields[PARENT[kind] ?? ""]);
-  if (parent) fields.area = parent.fields.area;
+  // On a tablet, an unsent parent has no area if its own parent is gone.
+  if (parent?.fields.area) fields.area = parent.fields.area;
   const keptTags = (old?.tags ?? []).filter((tag) => !write.removedTags.includes(tag));
   const written: Row = {
     uuid,

@@ -52,16 +52,19 @@ export const settle = async (world: World): Promise<void> => {
 
 /**
  * A site's write may wait if it restores, creates again, or gives a new parent to, an entry that has been outside the
- * site's writable areas. The operator accepts the write.
+ * site's writable areas. So may its move of such an entry that was restored. The operator accepts the write.
  */
 const acceptWaitingWrites = async (world: World): Promise<void> => {
   const { exemptions, ledger } = world.run;
   for (const hub of world.hubs) {
     for (const { id, kind, uuid } of await hub.reviewConflicts()) {
       if (kind !== "waiting" || !(await hub.db.conflict(id))) continue;
-      const { createdOn, reparentedOn, restoredOn } = ledger.entry(uuid);
+      const { createdOn, movedOn, reparentedOn, restoredOn } = ledger.entry(uuid);
       const mayWait = ({ name, rights }: TestNode): boolean =>
-        (reparentedOn.has(name) || restoredOn.has(name) || (createdOn.has(name) && createdOn.size > 1)) &&
+        (reparentedOn.has(name) ||
+          restoredOn.has(name) ||
+          (createdOn.has(name) && createdOn.size > 1) ||
+          (movedOn.has(name) && restoredOn.size > 0)) &&
         ledger.areasOf(uuid).some((area) => !rights.writes.includes(area));
       if (!exemptions.cover({ "write-waits": world.sites.some(mayWait) })) continue;
       world.run.log(() => `  ${hub.name} accepts the waiting write to ${uuid}`);
