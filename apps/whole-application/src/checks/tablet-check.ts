@@ -39,8 +39,10 @@ export const reviewRejections = (run: RunContext, tablet: Tablet): void => {
 const mayRejectUpload = (run: RunContext, tablet: Tablet, code: string, writes: readonly Write[]): boolean => {
   const [upload] = writes;
   if (upload === undefined || !("image" in upload.fields)) return false;
-  // The entry's creation has been rejected.
-  if (code === "entry_not_found") return [...tablet.expectedRejections].some((one) => one.endsWith(upload.uuid));
+  // The entry's creation has been rejected, or no node has applied it because it follows a rejected transaction.
+  const isUncreated = run.ledger.entry(upload.uuid).creations === 0 && tablet.expectedRejections.size > 0;
+  if (code === "entry_not_found")
+    return isUncreated || [...tablet.expectedRejections].some((one) => one.endsWith(upload.uuid));
   // The device may have dropped a confirmed file by the time that it has to send the file again.
   const isConfirmed = run.ledger.factsOf(upload).some(({ executions, isStray }) => executions > 0 || isStray);
   // Only an upload that fails can delay other writes for long.
