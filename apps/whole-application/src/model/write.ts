@@ -68,8 +68,8 @@ export const applyWrite = (rows: Rows, write: Write, site?: Rights): Rows => {
 };
 
 /**
- * Returns whether a transaction violates a unique key. It is `certain` if the transaction has created the duplicate, and
- * `possible` if it has written to an entry that already was one.
+ * Returns whether a transaction violates a unique key. It is `certain` if the transaction has created the duplicate,
+ * and `possible` if it has written to an entry that already was one.
  */
 export const uniqueViolationOf = (
   before: Rows,

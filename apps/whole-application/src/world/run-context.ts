@@ -42,7 +42,7 @@ export class RunContext {
     return this.nowMs - START_MS > DAY_MS;
   }
 
-  /** Starts a step. Its random numbers depend only on the seed and on `step`, so that the shrinker can remove others. */
+  /** Starts a step. Its random numbers depend only on the seed and `step`, so that the shrinker can remove others. */
   begin(step: number): void {
     this.step = step;
     this.chance = new Chance(`${this.plan.seed} ${step}`);

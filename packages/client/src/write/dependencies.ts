@@ -2,9 +2,9 @@ import type { Operation } from "../api/messages.js";
 import { type LocalTransaction, type QueuedTransaction, type StoredRejection, UPLOAD } from "../local/stored-rows.js";
 
 /*
- * A transaction depends on an earlier transaction if it overwrites the same register or map key, has a condition on that
- * register, or uses an entry that the earlier transaction creates. It also depends on the uploads that it has waited
- * for.
+ * A transaction depends on an earlier transaction if it overwrites the same register or map key, has a condition on
+ * that register, or uses an entry that the earlier transaction creates. It also depends on the uploads that it has
+ * waited for.
  */
 
 /** Returns whether a transaction has anything but conditions. */

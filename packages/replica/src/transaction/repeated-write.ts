@@ -39,7 +39,7 @@ interface Part {
 
 const isOwn = (part: Part, changeId: ChangeId): boolean => compareChangeIds(part.changeId, changeId) === 0;
 
-/** Returns the elements or keys as they were before the change, or `undefined` if the change has written the first. */
+/** Returns the elements or keys as they were before the change, or `undefined` if there were none. */
 const withoutOwn = <Key, One extends Part>(
   parts: ReadonlyMap<Key, One> | undefined,
   original: ReadonlyMap<Key, One> | undefined,
