@@ -52,8 +52,32 @@ export const breaksEntryRule = (before: Row | undefined, after: Row | undefined)
 export const breaksPaymentRule = (before: Row | undefined, after: Row | undefined, order: Row | undefined): boolean =>
   after?.kind === "line" && after.fields.order !== before?.fields.order && order?.fields.status === "paid";
 
+/**
+ * Returns a client's writes in the order in which they take effect. The route deletes children at the commit, so a
+ * later write can still reach an entry that the user did not know to be a child of the deleted entry.
+ */
+export const inOrderOfEffect = (rows: Rows, writes: readonly Write[]): readonly Write[] => {
+  const isOutlived = ({ op, uuid }: Write, at: number): boolean => {
+    const row = op === "delete" ? findRow(rows, uuid) : undefined;
+    const children = row ? familyOf(rows, row).slice(1) : [];
+    const reached = writes.slice(at + 1).flatMap((later) => [later.uuid, ...Object.values(later.fields)]);
+    return reached.some((one) => findRow(children, one));
+  };
+  const postponed = writes.filter(isOutlived);
+  return postponed.length === 0 ? writes : [...writes.filter((write) => !postponed.includes(write)), ...postponed];
+};
+
 /** Predicts the route's answer to a transaction that the node has not applied before. */
 export const judgeTransaction = (before: Rows, writes: readonly Write[], setting: RouteSetting): Verdict => {
+  const ordered = inOrderOfEffect(before, writes);
+  const verdict = judgeInOrder(before, ordered, setting);
+  if (ordered === writes) return verdict;
+  // The deletion itself is still checked before the later writes.
+  const deletions = writes.filter(({ op }) => op === "delete");
+  return { ...verdict, causes: new Set([...verdict.causes, ...judgeInOrder(before, deletions, setting).causes]) };
+};
+
+const judgeInOrder = (before: Rows, writes: readonly Write[], setting: RouteSetting): Verdict => {
   const causes = new Set<string>();
   let rows = before;
   let hasForbiddenCascade = false;
