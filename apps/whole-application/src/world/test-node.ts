@@ -54,8 +54,8 @@ export class TestNode implements Party {
   isArchiveBroken = false;
   /** Runs once, while the next rows are being archived. */
   duringArchive: (() => Promise<void>) | undefined;
-  /** The entries about which the route has asked `allows`, which shows whether it has executed a transaction. */
-  readonly checkedUuids = new Set<string>();
+  /** The route's calls of `allows`, with the disk's revision at each call. They show which transactions it executes. */
+  readonly checks: { readonly uuid: string | undefined; readonly revision: number }[] = [];
   /** The codes that the route has passed to `onRejection`. */
   readonly reportedRejections: string[] = [];
   /** Other work that is changing the node while it serves requests. */
@@ -221,7 +221,7 @@ export class TestNode implements Party {
       ...rights,
       allows: async (change, reader) => {
         const [before, after] = [change.before, change.after].map((one) => one && rowOf(one, change.kind as KindName));
-        this.checkedUuids.add((before ?? after)?.uuid ?? "");
+        this.checks.push({ uuid: (before ?? after)?.uuid, revision: this.disk.revision });
         // The write may end a conflict that a racing pull has only just caused.
         if (this.racingWork) await this.reviewConflicts();
         if (!this.run.has("rules")) return true;
