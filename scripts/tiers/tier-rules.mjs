@@ -14,7 +14,6 @@ export const TIER_RULES = [
       // A few seeds of a whole application, in one process.
       "apps/whole-application/src/first-seeds",
       // The guarantees of the merge and the pull.
-      "packages/crdt/src/convergence.property",
       "packages/replica/src/scenario/convergence.property",
       "packages/replica/src/scenario/rollback",
       "packages/simulator/src/first-seeds",
@@ -40,7 +39,7 @@ export const TIER_RULES = [
   [
     "integration",
     [
-      "apps/{bench,node}/{src,test}/**",
+      "apps/{bench,node,whole-application}/{src,test}/**",
       "examples/*/test/**",
       "packages/*/src/**/*.property",
       "packages/*/src/scenario/**",
@@ -55,7 +54,7 @@ export const TIER_RULES = [
       // These files take several seconds each.
       "packages/cluster/src/links/dial-partner",
       "packages/cluster/src/serve/{outbound-only,serve-replica}",
-      "packages/http-api/src/routes/query-results",
+      "packages/http-api/src/routes/{entries-routes,query-results}",
       "packages/import/src/read/{composite-keys,references}",
       "packages/import/src/write/import-notes",
       "packages/membership/src/service/{member-capacity,site-rounds,sites,stress}",
@@ -63,6 +62,7 @@ export const TIER_RULES = [
       "packages/replica/src/constraint/dangling-references",
       "packages/replica/src/replacement/compact",
       "packages/replica/src/replication/compare/compare",
+      "packages/replica/src/replication/consumer/lying-partner",
       "packages/simulator/src/{kinds,simulate}",
       "packages/sync/src/login/*",
     ],

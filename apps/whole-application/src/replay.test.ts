@@ -1,0 +1,13 @@
+import { expect, it } from "vitest";
+import { allSteps, runSeed } from "./run-seed.js";
+
+it("a seed gives the same history every time, with LMDB, crashes, autoSync and version 0.8.0", async () => {
+  const overrides = { lmdb: true, crash: true, autoSync: true, released: true };
+  const historyOf = async (): Promise<string[]> => {
+    const lines: string[] = [];
+    const { failure } = await runSeed(3, { steps: allSteps(30), overrides, trace: (line) => lines.push(line) });
+    expect(failure).toBeUndefined();
+    return lines;
+  };
+  expect(await historyOf()).toEqual(await historyOf());
+});
