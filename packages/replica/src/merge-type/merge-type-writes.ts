@@ -157,7 +157,7 @@ export const writeNamed = (
 export const presentElements = (state: AttributeState | undefined): ElementKey[] =>
   [...visibleElements(state)].filter(([, { present }]) => present).map(([key]) => key);
 
-const visibleElements = (state: AttributeState | undefined): ReadonlyMap<ElementKey, SetElement> =>
+export const visibleElements = (state: AttributeState | undefined): ReadonlyMap<ElementKey, SetElement> =>
   (state && visibleState(state, "set").set?.elements) ?? new Map();
 
 export const visibleKeys = (state: AttributeState | undefined): ReadonlyMap<string, RegisterState> =>

@@ -3,7 +3,8 @@ import { encodeValue } from "@concordat/protocol";
 import type { Transaction } from "../api/transaction.js";
 import { withRemovalStamp } from "../batch/removal-stamp.js";
 import { withPlainValue, writeKey } from "../merge-type/merge-type-writes.js";
-import { hasOtherTypes } from "../merge-type/visible-state.js";
+import { visibleState } from "../merge-type/visible-state.js";
+import { visibleValue } from "../merge-type/visible-value.js";
 import { ownTransaction } from "./entry-transaction.js";
 
 /** A register, or some elements of a set, or some keys of a map. */
@@ -24,23 +25,26 @@ export const restate = async (
 ): Promise<void> => {
   const own = ownTransaction(transaction);
   const entry = await own.stateOf(uuid);
-  const state = entry?.attributes.get(attribute) ?? {};
-  // Rewriting a value of a former merge type would also resolve its conflict.
-  if (entry?.kind !== "live" || hasOtherTypes(state, part.merge)) return;
+  if (entry?.kind !== "live") return;
+  const state = entry.attributes.get(attribute) ?? {};
   const attributes = new Map(entry.attributes).set(attribute, restated(state, part, own.changeId));
   own.written.set(uuid, withRemovalStamp(entry, { ...entry, attributes }, own.changeId));
 };
 
 const restated = (state: AttributeState, part: AttributePart, changeId: ChangeId): AttributeState => {
+  // The current value may be stored under a former merge type.
+  const visible = visibleState(state, part.merge);
   switch (part.merge) {
-    case "register":
-      return withPlainValue(state, state.register?.value, changeId);
+    case "register": {
+      const value = visibleValue(visible, undefined);
+      return withPlainValue(state, value === undefined ? value : encodeValue(value), changeId);
+    }
     case "map":
-      return part.keys.reduce((after, key) => writeKey(after, key, state.map?.keys.get(key)?.value, changeId), state);
+      return part.keys.reduce((after, key) => writeKey(after, key, visible.map?.keys.get(key)?.value, changeId), state);
     case "set": {
       const elements = new Map(state.set?.elements);
       for (const key of part.elements.map((element) => elementKey(encodeValue(element))))
-        elements.set(key, { changeId, present: elements.get(key)?.present ?? false });
+        elements.set(key, { changeId, present: visible.set?.elements.get(key)?.present ?? false });
       return { ...state, set: { elements } };
     }
   }
