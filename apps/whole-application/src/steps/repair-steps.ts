@@ -5,6 +5,7 @@ import {
   checkRows,
   describeRow,
   differenceOf,
+  familyOf,
   findRow,
   markersIn,
   markersOf,
@@ -122,7 +123,13 @@ export const revertAtOnce = async (world: World): Promise<void> => {
   // A hub may complete a site's revert, because it knows which of its own writes are undone.
   const isCompleted = ({ uuid }: Row): boolean => node.role === "hub" && run.ledger.entry(uuid).isSkippedOnSite;
   const mayDiffer = (row: Row): boolean => isMerged(row) || isContested(row) || isCompleted(row);
-  const others = after.map((row) => (mayDiffer(row) ? (findRow(before, row.uuid) ?? row) : row));
+  // If such a change moves an entry, the entry's descendants follow.
+  const followers = after.filter(mayDiffer).flatMap((row) => familyOf(after, row));
+  const others = after.map((row): Row => {
+    const old = findRow(expected, row.uuid) ?? row;
+    if (mayDiffer(row)) return old;
+    return followers.includes(row) ? { ...row, fields: { ...row.fields, area: old.fields.area } } : row;
+  });
   checkRows(others, expected, "a revert does not undo its transaction", node.name);
   run.exemptions.add("repaired-entry");
 };
