@@ -4,6 +4,7 @@ import {
   compareChangeIds,
   type EntryState,
   FOLLOWS,
+  isKnownTo,
   type RegisterState,
   sameValue,
   type Uuid,
@@ -121,7 +122,7 @@ export const follow = (
   // If the follower's parent stayed visible, that parent would draw the whole entry back into its own area.
   const reference = parentOf(batch.database, creation)?.attribute;
   const [ours, theirs] = reference ? [creation, leader].map((one) => one.attributes.get(reference)?.register) : [];
-  if (reference && ours && hidesParent(ours, theirs))
+  if (reference && ours && hidesParent(ours, theirs) && !storesCommonParent(batch, creation, ours, theirs))
     attributes.set(reference, { ...attributes.get(reference), register: writtenRegister(ours, at, theirs?.value) });
   stageMoved(batch, { ...creation, attributes }, attribute);
 };
@@ -129,6 +130,25 @@ export const follow = (
 const hidesParent = (ours: RegisterState, theirs: RegisterState | undefined): boolean =>
   theirs?.value === undefined ||
   (!sameValue(ours.value, theirs.value) && compareChangeIds(ours.changeId, theirs.changeId) > 0);
+
+/**
+ * Returns whether the leader lacks a parent only because the follower stores it. A write puts a new parent into one
+ * creation and removes the old parent from the others, and such a removal does not detach the child.
+ */
+const storesCommonParent = (
+  batch: WriteBatch,
+  follower: EntryState,
+  ours: RegisterState,
+  theirs: RegisterState | undefined,
+): boolean => {
+  if (theirs === undefined || theirs.value !== undefined) return false;
+  // A site could add a creation that claims to have seen a real detachment, in order to draw the entry into its area.
+  const isTrusted = ({ changeId }: Version): boolean =>
+    batch.wasStored(follower.uuid) ||
+    batch.database.siteSinceMicros(changeId.server) === undefined ||
+    compareChangeIds(changeId, theirs.changeId) === 0;
+  return versionsOf(ours).some((version) => isKnownTo(version, theirs.changeId) && isTrusted(version));
+};
 
 /**
  * Decides which of two creations determines their area. The latest move wins, except that a child with a new parent
