@@ -65,7 +65,11 @@ export const checkOwnWrites = async (run: RunContext, tablet: Tablet): Promise<v
     const isDeclared = fact.field !== "channel" || tablet.server.schemaVersion === 2;
     if (!row || !isDeclared || contains(run, row, fact)) continue;
     const isForgotten = fact.executions > 0 && fact.madeAtMs < tablet.renewedAtMs && run.hasLastedForADay;
-    const isCovered = run.exemptions.cover({ "forgotten-after-gap": isForgotten });
+    // A site that switches to a lagging hub can get an older copy of an entry that had left its areas.
+    const mayHaveReturned = run.events.counts.has("steps: switch") && new Set(run.ledger.areasOf(fact.uuid)).size > 1;
+    const isCovered = run.exemptions.cover({
+      "forgotten-after-gap": isForgotten || (fact.executions > 0 && mayHaveReturned),
+    });
     check(isCovered, "a user's own write is missing", () => `${fact.id} on ${tablet.name}`);
   }
 };
