@@ -110,6 +110,25 @@ describe("a revert does not apply what an earlier revert has skipped", () => {
     expect(await read(hq)).toEqual(kept);
   });
 
+  test.for([
+    { later: "another attribute's edit", work: (one: Transaction) => one.modify(uuid, { other: "typo" }) },
+    { later: "another increment", work: (one: Transaction) => one.modify(uuid, { hits: { increment: 70 } }) },
+    { later: "a deletion", work: (one: Transaction) => one.delete(uuid) },
+  ])("if it undoes $later, after keep-loser has restored the skipped entry", async ({ work }) => {
+    const { hq, hq2, sync } = await open();
+    const creation = await write(hq, (one) => one.create({ area: "north", hits: 1 }, { uuid }));
+    await sync();
+    await revert(hq, creation);
+    hq2.clock.micros += 5_000;
+    const skipped = await write(hq2, (one) => one.modify(uuid, { note: "late", hits: { increment: 5 } }));
+    await write(hq2, (one) => one.modify(uuid, { hits: { increment: 10 } }));
+    await sync();
+    expect((await revert(hq, skipped)).skippedEntries).toMatchObject([{ reason: "deleted-since" }]);
+    await resolveFirst(hq, "keep-loser");
+    await revert(hq, await write(hq, work));
+    expect(await read(hq)).toEqual({ area: "north", hits: 16, note: "late" });
+  });
+
   test("if it undoes a later write to the same attributes", async () => {
     const { hq, kept } = await openBlocked();
     await revert(hq, await write(hq, (one) => one.modify(uuid, { note: "typo", stock: { increment: 70 } })));

@@ -37,7 +37,10 @@ export const withSkippedChanges = (entry: EntryLog<MarkedChange>): EntryLog<Judg
     const earlier = changes.filter((change) => microsOf(change) < micros);
     const last = earlier.findLast(({ action }) => action !== "changed");
     const isDeleted = last?.action === "deleted";
-    const isHidden = isDeleted && (last.isUndone || isRevert(last));
+    const next = changes.find((change) => microsOf(change) > micros && change.action !== "changed");
+    // Unlike a revert, a conflict resolution restores an entry without undoing the marked changes.
+    const isResolved = next?.isRestore && !isRevert(next);
+    const isHidden = isDeleted && (last.isUndone || isRevert(last)) && !isResolved;
     const kept = keptRecreationIn(earlier, (change) => wasUndone(change, micros));
     const writing = new Set([...marked].filter((change) => change !== kept));
     const isSkipped =
