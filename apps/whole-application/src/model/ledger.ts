@@ -260,6 +260,12 @@ export class Ledger {
       if (!findRow(after, write.uuid)) for (const fact of this.factsOf(write)) fact.isReleased = true;
   }
 
+  /** Records that a repeated deletion cancels the uploads to the family that its author saw, even to its orphans. */
+  cancelUploads(target: string, author: string): void {
+    for (const fact of this.facts.values())
+      fact.isSuperseded ||= fact.field === "image" && fact.author === author && fact.withdrawnBy.includes(target);
+  }
+
   mark(ids: Iterable<string>, flag: Flag): void {
     for (const id of ids) {
       const fact = this.facts.get(id);
