@@ -74,7 +74,10 @@ const checkAbsent = (
       entry.creations === 0 || (entry.deletions > 0 && ledger.entry(uuid).deletedBy.has(fact.author));
     const isCancelled = fact.isSuperseded || (fact.field === "image" && fact.withdrawnBy.some(isDeleted));
     const isDropped = fact.field === "image" && fact.isWithdrawnByOldClient;
-    const isExplained = fact.rejection || isCancelled || exemptions.cover({ "upload-given-up": isDropped });
+    const isExplained =
+      fact.rejection ||
+      isCancelled ||
+      exemptions.cover({ "upload-given-up": isDropped, "forgotten-after-gap": fact.isForgotten });
     check(isExplained, "a queued write has vanished", () => describeFact(fact));
     return;
   }

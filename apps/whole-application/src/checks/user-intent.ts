@@ -46,7 +46,12 @@ export const checkIntent = (run: RunContext, tablet: Tablet, rows: Rows, writes:
  * Returns whether the user had seen a node's row when they deleted it. Returns `undefined` if the user has deleted
  * several versions of the row, or if the row may differ in a way that the test cannot read.
  */
-export const hasSeenRow = ({ ledger }: RunContext, tablet: Tablet, row: Row): boolean | undefined => {
+export const hasSeenRow = (
+  { ledger }: RunContext,
+  tablet: Tablet,
+  row: Row,
+  writes: readonly Write[],
+): boolean | undefined => {
   const { facts, hasHiddenChange, isRepaired } = ledger.entry(row.uuid);
   const { image } = row.fields;
   // A page with the first schema cannot read `channel`. A file may still be on its way, or may replace an earlier file.
@@ -56,6 +61,9 @@ export const hasSeenRow = ({ ledger }: RunContext, tablet: Tablet, row: Row): bo
   const isSeen = !hasUnseenFile && versions.some((one) => isSameRow(comparable(one), comparable(row)));
   if (tablet.retriedUuids.has(row.uuid)) return undefined;
   if (!isSeen) return false;
+  // An earlier transaction has deleted the row on the device, and was then rejected.
+  const targets = tablet.deletionTargets.get(row.uuid);
+  if (!writes.some(({ op, uuid }) => op === "delete" && targets?.includes(uuid))) return undefined;
   const hasChannel = facts.some(({ field }) => field === "channel");
   const isCertain = versions.every((one) => isSameRow(one, row)) && !hasChannel && !hasHiddenChange && !isRepaired;
   return isCertain || undefined;

@@ -44,6 +44,8 @@ export interface Fact {
   isWithdrawnByOldClient: boolean;
   /** Whether a node has confirmed the write although it will never replicate it. The client then has to resend it. */
   isStray: boolean;
+  /** Whether the client has changed its ID after such a confirmation, and so can no longer resend the write. */
+  isForgotten: boolean;
 }
 
 type Flag = Extract<keyof Fact, `is${string}`>;
@@ -166,6 +168,7 @@ export class Ledger {
         withdrawnBy: [],
         isWithdrawnByOldClient: false,
         isStray: false,
+        isForgotten: false,
       };
       this.facts.set(id, fact);
       this.entry(write.uuid).facts.push(fact);

@@ -47,11 +47,18 @@ export const syncTablet = async (
   await tablet.recover();
   await server.recover();
 
-  if (clientId !== undefined && clientId !== network.clientId) tablet.renewedAtMs = run.nowMs;
+  if (clientId !== undefined && clientId !== network.clientId) observeRenewal(run, tablet);
   reviewRejections(run, tablet);
   tablet.isUpToDate = failure === undefined && !isWrongSite && !isRacing && !(tablet.autoSync && isDisturbed);
   if (tablet.isUpToDate) await checkSynced(tablet);
   if (!isRacing && !server.isDeadEnd) await checkOwnWrites(run, tablet);
+};
+
+/** Records that a client has changed its ID, because it has met a node that may lack its expired transactions. */
+const observeRenewal = (run: RunContext, tablet: Tablet): void => {
+  tablet.renewedAtMs = run.nowMs;
+  for (const fact of run.ledger.facts.values())
+    fact.isForgotten ||= fact.author === tablet.name && fact.isStray && run.hasLastedForADay;
 };
 
 /** Syncs the user's tab, and sometimes the other tab at the same time. */

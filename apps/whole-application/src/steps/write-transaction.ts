@@ -72,6 +72,7 @@ export const observeFamilies = (
   const deleted = before.filter(({ uuid }) => !findRow(after, uuid));
   tablet.deletedRows.push(...deleted);
   const targets = writes.filter(({ op }) => op === "delete").map(({ uuid }) => uuid);
+  for (const { uuid } of deleted) tablet.deletionTargets.set(uuid, targets);
   for (const marker of deleted.flatMap(markersOf)) ledger.facts.get(marker)?.withdrawnBy.push(...targets);
   if (tablet.library.isReleased) ledger.mark(deleted.flatMap(markersOf), "isWithdrawnByOldClient");
   return after;

@@ -42,6 +42,8 @@ export class Tablet implements Party {
   readonly replacedMarkers = new Set<string>();
   /** The rows that the user has deleted, as they were before each deleting transaction. */
   readonly deletedRows: Rows[number][] = [];
+  /** The targets of the deletions that have removed each of those rows, by the row's UUID. */
+  readonly deletionTargets = new Map<string, readonly string[]>();
   /** The entries of retried transactions, which the client may have rearranged. */
   readonly retriedUuids = new Set<string>();
   /** The children to which the user has given another parent. */
