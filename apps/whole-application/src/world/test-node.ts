@@ -134,6 +134,8 @@ export class TestNode implements Party {
       onWarning: () => undefined,
       onError: (error) => void (this.disk.hasCrashed || run.errors.push(error)),
     });
+    // If the first check of the rules outlasted this step, it would rest on a timer that no step fires.
+    if (this.options.hasRetention && run.has("lmdb")) await this.db.retention();
     await this.disk.idle();
   }
 
