@@ -141,7 +141,9 @@ const storesCommonParent = (
   ours: RegisterState,
   theirs: RegisterState | undefined,
 ): boolean => {
-  if (theirs === undefined || theirs.value !== undefined) return false;
+  // The removal has been purged, or the leader never had a parent. A parent that came with the creation proves nothing.
+  if (theirs === undefined) return batch.wasStored(follower.uuid) && ours.changeId.ts > firstCreatedMicros(follower);
+  if (theirs.value !== undefined) return false;
   // A site could add a creation that claims to have seen a real detachment, in order to draw the entry into its area.
   const isTrusted = ({ changeId }: Version): boolean =>
     batch.wasStored(follower.uuid) ||

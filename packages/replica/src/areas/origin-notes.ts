@@ -88,6 +88,10 @@ export const newClaimsIn = (after: EntryState, before: EntryState | undefined): 
   );
 };
 
+/** Returns whether `creation` has already recorded the origin that `claim` states. */
+export const hasRecorded = (database: Database, creation: EntryState, { kind, value }: OriginClaim): boolean =>
+  trustedNoteOf(database, creation, kind)?.value === value;
+
 /**
  * Erases the origins in `batch` that no full node is known to have checked. A site could have planted such an origin in
  * order to make another area's entry follow its own creation.

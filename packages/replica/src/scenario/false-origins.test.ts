@@ -142,6 +142,18 @@ describe("a site that names a parent", () => {
     await expectSecretIn(cluster, "office");
   });
 
+  test("does not regain an entry with an earlier creation that has a parent", async () => {
+    const cluster = await openFolders();
+    const { hq, inOwnFolder, pass, send } = cluster;
+    const created = inOwnFolder((at) => ({ area: valueAt({ ...at, ts: at.ts - 1_000_000 }, "liar") }));
+    pass(1_000);
+    await hq.replica.create({ kind: "folder", area: "liar" }, { uuid });
+    pass(1_000);
+    await hq.replica.modify(uuid, { area: "office", secret: SECRET });
+    await send(hq, [created]);
+    await expectSecretIn(cluster, "office");
+  });
+
   test("does not adopt an entry by giving its own creation to that entry's area", async () => {
     const cluster = await openFolders();
     const { foreign, hq, inOwnFolder, liar, send, south } = cluster;
