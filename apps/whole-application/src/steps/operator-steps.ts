@@ -1,7 +1,7 @@
 // The steps in which an operator restarts, upgrades and reconfigures nodes and tablets.
 import { inspectParty } from "../checks/inspect-party.js";
 import { CATALOGUE, mayRead, mayWrite, SHOPS } from "../model/rights.js";
-import { checkRows, inFirstVersion, KINDS, type Row } from "../model/row.js";
+import { areaOf, checkRows, findRow, inFirstVersion, KINDS, type Row } from "../model/row.js";
 import { CURRENT_LIBRARY } from "../world/library.js";
 import { pull, refresh } from "../world/replication.js";
 import type { TestNode } from "../world/test-node.js";
@@ -59,12 +59,20 @@ export const changeRights = async (world: World): Promise<void> => {
   server.endLongPolls();
 };
 
-export const switchHub = (world: World): Promise<void> => {
-  const site = world.run.chance.pick(world.sites);
-  site.hub = world.hubs.find((hub) => hub !== site.hub);
+export const switchHub = async (world: World): Promise<void> => {
+  const { hubs, run, sites } = world;
+  const site = run.chance.pick(sites);
+  const hub = site.hub === hubs[0] ? hubs[1] : hubs[0];
+  site.hub = hub;
   site.hasSwitchedHub = true;
-  world.run.log(() => `${site.name} switches to ${site.hub?.name}`);
-  return refreshSite(world, site);
+  run.log(() => `${site.name} switches to ${hub.name}`);
+  const known = await hub.rows();
+  for (const row of await site.rows()) {
+    const isForeign = run.ledger.areasOf(row.uuid).some((area) => !site.rights.writes.includes(area));
+    const held = findRow(known, row.uuid);
+    if (isForeign && (!held || areaOf(held) !== areaOf(row))) run.relayedMoves.add(row.uuid);
+  }
+  await refreshSite(world, site);
 };
 
 const refreshSite = ({ hubs }: World, site: TestNode): Promise<void> =>

@@ -23,6 +23,8 @@ export class RunContext {
   hasSplit = false;
   /** Whether a site has created or restored an entry that the hubs keep apart from another entry with its UUID. */
   maySplit = false;
+  /** The entries whose move from another site's area a hub has first received from a site, and so cannot verify. */
+  readonly relayedMoves = new Set<string>();
   /** The random choices of the current step. */
   chance: Chance;
   #markers = 0;

@@ -209,8 +209,9 @@ export class TestNode implements Party {
       if (kind === "overwrite") ledger.mark(markersIn(losers), "isReleased");
       if (kind === "deletion") ledger.mark(markersIn(losers), "isBuried");
       // The application never chooses a UUID, so it should never see one entry as two.
-      if (kind === "creation" && !this.run.hasSplit)
-        this.run.errors.push(new Violation(SPLIT_RULE, `${uuid} on ${this.name}`));
+      if (kind !== "creation" || this.run.hasSplit) continue;
+      this.run.maySplit ||= this.run.relayedMoves.has(uuid);
+      this.run.errors.push(new Violation(SPLIT_RULE, `${uuid} on ${this.name}`));
     }
     return conflicts;
   }
