@@ -18,6 +18,18 @@ export const checkSynced = async (tablet: Tablet): Promise<void> => {
   checkRows(declared(await tablet.rows()), declared(readable), "a tablet differs from its server", subject);
 };
 
+/**
+ * Returns whether a client of version 0.8.0 may have rejected these writes together with an earlier transaction,
+ * although the creation of their entry is still waiting for an answer.
+ */
+const mayBeEarlyFollower = (run: RunContext, tablet: Tablet, code: string, writes: readonly Write[]): boolean => {
+  const isRejected = [...tablet.expectedRejections].some((one) => one.startsWith(`${code} `));
+  if (!tablet.library.isReleased || !isRejected || tablet.db.status().unsent === 0) return false;
+  const needed = writes.flatMap(({ fields, uuid }) => [uuid, ...Object.values(fields).map(String)]);
+  const isCreatedHere = (uuid: string): boolean => writes.some((write) => write.op === "create" && write.uuid === uuid);
+  return needed.some((uuid) => !isCreatedHere(uuid) && run.ledger.entries.get(uuid)?.creations === 0);
+};
+
 /** Records the tablet's rejected writes in the ledger, and checks that a node has rejected them for that reason. */
 export const reviewRejections = (run: RunContext, tablet: Tablet): void => {
   const { db, expectedRejections, name, reviewedRejections } = tablet;
@@ -26,7 +38,8 @@ export const reviewRejections = (run: RunContext, tablet: Tablet): void => {
     const isExplained =
       reviewedRejections.has(item.id) ||
       writes.some(({ uuid }) => expectedRejections.has(`${item.code} ${uuid}`)) ||
-      mayRejectUpload(run, tablet, item.code, writes);
+      mayRejectUpload(run, tablet, item.code, writes) ||
+      mayBeEarlyFollower(run, tablet, item.code, writes);
     const describe = (): string => `${name} lists ${describeWrites(writes)} with ${item.code}`;
     check(isExplained, "a client lists a rejection that no node has sent", describe);
     reviewedRejections.add(item.id);
@@ -68,7 +81,7 @@ export const checkOwnWrites = async (run: RunContext, tablet: Tablet): Promise<v
     // A site that switches to a lagging hub can get an older copy of an entry that had left its areas.
     const mayHaveReturned = run.events.counts.has("steps: switch") && new Set(run.ledger.areasOf(fact.uuid)).size > 1;
     const isCovered = run.exemptions.cover({
-      "forgotten-after-gap": isForgotten || (fact.executions > 0 && mayHaveReturned),
+      "forgotten-after-gap": isForgotten || fact.isForgotten || (fact.executions > 0 && mayHaveReturned),
     });
     check(isCovered, "a user's own write is missing", () => `${fact.id} on ${tablet.name}`);
   }
