@@ -51,9 +51,10 @@ export const applyWrite = (rows: Rows, write: Write, site?: Rights): Rows => {
 
   const fields = { ...old?.fields, ...write.fields };
   const parent = findRow(rows, write.fields[PARENT[kind] ?? ""]);
-  const staysBehind = site && old && parentUuidOf(old) === parent?.uuid;
+  // Repeating the parent changes nothing, even if the node has received only a part of the family's move.
+  const isRepeated = old && parentUuidOf(old) === parent?.uuid;
   // On a tablet, an unsent parent has no area if its own parent is gone.
-  if (parent?.fields.area && !staysBehind) fields.area = parent.fields.area;
+  if (parent?.fields.area && !isRepeated) fields.area = parent.fields.area;
   const keptTags = (old?.tags ?? []).filter((tag) => !write.removedTags.includes(tag));
   const written: Row = {
     uuid,

@@ -28,15 +28,16 @@ import { randomWrite } from "./random-write.js";
 export const codeOf = (error: unknown): string | undefined => (error as { code?: string } | undefined)?.code;
 
 /** A client puts every child that it writes in its parent's area, even if it has received only a part of a move. */
-const withParent = (rows: Rows, write: Write): Write => {
-  const [name, row] = [PARENT[write.kind], findRow(rows, write.uuid)];
-  return name && row ? { ...write, fields: { [name]: parentUuidOf(row), ...write.fields } } : write;
+const inParentArea = (rows: Rows, write: Write): Write => {
+  const row = findRow(rows, write.uuid);
+  const parent = row && findRow(rows, parentUuidOf({ ...row, fields: { ...row.fields, ...write.fields } }));
+  return parent?.fields.area ? { ...write, fields: { ...write.fields, area: parent.fields.area } } : write;
 };
 
 /** Applies writes to a party's rows. A site no longer returns an entry that it has moved out of its areas. */
 export const rowsAfter = (party: Party, before: Rows, writes: readonly Write[]): Rows => {
   const apply = (all: Rows, write: Write): Rows =>
-    applyWrite(all, party.role === "tablet" ? withParent(all, write) : write, siteRightsOf(party));
+    applyWrite(all, party.role === "tablet" ? inParentArea(all, write) : write, siteRightsOf(party));
   const rows = writes.reduce(apply, before);
   return party.role === "site" ? rows.filter((row) => mayRead(party.rights, row)) : rows;
 };
