@@ -49,8 +49,10 @@ const checkTabletFiles = async (tablet: Tablet, rows: Rows): Promise<void> => {
   const { kinds, name, rights, server } = tablet;
   for (const { fields, uuid } of rows.filter(({ kind }) => kind === "photo")) {
     const served = findRow(await server.rows(), uuid);
-    const isServed = mayRead(rights, served) && served?.fields.image === fields.image && tablet.isUpToDate;
-    const file = await kinds.photo.getFile(uuid, "image").catch((error: unknown) => {
+    let isServed = mayRead(rights, served) && served?.fields.image === fields.image && tablet.isUpToDate;
+    const file = await kinds.photo.getFile(uuid, "image").catch((error: { code?: string }) => {
+      // Version 0.8.0 serves no files to a client whose earlier writes it lacks.
+      isServed &&= !(server.library.isReleased && tablet.hasChangedServer && error.code === "server_busy");
       if (isServed) throw error;
     });
     const bytes = file && new Uint8Array(await file.arrayBuffer());

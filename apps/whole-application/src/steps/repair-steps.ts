@@ -95,6 +95,11 @@ export const revertAtOnce = async (world: World): Promise<void> => {
   const contested = conflicts.filter(
     ({ kind, uuid }) => (kind === "overwrite" || kind === "deletion") && run.ledger.entry(uuid).isRepaired,
   );
+  // A site has no record of a hub's copy of a resent write. The copy outlives the site's revert, but not a later write.
+  const resent = before.filter(({ uuid }) => {
+    const { facts, isRepaired } = run.ledger.entry(uuid);
+    return node.role === "site" && isRepaired && facts.some(({ executions }) => executions > 1);
+  });
   const restored = before.filter(({ uuid }) => run.ledger.entry(uuid).restoredOn.size > 0);
   const deletions = before.map(({ uuid }) => run.ledger.entry(uuid).deletions);
   const transactionId = await writeTransaction(run, node);
@@ -122,7 +127,8 @@ export const revertAtOnce = async (world: World): Promise<void> => {
   const isContested = (row: Row): boolean => contested.some(({ uuid }) => uuid === row.uuid);
   // A hub may complete a site's revert, because it knows which of its own writes are undone.
   const isCompleted = ({ uuid }: Row): boolean => node.role === "hub" && run.ledger.entry(uuid).isSkippedOnSite;
-  const mayDiffer = (row: Row): boolean => isMerged(row) || isContested(row) || isCompleted(row);
+  const mayDiffer = (row: Row): boolean =>
+    isMerged(row) || isContested(row) || isCompleted(row) || findRow(resent, row.uuid) !== undefined;
   // If such a change moves an entry, the entry's descendants follow.
   const followers = after.filter(mayDiffer).flatMap((row) => familyOf(after, row));
   const others = after.map((row): Row => {
