@@ -80,3 +80,12 @@ test.for([{ deletedReferences: true }, { onRejection: "log" }])("the option %o i
   const create = () => createSync(node.db, { rightsOf: () => undefined, ...options } as never);
   expect(create).toThrow(expect.objectContaining({ code: "invalid_argument" }));
 });
+
+test("withdrawn writes are reported, and are not applied", async () => {
+  const { world, node, id } = await oneDevice(1);
+  const operations = [{ op: "delete", kind: "task", uuid: id, changes: {} }];
+  const writes = [{ number: 1, nonce: 1, operations: [], withdrawn: { code: "entry_invalid", operations } }];
+  expect(await (await node.post("ann", { writes })).json()).toMatchObject({ last: 1 });
+  expect(world.rejections).toMatchObject([{ user: "ann", code: "entry_invalid", writes: operations }]);
+  expect(await node.db.kinds.task.count()).toBe(1);
+});

@@ -1,0 +1,72 @@
+// Tests transactions that delete, or count on, an entry that somebody else has deleted in the meantime.
+import type { ClientTransaction } from "@concordat/client";
+import type { Uuid } from "@concordat/replica";
+import { expect, test } from "vitest";
+import { oneDevice } from "../testing/one-device.js";
+import { loadReleasedLibrary } from "../testing/released-library.js";
+import { type Board, Device, type Library } from "../testing/sync-world.js";
+
+type Companion = (transaction: ClientTransaction<Board>, account: Uuid) => Promise<unknown>;
+
+const refund: Companion = ({ kinds }, account) => kinds.task.modify(account, { votes: { increment: 7 } });
+const addCreditNote: Companion = ({ kinds }, account) => kinds.comment.create({ task: account });
+const setStatus: Companion = ({ kinds }, account) => kinds.task.modify(account, { status: "free" });
+
+/** Lets two offline tablets delete the same entry, each together with another write. */
+const voidTwice = async (companion: Companion, library?: Library) => {
+  const { world, node, ids, db: first } = await oneDevice(2);
+  const [sale, account] = ids as [Uuid, Uuid];
+  const second = await new Device(world, "ann").openTab({}, library);
+  for (const db of [first, second]) {
+    await db.sync();
+    await db.transact(async (transaction) => {
+      await companion(transaction, account);
+      await transaction.kinds.task.delete(sale);
+    });
+  }
+  for (const db of [first, second]) await db.sync();
+  const { comment, task } = node.db.kinds;
+  const effects = async () => ({ votes: (await task.get(account))?.attributes.votes, notes: await comment.count() });
+  return { effects, sale, second };
+};
+
+test.for([
+  ["counts", refund, { votes: 7, notes: 0 }],
+  ["creates", addCreditNote, { votes: 0, notes: 1 }],
+] as const)("a second deletion that also %s is rejected, and so is its retry", async ([, companion, once]) => {
+  const { effects, sale, second } = await voidTwice(companion);
+  for (const { id } of second.status().rejected) await second.retry(id);
+  await second.sync();
+  expect(second.status().rejected).toMatchObject([{ code: "entry_not_found", entry: sale }]);
+  expect(await effects()).toEqual(once);
+});
+
+test("a second deletion is accepted if the rest of its transaction is idempotent", async () => {
+  expect((await voidTwice(setStatus)).second.status().rejected).toEqual([]);
+});
+
+test("a second deletion is accepted from a client whose deletions carry no check", async () => {
+  const { effects, second } = await voidTwice(refund, await loadReleasedLibrary());
+  expect([second.status().rejected, await effects()]).toEqual([[], { votes: 14, notes: 0 }]);
+});
+
+test.for([
+  ["accept", ["Sale"]],
+  ["reject", []],
+] as const)("with deletedReferences: %s, counting on a deleted entry keeps %j", async ([deletedReferences, kept]) => {
+  const { node, id, db } = await oneDevice(1, { sync: { deletedReferences } });
+  await db.sync();
+  for (const [created, changes] of [
+    [{ title: "Sale", blockedBy: id }, {}],
+    [{ title: "No reference", code: id }, {}],
+    [{ title: "More than an increment", blockedBy: id }, { status: "sold" }],
+  ] as const)
+    await db.transact(async ({ kinds }) => {
+      await kinds.task.modify(id, { votes: { increment: -1 }, ...changes });
+      await kinds.task.create({ area: "north", ...created });
+    });
+  await node.db.kinds.task.delete(id);
+  await db.sync();
+  expect((await node.db.kinds.task.query()).entries.map(({ attributes }) => attributes.title)).toEqual(kept);
+  expect((await node.db.conflicts()).conflicts).toHaveLength(kept.length);
+});
