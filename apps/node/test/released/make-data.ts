@@ -16,6 +16,7 @@ import type { MadeDatabase } from "./make-database.js";
 import { makeFiles } from "./make-files.js";
 import { makeHistory } from "./make-history.js";
 import { makeNodeFiles } from "./make-node-files.js";
+import { makeOutbox } from "./make-outbox.js";
 import { makeSync } from "./make-sync.js";
 import { SCHEMA } from "./released-schema.js";
 import { shownCommands } from "./shown-commands.js";
@@ -74,6 +75,9 @@ archive("sync-node");
 
 write("files.json", await makeFiles(folder("files-nodes")));
 archive("files-nodes");
+
+write("outbox.json", await makeOutbox(folder("outbox-nodes")));
+archive("outbox-nodes");
 
 write("cluster.json", await makeCluster(folder("cluster")));
 archive("cluster");

@@ -8,6 +8,7 @@ export const RELEASES = [
   "262a7a6",
   "bc1cb67",
   "d8bd058",
+  "b2a832b",
 ] as const;
 
 /**
@@ -27,6 +28,9 @@ export const ARCHIVE_RELEASES = RELEASES.slice(RELEASES.indexOf("bc1cb67"));
 
 /** The releases with files and holes. Each of them has a fixture with a file, an unsent upload and a hole. */
 export const FILE_RELEASES = RELEASES.slice(RELEASES.indexOf("d8bd058"));
+
+/** The releases with conditions and origin notes. Each of them has a fixture with both, and with a listed rejection. */
+export const CONDITION_RELEASES = RELEASES.slice(RELEASES.indexOf("b2a832b"));
 
 /** The releases from before sites, outbound-only nodes and the shared schema. */
 export const EARLY_RELEASES = RELEASES.slice(0, RELEASES.indexOf("700e82c"));
