@@ -43,6 +43,7 @@ export class SharedRows {
   readonly #mutex = new PlainMutex();
   #revision: string | undefined;
   #isClosed = false;
+  #isDetached = false;
 
   /**
    * @param onChange receives the previous values of the rows that have changed.
@@ -77,6 +78,12 @@ export class SharedRows {
     });
   }
 
+  /** Applies `rows` to the in-memory copy only, and rejects all later refreshes and updates. */
+  detach(rows: Rows): void {
+    this.#isDetached = true;
+    this.#apply(rows, undefined);
+  }
+
   /** Closes the store after all earlier calls have finished. */
   close(): Promise<void> {
     return this.#mutex.run(async () => {
@@ -87,7 +94,7 @@ export class SharedRows {
   }
 
   #run(work: () => Promise<void>): Promise<void> {
-    return this.#mutex.run(() => (this.#isClosed ? Promise.reject(closedError()) : work()));
+    return this.#mutex.run(() => (this.#isClosed || this.#isDetached ? Promise.reject(closedError()) : work()));
   }
 
   async #write(rows: Rows): Promise<boolean> {

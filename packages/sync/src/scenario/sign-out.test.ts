@@ -1,0 +1,91 @@
+// Tests what a sign-out in one tab does to the user's other tabs, and to the data on the device.
+import type { Client, ClientStorage } from "@concordat/client";
+import { expect, test } from "vitest";
+import { oneDevice } from "../testing/one-device.js";
+import { jpeg, photoWorld } from "../testing/photo-world.js";
+import { loadReleasedLibrary } from "../testing/released-library.js";
+
+const TASK = { area: "north", title: "Buy tea" };
+
+const signOut = (db: Pick<Client<never>, "close">): Promise<void> =>
+  db.close({ erase: true }).catch((error) => (error.code === "unsent_writes" ? db.close() : Promise.reject(error)));
+
+/** A tab with this storage does not hear of other tabs' writes, like a tab that is frozen. */
+const unwatched = (storage: ClientStorage): ClientStorage => ({
+  open: async (name) => Object.assign(await storage.open(name), { watch: () => undefined }),
+});
+
+test("a sign-out with an unsent write closes and empties the other tab, and keeps the write", async () => {
+  const { node, device, db } = await oneDevice(1);
+  await db.sync();
+  await db.kinds.task.create(TASK);
+  const other = await device.openTab();
+  const counts: number[] = [];
+  for await (const { entries } of other.kinds.task.live({})) if (counts.push(entries.length) === 1) void signOut(db);
+  expect(counts).toEqual([2, 0]);
+  expect(other.status().problem?.code).toBe("closed");
+  await expect(other.kinds.task.create(TASK)).rejects.toMatchObject({ code: "closed" });
+
+  await (await device.openTab()).sync();
+  expect(await node.db.kinds.task.count()).toBe(2);
+});
+
+test("a frozen tab accepts no write after a sign-out, even if the user has signed in again", async () => {
+  const { device, db } = await oneDevice(0);
+  const frozen = await device.openTab({ storage: unwatched(device.storage) });
+  await db.kinds.task.create(TASK);
+  await signOut(db);
+  const later = await device.openTab();
+  await expect(frozen.kinds.task.create(TASK)).rejects.toMatchObject({ code: "closed" });
+  await later.kinds.task.create(TASK);
+  expect(later.status().unsent).toBe(2);
+});
+
+test("a transaction that is open in another tab during a sign-out is not stored", async () => {
+  const { device, db } = await oneDevice(0);
+  const other = await device.openTab({ storage: unwatched(device.storage) });
+  await db.kinds.task.create(TASK);
+  const open = other.transact(({ kinds }) => kinds.task.create(TASK).then(() => signOut(db)));
+  await expect(open).rejects.toMatchObject({ code: "closed" });
+  expect((await device.openTab()).status().unsent).toBe(1);
+});
+
+test("a page that writes after a refused erasure has not signed out", async () => {
+  const { device, db } = await oneDevice(0);
+  const other = await device.openTab();
+  await db.kinds.task.create(TASK);
+  await expect(db.close({ erase: true })).rejects.toMatchObject({ code: "unsent_writes" });
+  await db.kinds.task.create(TASK);
+  await db.close();
+  await other.kinds.task.create(TASK);
+  expect(other.status().unsent).toBe(3);
+});
+
+test("a tab that a sign-out has closed does not claim to erase the kept writes", async () => {
+  const { device, db } = await oneDevice(0);
+  const other = await device.openTab();
+  await db.kinds.task.create(TASK);
+  await signOut(db);
+  await expect(other.close({ erase: true, discardUnsent: true })).rejects.toMatchObject({ code: "unsent_writes" });
+  await expect(signOut(other)).resolves.toBeUndefined();
+});
+
+test("version 0.9.0 sends the writes that a sign-out has kept", async () => {
+  const { node, device, db } = await oneDevice(0);
+  await db.kinds.task.create(TASK);
+  await signOut(db);
+  await (await device.openTab({}, await loadReleasedLibrary("b2a832b"))).sync();
+  expect(await node.db.kinds.task.count()).toBe(1);
+});
+
+test.for([true, false])(
+  "a sign-out in a tab that declares no files keeps only unsent files (sent: %s)",
+  async (isSent) => {
+    const { device, db, id } = await photoWorld();
+    await db.kinds.comment.putFile(id, "photo", jpeg("tea"));
+    if (isSent) await db.sync();
+    await signOut(await device.openTab());
+    await db.close();
+    expect(await device.files()).toEqual(isSent ? [] : ["tea"]);
+  },
+);
