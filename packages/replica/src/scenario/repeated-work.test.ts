@@ -1,9 +1,11 @@
+import { randomUUID } from "node:crypto";
 import type { Uuid } from "@concordat/crdt";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { defineKinds } from "../api/entry-kinds.js";
 import { openReplica } from "../open-replica.js";
 import { countingStorage, readsOf } from "../testing/counted-reads.js";
 import { exposedStorage, rawRows } from "../testing/raw-rows.js";
+import { writeReceipt } from "../transaction/client-writes.js";
 
 const kinds = defineKinds({
   product: { title: { type: "string" } },
@@ -76,4 +78,23 @@ test("removing a kind from the schema removes its index rows", async () => {
   onTestFinished(() => second.close());
   await vi.waitFor(async () => expect((await rawRows(storage.store)).u).toEqual([]));
   expect((await second.verify()).problems).toEqual([]);
+});
+
+test("new entries cost one search for their children, or none if their UUIDs are random", async () => {
+  const onScan = vi.fn();
+  const area = { type: "string" } as const;
+  const family = defineKinds({ order: { area }, line: { order: { reference: "order", belongs: "cascade" } } });
+  const db = await openReplica({ storage: countingStorage(onScan), kinds: family, area: "area" });
+  onTestFinished(() => db.close());
+  const countScans = async (uuid?: Uuid): Promise<number> => {
+    onScan.mockClear();
+    await db.transact(async (tx) => {
+      await tx.kinds.line.create({ order: await tx.kinds.order.create({ area: "north" }, { uuid }) });
+      await writeReceipt(tx, randomUUID() as Uuid, 1);
+    });
+    return onScan.mock.calls.length;
+  };
+  // The first writes may overlap with the background jobs of a new node.
+  await expect.poll(() => countScans()).toBe(0);
+  await expect.poll(() => countScans(randomUUID() as Uuid)).toBe(1);
 });

@@ -3,9 +3,9 @@ import { ReplicaError } from "../api/replica-error.js";
 import { hasFollowed, inAreaOf } from "../areas/area-notes.js";
 import { parentOf, parentRulesOf } from "../areas/parents.js";
 import type { WriteBatch } from "../batch/write-batch.js";
-import { referrersOf } from "../constraint/dangling-references.js";
 import { isIn, placementOf } from "../database/area.js";
 import { expectAllowed } from "../database/damage-state.js";
+import { isBookkeeping } from "../database/receipt.js";
 
 /** The subset of a local transaction that is needed to apply the parent-child rules. */
 export interface FamilyTransaction {
@@ -47,7 +47,11 @@ export const completeFamilies = async (transaction: FamilyTransaction): Promise<
   const { area, batch, written } = transaction;
   if (area !== undefined) for (const uuid of [...written.keys()]) await followParent(transaction, uuid, area);
   const deleted = new Set<Uuid>();
-  for (const { kind, uuid } of written.values()) if (kind === "tombstone") deleted.add(uuid);
+  for (const state of written.values()) {
+    // A receipt is a tombstone that was never live, so it has no children.
+    const isNewReceipt = isBookkeeping(state) && batch.visible(state.uuid) === undefined;
+    if (state.kind === "tombstone" && !isNewReceipt) deleted.add(state.uuid);
+  }
   if (deleted.size > 0 && [...parentRulesOf(batch.database).values()].some(({ cascades }) => cascades))
     await deleteChildren(transaction, deleted);
 };
@@ -99,7 +103,7 @@ const deleteChildren = async (transaction: FamilyTransaction, roots: Set<Uuid>):
   const uncommitted = [...batch.staged().keys(), ...written.keys()];
   while (deleted.size > 0) {
     const parents = deleted;
-    const candidates = [...new Set([...(await referrersOf(database, [...parents])), ...uncommitted])];
+    const candidates = [...new Set([...(await batch.referrersOf([...parents])), ...uncommitted])];
     await batch.load(candidates);
     deleted = new Set();
     for (const uuid of candidates) {
