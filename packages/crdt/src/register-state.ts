@@ -73,8 +73,11 @@ export const versionsOf = (state: RegisterState): readonly Version[] =>
   state.siblings.length === 0 ? [state] : [state, ...state.siblings];
 
 /** Returns the values of all concurrent versions of a register, newest first. */
-export const valuesIn = (state: RegisterState | undefined): readonly ValueBytes[] =>
-  state ? versionsOf(state).flatMap(({ value }) => value ?? []) : [];
+export const valuesIn = (state: RegisterState | undefined): readonly ValueBytes[] => {
+  const values: ValueBytes[] = [];
+  if (state) for (const { value } of versionsOf(state)) if (value) values.push(value);
+  return values;
+};
 
 /** Builds a register from concurrent versions, which must be sorted newest first. */
 export const registerOf = (versions: readonly [Version, ...Version[]]): RegisterState => {

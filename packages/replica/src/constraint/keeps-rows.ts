@@ -1,6 +1,7 @@
 import type { AttributeState, ValueBytes } from "@concordat/crdt";
 import { rulesOf } from "../api/schema.js";
 import type { Constraints } from "../database/constraint-index.js";
+import { isSafeCounter } from "../merge-type/sole-type.js";
 import { cachedByPair } from "../runtime/cached-by-pair.js";
 import { WRITE_PLANS } from "../runtime/write-plans.js";
 import { plainValueOf, typeCheckOf } from "./plain-value.js";
@@ -42,6 +43,7 @@ export const keepsRowsOf = (
   after: AttributeState | undefined,
 ): boolean => {
   if (!constraints.named.has(name)) return !constraints.ruling.has(name);
+  if (after?.counter) return incrementsKeepRows(constraints, name) && isSafeCounter(before) && isSafeCounter(after);
   const had = before && plainValueOf(before);
   const has = after && plainValueOf(after);
   return has !== undefined && (before === undefined || had !== undefined) && keepsRows(constraints, name, had, has);

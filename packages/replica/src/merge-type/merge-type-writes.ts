@@ -21,7 +21,8 @@ import {
 import { encodeValue } from "@concordat/protocol";
 import type { ClientCount } from "../api/entry.js";
 import { ReplicaError } from "../api/replica-error.js";
-import { newInCounts, settledCounts } from "./client-counts.js";
+import { countedIn, newInCounts, settledCounts } from "./client-counts.js";
+import { soleTypeOf } from "./sole-type.js";
 import { hasOtherTypes, visibleState } from "./visible-state.js";
 
 /**
@@ -119,7 +120,8 @@ export const writeKey = (
  */
 export const withCounted = (state: AttributeState | undefined, amount: number, changeId: ChangeId): AttributeState => {
   const { server, ts } = changeId;
-  const sum = sumOf(visibleState(state ?? {}, "counter")) + amount;
+  const isCounter = state && soleTypeOf(state) === "counter";
+  const sum = (isCounter ? countedIn(state) : sumOf(visibleState(state ?? {}, "counter"))) + amount;
   const total = countedTotal(state?.counter?.totals.get(server), amount, ts);
   if (![sum, total.increments, total.decrements].every(Number.isSafeInteger))
     throw new ReplicaError(

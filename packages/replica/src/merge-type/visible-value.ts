@@ -19,12 +19,15 @@ import { type DefinedKind, isDefinedKind } from "../api/merge-kind.js";
 import { messageOf } from "../api/replica-error.js";
 import type { AttributeSchema } from "../api/schema.js";
 import type { Constraints, DeclaredMerge, DeclaredMerges } from "../database/constraint-index.js";
+import { countedIn } from "./client-counts.js";
+import { soleTypeOf } from "./sole-type.js";
 import { isAlone, isLeft, PARTED_TYPES, statesOf, takesValue, visibleState, visibleType } from "./visible-state.js";
 
 /** Returns the value of an attribute as readers see it, or `undefined` if it is removed, empty or unreadable. */
 export const visibleValue = (attribute: AttributeState, kind: DeclaredMerge): Value | undefined => {
   const { register, set, map, counter, named } = attribute;
   if (!(kind || set || map || counter || named)) return register?.value && readValue(register.value);
+  if (counter && (kind ?? "counter") === "counter" && soleTypeOf(attribute)) return countedIn(attribute);
   return valueOfOneType(visibleState(attribute, kind), kind);
 };
 

@@ -1,5 +1,5 @@
 /**
- * The switch for the short cuts that local and replicated writes take for ordinary values. Tests turn it off, to check
- * that the general code has the same outcomes and stores the same rows.
+ * The switch for the short cuts that reads, local writes and replicated writes take for ordinary values. Tests turn it
+ * off, to check that the general code has the same outcomes and stores the same rows.
  */
 export const WRITE_PLANS = { areEnabled: true };

@@ -175,7 +175,7 @@ class RandomWrites {
       const pairs = some.map(({ name, rules: { merge, reference, type } }) => {
         if (this.below(25) === 0) return [name, this.pick(ODD_VALUES)];
         if (reference) return [name, this.below(20) === 0 ? recent(kind) : recent(name)?.toUpperCase()];
-        if (merge === "counter" && !isWhole && this.below(4) > 0) return [name, { increment: this.below(7) - 3 }];
+        if (merge === "counter" && !isWhole && this.below(4) > 0) return [name, this.#increment(this.below(7) - 3)];
         return [name, this.#usualValue(name, merge ?? type)];
       });
       return Object.fromEntries(pairs);
@@ -189,6 +189,12 @@ class RandomWrites {
     else if (dice < 37) await writer.put(uuid, values(this.below(4) > 0), { again: true });
     else if (dice < 38) await writer.delete(uuid);
     else this.outcomes.push(`${(await writer.get(uuid))?.version} ${await writer.count()}`);
+  }
+
+  /** Every other increment is a client's running total, which leaves a note and may be out of date. */
+  #increment(amount: number): unknown {
+    const { length } = this.outcomes;
+    return length % 2 === 0 ? { increment: amount } : { by: `till ${length % 3}`, step: length % 50, total: amount };
   }
 
   #usualValue(name: string, type: unknown): unknown {

@@ -1,14 +1,22 @@
-import { type AttributeState, type ChangeId, sameBytes, type Value, writtenRegister } from "@concordat/crdt";
+import {
+  type AttributeState,
+  type ChangeId,
+  sameBytes,
+  type Value,
+  visibleKind,
+  writtenRegister,
+} from "@concordat/crdt";
 import { encodeValue } from "@concordat/protocol";
 import { isDate, textOfDate } from "../api/date-value.js";
 import type { AttributeChange } from "../api/entry.js";
 import type { EntryKind } from "../api/entry-kinds.js";
 import type { AttributeSchema, Schema } from "../api/schema.js";
 import { storedChange } from "../api/stored-change.js";
+import { changedAttribute } from "../batch/write-attribute.js";
 import { hasFittingValue, typeCheckOf } from "../constraint/plain-value.js";
 import type { Constraints } from "../database/constraint-index.js";
-import { addToCounter, sumOf } from "../merge-type/merge-type-writes.js";
-import { isAlone } from "../merge-type/visible-state.js";
+import { sumOf } from "../merge-type/merge-type-writes.js";
+import { soleTypeOf } from "../merge-type/sole-type.js";
 import { cachedByPair } from "../runtime/cached-by-pair.js";
 import { WRITE_PLANS } from "../runtime/write-plans.js";
 
@@ -88,9 +96,8 @@ const planWrite = (rules: AttributeSchema): PlannedWrite => {
 };
 
 const incrementCounter: PlannedWrite = (before, change, changeId, isModify) => {
-  if (!isModify || !before?.counter || !isAlone(before, "counter") || !Number.isSafeInteger(sumOf(before)))
-    return undefined;
-  if (change?.constructor !== Object || Object.keys(change).join() !== "increment") return undefined;
-  const { increment } = change as { readonly increment: number };
-  return Number.isSafeInteger(increment) ? addToCounter(before, increment, changeId) : undefined;
+  if (!isModify || change?.constructor !== Object || !before || soleTypeOf(before) !== "counter") return undefined;
+  // The general code may reject a write to an attribute whose newest change is a hidden note.
+  const isOrdinary = Number.isSafeInteger(sumOf(before)) && visibleKind(before) === "counter";
+  return isOrdinary ? changedAttribute(before, change, { changeId, merge: "counter" }) : undefined;
 };

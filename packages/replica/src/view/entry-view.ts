@@ -14,11 +14,13 @@ import {
 } from "@concordat/crdt";
 import { readValue } from "@concordat/protocol";
 import type { Attributes, Entry, EntryContent, Lookup, UnreadAttribute } from "../api/entry.js";
+import type { EntryAttribute } from "../api/entry-kinds.js";
 import { withDates } from "../api/given-value.js";
 import { isDefinedKind } from "../api/merge-kind.js";
 import type { AttributeSchema } from "../api/schema.js";
 import { type Mask, maskedAttributes, NO_MASK } from "../constraint/mask.js";
 import type { DeclaredMerges } from "../database/constraint-index.js";
+import { type SoleType, soleTypeOf } from "../merge-type/sole-type.js";
 import { isAlone, visibleState } from "../merge-type/visible-state.js";
 import { mergeInEntry, setOwn, stateFor, unreadView, visibleValue } from "../merge-type/visible-value.js";
 import { entryVersion, withheldVersion } from "./entry-version.js";
@@ -37,7 +39,8 @@ export const entryView = (state: LiveEntry, merges: DeclaredMerges, mask: Mask =
     hidden: [...mask.keys()].sort(),
     ...(mask.size > 0 && { hiddenValues: hiddenView(state, mask, merges) }),
   };
-  for (const one of state.attributes.values()) if (hasSeveral(one)) SEVERAL_VALUES.set(view, newestMatchingIn(state));
+  for (const one of state.attributes.values())
+    if (hasSeveral(one)) SEVERAL_VALUES.set(view, newestMatchingIn(state, merges));
   return view;
 };
 
@@ -50,9 +53,27 @@ export const hasSeveral = (state: AttributeState): boolean =>
   !isAlone(state, undefined) || !!state.register?.siblings.length;
 
 const newestMatchingIn =
-  ({ attributes }: LiveEntry): NewestMatching =>
-  ({ rules, stored }) =>
-    newestMatchingOf(attributes.get(stored), rules);
+  ({ attributes }: LiveEntry, merges: DeclaredMerges): NewestMatching =>
+  (attribute) => {
+    const state = attributes.get(attribute.stored);
+    return state && needsFallback(soleTypeOf(state), attribute, merges)
+      ? newestMatchingOf(state, attribute.rules)
+      : undefined;
+  };
+
+/**
+ * Returns whether a kind may read an attribute differently than an untyped reader does.
+ *
+ * @param type the attribute's result of `soleTypeOf`.
+ */
+export const needsFallback = (
+  type: SoleType | undefined,
+  { rules, stored }: EntryAttribute,
+  merges: DeclaredMerges,
+): boolean =>
+  type !== (rules.merge ?? "register") ||
+  merges.has(stored) ||
+  (type === "register" && !!merges.ofKinds?.names.has(stored));
 
 /** Returns the newest written value of an attribute that is valid under a kind's rules. */
 export const newestMatchingOf = (state: AttributeState | undefined, rules: AttributeSchema): Value | undefined => {

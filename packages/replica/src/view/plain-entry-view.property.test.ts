@@ -20,14 +20,16 @@ import {
 } from "@concordat/crdt";
 import { encodeEntry, encodeValue, readEntry } from "@concordat/protocol";
 import fc from "fast-check";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { entryKindsOf } from "../api/entry-kinds.js";
 import { constraintsOf } from "../constraint/constraints.js";
-import { visibleEntry } from "../merge-type/visible-state.js";
+import { visibleEntry, visibleState } from "../merge-type/visible-state.js";
+import { WRITE_PLANS } from "../runtime/write-plans.js";
 import { max } from "../testing/custom-merge-types.js";
 import { entryView } from "./entry-view.js";
 import { kindView, listedView } from "./kind-view.js";
 import { plainEntryView } from "./plain-entry-view.js";
+import { hasConflicts } from "./visible-conflicts.js";
 
 const SERVERS = ["22222222-2222-4222-8222-222222222222", "11111111-1111-4111-8111-111111111111"] as ServerUuid[];
 const UUID = "66666666-6666-4666-8666-666666666666" as Uuid;
@@ -99,6 +101,12 @@ const note: fc.Arbitrary<AttributeState> = fc.oneof(
   named(max.name as NamedKind, scalar),
 );
 
+/** A counter that has been assigned, and that clients have changed. */
+const notedCounter: fc.Arbitrary<AttributeState> = fc.record({
+  counter: fc.record({ totals: mapOf(fc.constantFrom(...SERVERS), total) }),
+  named: mapOf(fc.constantFrom(ASSIGNED, COUNTED), registerOf(rows)),
+});
+
 const changesIn = (register: RegisterState): string[] =>
   versionsOf(register).map(({ changeId }) => `${changeId.ts} ${changeId.server}`);
 
@@ -109,6 +117,7 @@ const attribute: fc.Arbitrary<AttributeState> = fc
     { weight: 1, arbitrary: fc.tuple(part, part, note) },
     { weight: 1, arbitrary: fc.tuple(part, part) },
     { weight: 1, arbitrary: fc.tuple(note) },
+    { weight: 1, arbitrary: fc.tuple(notedCounter) },
   )
   .map((parts): AttributeState => Object.assign({}, ...parts))
   // A change writes an attribute either as a register or as a map, but never as both.
@@ -166,6 +175,30 @@ test("the fast reader equals the general reader for every merge type, conflict a
     }),
   );
   expect(fastReads).toBeGreaterThan(0.7 * reads);
+});
+
+/** Returns every result that depends on `soleTypeOf`. */
+const readEverything = (state: LiveEntry, merges: (typeof MERGES)[number]): unknown[] => {
+  const view = entryView(state, merges);
+  const converted = [...state.attributes].map(([name, one]) => visibleState(one, merges.get(name)));
+  return [view, converted, hasConflicts(state, merges), [...KINDS.byName.values()].map((kind) => kindView(view, kind))];
+};
+
+test("the short cuts for ordinary attributes change no value and hide no conflict", () => {
+  onTestFinished(() => {
+    WRITE_PLANS.areEnabled = true;
+  });
+  fc.assert(
+    fc.property(fc.array(creations, { minLength: 20, maxLength: 20 }), (entries) => {
+      const readAll = (areEnabled: boolean): unknown[] => {
+        WRITE_PLANS.areEnabled = areEnabled;
+        return MERGES.map((merges) =>
+          entries.map((one) => readEverything(visibleEntry(one, merges) as LiveEntry, merges)),
+        );
+      };
+      expect(readAll(true)).toEqual(readAll(false));
+    }),
+  );
 });
 
 test("a counter that a hundred writers have changed stays on the fast path", () => {

@@ -3,7 +3,10 @@ import { hiddenProperty } from "@concordat/storage/internal";
 import type { Entry } from "../api/entry.js";
 import type { EntryAttribute } from "../api/entry-kinds.js";
 
-/** Returns an attribute's newest written value that is valid under the kind's schema. */
+/**
+ * Returns an attribute's newest written value that is valid under the kind's schema. It may return `undefined` instead
+ * of the value that the entry's view already has.
+ */
 export type NewestMatching = (attribute: EntryAttribute) => Value | undefined;
 
 /**

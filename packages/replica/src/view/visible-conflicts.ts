@@ -1,4 +1,5 @@
 import {
+  ASSIGNED,
   type AttributeState,
   type ChangeId,
   compareChangeIds,
@@ -17,9 +18,9 @@ import {
   versionsOf,
 } from "@concordat/crdt";
 import { encodeValue, readValue } from "@concordat/protocol";
-import { isPlainOrCounter } from "../constraint/plain-value.js";
 import type { DeclaredMerge, DeclaredMerges } from "../database/constraint-index.js";
 import { assignmentWithoutReverts, concurrentAssignments } from "../merge-type/counter-assignments.js";
+import { soleTypeOf } from "../merge-type/sole-type.js";
 import {
   type AttributeParts,
   isAlone,
@@ -58,9 +59,14 @@ export const hasConflicts = (state: EntryState | undefined, merges: DeclaredMerg
 
 const isUndisputed = ({ attributes, conflictOf, kind }: EntryState, merges: DeclaredMerges): boolean => {
   if (kind !== "live" || conflictOf) return false;
-  for (const [name, state] of attributes) if (!isPlainOrCounter(state) || merges.has(name)) return false;
+  for (const [name, state] of attributes)
+    if (!soleTypeOf(state) || merges.has(name) || (state.counter && hasDisputedAssignment(state))) return false;
   return true;
 };
+
+/** Returns whether an assignment to a counter was concurrent with another assignment or with a revert. */
+const hasDisputedAssignment = (state: AttributeState): boolean =>
+  !!state.named?.get(ASSIGNED)?.siblings.length || assignmentWithoutReverts(state, 0) !== undefined;
 
 /** Returns whether the entry has only single-valued registers, and the schema declares no other merge type for them. */
 export const isPlainUnder = (state: EntryState, merges: DeclaredMerges): boolean => {
