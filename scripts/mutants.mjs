@@ -1,11 +1,11 @@
-import { readFileSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { createVitest } from "vitest/node";
-import { mutants } from "./mutants/promises.mjs";
 
 /**
  * Runs mutation tests, which prove that the tests for each guarantee can fail. Each test runs against code with a
  * deliberate bug and must detect it. The bug is injected while the module loads, so no file on disk changes.
+ * Each file in `mutants/` lists some mutants. A mutant's `env` is passed to its test, for example to select a seed.
  *
  *     npm run mutants              runs all mutants
  *     npm run mutants -- purge     runs those with this word in their guarantee, name, suite or test
@@ -16,9 +16,12 @@ const path = (relative) => fileURLToPath(new URL(relative, root));
 const packageOf = (file) => file.split("/").slice(0, 2).join("/");
 const say = (line) => process.stdout.write(`${line}\n`);
 
+const mutants = [];
+for (const list of readdirSync(path("scripts/mutants"))) mutants.push(...(await import(`./mutants/${list}`)).mutants);
+
 const isStale = ({ name, file, find, suite, test }) => {
   if (!readFileSync(path(suite), "utf8").includes(test)) {
-    say(`Stale mutant "${name}": ${suite} has no test named "${test}". Update scripts/mutants/promises.mjs.`);
+    say(`Stale mutant "${name}": ${suite} has no test named "${test}". Update it in scripts/mutants.`);
     return true;
   }
   const places = readFileSync(path(file), "utf8").split(find).length - 1;
@@ -27,16 +30,16 @@ const isStale = ({ name, file, find, suite, test }) => {
   return places !== 1;
 };
 
-/** The simulator detects its mutants within this number of seeds. */
-const env = { CONCORDAT_SIMULATION_SEEDS: "60", CONCORDAT_FIRST_FAILURE: "true" };
-
 /** Returns the assertion that failed because of the mutant, or `undefined` if the test passed. */
-const failureWith = async ({ suite, test, file, find, replace }) => {
+const failureWith = async ({ suite, test, file, find, replace, env }) => {
+  const isMutated = (id) => id.split("?")[0] === path(file);
   const mistake = {
     name: "mistake",
     enforce: "pre",
-    transform: (code, id) =>
-      id.split("?")[0] === path(file) ? { code: code.replace(find, () => replace), map: null } : undefined,
+    // The mutants share the compiled code of every file except the mutated file.
+    configureVitest: ({ experimental_defineCacheKeyGenerator: defineCacheKey }) =>
+      defineCacheKey(({ id }) => (isMutated(id) ? false : undefined)),
+    transform: (code, id) => (isMutated(id) ? { code: code.replace(find, () => replace), map: null } : undefined),
   };
   const vitest = await createVitest(
     "test",
@@ -45,7 +48,8 @@ const failureWith = async ({ suite, test, file, find, replace }) => {
       watch: false,
       reporters: [{}],
       testNamePattern: `${test}$`,
-      env,
+      env: { CONCORDAT_FIRST_FAILURE: "true", ...env },
+      experimental: { fsModuleCache: true },
       maxWorkers: 1,
     },
     { logLevel: "silent", plugins: [mistake] },
@@ -71,9 +75,12 @@ if (asked.length === 0 || asked.filter(isStale).length > 0) process.exitCode = 1
 else if (!process.argv.includes("--stale")) {
   let survivors = 0;
   for (const mutant of asked) {
+    const startedAt = performance.now();
     const why = await failureWith(mutant);
-    say(`${why ? "killed  " : "SURVIVED"}  ${mutant.promise}: ${mutant.name}${why ? `\n          ${why}` : ""}`);
-    if (!why) survivors += 1;
+    const seconds = Math.round((performance.now() - startedAt) / 1_000);
+    say(`${why ? "killed  " : "SURVIVED"}  ${mutant.promise}: ${mutant.name} (${seconds} s)`);
+    if (why) say(`          ${why}`);
+    else survivors += 1;
   }
   // Override the exit code that vitest set for the expected failures.
   process.exitCode = survivors > 0 ? 1 : 0;

@@ -141,6 +141,7 @@ export const mutants = [
     name: "a write is acknowledged before it is durable",
     suite: "packages/simulator/src/seeds.property.test.ts",
     test: "all guarantees hold in a random cluster with random faults",
+    env: { CONCORDAT_SIMULATION_SEEDS: "60" },
     file: `${REPLICA}/transaction/writer.ts`,
     find: "      await keepAreas(",
     replace: "      for (const finish of done) finish();\n      await keepAreas(",
