@@ -17,4 +17,4 @@ for (const [name, value] of Object.entries(values)) process.env[`CONCORDAT_DAMAG
 
 install();
 pnpm("exec", "turbo", "run", "build", "--filter=@concordat/node", "--output-logs=errors-only");
-pnpm("--filter", "@concordat/node", "exec", "vitest", "run", "--retry=0", "test/damage/campaign");
+pnpm("--filter", "@concordat/node", "exec", "vitest", "run", "test/damage/campaign");

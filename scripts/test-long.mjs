@@ -61,7 +61,7 @@ const testRetention = (name, setting, value) => {
 const testHoles = (runs) => {
   process.env.CONCORDAT_HOLES_RUNS = String(runs);
   process.env.CONCORDAT_HOLES_RELEASED_RUNS = String(Math.ceil(runs / 6));
-  pnpm("--filter", "@concordat/node", "exec", "vitest", "run", "--retry=0", "test/damage/random-damage.test.ts");
+  pnpm("--filter", "@concordat/node", "exec", "vitest", "run", "test/damage/random-damage.test.ts");
   delete process.env.CONCORDAT_HOLES_RUNS;
   delete process.env.CONCORDAT_HOLES_RELEASED_RUNS;
 };

@@ -31,7 +31,7 @@ class LongFirst extends BaseSequencer {
   }
 }
 
-/** These tests start no node and do not depend on timing, so they are not retried. */
+/** These tests start no node, so they need no set-up. */
 const WITHOUT_NODES = ["test/{fuzz,repository,surface}/*.test.ts", "test/ui/packed.test.ts"];
 
 export default defineConfig({
@@ -48,8 +48,6 @@ export default defineConfig({
           include: ["test/**/*.test.ts"],
           exclude: [...WITHOUT_NODES, ...withoutOpenssl("test/deployment/kubernetes.test.ts")],
           setupFiles: [...TEST_DEFAULTS.setupFiles, "test/testing/setup.ts"],
-          // A busy machine can make a correct test time out. Only `.ci/run` asks for a retry, and lists each one.
-          retry: Number(process.env.CONCORDAT_TEST_RETRIES ?? 0),
         },
       },
     ],
