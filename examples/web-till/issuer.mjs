@@ -18,9 +18,9 @@ const pageWith = (body) => `<!doctype html><html lang="en"><title>Issuer</title>
 /**
  * Creates the issuer. It keeps its sessions while it is stopped, and has a new signing key after each start.
  *
- * @param {{ url: string, tillUrl: string, tokenSeconds: number }} options
+ * @param {{ url: string, tillUrl: string, tokenSeconds: number, shopByUser?: Map<string, string> }} options
  */
-export const createIssuer = ({ url, tillUrl, tokenSeconds }) => {
+export const createIssuer = ({ url, tillUrl, tokenSeconds, shopByUser = SHOP_BY_USER }) => {
   const settings = {
     adapter: memoryAdapter(),
     clients: [
@@ -36,8 +36,8 @@ export const createIssuer = ({ url, tillUrl, tokenSeconds }) => {
     clientBasedCORS: (_, origin) => origin === new URL(tillUrl).origin,
     cookies: { keys: [randomUUID()] },
     claims: { openid: ["sub", "shop"] },
-    findAccount: (_, sub) => ({ accountId: sub, claims: () => ({ sub, shop: SHOP_BY_USER.get(sub) }) }),
-    extraTokenClaims: (_, { accountId }) => ({ shop: SHOP_BY_USER.get(accountId) }),
+    findAccount: (_, sub) => ({ accountId: sub, claims: () => ({ sub, shop: shopByUser.get(sub) }) }),
+    extraTokenClaims: (_, { accountId }) => ({ shop: shopByUser.get(accountId) }),
     issueRefreshToken: () => true,
     renderError: (context, error) => Object.assign(context, { type: "json", body: error }),
     ttl: {
@@ -75,7 +75,9 @@ export const createIssuer = ({ url, tillUrl, tokenSeconds }) => {
     start: async () => {
       keys.unshift(generateKeyPairSync("ec", { namedCurve: "P-256" }).privateKey.export({ format: "jwk" }));
       const provider = new Provider(url, { ...settings, jwks: { keys } });
-      provider.use((context, next) => (context.path.startsWith("/interaction/") ? signIn(provider, context) : next()));
+      provider.use((context, next) =>
+        context.path.startsWith("/interaction/") ? signIn(provider, context, shopByUser) : next(),
+      );
       server = createServer(provider.callback()).listen(Number(new URL(url).port), "127.0.0.1");
       await once(server, "listening");
     },
@@ -84,10 +86,10 @@ export const createIssuer = ({ url, tillUrl, tokenSeconds }) => {
 };
 
 /** Lets the visitor choose a user, and then returns to the till. */
-const signIn = async (provider, context) => {
+const signIn = async (provider, context, shopByUser) => {
   const accountId = context.query.user;
-  if (!SHOP_BY_USER.has(accountId)) {
-    const links = [...SHOP_BY_USER].map(
+  if (!shopByUser.has(accountId)) {
+    const links = [...shopByUser].map(
       ([user, shop]) => `<p><a href="?user=${user}">${user}</a> works in shop ${shop}.`,
     );
     context.body = pageWith(links.join(""));

@@ -25,12 +25,15 @@ const COMMON = {
   supported: { "dynamic-import": false },
 };
 
-/** Writes `cli.cjs` and the command bundles to `dist`. Returns the source files that went into them. */
-export const buildCommand = async (dist) => {
-  const all = await bundle(dist);
+/**
+ * Writes `cli.cjs` and the command bundles to `dist`. Returns the source files that went into them. Mutation tests pass
+ * esbuild `plugins` that change the source.
+ */
+export const buildCommand = async (dist, plugins = []) => {
+  const all = await bundle(dist, plugins);
   const quick = {};
   for (const words of QUICK) {
-    const { name } = await bundle(dist, words);
+    const { name } = await bundle(dist, plugins, words);
     for (const word of words) quick[word] = name;
   }
   await build({
@@ -52,7 +55,7 @@ export const buildCommand = async (dist) => {
 };
 
 /** Writes a bundle with the commands that start with one of `words`, or with all commands if `words` is omitted. */
-const bundle = async (dist, words) => {
+const bundle = async (dist, plugins, words) => {
   const { outputFiles, metafile } = await build({
     ...COMMON,
     entryPoints: [join(root, "apps/node/src/command.ts")],
@@ -61,7 +64,7 @@ const bundle = async (dist, words) => {
     minifyWhitespace: true,
     metafile: true,
     write: false,
-    plugins: [...(words ? [onlyCommands(words)] : []), withoutHttp2, lazyBuiltins, workspaceSources],
+    plugins: [...plugins, ...(words ? [onlyCommands(words)] : []), withoutHttp2, lazyBuiltins, workspaceSources],
   });
   const text = `(function(exports,require,module){${asciiOf(outputFiles[0].text)}\n})`;
   // V8 matches a code cache to its source only by length, so put a hash of the source in the file name.

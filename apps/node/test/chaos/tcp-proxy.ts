@@ -24,8 +24,9 @@ export class TcpProxy {
   readonly #forgotten = new WeakSet<Socket>();
   readonly #wakers = new Set<() => void>();
 
-  private constructor(private readonly targetPort: number) {
-    this.#server = createServer({ pauseOnConnect: true }, (client) => this.#accept(client));
+  /** Creates a proxy that does not listen. The caller passes connections to `accept`. */
+  constructor(private readonly targetPort: number) {
+    this.#server = createServer({ pauseOnConnect: true }, (client) => this.accept(client));
   }
 
   /**
@@ -68,7 +69,7 @@ export class TcpProxy {
     await new Promise((resolve) => this.#server.close(resolve));
   }
 
-  #accept(client: Socket): void {
+  accept(client: Socket): void {
     this.connections += 1;
     const isRefused = this.fault.kind === "refusing";
     this.#own(client);
@@ -76,7 +77,7 @@ export class TcpProxy {
       reset(client);
       return;
     }
-    const server = this.#own(connect({ host: "127.0.0.1", port: this.targetPort }));
+    const server = this.#own(connect({ host: "127.0.0.1", port: this.targetPort, noDelay: true }));
     const budget = { left: this.fault.kind === "cutting" ? this.fault.afterBytes() : Number.POSITIVE_INFINITY };
     const end = (): void => {
       reset(client);

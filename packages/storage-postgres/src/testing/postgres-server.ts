@@ -13,6 +13,10 @@ import { pause } from "../system-time.js";
 export interface PostgresServer {
   /** The server's `postgres://…` URL, without a schema. */
   readonly url: string;
+  /** The server's temporary directory. The data directory is its subdirectory `data`. */
+  readonly directory: string;
+  /** Runs one of PostgreSQL's programs, such as `pg_basebackup`, in `directory` and as the server's user. */
+  runProgram(name: string, ...args: string[]): Promise<unknown>;
   /** Runs SQL on a new connection, and returns the rows. */
   query(sql: string): Promise<readonly Readonly<Record<string, unknown>>[]>;
   /** Simulates a crash, which drops all sessions and writes nothing more to disk. */
@@ -32,11 +36,14 @@ export interface PostgresServerOptions {
    * killed, and restarts are faster.
    */
   readonly fsync?: boolean;
+  /** Further server settings, each as `name=value`. */
+  readonly moreSettings?: readonly string[];
 }
 
 /** Starts a server from the installed PostgreSQL. Returns `undefined` if PostgreSQL is not installed. */
 export const startPostgres = async ({
   fsync = true,
+  moreSettings = [],
 }: PostgresServerOptions = {}): Promise<PostgresServer | undefined> => {
   const programs = await findPrograms();
   if (programs === undefined) return undefined;
@@ -54,6 +61,7 @@ export const startPostgres = async ({
     `port=${port}`,
     `unix_socket_directories=${directory}`,
     `fsync=${fsync}`,
+    ...moreSettings,
   ];
   const args = ["-D", data, ...settings.flatMap((setting) => ["-c", setting])];
   const start = async (): Promise<ChildProcess> => {
@@ -70,6 +78,8 @@ export const startPostgres = async ({
   };
   return {
     url,
+    directory,
+    runProgram: (name, ...words) => run(join(programs, name), words, { ...user, cwd: directory }),
     query: async (sql) => {
       const client = new pg.Client({ connectionString: url });
       await client.connect();
