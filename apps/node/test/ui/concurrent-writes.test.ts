@@ -16,7 +16,8 @@ it.runIf(hasChromium)("no web UI control overwrites a second client's concurrent
   const scene = await openScene();
   for (const { title, run } of STEPS) {
     await run(scene).catch((cause: unknown) => {
-      throw new Error(`This step failed: ${title}`, { cause });
+      // Test reports omit the cause of an error.
+      throw new Error(`This step failed: ${title}\n${cause}`, { cause });
     });
     await scene.page.unrouteAll({ behavior: "ignoreErrors" });
   }
