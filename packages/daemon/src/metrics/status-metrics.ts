@@ -97,6 +97,11 @@ export const STATUS_METRICS: readonly StatusMetric[] = [
     Number(conditions.every(({ severity }) => severity !== "unready")),
   ),
   CONDITION,
+  ofNode(
+    "sync_gaps",
+    "Number of unacknowledged gaps, in which this node lacks writes that a client no longer keeps.",
+    ({ losses = [] }) => losses.flatMap(({ gaps = [] }) => gaps).length,
+  ),
   ofNode("read_only", "1 if the node rejects local writes, otherwise 0.", ({ readOnly }) => Number(readOnly)),
   ofNode("entries", "Number of live entries.", ({ totals }) => totals.liveEntries),
   ofNode("tombstones", "Number of deleted entries that have not been purged yet.", ({ totals }) => totals.tombstones),

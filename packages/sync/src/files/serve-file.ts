@@ -1,6 +1,7 @@
 import type { FileAnswer } from "@concordat/client/internal";
 import type { RejectionCode } from "@concordat/client/protocol";
 import { actingAs, type ChangeId, type Clock, type Entry } from "@concordat/replica";
+import { lastChangeOf } from "@concordat/replica/internal";
 import {
   type AbortScope,
   acceptedOf,
@@ -109,10 +110,11 @@ const writeFile = async (context: FileContext, asked: FileRequest, rights: UserR
     .get(asked.entry)
     .then((entry) => checkWrite(findFile(entry, asked, rights), asked, rights, request));
   if (isDue && asked.isCheck) return asked.confirmed ? { isLost: true } : {};
-  const change =
+  const committed =
     isDue && (await commitFile(context, asked, asked.written && (await receiveFile(context, asked.written))));
   if (context.waitForReplication) await expectReplicated(context);
   // A token for this change alone later shows whether another node has received the upload.
+  const change = committed || (await replica.transact((one) => lastChangeOf(one, asked.entry, asked.stored))).result;
   return { token: change ? tokenOfChange(change) : replica.token() };
 };
 

@@ -1,0 +1,68 @@
+// Tests how a node reports confirmed writes that it lacks, and that their device no longer keeps.
+import { expect, test } from "vitest";
+import { oneDevice, syncWithin } from "../testing/one-device.js";
+import { loadReleasedLibrary } from "../testing/released-library.js";
+import { DAY_MS, Device, type TestNode } from "../testing/sync-world.js";
+
+const TASK = { area: "north", title: "Buy tea" };
+const OVER_SIX_DAYS_MS = 6.5 * DAY_MS;
+
+const gapsOf = ({ db }: TestNode) => db.status().losses?.flatMap(({ gaps = [] }) => gaps) ?? [];
+
+test.for(["current", "b2a832b"])("a gap of a %s client is reported once, until it is acknowledged", async (version) => {
+  const { world, node, device } = await oneDevice(1);
+  const db = await device.openTab({}, version === "current" ? undefined : await loadReleasedLibrary(version));
+  const sell = () => db.kinds.task.create(TASK).then(() => db.sync());
+  await sell();
+  const restore = await node.backUp();
+  await sell().then(sell);
+  world.nowMs += OVER_SIX_DAYS_MS;
+  await sell();
+  await restore();
+  let requests = 0;
+  device.faultOf = () => (requests++ === 1 ? "lose-response" : undefined);
+  await syncWithin(db, 2);
+
+  expect(await node.db.kinds.task.count()).toBe(3);
+  expect(world.logged).toEqual([expect.stringMatching(/2 to 3 .* "ann"/)]);
+  await node.restart();
+  expect(gapsOf(node)).toMatchObject([{ user: "ann", first: 2, last: 3 }]);
+  for (const { id } of node.db.status().losses ?? []) await node.db.acknowledgeLoss(id);
+  await sell();
+  expect(gapsOf(node)).toEqual([]);
+});
+
+test("a gap ends when replication delivers its transactions", async () => {
+  const { world, node, db } = await oneDevice(1);
+  await world.addNode();
+  const restore = await node.backUp();
+  await db.kinds.task.create(TASK);
+  await db.sync();
+  await world.meet();
+  world.nowMs += OVER_SIX_DAYS_MS;
+  await restore();
+  await db.sync();
+  expect(gapsOf(node)).toHaveLength(1);
+  await world.meet();
+  expect(gapsOf(node)).toEqual([]);
+});
+
+test("many gaps make a bounded number of findings, and displace no earlier finding", async () => {
+  const { world, node } = await oneDevice(1);
+  const restore = await node.backUp();
+  const users = Array.from({ length: 40 }, (_, at) => `till ${at}`);
+  const tills = [];
+  for (const user of users) {
+    world.grant(user, ["north"]);
+    const till = await new Device(world, user).openTab();
+    await till.kinds.task.create(TASK);
+    await till.sync();
+    tills.push(till);
+  }
+  world.nowMs += OVER_SIX_DAYS_MS;
+  await restore();
+  for (const till of tills) await till.sync();
+  expect(node.db.status().losses).toHaveLength(4);
+  expect(gapsOf(node).map(({ user }) => user)).toEqual(users.slice(0, 35));
+  expect(world.logged).toHaveLength(40);
+});
