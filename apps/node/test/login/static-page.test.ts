@@ -15,6 +15,7 @@ it("the page is served for GET and HEAD, and is revalidated with an ETag", async
   await node.start();
   const headers = {
     "cache-control": "no-cache",
+    vary: "accept-encoding",
     "x-content-type-options": "nosniff",
     "content-security-policy": "frame-ancestors 'self'",
     "content-length": "200000",
@@ -43,7 +44,7 @@ it("a path gets its file, its directory's index, or the root's index if the requ
   const [html, home] = ["text/html,*/*;q=0.8", "<h1>Till</h1>"];
   for (const [path, accept, expected] of [
     ["/admin/", "*/*", "admin/index.html"],
-    ["/admin", html, "admin/index.html"],
+    ["/admin", html, 302],
     ["/", "application/json", home],
     ["/staff/a.b", html, home],
     ["/staff/a.b", "*/*", 404],
@@ -57,6 +58,20 @@ it("a path gets its file, its directory's index, or the root's index if the requ
   ] as const) {
     const { body, status } = await fetchOnce({ port, path, headers: { accept } });
     expect(status === 200 ? body : status, `${path} for ${accept}`).toBe(expected);
+  }
+});
+
+it("a directory without its slash is redirected within the origin, and keeps its query", async () => {
+  const { node, port, www } = await configureSync(await createNode());
+  for (const name of ["office", "office/café", "http:office"]) {
+    await mkdir(join(www, name));
+    await writeFile(join(www, name, "index.html"), name);
+  }
+  await node.start();
+  for (const path of ["/office", "//office", "/office/caf%C3%A9", "/http:office"]) {
+    const { headers } = await fetchOnce({ port, path: `${path}?day=3` });
+    const behindProxy = `https://shop.example/till${path}`;
+    expect(new URL(String(headers.location), behindProxy).href).toBe(`${behindProxy}/?day=3`);
   }
 });
 

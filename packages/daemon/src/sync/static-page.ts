@@ -41,9 +41,11 @@ export class StaticPage {
     const find = async () => (signal.aborted ? undefined : findFile(request, config, this.configFile));
     const file = await this.#disk.run(find).catch(() => undefined);
     if (file === undefined) return undefined;
+    if (file === "missing-slash") return redirectToDirectory(new URL(request.url));
     const isCompressed = file.size >= COMPRESSED_BYTES_MIN && COMPRESSIBLE_TYPE.test(file.type) && acceptsGzip(request);
     const etag = isCompressed ? `W/${file.etag}` : file.etag;
-    const caching = { etag, "cache-control": "no-cache", vary: "accept, accept-encoding" };
+    // `Vary: accept` would hide a file in a service worker's cache, which stores it under a request without that header.
+    const caching = { etag, "cache-control": "no-cache", vary: "accept-encoding" };
     if (asked.get("if-none-match")?.includes(file.etag)) return new Response(null, { status: 304, headers: caching });
     const encoding = isCompressed ? { "content-encoding": "gzip" } : { "content-length": String(file.size) };
     const body = method === "HEAD" ? null : this.#stream(file, isCompressed ? new GzipEncoder() : undefined);
@@ -65,19 +67,28 @@ export class StaticPage {
   }
 }
 
+/**
+ * Adds the final slash, without which the page's relative URLs would resolve against the parent directory. The location
+ * is relative, so that it works behind a proxy and cannot name another origin.
+ */
+const redirectToDirectory = ({ pathname, search }: URL): Response =>
+  new Response(null, { status: 302, headers: { location: `./${pathname.split("/").at(-1)}/${search}` } });
+
 const findFile = async (
   { headers, url }: Request,
   config: Config,
   configFile: string,
-): Promise<PageFile | undefined> => {
-  const names = decodeURIComponent(new URL(url).pathname).split("/").slice(1);
+): Promise<PageFile | "missing-slash" | undefined> => {
+  const { pathname } = new URL(url);
+  const names = decodeURIComponent(pathname).split("/").slice(1);
   if (config.sync?.page === undefined || !isPublic(names)) return undefined;
   // The directory is resolved for each request, because a deployment may replace a symbolic link.
   const root = await resolvePage(config.sync.page, config);
   const fallback = isRoute(names, headers.get("accept") ?? "*/*") ? [["index.html"]] : [];
-  for (const candidate of [names, [...names, "index.html"], ...fallback]) {
+  const index = [...names, "index.html"];
+  for (const candidate of [names, index, ...fallback]) {
     const file = await describeFile(root, join(root, ...candidate), configFile).catch(() => undefined);
-    if (file) return file;
+    if (file) return candidate === index && !pathname.endsWith("/") ? "missing-slash" : file;
   }
   return undefined;
 };
