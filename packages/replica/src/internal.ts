@@ -4,6 +4,7 @@ export { isDayText } from "./api/date-value.js";
 export { offsetReader } from "./api/time-zone.js";
 export { describeGap } from "./database/client-gaps.js";
 export { isRevertStep, isSubtracted, recordedWriteAt } from "./history/read/recorded-writes.js";
+export { awaitsSiteCopy } from "./internals/area-access.js";
 export { expectComplete } from "./internals/damage-access.js";
 export { findInternals, internalsOf } from "./internals/internals-of.js";
 export { isBackwardCursor } from "./query/order-position.js";

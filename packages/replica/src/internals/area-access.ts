@@ -29,3 +29,10 @@ export const areaAttributeOf = (replica: Replica): string | undefined => interna
  */
 export const siteAreasOf = (replica: Replica): Readonly<Record<"reads" | "writes", readonly string[]>> | undefined =>
   internalsOf(replica).queries.database.site?.rights;
+
+/** Returns whether the replica is becoming a site, and has not copied its areas yet. */
+export const awaitsSiteCopy = (replica: Replica): boolean => {
+  const { memberLinks, queries } = internalsOf(replica);
+  const { hasReplicated, site } = queries.database;
+  return memberLinks.awaitsFirstCopy() || (memberLinks.isJoiningAsSite && site === undefined && !hasReplicated);
+};

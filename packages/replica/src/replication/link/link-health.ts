@@ -69,13 +69,18 @@ export class LinkHealth {
     this.complain("partner_failed", report);
   }
 
+  /** Records a problem without logging it. */
+  observe(report: LinkReport): void {
+    this.report = this.#explained?.state === report.state ? this.#explained : report;
+  }
+
   /** Logs a new problem as a warning, and a repeated problem at debug level. */
   complain(event: string, report: LinkReport): void {
     const { state, message, remedy } = report;
     this.complaints += 1;
     const problem = report.reason === "stalled" ? report.reason : state;
     const level = this.#logged.has(problem) ? "debug" : "warn";
-    this.report = this.#explained?.state === state ? this.#explained : report;
+    this.observe(report);
     this.#logged.add(problem);
     this.log[level](event, message, { origin: this.origin, state, remedy, failures: this.failures });
   }
