@@ -27,8 +27,8 @@ export class Closer {
 
   /** Implements `Client.close`. */
   async close(options: CloseOptions): Promise<void> {
-    const { end, state, writer } = this.context;
-    expectOnlyOptions(options, { erase: true, discardUnsent: true });
+    const { accessToken, end, state, writer } = this.context;
+    expectOnlyOptions(options, { erase: true, discardUnsent: true, signOut: true });
     // Refreshing restores the unsent transactions if the storage was evicted. Ignore errors, because broken storage
     // must still be closed.
     await state.refresh().catch(() => undefined);
@@ -38,6 +38,10 @@ export class Closer {
         "An earlier sign-out has kept the user's unsent transactions. To erase them, open the client again.",
       );
     if (options.erase && !state.head.isErased) return this.#erase(options);
+    if (options.signOut && !state.isSignedOut && !state.head.isErased) {
+      await accessToken.forget();
+      await state.signOut();
+    }
     // If the storage cannot be written, the other tabs cannot store a transaction either.
     if (this.#writeCountAtSignOut === writer.writeCount) await state.signOut().catch(() => undefined);
     await end();

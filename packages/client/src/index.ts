@@ -27,6 +27,7 @@ export { ClientError, type ClientErrorCode } from "./api/client-error.js";
 export type { ClientStorage, ClientStore } from "./api/client-storage.js";
 export { defineKinds } from "./api/define-kinds.js";
 export type { RejectionCode, SyncProblemCode } from "./api/messages.js";
+export { type RejectedKindWrite, rejectedWrites } from "./api/rejected-writes.js";
 export type { EntryDraft } from "./form/entry-form.js";
 export { openClient } from "./open-client.js";
 export { indexedDbStorage } from "./storage/indexed-db-storage.js";

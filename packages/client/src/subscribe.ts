@@ -1,11 +1,12 @@
 import type { KindAttributes, Uuid } from "@concordat/replica/portable";
+import { takeIterator } from "@concordat/replica/portable/internal";
 import type { Client } from "./api/client.js";
 import { isEqual } from "./form/edited-values.js";
 import { type EntryDraft, EntryForm, type FormClient } from "./form/entry-form.js";
 
 /**
  * Passes each result of `live`, `liveTotals` or `liveStatus` to `listener`, until the returned function is called. The
- * first result arrives asynchronously.
+ * first result arrives asynchronously. Several subscribers can share one live query, and each receives every result.
  *
  * @param onError receives an error of the query or of `listener`, which ends the subscription. Without it, the error
  * becomes an unhandled rejection.
@@ -26,7 +27,7 @@ export const subscribe = <T>(
   listener: (result: T) => unknown,
   onError?: (error: unknown) => void,
 ): (() => void) => {
-  const iterator = results[Symbol.asyncIterator]();
+  const iterator = takeIterator(results);
   let isWanted = true;
   const read = async (): Promise<void> => {
     try {

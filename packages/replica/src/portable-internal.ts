@@ -7,5 +7,6 @@ export { setOwn } from "./merge-type/visible-value.js";
 export { MemoryIndex } from "./query/memory-index.js";
 export type { IndexedEntries } from "./query/memory-source.js";
 export { PlainMutex } from "./runtime/mutex.js";
+export { repeatable, takeIterator } from "./runtime/repeatable.js";
 export { expectAlone, expectValues } from "./transaction/expected-values.js";
 export { isUnreadable, withoutSubstitutes } from "./transaction/substitutes.js";

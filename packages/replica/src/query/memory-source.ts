@@ -7,6 +7,7 @@ import type { Constraints } from "../database/constraint-index.js";
 import type { Database } from "../database/database.js";
 import { AbortScope, endedByReturn } from "../runtime/abort-scope.js";
 import { CommitSignal } from "../runtime/commit-signal.js";
+import { repeatable } from "../runtime/repeatable.js";
 import { listedView } from "../view/kind-view.js";
 import { expectLiveQuery, type LivePage, LiveWindow, resultAfter } from "./live-query.js";
 import { type Match, type MatchPage, pageOfMatches } from "./match-page.js";
@@ -85,12 +86,14 @@ export class MemorySource extends QuerySource {
   /** Yields the result of a query, and then each changed result. The iteration ends when any of `signals` aborts. */
   live(options: KindQueryOptions | undefined, of: EntryKind, watch: WatchEntries, signals: Signals) {
     const query = expectLiveQuery(this.parsed(options, of));
-    const window = new LiveWindow(query, this);
-    let told: LivePage | undefined;
-    return this.#follow(query, watch, signals, async (changes) => {
-      const before = told;
-      told = await window.take(changes);
-      return resultAfter(before, told);
+    return repeatable(() => {
+      const window = new LiveWindow(query, this);
+      let told: LivePage | undefined;
+      return this.#follow(query, watch, signals, async (changes) => {
+        const before = told;
+        told = await window.take(changes);
+        return resultAfter(before, told);
+      });
     });
   }
 
@@ -105,7 +108,7 @@ export class MemorySource extends QuerySource {
     signals: Signals,
   ): AsyncGenerator<readonly TotalsRow[]> {
     const totals = new TotalsQuery(of, options);
-    return this.#follow(totals.query, watch, signals, trackTotals(totals, this));
+    return repeatable(() => this.#follow(totals.query, watch, signals, trackTotals(totals, this)));
   }
 
   /** Returns at least the matches that are needed for `page`. By default, it returns all matches. */

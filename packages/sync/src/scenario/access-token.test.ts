@@ -120,6 +120,16 @@ test.each(["the same", "another"])("erasing in %s tab forgets the token, even du
   expect([await stored(), db.status().unsent]).toEqual([undefined, 1]);
 });
 
+test("signOut forgets the token and closes the other tabs, but keeps the writes for their user", async () => {
+  const { applied, db, open, stored } = await setUp();
+  await (await open()).close({ signOut: true });
+  await expect(db.sync()).rejects.toMatchObject({ code: "closed" });
+  await db.close({ signOut: true });
+  expect([await stored(), await applied()]).toEqual([undefined, 0]);
+  await (await open()).sync();
+  expect(await applied()).toBe(1);
+});
+
 test("a renewal and a sign-out take effect even if the token cannot be stored", async () => {
   const { accessToken, device, open, sent } = await setUp();
   const storage: ClientStorage = {

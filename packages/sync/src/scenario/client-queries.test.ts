@@ -105,3 +105,32 @@ test("a live page yields when only its cursor changes", async () => {
   await setImmediate();
   expect(hasNext).toEqual([false, true, false]);
 });
+
+test("each subscriber of a live query receives every result, whenever it starts and whoever stops", async () => {
+  const { db } = await openBoard();
+  const where = { status: "new" };
+  const [page, totals, status] = [db.kinds.task.live({ where }), db.kinds.task.liveTotals({ where }), db.liveStatus()];
+  const listen = () => {
+    const counts: [number[], number[], number[]] = [[], [], []];
+    const stops = [
+      subscribe(page, ({ added }) => counts[0].push((counts[0].at(-1) ?? 0) + added.length)),
+      subscribe(totals, ([row]) => counts[1].push(row?.count ?? 0)),
+      subscribe(status, ({ unsent }) => counts[2].push(unsent)),
+    ];
+    return { counts, stops };
+  };
+  const addTask = async (): Promise<void> => {
+    await setImmediate();
+    await db.kinds.task.create({ area: "north", ...where });
+    await setImmediate();
+  };
+  const [first, second] = [listen(), listen()];
+  await addTask();
+  await addTask();
+  for (const stop of first.stops) stop();
+  const late = listen();
+  await addTask();
+  expect(first.counts).toEqual(Array(3).fill([0, 1, 2]));
+  expect(second.counts).toEqual(Array(3).fill([0, 1, 2, 3]));
+  expect(late.counts).toEqual(Array(3).fill([2, 3]));
+});
