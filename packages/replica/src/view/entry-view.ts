@@ -114,10 +114,21 @@ export const contentView = (states: ReadonlyMap<string, AttributeState>, merges:
   const attributes: Record<string, Value> = {};
   const unread: Record<string, UnreadAttribute> = {};
   for (const [name, attribute] of states) {
-    const value = visibleValue(attribute, mergeInEntry(states, name, merges));
+    const value = attributeView(states, name, merges);
     const one = value === undefined ? unreadView(attribute, merges.get(name)) : undefined;
-    if (value !== undefined) setOwn(attributes, name, merges.dates?.has(name) ? withDates(value) : value);
+    if (value !== undefined) setOwn(attributes, name, value);
     if (one) setOwn(unread, name, one);
   }
   return { attributes, unread };
+};
+
+/** Returns the value that readers see of one of an entry's attributes. */
+export const attributeView = (
+  states: ReadonlyMap<string, AttributeState>,
+  name: string,
+  merges: DeclaredMerges,
+): Value | undefined => {
+  const state = states.get(name);
+  const value = state && visibleValue(state, mergeInEntry(states, name, merges));
+  return value !== undefined && merges.dates?.has(name) ? withDates(value) : value;
 };

@@ -26,6 +26,7 @@ import { constraintsOf } from "../constraint/constraints.js";
 import { visibleEntry, visibleState } from "../merge-type/visible-state.js";
 import { WRITE_PLANS } from "../runtime/write-plans.js";
 import { max } from "../testing/custom-merge-types.js";
+import { entryOutline } from "./entry-outline.js";
 import { entryView } from "./entry-view.js";
 import { kindView, listedView } from "./kind-view.js";
 import { plainEntryView } from "./plain-entry-view.js";
@@ -156,6 +157,8 @@ test("the fast reader equals the general reader for every merge type, conflict a
       for (const [entry, merges] of entries.flatMap((entry) => MERGES.map((merges) => [entry, merges] as const))) {
         const record = encodeEntry(visibleEntry(entry, merges) as LiveEntry, (server) => SERVERS.indexOf(server));
         const general = entryView(readEntry(record, SERVERS) as LiveEntry, merges);
+        const { kind: named, days } = general.attributes;
+        expect(entryOutline(readEntry(record, SERVERS), merges, "days")?.attributes).toEqual({ kind: named, days });
         const buffer = record.slice();
         const untyped = plainEntryView(merges, SERVERS, buffer);
         buffer.fill(0xc1);

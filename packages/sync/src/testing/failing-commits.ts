@@ -6,7 +6,10 @@ export const withFailingCommits = (storage: Storage, errorOf: () => Error | unde
   storage.openStore = async (...given) => {
     const store = await openStore(...given);
     const commit = store.commit.bind(store);
-    store.commit = (...batch) => (errorOf() ? Promise.reject(errorOf()) : commit(...batch));
+    store.commit = (...batch) => {
+      const error = errorOf();
+      return error ? Promise.reject(error) : commit(...batch);
+    };
     return store;
   };
   return storage;

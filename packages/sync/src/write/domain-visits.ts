@@ -1,5 +1,6 @@
 import type { ServerUuid } from "@concordat/replica";
-import { decodeToken, joinedTokens, tokenOfChange } from "@concordat/replica/sync";
+import { tokenOfRows } from "@concordat/replica/internal";
+import { decodeToken } from "@concordat/replica/sync";
 import { hashedUuid } from "./hashed-uuid.js";
 
 /*
@@ -74,13 +75,22 @@ export class DomainVisits {
     const visits = [own, ...this.#visits.filter((visit) => visit !== this.#own)].slice(0, VISITS_MAX);
     const marks = [domainUuid as ServerUuid, ...visits.map(encodeVisit)].map((server) => ({ server, seen: 0 }));
     const rows = decodeToken(token).filter(({ seen, server }) => seen > 0 || !(isVisit(server) || server === issuer));
-    return joinedTokens(...[...rows, ...marks].map(({ seen, server }) => tokenOfChange({ server, ts: seen })));
+    return tokenOfRows([...rows, ...marks]);
   }
 }
 
-const hashDomain = (domainUuid: string): string => hashedUuid("domain", domainUuid).slice(-10);
+/** Creates a hash function that remembers its last result, because one request needs that result several times. */
+const createShortHash = (purpose: string, digits: number): ((value: string) => string) => {
+  let last: { readonly value: string; readonly hash: string } | undefined;
+  return (value) => {
+    if (last?.value !== value) last = { value, hash: hashedUuid(purpose, value).slice(-digits) };
+    return last.hash;
+  };
+};
 
-const hashClient = (client: string): string => hashedUuid("visitor", client).slice(-6);
+const hashDomain = /* @__PURE__ */ createShortHash("domain", 10);
+
+const hashClient = /* @__PURE__ */ createShortHash("visitor", 6);
 
 const isVisit = (mark: string): boolean => mark.startsWith(PREFIX);
 

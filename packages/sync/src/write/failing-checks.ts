@@ -1,6 +1,6 @@
 import type { Replica } from "@concordat/replica";
 import { type ReceivedWrite, unpackWrite } from "../request/received-request.js";
-import { applyOperation, expectAllowed, type WriteContext } from "./apply-operations.js";
+import { applyOperation, expectAllowed, viewsOf, type WriteContext } from "./apply-operations.js";
 import { CheckFailure, rejectionOf } from "./rejection.js";
 
 /** A failure of `allows` is treated as temporary until this many requests of a client have failed in a row. */
@@ -61,7 +61,7 @@ const answersFor = async (context: WriteContext, received: ReceivedWrite): Promi
       const effect = await applyOperation({ ...context, write, at }, operation);
       if (effect === undefined) continue;
       wasAsked = true;
-      await expectAllowed(context, effect);
+      await expectAllowed(context, viewsOf(effect));
     } catch (error) {
       if (error instanceof CheckFailure) hasFailed = true;
       else if (rejectionOf(error) === undefined) throw error;

@@ -1,0 +1,37 @@
+import type { Operation } from "@concordat/client/protocol";
+import { type ReceivedWrite, unpackWrite } from "../request/received-request.js";
+import type { Layout, UserRights } from "../request/user-rights.js";
+
+/** The maximum number of a client's transactions that share a commit. All other writers wait for that commit. */
+const GROUP_WRITES_MAX = 25;
+
+/** The maximum size of a group's operations. For larger transactions, the commit is a small part of the work. */
+const GROUP_BYTES_MAX = 65_536;
+
+/**
+ * Returns the first of `writes` that may share one durable commit, or no writes if the first must be committed alone.
+ *
+ * With `allows`, nothing is shared. That callback may read the replica directly, and would then miss the earlier
+ * transactions of its group.
+ */
+export const commitGroupOf = (writes: readonly ReceivedWrite[], { hasAllows, layout }: UserRights): ReceivedWrite[] => {
+  if (hasAllows || writes.length < 2) return [];
+  const group: ReceivedWrite[] = [];
+  let bytes = 0;
+  for (const write of writes.slice(0, GROUP_WRITES_MAX)) {
+    // A resent or withdrawn transaction needs further steps before it can be queued.
+    if (write.operations === undefined || write.token !== undefined || write.withdrawn) break;
+    bytes += write.operations.length;
+    if (bytes > GROUP_BYTES_MAX) break;
+    group.push(write);
+    // Children follow their parent only at the commit, and the rights of later transactions depend on where they are.
+    if (unpackWrite(write).operations.some((operation) => mayCascade(operation, layout))) break;
+  }
+  return group.length > 1 ? group : [];
+};
+
+const mayCascade = ({ changes, kind, op }: Operation, { areaAttribute, kinds }: Layout): boolean => {
+  const movesEntry = (stored: string) =>
+    stored === areaAttribute || kinds.byName.get(kind)?.byStored.get(stored)?.rules.belongs;
+  return op === "delete" || (op === "modify" && Object.keys(changes).some(movesEntry));
+};
