@@ -17,7 +17,7 @@ import { encodeValue } from "@concordat/protocol";
 import { KIND } from "../api/entry-kinds.js";
 import { anonymousChangeIn, ownChangeIn } from "../batch/own-change.js";
 import type { WriteBatch } from "../batch/write-batch.js";
-import { placementOf } from "../database/area.js";
+import { isIn, placementOf } from "../database/area.js";
 import type { Database } from "../database/database.js";
 import { lineNoteOf } from "../database/line-note.js";
 import { writeNamed } from "../merge-type/merge-type-writes.js";
@@ -25,6 +25,7 @@ import { followedMicros, hasApart, inAreaOf } from "./area-notes.js";
 import { withArea } from "./area-writes.js";
 import { formerParentOf, type Origin, originalAreaOf, stageMoved } from "./origin-notes.js";
 import { parentOf } from "./parents.js";
+import { isMereRepeat } from "./twins.js";
 
 /*
  * A UUID has several creations if, for example, a client has sent its `create` to two nodes. If one creation moves
@@ -33,8 +34,8 @@ import { parentOf } from "./parents.js";
  */
 
 /**
- * A UUID that is created this long after an entry with that UUID has left the area is a new entry. A site forgets an
- * entry that has left, so `save` can derive the same UUID again. All full nodes must use the same value.
+ * A UUID that is created this long after an entry with that UUID has left the area is a new entry. All
+ * full nodes must use the same value.
  */
 const REUSE_MICROS = 7 * 24 * 3_600 * 1_000_000;
 
@@ -84,6 +85,7 @@ export const unmarkedOf = (batch: WriteBatch, uuid: Uuid): EntryState[] =>
 export const leads = (database: Database, leader: EntryState, follower: EntryState, attribute: string): boolean => {
   const [leaderKind, followerKind] = [leader, follower].map(({ attributes }) => attributes.get(KIND)?.register?.value);
   if (!sameValue(leaderKind, followerKind) || !outranks(database, leader, follower, attribute)) return false;
+  if (intrudes(database, follower, leader, attribute) || intrudes(database, leader, follower, attribute)) return false;
   const isShared = (ofLeader: Origin | undefined, ofFollower: Origin | undefined): boolean =>
     ofLeader !== undefined &&
     ofLeader.value === ofFollower?.value &&
@@ -95,6 +97,33 @@ export const leads = (database: Database, leader: EntryState, follower: EntrySta
   return (
     isShared(originalAreaOf(database, leader, attribute), originalAreaOf(database, follower, attribute)) ||
     isShared(formerParentOf(database, leader), firstParent)
+  );
+};
+
+/** Returns whether `creation` was made when `other` was not, or no longer, in the area where `creation` was made. */
+export const isMadeAfterDeparture = (
+  database: Database,
+  creation: EntryState,
+  other: EntryState,
+  attribute: string,
+): boolean => {
+  const [own, origin] = [creation, other].map((one) => originalAreaOf(database, one, attribute));
+  if (own === undefined || origin === undefined) return false;
+  return own.value !== origin.value || origin.leftMicros < firstCreatedMicros(creation);
+};
+
+/**
+ * Returns whether joining would let a site's `creation` change `other` outside that site's areas. The full node that
+ * received the creation from the site has checked this too, but may not have known where `other` was.
+ */
+const intrudes = (database: Database, creation: EntryState, other: EntryState, attribute: string): boolean => {
+  const areas = database.siteAreas(creation.createdAt.server);
+  return (
+    areas !== undefined &&
+    !isIn(areas, placementOf(other, attribute)) &&
+    followedLeaderMicros(creation, attribute) === 0 &&
+    isMadeAfterDeparture(database, creation, other, attribute) &&
+    !isMereRepeat(creation, [other], { database, attribute })
   );
 };
 
@@ -176,7 +205,8 @@ const moveMicros = (creation: EntryState, attribute: string): number => {
   return Math.min(followedLeaderMicros(creation, attribute) || writtenMicros, writtenMicros);
 };
 
-const followedLeaderMicros = (creation: EntryState, attribute: string): number =>
+/** Returns the time of the move that a creation has followed into its current area, or 0 if it has followed none. */
+export const followedLeaderMicros = (creation: EntryState, attribute: string): number =>
   followedMicros(creation, creation.conflictOf ?? creation.uuid, attribute);
 
 /** Returns the versions of a follower's area that somebody chose. A child's area is never chosen. */
@@ -211,8 +241,13 @@ const joinAtParent = async (batch: WriteBatch, uuid: Uuid, attribute: string, vi
   await joinAtParent(batch, name, attribute, visited);
   const target = batch.visible(name);
   if (target?.kind !== "live" || isSplit(batch, name, attribute) || hasApart(batch.creationsOf(name))) return;
+  const creations = unmarkedOf(batch, uuid);
+  const isIntruder = (creation: EntryState): boolean =>
+    areaOf(creation, attribute) !== areaOf(target, attribute) &&
+    creations.some((other) => other !== creation && intrudes(batch.database, creation, other, attribute));
+  if (creations.some(isIntruder)) return;
   const at = ownChangeIn(batch)();
-  for (const creation of unmarkedOf(batch, uuid))
+  for (const creation of creations)
     if (areaOf(creation, attribute) !== areaOf(target, attribute))
       stageMoved(batch, inAreaOf(creation, target, attribute, at), attribute);
 };

@@ -11,6 +11,8 @@ import { Rejection, SuspectedFork } from "./rejection.js";
  */
 const STEPS = PROTOCOL_LIMITS.operationsMax;
 
+export const firstStepOf = ({ number }: Write): number => number * STEPS;
+
 type RunningTotal = Pick<ClientCount, "step" | "total">;
 
 /** Identifies one increment in a client's transaction. */
@@ -37,7 +39,7 @@ export const nextTotal = (known: RunningTotal, { write, at, attribute }: Increme
     const change = changes[attribute];
     return uuid === operation.uuid && change?.merge === "counter" ? change.increment : 0;
   };
-  const firstStep = write.number * STEPS;
+  const firstStep = firstStepOf(write);
   // The last step of the range would look like a provisional total of the next transaction.
   const avoidsLastStep = at === STEPS - 1 && operations[at - 1]?.uuid !== operation.uuid;
   const step = firstStep + (avoidsLastStep ? at - 1 : at);

@@ -4,6 +4,7 @@ import {
   type CausalChange,
   causalChangesOfAttribute,
   ORIGIN,
+  RESENT,
   versionsOf,
 } from "@concordat/crdt";
 import { countedRowsOf } from "../../merge-type/client-counts.js";
@@ -27,7 +28,7 @@ export const omittedBy = (change: LoggedChange, { changes, creations, rules }: E
   const isOmitted = (name: string): boolean => !listed.has(name) && (isHandover(change) || !rules.isRecorded(name));
   const written = creations
     .flatMap(({ attributes }) => [...attributes])
-    .filter(([name, state]) => name !== ORIGIN && isOmitted(name) && mayHaveChangeAt(state, change))
+    .filter(([name, state]) => name !== ORIGIN && name !== RESENT && isOmitted(name) && mayHaveChangeAt(state, change))
     .map(([name]) => name);
   if (!isHandover(change)) return written;
   const overwritten = changes.flatMap(({ fields }) => fields).filter(({ beforeMicros }) => beforeMicros === micros);

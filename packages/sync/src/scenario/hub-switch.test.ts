@@ -1,0 +1,68 @@
+// A site erases an entry that has left its area, and then switches to a hub that lacks both the move and the tablet's
+// writes to that entry. The tablet must resend those writes, and the site must repeat nothing else.
+import { expect, test } from "vitest";
+import { oneDevice, syncWithin } from "../testing/one-device.js";
+
+const setUp = async () => {
+  const { world, node: hub, ids, id, device, db } = await oneDevice(2, { replica: { area: "area" } });
+  const lagging = await world.addNode();
+  const site = await world.addNode({ site: { reads: ["north"], writes: ["north"] } });
+  lagging.admit(site);
+  world.grant("ann", ["north"]);
+  device.node = site;
+  await db.sync();
+  const moveAway = async (uuid = id): Promise<void> => {
+    await db.sync();
+    await world.pull(hub, site);
+    world.nowMs += 1_000;
+    await hub.db.kinds.task.modify(uuid, { area: "south" });
+    await world.pull(site, hub);
+  };
+  const switchHub = async (): Promise<void> => {
+    await world.copy(site, lagging);
+    await syncWithin(db, 3);
+  };
+  return { world, hub, lagging, site, id, kept: ids[1] ?? id, db, moveAway, switchHub };
+};
+
+test("an increment builds on the erased increments of an earlier writer of the site", async () => {
+  const { db, hub, id, lagging, moveAway, site, switchHub, world } = await setUp();
+  await db.kinds.task.modify(id, { votes: { increment: 10 } });
+  await moveAway();
+  await world.copy(site, hub);
+  await db.kinds.task.create({ area: "north", title: "by the next writer" });
+  await db.sync();
+  await switchHub();
+  await db.kinds.task.modify(id, { votes: { increment: 1 } });
+  await db.sync();
+  await world.pull(lagging, site);
+  await world.pull(hub, lagging);
+  expect([(await hub.db.kinds.task.get(id))?.attributes.votes, await hub.db.kinds.task.count()]).toEqual([11, 3]);
+});
+
+test("the site neither repeats nor rejects the writes to entries that it still holds", async () => {
+  const { db, id, kept, moveAway, site, switchHub } = await setUp();
+  await db.transact(async ({ kinds }) => {
+    await kinds.task.modify(id, { votes: { increment: 10 } });
+    await kinds.task.modify(kept, { title: "ordered", tags: { add: ["raw"] }, votes: { increment: 1 } });
+  });
+  await moveAway();
+  await site.db.kinds.task.modify(kept, { title: "served", tags: { remove: ["raw"] } });
+  await switchHub();
+  expect(db.status().rejected).toEqual([]);
+  expect((await db.kinds.task.get(kept))?.attributes).toMatchObject({ title: "served", tags: [], votes: 1 });
+  expect((await db.kinds.task.get(id))?.attributes.votes).toBe(10);
+});
+
+test("a write to an entry that the new hub lacks is listed as possibly applied", async () => {
+  const { db, hub, moveAway, site, switchHub, world } = await setUp();
+  const unknown = await hub.db.kinds.task.create({ area: "north", title: "only on one hub" });
+  await world.pull(site, hub);
+  await db.sync();
+  await db.kinds.task.modify(unknown, { votes: { increment: 1 } });
+  await moveAway(unknown);
+  await expect(switchHub()).rejects.toMatchObject({ code: "server_busy" });
+  world.nowMs += 600_000;
+  await db.sync();
+  expect(db.status().rejected).toMatchObject([{ code: "entry_not_found", mayHaveBeenApplied: true }]);
+});

@@ -1,0 +1,171 @@
+// Two nodes apply the same `create` of a client. The two creations (twins) must behave as one entry, but a site's twin
+// must never change an entry that has left the site's areas.
+import { describe, expect, onTestFinished, test } from "vitest";
+import { syncWithin } from "../testing/one-device.js";
+import { loadReleasedLibrary } from "../testing/released-library.js";
+import { Device, type NodeOptions, SyncWorld, type TestNode } from "../testing/sync-world.js";
+
+const VERSION_0_9 = "b2a832b";
+const site = { reads: ["north"], writes: ["north"] };
+const initial = { area: "north", title: "new", votes: 2, tags: ["raw", "vegan"], notes: { seat: 1, salt: 1, ice: 1 } };
+const edit = { title: "served", tags: { remove: ["raw"] }, notes: { set: { seat: 2 }, remove: ["salt"] } };
+const edited = { ...initial, status: "open", title: "served", tags: ["vegan"], notes: { seat: 2, ice: 1 } };
+
+/** Lets `first` apply a creation whose response is lost. `resend` sends that creation to `second`. */
+const setUp = async (ofSecond: NodeOptions = {}, ofFirst: NodeOptions = {}) => {
+  const world = new SyncWorld({ replica: { area: "area", chunk: { entriesMax: 1 } } });
+  onTestFinished(() => world.close());
+  const [first, second] = [await world.addNode(ofFirst), await world.addNode(ofSecond)];
+  world.grant("ann", ["north"]);
+  const device = new Device(world, "ann");
+  const db = await device.openTab();
+  const id = await db.kinds.task.create(initial);
+  device.failNextWrite("lose-response");
+  await expect(db.sync()).rejects.toMatchObject({ code: "offline" });
+  const resend = async (): Promise<void> => {
+    world.nowMs += 1_000;
+    device.node = second;
+    await syncWithin(db, 3);
+    world.nowMs += 1_000;
+  };
+  const read = async (node: TestNode) => (await node.db.kinds.task.get(id))?.attributes;
+  const conflicts = async () => (await first.db.conflicts()).conflicts;
+  const outcome = async () => {
+    await world.meet();
+    return [await read(first), await read(second), (await conflicts()).map(({ kind }) => kind)];
+  };
+  return { world, first, second, device, db, id, resend, read, conflicts, outcome };
+};
+
+describe.for(["a full node", "a site", "a partner of version 0.9"])("a creation that is resent to %s", (name) => {
+  const open = async () =>
+    setUp(
+      name === "a site" ? { site } : {},
+      name.endsWith("0.9") ? { library: await loadReleasedLibrary(VERSION_0_9) } : {},
+    );
+
+  test("does not undo the edits of values, set elements and map keys", async () => {
+    const { first, id, outcome, resend } = await open();
+    await first.db.kinds.task.modify(id, edit);
+    await resend();
+    expect(await outcome()).toEqual([edited, edited, []]);
+  });
+
+  test.for(["first", "second"] as const)("stays deleted after a deletion on the %s node", async (where) => {
+    const { id, outcome, resend, ...nodes } = await open();
+    await resend();
+    for (const node of [nodes.first, nodes.second]) await node.db.kinds.task.modify(id, { title: "same edit" });
+    await nodes[where].db.delete(id);
+    expect(await outcome()).toEqual([undefined, undefined, []]);
+  });
+
+  test("lists an edit that the deletion has not seen, which can be restored", async () => {
+    const { conflicts, first, id, outcome, resend, second } = await open();
+    await resend();
+    await second.db.kinds.task.modify(id, edit);
+    await first.db.delete(id);
+    expect(await outcome()).toEqual([undefined, undefined, ["deletion"]]);
+    await first.db.resolveConflict((await conflicts())[0]?.id as string, { action: "keep-loser" });
+    expect(await outcome()).toEqual([edited, edited, []]);
+  });
+});
+
+test("a UUID that was deleted and created again on purpose keeps its new values", async () => {
+  const { first, id, outcome, resend } = await setUp();
+  await first.db.delete(id);
+  await first.db.kinds.task.create({ area: "north", title: "again" }, { uuid: id, again: true });
+  await resend();
+  expect(await outcome()).toMatchObject([{ title: "again", votes: 0 }, { title: "again" }, []]);
+});
+
+test.for([3, 4, 5])("a write to joined twins survives a pull that ends after %i messages", async (messagesMax) => {
+  const { first, id, outcome, resend, second, world } = await setUp();
+  await resend();
+  await world.meet();
+  await first.db.kinds.task.modify(id, edit);
+  // This write puts the twin with the new values after the twin with the removals in the feed.
+  await first.db.kinds.task.modify(id, { status: "open" });
+  await world.pull(second, first, messagesMax);
+  expect(await outcome()).toEqual([edited, edited, []]);
+});
+
+test("a hub of version 0.9 stores a site's note, and hides it from readers", async () => {
+  const { first, id, outcome, resend } = await setUp({ site }, { library: await loadReleasedLibrary(VERSION_0_9) });
+  await resend();
+  expect(await outcome()).toMatchObject([initial, initial, []]);
+  expect((await first.db.get(id))?.attributes).toEqual({ ...initial, kind: "task" });
+});
+
+describe("a site's twin of an entry that has moved to another shop", () => {
+  const moved = { ...edited, area: "south" };
+  const open = async () => {
+    const opened = await setUp({ site });
+    await opened.first.db.kinds.task.modify(opened.id, { ...edit, area: "south" });
+    return opened;
+  };
+
+  test("follows the entry, and changes nothing", async () => {
+    const { outcome, resend } = await open();
+    await resend();
+    expect(await outcome()).toEqual([moved, undefined, []]);
+  });
+
+  test("follows the entry from a site of version 0.9, which writes no note", async () => {
+    const { first, id, outcome, resend } = await setUp({ site, library: await loadReleasedLibrary(VERSION_0_9) });
+    await first.db.kinds.task.modify(id, { area: "south" });
+    await resend();
+    expect(await outcome()).toMatchObject([{ ...initial, area: "south" }, undefined, []]);
+  });
+
+  test("is deleted if the entry has been deleted there", async () => {
+    const { first, id, outcome, resend } = await open();
+    await first.db.delete(id);
+    await resend();
+    expect(await outcome()).toEqual([undefined, undefined, []]);
+  });
+
+  test("stays apart if the resend is forged, even after an edit and a deletion", async () => {
+    const { device, id, outcome, resend, second } = await open();
+    device.prepare = async (request) => JSON.parse(JSON.stringify(request).replace("vegan", "forged"));
+    await resend();
+    await second.db.kinds.task.modify(id, { notes: { remove: ["ice"] } });
+    expect(await outcome()).toEqual([moved, expect.objectContaining({ area: "north" }), ["creation"]]);
+    await second.db.delete(id);
+    expect(await outcome()).toEqual([moved, undefined, []]);
+  });
+
+  const changes = [{ title: "mine" }, { votes: { increment: 1 } }, { tags: [] }, { notes: { remove: ["ice"] } }];
+
+  test.for(changes)("stays apart if it arrives with the edit %j", async (change) => {
+    const { id, outcome, resend, second } = await open();
+    await resend();
+    await second.db.kinds.task.modify(id, change);
+    expect(await outcome()).toEqual([moved, expect.anything(), ["creation"]]);
+  });
+
+  test.for(changes)("cannot make the edit %j after it has followed", async (change) => {
+    const { conflicts, first, id, outcome, resend, second, world } = await open();
+    await resend();
+    await world.pull(first, second);
+    await second.db.kinds.task.modify(id, change);
+    expect(await outcome()).toEqual([moved, undefined, ["waiting"]]);
+    await first.db.resolveConflict((await conflicts())[0]?.id as string, { action: "keep-winner" });
+    expect(await outcome()).toEqual([moved, undefined, []]);
+  });
+
+  const decisions = [false, true].flatMap((hasFollowed) =>
+    (["keep-winner", "keep-loser"] as const).map((action) => ({ hasFollowed, action })),
+  );
+
+  test.for(decisions)("leaves its deletion to an operator: %j", async ({ hasFollowed, action }) => {
+    const { conflicts, first, id, outcome, read, resend, second, world } = await open();
+    await resend();
+    if (hasFollowed) await world.pull(first, second);
+    await second.db.delete(id);
+    expect(await outcome()).toEqual([moved, undefined, ["waiting"]]);
+    const partner = await world.addNode();
+    await first.db.resolveConflict((await conflicts())[0]?.id as string, { action });
+    await world.pull(partner, first);
+    expect(await read(partner)).toEqual(action === "keep-winner" ? moved : undefined);
+  });
+});
