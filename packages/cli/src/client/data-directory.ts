@@ -4,8 +4,8 @@ import { type Config, formatIssue, parseConfig } from "@concordat/config";
 import { badConfiguration } from "@concordat/daemon/files";
 import { codeOf } from "@concordat/system";
 
-/** The files that identify a data directory. */
-const DATA_FILE = /^(CURRENT|LOCK|concordat\.sock)$/;
+/** The files that identify a data directory. A cold spare has only the token issuer's keys until it is restored. */
+const DATA_FILE = /^(CURRENT|LOCK|concordat\.sock|issuer-keys\.json)$/;
 
 /**
  * Returns whether `path` is the data directory of an application, which commands accept in place of a configuration file.
