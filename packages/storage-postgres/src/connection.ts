@@ -56,6 +56,7 @@ export class Connection {
    */
   #id: string | undefined;
   #lost: Error | undefined;
+  #lastAnswer: Promise<unknown> = Promise.resolve();
   /** Resolves when the connection has closed for any reason. */
   readonly ended: Promise<void>;
 
@@ -86,8 +87,8 @@ export class Connection {
     const connection = new Connection(connected, options);
     try {
       if (purpose === "writer") await refuseSharedSessions(options.connector, connected);
-      await connection.#answer(client.query(SESSION));
-      await connection.#answer(client.query(NO_IDLE_LIMIT));
+      await connection.#answer(() => client.query(SESSION));
+      await connection.#answer(() => client.query(NO_IDLE_LIMIT));
       const [row] = await connection.rows<{ id: string }>(
         `SELECT ${SESSION_ID} AS id FROM pg_stat_activity WHERE pid = pg_backend_pid()`,
         [],
@@ -106,11 +107,11 @@ export class Connection {
   }
 
   async run(text: string, values: readonly Parameter[] = []): Promise<void> {
-    await this.#answer(this.#client.query(values.length === 0 ? { text } : { text, values: [...values] }));
+    await this.#answer(() => this.#client.query(values.length === 0 ? { text } : { text, values: [...values] }));
   }
 
   async rows<Row>(text: string, values: readonly Parameter[]): Promise<Row[]> {
-    return (await this.#answer(this.#client.query({ text, values: [...values] }))).rows as Row[];
+    return (await this.#answer(() => this.#client.query({ text, values: [...values] }))).rows as Row[];
   }
 
   /** Returns each row as an array of columns. */
@@ -119,7 +120,7 @@ export class Connection {
     values: readonly Parameter[],
   ): Promise<Columns[]> {
     const query = { name, text, values: [...values], rowMode: "array" as const };
-    return (await this.#answer(this.#client.query(query))).rows as unknown as Columns[];
+    return (await this.#answer(() => this.#client.query(query))).rows as unknown as Columns[];
   }
 
   /** Closes the session, even if the server no longer responds. Never rejects. */
@@ -129,9 +130,12 @@ export class Connection {
     cancel();
   }
 
-  #answer<T>(answer: Promise<T>): Promise<T> {
+  /** Sends a query once the previous query has finished, because the driver's own queue is deprecated. */
+  #answer<T>(send: () => Promise<T>): Promise<T> {
     const session = { isBusy: () => this.#isBusy(), cut: () => this.#cut() };
-    return watched(session, this.options.answerWaitMs, answer);
+    const answer = this.#lastAnswer.then(() => watched(session, this.options.answerWaitMs, send()));
+    this.#lastAnswer = answer.catch(() => {});
+    return answer;
   }
 
   #cut(): void {
