@@ -1,6 +1,6 @@
 import type { ClientError } from "../api/client-error.js";
-import { bytesOf } from "../write/sendable.js";
-import type { Attempt } from "./attempt.js";
+import { bytesOf } from "../change/sendable.js";
+import { type Attempt, payloadOf } from "./attempt.js";
 
 /** A request whose operations and sums take less space than this is not refused for its size. */
 const SUSPECT_BYTES_MIN = 2_000;
@@ -43,7 +43,7 @@ export class SizeLimit {
 
   /** Records a failure that did not come from the sync route. */
   observeFailure({ request: { sample, sums }, sent }: Attempt, { code }: ClientError): SizeVerdict {
-    const operations = sent.flatMap((one) => one.operations);
+    const operations = sent.flatMap(payloadOf);
     const bytes = bytesOf([operations, sample, sums]);
     if (bytes < SUSPECT_BYTES_MIN) {
       this.bytesMax = Number.POSITIVE_INFINITY;

@@ -1,5 +1,5 @@
 import type { LocalState } from "../local/local-state.js";
-import type { UploadOrder } from "../write/upload-order.js";
+import type { UploadOrder } from "../outbox/upload-order.js";
 
 /** How long an upload may delay unrelated transactions while the server is accepting requests. */
 const STALL_MS = 60_000;
@@ -36,9 +36,9 @@ export class StallTimer {
     else this.#leftMs = isAfterStall ? FURTHER_MS : STALL_MS;
     [this.#situation, this.#lastMs] = [situation, nowMs];
     if (this.#leftMs > 0) return;
-    await this.state.update(() => {
+    await this.state.updateOutbox((update) => {
       const hold = this.#situationNow() === situation && this.order.firstHold();
-      return hold ? this.order.rowsOfRejection(hold.uploads, { code: "upload_stalled" }) : new Map();
+      if (hold) update.reject(hold.uploads, { code: "upload_stalled" }, this.order.followersOf(hold.uploads));
     });
   }
 

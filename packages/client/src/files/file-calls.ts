@@ -11,8 +11,8 @@ import { FILE_BYTES_MAX, type FileDescriptor, PlainMutex } from "@concordat/repl
 import { ClientError } from "../api/client-error.js";
 import { FILE_LABEL_LENGTH_MAX, OPAQUE_TYPE, servedTypeOf } from "../api/file-messages.js";
 import { sha256 as portableSha256 } from "../api/sha256.js";
+import { type FileChange, fileChangeOf, operationOf, writesSameFile } from "../change/file-change.js";
 import { existingEntry } from "../write/draft.js";
-import { type FileChange, fileChangeOf, operationOf, writesSameFile } from "../write/file-change.js";
 import type { LocalWriter } from "../write/local-writer.js";
 import type { KeptFile } from "./file-store.js";
 import type { UploadContext } from "./upload-queue.js";
@@ -57,7 +57,7 @@ export class FileCalls {
       const removal = this.#removalOf(kind, uuid, name);
       const upload = { operations: [operationOf(removal)] };
       // The removal takes the place of a rejected file, so that a retry sends the rest of its item.
-      if (removal.seen || this.context.state.rejections().some((one) => writesSameFile(one, upload)))
+      if (removal.seen || this.context.state.outbox.rejections.some((one) => writesSameFile(one, upload)))
         await queue(removal);
     });
   }
@@ -76,8 +76,8 @@ export class FileCalls {
   async getRejected(file: Pick<FileDescriptor, "sha256">): Promise<Blob | undefined> {
     const { state, store } = this.context;
     if (typeof file?.sha256 !== "string")
-      throw invalid("getRejectedFile needs a file's descriptor. Pass one from a rejected write.");
-    const changes = state.rejections().flatMap((one) => (one.operations.length === 1 ? fileChangeOf(one) : []));
+      throw invalid("getRejectedFile needs a file's descriptor. Pass a value from the changes of a rejected write.");
+    const changes = state.outbox.rejections.flatMap((one) => (one.operations.length === 1 ? fileChangeOf(one) : []));
     const change = changes.find(({ value }) => value?.sha256 === file.sha256);
     if (change?.value === undefined) return undefined;
     const { stored, uuid, value } = change;
@@ -121,7 +121,8 @@ const storedNameOf = (kind: EntryKind, name: string): string => {
 
 /** Checks the argument of `putFile`, and returns its name and its type. */
 const labelsOf = (blob: Blob & { readonly name?: string }): Pick<FileDescriptor, "name" | "type"> => {
-  if (typeof blob?.arrayBuffer !== "function") throw invalid("putFile needs a Blob or a File with arrayBuffer().");
+  if (typeof blob?.arrayBuffer !== "function")
+    throw invalid("putFile needs a Blob or a File with the method arrayBuffer().");
   if (blob.size > FILE_BYTES_MAX)
     throw new ReplicaError(
       "entry_too_large",

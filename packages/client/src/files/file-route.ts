@@ -3,10 +3,10 @@ import type { SyncRequestInit } from "../api/client.js";
 import { ClientError, closedError, offlineError } from "../api/client-error.js";
 import type { FileAnswer } from "../api/file-messages.js";
 import type { SyncProblemCode } from "../api/messages.js";
+import type { FileChange } from "../change/file-change.js";
 import { type Endpoint, HEADERS_TIMEOUT_MS, parseJson } from "../exchange/post-request.js";
 import { proxyError, retryAfterMsOf } from "../exchange/proxy-answers.js";
 import type { LocalState } from "../local/local-state.js";
-import type { FileChange } from "../write/file-change.js";
 
 /** The timeout allows for a transfer at 64 kbit/s. */
 const BYTES_PER_MS = 8;

@@ -5,8 +5,8 @@ import { asClientError, closedError } from "../api/client-error.js";
 import type { ClientStore } from "../api/client-storage.js";
 import type { LocalState } from "../local/local-state.js";
 import { parseRow, throwStorageError } from "../local/shared-rows.js";
-import { REJECTED, UPLOAD } from "../local/stored-rows.js";
 import type { VisibleEntries } from "../local/visible-entries.js";
+import { isUnnumberedKey } from "../outbox/outbox.js";
 
 /** The row that lists the files, least recently used first. Every other row holds the bytes of one file under its hash. */
 const INDEX = "index";
@@ -49,9 +49,7 @@ export class FileStore {
     const { state, visible } = this.context;
     const { byName } = this.context.kinds;
     visible.watch((_, kinds) => kinds?.some((kind) => byName.get(kind as string)?.hasFiles) && this.sweep());
-    state.listen(
-      (former) => [...former.keys()].some((key) => key.startsWith(REJECTED) || key.startsWith(UPLOAD)) && this.sweep(),
-    );
+    state.listen((former) => [...former.keys()].some(isUnnumberedKey) && this.sweep());
     void this.sweep();
   }
 
@@ -132,7 +130,7 @@ export class FileStore {
   /** Returns the unsent and rejected files, and as many recently used files of visible entries as fit into the cache. */
   #neededOf(files: readonly KeptFile[], cacheBytesMax: number): KeptFile[] {
     const { clock, state, visible } = this.context;
-    const operations = [...state.uploads, ...state.rejections()].flatMap((one) => one.operations);
+    const operations = [...state.outbox.uploads, ...state.outbox.rejections].flatMap((one) => one.operations);
     const changes = operations.flatMap((one) => Object.values(one.changes));
     const unsent = new Set(changes.map((change) => Object(change).value?.sha256));
     let cachedBytes = 0;

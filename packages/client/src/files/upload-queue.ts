@@ -3,11 +3,13 @@ import { type IndexedEntries, PlainMutex } from "@concordat/replica/portable/int
 import type { ClientPorts } from "../api/client.js";
 import { asClientError, type ClientError } from "../api/client-error.js";
 import type { FileAnswer } from "../api/file-messages.js";
+import { fileChangeOf, writesSameFile } from "../change/file-change.js";
 import { backoffMs, HELD_POLL_MS, type SyncLoop } from "../exchange/sync-loop.js";
 import type { LocalState } from "../local/local-state.js";
-import { REFUSALS, UPLOAD, type Upload, uploadRow } from "../local/stored-rows.js";
-import { fileChangeOf, writesSameFile } from "../write/file-change.js";
-import { createsEntry, precedes, type UploadOrder } from "../write/upload-order.js";
+import { REFUSALS } from "../local/stored-rows.js";
+import type { Upload } from "../outbox/rows.js";
+import type { Transitions } from "../outbox/transitions.js";
+import { createsEntry, precedes, type UploadOrder } from "../outbox/upload-order.js";
 import type { FileRoute } from "./file-route.js";
 import type { FileStore } from "./file-store.js";
 
@@ -30,8 +32,6 @@ export interface UploadContext extends ClientPorts {
   readonly closing: AbortSignal;
 }
 
-type RowUpdates = Iterable<readonly [string, unknown]>;
-
 /** Sends the queued files one at a time, alongside the outbox. `UploadOrder` decides which transactions wait. */
 export class UploadQueue {
   /** Why the last attempt has failed. */
@@ -43,11 +43,11 @@ export class UploadQueue {
 
   constructor(private readonly context: UploadContext) {
     const { loop, state } = context;
-    let { length } = state.uploads;
+    let { length } = state.outbox.uploads;
     state.listen(() => {
       // The user has added a file, or some tab has made progress.
-      if (state.uploads.length !== length) this.wake();
-      ({ length } = state.uploads);
+      if (state.outbox.uploads.length !== length) this.wake();
+      ({ length } = state.outbox.uploads);
       if (length === 0) this.problem = undefined;
       // Some tab has given up on the file that is being sent, so the connection is needed for other requests.
       if (this.#sending && !this.#unsent(this.#sending.upload)) this.#sending.scope.abort();
@@ -88,7 +88,7 @@ export class UploadQueue {
     const { loop, state } = this.context;
     // The sync reports a failure to read the store.
     await state.refresh().catch(() => undefined);
-    const waiting = () => [...state.uploads, ...state.pending()];
+    const waiting = () => [...state.outbox.uploads, ...state.outbox.pending(state.head.last)];
     const newestMicros = waiting().reduce((newest, { madeMicros }) => Math.max(newest, madeMicros), -1);
     await loop.sync();
     // A confirmed upload can return to the queue during these syncs.
@@ -116,10 +116,10 @@ export class UploadQueue {
    */
   #next(): Upload | undefined {
     const { order, state } = this.context;
-    const { reached, uploads } = state;
+    const [{ reached }, { uploads, uploadToken }] = [state, state.outbox];
     // The next request needs a token that covers the previous upload.
-    if (uploads.length === 0 || reached.token === undefined || uploads.some(({ token }) => token)) return undefined;
-    const pending = state.pending(reached.last);
+    if (uploads.length === 0 || reached.token === undefined || uploadToken) return undefined;
+    const pending = state.outbox.pending();
     const isDue = (upload: Upload): boolean =>
       !pending.some((one) => precedes(one, upload)) && uploads.find((one) => writesSameFile(one, upload)) === upload;
     return [...new Set([...(order.firstHold()?.uploads ?? []), ...uploads])]
@@ -151,12 +151,13 @@ export class UploadQueue {
   }
 
   async #send(upload: Upload, signal: AbortSignal): Promise<void> {
-    const { order, route, state, store, visible } = this.context;
+    const { route, state, store, visible } = this.context;
     const change = fileChangeOf(upload);
     const { stored, uuid, value } = change;
+    const remove = (): Promise<void> => this.#update(upload, (update) => update.removeUpload(upload));
     if (!visible.get(uuid)) {
-      if (this.#isCancelled(upload) && !state.head.isCleared) return this.#replace(upload, () => []);
-      if (state.rejections().some((one) => createsEntry(one, uuid)))
+      if (state.outbox.isCancelled(upload) && !state.head.isCleared) return remove();
+      if (state.outbox.rejections.some((one) => createsEntry(one, uuid)))
         return this.#settle(upload, { rejected: { code: "entry_not_found" } });
     }
     await this.#recordRefusal(false);
@@ -167,59 +168,51 @@ export class UploadQueue {
     const checked = upload.attempts || confirmed ? await route.write(change, "check", options) : {};
     if (checked.token || checked.rejected) return this.#settle(upload, checked);
     // An older server cannot tell a lost file from a file that somebody has removed.
-    if (confirmed && !checked.isLost) return this.#replace(upload, () => []);
+    if (confirmed && !checked.isLost) return remove();
     const bytes = value && (await store.read({ sha256: value.sha256, size: value.size, uuid, stored }));
     const [isLost, attempts] = [value && !bytes, upload.attempts ?? 0];
-    const replacement = order.replacementOf(upload);
+    const replacement = state.outbox.replacementOf(upload);
     // A transaction between two versions of a file may need the first version, if that version can be delivered.
     const isNeeded = (next: Upload): boolean =>
-      !isLost &&
-      attempts < ATTEMPTS_BEFORE_SKIPPING &&
-      state.pending(state.reached.last).some((one) => precedes(one, next));
-    if (replacement && !isNeeded(replacement)) return this.#replace(upload, (current) => order.rowsOfRemoval(current));
+      !isLost && attempts < ATTEMPTS_BEFORE_SKIPPING && state.outbox.pending().some((one) => precedes(one, next));
+    if (replacement && !isNeeded(replacement))
+      return this.#update(upload, (update, current) => update.skipUpload(current));
     if (isLost) return this.#settle(upload, { rejected: { code: "file_lost" } });
-    await this.#replace(upload, (current) => [uploadRow({ ...current, attempts: attempts + 1 })]).catch(unlessFull);
+    await this.#update(upload, (update, current) => update.putUpload({ ...current, attempts: attempts + 1 })).catch(
+      unlessFull,
+    );
     await this.#settle(upload, await route.write(change, bytes, options));
   }
 
   #settle(upload: Upload, { rejected, token }: FileAnswer): Promise<void> {
-    return this.#replace(upload, (current) => {
-      if (!rejected) return [uploadRow({ ...current, token: token as string })];
-      if (rejected.code === "entry_not_found" && this.#isCancelled(current)) return [];
-      return this.context.order.rowsOfRejection([current], rejected);
+    return this.#update(upload, (update, current) => {
+      if (!rejected) update.putUpload({ ...current, token: token as string });
+      else if (rejected.code === "entry_not_found" && update.outbox.isCancelled(current)) update.removeUpload(current);
+      else update.reject([current], rejected, this.context.order.followersOf([current]));
     });
-  }
-
-  /**
-   * Returns whether the user has deleted the upload's entry, and that deletion has not been rejected. A rejected
-   * transaction stays in the outbox without its operations, even after the user has discarded it.
-   */
-  #isCancelled({ deletedMicros }: Upload): boolean {
-    const deletion = this.context.state.confirmed().find(({ madeMicros }) => madeMicros === deletedMicros);
-    return deletedMicros !== undefined && deletion?.operations.length !== 0;
   }
 
   /** Tells all tabs that a server has refused an upload temporarily, or that the next attempt has started. */
   #recordRefusal(isCurrent: boolean): Promise<void> {
     const { state } = this.context;
-    const rows = (): RowUpdates =>
+    const rows = (): [string, unknown][] =>
       isCurrent || state.refusals.isCurrent
         ? [[REFUSALS, { count: state.refusals.count + Number(isCurrent), isCurrent }]]
         : [];
     return state.update(() => new Map(rows())).catch(unlessFull);
   }
 
-  /** Replaces the row of an upload with other rows, unless another tab has settled that upload. */
-  #replace(upload: Upload, rowsOf: (current: Upload) => RowUpdates): Promise<void> {
-    return this.context.state.update(() => {
+  /** Changes the state of an upload, unless another tab has settled that upload. */
+  #update(upload: Upload, change: (update: Transitions, current: Upload) => unknown): Promise<void> {
+    return this.context.state.updateOutbox((update) => {
       const current = this.#unsent(upload);
-      return new Map(current && [[UPLOAD + upload.nonce, undefined], ...rowsOf(current)]);
+      if (current) change(update, current);
     });
   }
 
   /** Returns the current state of an upload that is still waiting to be confirmed. */
   #unsent({ nonce }: Upload): Upload | undefined {
-    return this.context.state.uploads.find((one) => one.nonce === nonce && !one.token);
+    return this.context.state.outbox.uploads.find((one) => one.nonce === nonce && !one.token);
   }
 }
 

@@ -1,8 +1,8 @@
 import { type Entry, type EntryKinds, KIND, type Uuid } from "@concordat/replica/portable";
 import { type IndexedEntries, MemoryIndex } from "@concordat/replica/portable/internal";
 import { decodeValue } from "../api/decode-value.js";
+import { decodeValues, entryWith } from "../change/prediction.js";
 import type { LocalState } from "./local-state.js";
-import { decodeValues, entryWith } from "./prediction.js";
 import { type Bucket, bucketKeyOf, type CachedEntry, ENTRIES } from "./stored-rows.js";
 
 /** The entries that the server has sent, with their indexes. An entry is decoded when it is first used. */

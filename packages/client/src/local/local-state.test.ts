@@ -1,11 +1,12 @@
 import { expect, onTestFinished, test, vi } from "vitest";
 import { memoryClientStorage, openClient } from "../index.js";
+import { Outbox } from "../outbox/outbox.js";
 import { LocalState } from "./local-state.js";
 
 test("a write reads no more rows as the queue grows, and a query lists no rows", async () => {
   const kinds = { task: { title: { type: "string" } } } as const;
   const db = await openClient({ url: "/sync", user: "ann", kinds, storage: memoryClientStorage(), autoSync: false });
-  const [queued, keys] = [vi.spyOn(LocalState.prototype, "queued"), vi.spyOn(LocalState.prototype, "keys")];
+  const [queued, keys] = [vi.spyOn(Outbox.prototype, "queued"), vi.spyOn(LocalState.prototype, "keys")];
   onTestFinished(() => void vi.restoreAllMocks());
   const reads = new Set<number>();
   for (let at = 1; at <= 20; at += 1) {

@@ -40,8 +40,11 @@ const REPAIRS_MAX = 3;
  */
 export class SharedRows {
   readonly #rows = new Map<string, unknown>();
+  /** The keys by their start up to the first slash, so that listing a few rows does not visit all of them. */
+  readonly #keysByPrefix = new Map<string, Set<string>>();
   readonly #mutex = new PlainMutex();
   #revision: string | undefined;
+  #parsedRevision: Revision | undefined;
   #isClosed = false;
   #isDetached = false;
 
@@ -58,6 +61,11 @@ export class SharedRows {
 
   get rows(): Rows {
     return this.#rows;
+  }
+
+  /** @param prefix the start of the keys up to and including the slash, or "" for all keys. */
+  keys(prefix: string): Iterable<string> {
+    return prefix === "" ? this.#rows.keys() : (this.#keysByPrefix.get(prefix) ?? []);
   }
 
   /** Reads the rows that other tabs have written. */
@@ -98,17 +106,18 @@ export class SharedRows {
   }
 
   async #write(rows: Rows): Promise<boolean> {
-    const before = parseRevision(this.#revision);
+    const before = this.#parsedRevision;
     const journal = before ? [...before.journal, [before.id, [...rows.keys()]] as const] : [];
-    while (journal.flatMap(([, keys]) => keys).length > JOURNAL_KEYS_MAX) journal.shift();
-    const revision = await this.#swap(rows, journal, this.#revision);
-    if (revision !== undefined) this.#apply(rows, revision);
+    while (journal.reduce((count, [, keys]) => count + keys.length, 0) > JOURNAL_KEYS_MAX) journal.shift();
+    const next = { id: this.randomId(), journal };
+    const revision = await this.#swap(rows, next, this.#revision);
+    if (revision !== undefined) this.#apply(rows, revision, next);
     return revision !== undefined;
   }
 
   /** Writes rows if the store has the revision `value`, and returns the new revision. */
-  async #swap(rows: Rows, journal: Revision["journal"], value: string | undefined): Promise<string | undefined> {
-    const revision = JSON.stringify({ id: this.randomId(), journal });
+  async #swap(rows: Rows, next: Revision, value: string | undefined): Promise<string | undefined> {
+    const revision = JSON.stringify(next);
     const texts = new Map<string, string | undefined>([...rows].map(([key, row]) => [key, JSON.stringify(row)]));
     const written = this.store.write(texts.set(REVISION, revision), { key: REVISION, value });
     return (await written.catch(throwStorageError)) ? revision : undefined;
@@ -116,7 +125,7 @@ export class SharedRows {
 
   async #refresh(repairs = 0): Promise<void> {
     const read = (keys?: readonly string[]) => this.store.read(keys).catch(throwStorageError);
-    const own = parseRevision(this.#revision);
+    const own = this.#parsedRevision;
     const revision = own && (await read([REVISION])).get(REVISION);
     if (own && revision === this.#revision) return;
     const journal = parseRevision(revision)?.journal ?? [];
@@ -132,17 +141,25 @@ export class SharedRows {
     if (repairs === REPAIRS_MAX) throwStorageError(new Error(`the row "${lost[0]}" cannot be read.`));
     const all = keys ? await read() : found;
     // Without a journal, every tab reads all rows again.
-    await this.#swap(this.repair(parseRows(all)), [], all.get(REVISION));
+    await this.#swap(this.repair(parseRows(all)), { id: this.randomId(), journal: [] }, all.get(REVISION));
     return this.#refresh(repairs + 1);
   }
 
-  #apply(rows: Rows, revision: string | undefined): void {
+  #apply(rows: Rows, revision: string | undefined, parsed = parseRevision(revision)): void {
     const former = new Map([...rows.keys()].map((key) => [key, this.#rows.get(key)]));
     for (const [key, value] of rows) {
-      if (value === undefined) this.#rows.delete(key);
-      else this.#rows.set(key, value);
+      const prefix = key.slice(0, key.indexOf("/") + 1);
+      const keys = this.#keysByPrefix.get(prefix) ?? new Set();
+      if (value === undefined) {
+        this.#rows.delete(key);
+        keys.delete(key);
+      } else {
+        this.#rows.set(key, value);
+        this.#keysByPrefix.set(prefix, keys.add(key));
+      }
     }
     this.#revision = revision;
+    this.#parsedRevision = parsed;
     this.onChange(former);
   }
 }

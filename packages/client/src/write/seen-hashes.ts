@@ -1,8 +1,8 @@
 import { type EntryKinds, KIND, type Uuid } from "@concordat/replica/portable";
 import type { IndexedEntries } from "@concordat/replica/portable/internal";
 import { entryHashesOf } from "../api/entry-hashes.js";
-import type { Upload } from "../local/stored-rows.js";
-import { fileChangeOf } from "./file-change.js";
+import { fileChangeOf } from "../change/file-change.js";
+import type { Upload } from "../outbox/rows.js";
 
 interface DeletionContext {
   readonly kinds: EntryKinds;

@@ -293,13 +293,15 @@ describe("storage", () => {
     for (const one of [reopened, node.db]) expect((await attributesOf(one, id))?.title).toBe("unsent");
   });
 
-  test("confirmed transactions are removed after a day", async () => {
+  test("confirmed transactions are removed after six days", async () => {
     const { world, device, id, db, task } = await withTask();
     const kept = async () => [...(await rowsOf(device.storage)).rows.keys()].filter((key) => key.startsWith("outbox"));
     await task.modify(id, { title: "y" });
     await db.sync();
+    world.nowMs += 6 * DAY_MS;
+    await db.sync();
     expect(await kept()).toHaveLength(1);
-    world.nowMs += DAY_MS + 1;
+    world.nowMs += 1;
     await db.sync();
     expect(await kept()).toEqual([]);
   });

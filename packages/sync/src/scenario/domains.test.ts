@@ -61,7 +61,7 @@ test.for([
   expect(await visit(home, 0)).toBe(total);
 });
 
-test.for([0, 1])("a rebuilt cluster that is restored twice replays only its own sales (day %i)", async (days) => {
+test.for([0, 6])("a rebuilt cluster that is restored twice replays only its own sales (day %i)", async (days) => {
   const { world, cluster, visit } = await setUp();
   world.options.sync = { replicationTimeoutMs: 0 };
   world.nowMs += days * (DAY_MS + 1);
@@ -93,7 +93,7 @@ test("a client's new ID does not inherit the transactions that were declined und
   const restore = await rebuilt.backUp();
   await visit(rebuilt, 1);
   // The client can no longer resend that sale, so the gap gives the client a new ID.
-  world.nowMs += 2 * DAY_MS;
+  world.nowMs += 6.5 * DAY_MS;
   await restore();
   expect(await visit(rebuilt, 2)).toBe(5);
 });

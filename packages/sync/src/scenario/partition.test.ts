@@ -25,7 +25,7 @@ const setUp = async () => {
 test.for([1, -1])("increments that the client can no longer resend still count (sign %i)", async (sign) => {
   const { world, a, b, db, book, votesOn } = await setUp();
   await book(50 * sign, a);
-  world.nowMs += 2 * DAY_MS;
+  world.nowMs += 6.5 * DAY_MS;
   await book(5 * sign, a);
   await book(sign, b);
   expect(await votesOn(b)).toBe(6 * sign);
@@ -38,7 +38,7 @@ test.for([1, -1])("increments that the client can no longer resend still count (
 test("an unanswered increment is rejected by a node that lacks the client's earlier increments", async () => {
   const { world, a, b, device, db, book, votesOn } = await setUp();
   await book(50, a);
-  world.nowMs += 2 * DAY_MS;
+  world.nowMs += 6.5 * DAY_MS;
   device.failNextWrite("lose-request");
   await expect(book(5, a)).rejects.toMatchObject({ code: "offline" });
   await book(1, b);

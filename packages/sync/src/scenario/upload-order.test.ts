@@ -220,7 +220,7 @@ describe("a confirmed upload whose node is lost", () => {
     if (gap === "a gap") {
       await db.kinds.task.modify(task, { title: "forgotten" });
       await db.sync();
-      world.nowMs += 2 * DAY_MS;
+      world.nowMs += 6.5 * DAY_MS;
     }
     const second = await comment.create({ task });
     for (const uuid of [id, second]) await sign(uuid).then(() => db.sync());

@@ -5,8 +5,7 @@ import type { Mismatch } from "../api/client.js";
 import { decodeValue } from "../api/decode-value.js";
 import type { Operation, ValueChange } from "../api/messages.js";
 import { digestOf, isDigest } from "../api/value-digest.js";
-import { storedValueOf } from "./draft.js";
-import { isSameValue, memberOf } from "./value-change.js";
+import { isSameValue, memberOf, storedValueOf } from "../change/value-change.js";
 
 /** A write to a register or to one key of a map. */
 interface FieldWrite {
@@ -56,7 +55,7 @@ export const mismatchesOf = (
 };
 
 const fieldWritesOf = (change: ValueChange): FieldWrite[] => {
-  if (change.merge !== "map") return change.merge === "register" ? [change] : [];
+  if (change.merge !== "map") return change.merge === "register" && !change.isDefault ? [change] : [];
   const keys = [...Object.keys(change.set), ...change.remove];
   return keys.map((key) => ({ key, seen: memberOf(change.seen, key), value: memberOf(change.set, key) }));
 };

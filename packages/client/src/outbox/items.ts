@@ -2,10 +2,11 @@ import type { EntryAttribute, EntryKinds } from "@concordat/replica/portable";
 import type { IndexedEntries } from "@concordat/replica/portable/internal";
 import type { RejectedTransaction } from "../api/client.js";
 import { decodeValue } from "../api/decode-value.js";
-import type { RejectionCode, ValueChange } from "../api/messages.js";
-import type { Rejection } from "../local/local-state.js";
-import { decodeValues } from "../local/prediction.js";
+import type { Operation, RejectionCode, ValueChange } from "../api/messages.js";
+import { decodeValues } from "../change/prediction.js";
+import { writesOf } from "./dependencies.js";
 import { mismatchesOf } from "./mismatches.js";
+import type { Item } from "./rows.js";
 
 /** The server sends only the error code, because its own messages may mention entries that the user must not see. */
 const MESSAGES: Readonly<Record<RejectionCode, string>> = {
@@ -22,26 +23,25 @@ const MESSAGES: Readonly<Record<RejectionCode, string>> = {
   check_failed: "The server failed to check whether this change is allowed.",
   file_lost: "The file was removed from this device before it was sent. Attach the file again.",
   upload_stalled: "The file took too long to send, and delayed other changes. Retry on a better connection.",
-  write_lost: "This device could not read a stored change. Check your latest changes, and repeat what is missing.",
+  write_lost:
+    "This device could not read a change that it had stored. Check your latest changes, and repeat what is missing.",
 };
 
 const UNSEEN_DELETION = "Nothing was deleted, because somebody else has changed the entry or its children.";
 
-/** Converts a group of rejections to the form that the application sees, with the attribute names that it declares. */
-export const rejectedTransactionOf = (
-  group: readonly [Rejection, ...Rejection[]],
-  kinds: EntryKinds,
-  visible: IndexedEntries,
-): RejectedTransaction => {
-  const [{ concerns, attribute: stored = concerns, code, entry, id, madeMicros, reason }] = group;
-  const all = group.flatMap((one) => one.operations);
-  const operations = all.filter(({ isCondition }) => !isCondition);
+const REPEATED_DELETION =
+  "The entry was already deleted, or is no longer available to you. The changes made with the deletion were not saved.";
+
+/** Converts an item to the form that the application sees, with the attribute names that it declares. */
+export const rejectedTransactionOf = (item: Item, kinds: EntryKinds, visible: IndexedEntries): RejectedTransaction => {
+  const [{ concerns, attribute: stored = concerns, code, entry, id, madeMicros, reason }] = item;
+  const all = item.flatMap((one) => one.operations);
+  const operations = item.flatMap(writesOf);
   const entryKind = kinds.byName.get(all.find(({ uuid }) => uuid === entry)?.kind ?? "");
-  const isMismatch = group.some((one) => one.code === "version_mismatch");
+  const isMismatch = item.some((one) => one.code === "version_mismatch");
   const mismatches = isMismatch ? mismatchesOf(operations, kinds, visible) : undefined;
   const culprit = stored && (entryKind?.byStored.get(stored)?.name ?? stored);
-  const isOfDeletion = code === "version_mismatch" && !stored && operations.some(({ op }) => op === "delete");
-  const message = isOfDeletion ? UNSEEN_DELETION : (MESSAGES[code] ?? "The server rejected the change.");
+  const message = messageOf(item);
   return {
     id,
     code,
@@ -58,8 +58,17 @@ export const rejectedTransactionOf = (
       return { op, kind, uuid, changes: Object.fromEntries(named) };
     }),
     madeAt: new Date(madeMicros / 1_000),
-    mayHaveBeenApplied: group.some((one) => one.mayHaveBeenApplied),
+    mayHaveBeenApplied: item.some((one) => one.mayHaveBeenApplied),
   };
+};
+
+const messageOf = (item: Item): string => {
+  const [{ concerns, attribute = concerns, code, entry, operations }] = item;
+  const isDeletion = ({ op }: Operation): boolean => op === "delete" && !attribute;
+  if (code === "version_mismatch" && item.flatMap(writesOf).some(isDeletion)) return UNSEEN_DELETION;
+  if (code === "entry_not_found" && operations.some((one) => isDeletion(one) && one.uuid === entry))
+    return REPEATED_DELETION;
+  return MESSAGES[code] ?? "The server rejected the change.";
 };
 
 const describeChange = (change: ValueChange, attribute: EntryAttribute | undefined): unknown => {

@@ -2,6 +2,7 @@ import { type Json, type JsonObject, mapMembers, valueToJson } from "@concordat/
 import {
   type AttributeChange,
   type Attributes,
+  type Entry,
   type EntryAttribute,
   encodeValue,
   isRecord,
@@ -12,7 +13,7 @@ import {
 } from "@concordat/replica/portable";
 import { decodeValue } from "../api/decode-value.js";
 import type { ValueChange } from "../api/messages.js";
-import { keyOf } from "../local/prediction.js";
+import { elementsOf, keyOf } from "./prediction.js";
 
 /**
  * Converts a value that the application has written into the change that the server applies. A complete value for a
@@ -51,7 +52,8 @@ export const valueChangeOf = (
       const whole = change ?? 0;
       const difference = typeof whole === "number" ? whole - (typeof had === "number" ? had : 0) : undefined;
       const increment = isOperation("increment") ? members.increment : difference;
-      if (Number.isSafeInteger(increment)) return { merge: "counter", increment: increment as number };
+      const assignment = !isNew && !isOperation("increment") && { isAssigned: true };
+      if (Number.isSafeInteger(increment)) return { merge: "counter", increment: increment as number, ...assignment };
       throw invalid("A counter must be written as an integer. modify also accepts { increment: n }.");
     }
     default:
@@ -64,7 +66,8 @@ export const valueChangeOf = (
  * server's values are different.
  */
 export const withSeen = (change: ValueChange, had: Value | undefined): ValueChange => {
-  if (change.merge === "register") return { ...change, seen: had === undefined ? undefined : valueToJson(had) };
+  if (change.merge === "register" && !change.isDefault)
+    return { ...change, seen: had === undefined ? undefined : valueToJson(had) };
   if (change.merge !== "map") return change;
   const isNamed = ([key]: [string, unknown]): boolean => Object.hasOwn(change.set, key) || change.remove.includes(key);
   return { ...change, seen: jsonOf(Object.fromEntries(Object.entries(keysOf(had)).filter(isNamed))) };
@@ -81,10 +84,15 @@ export const overwritesUnseen = (change: ValueChange, had: Value | undefined): b
   );
 };
 
-/** Returns one change that has the effect of two consecutive changes. Its `seen` must be set afterwards. */
+/**
+ * Returns one change that has the effect of two consecutive changes. Its `seen` must be set afterwards. Changes of
+ * different merge types cannot be combined, so the later one must not have been computed from the earlier one.
+ */
 export const combinedChange = (earlier: ValueChange, later: ValueChange): ValueChange => {
   if (earlier.merge === "counter" && later.merge === "counter")
-    return { ...later, increment: earlier.increment + later.increment };
+    return { ...earlier, ...later, increment: earlier.increment + later.increment };
+  if (earlier.merge === "register" && later.merge === "register")
+    return { ...later, isDefault: earlier.isDefault && later.isDefault };
   if (earlier.merge === "set" && later.merge === "set")
     return {
       ...later,
@@ -105,6 +113,9 @@ export const isSameValue = (value: Value | undefined, given: AttributeChange): b
 
 export const memberOf = <T>(members: Readonly<Record<string, T>> | undefined, name: string): T | undefined =>
   members && Object.hasOwn(members, name) ? members[name] : undefined;
+
+export const storedValueOf = (entry: Entry | undefined, name: string): Value | undefined =>
+  memberOf(entry?.attributes, name);
 
 /** Rejects values that a node cannot store, such as NaN, and drops properties that are `undefined`. */
 export const storable = (given: AttributeChange, rules: EntryAttribute["rules"]): Value | undefined => {
@@ -137,7 +148,7 @@ const mapChange = (change: Attributes): ValueChange => {
 
 const elementsBetween = (had: Value | undefined, whole: Value): Attributes => {
   if (!Array.isArray(whole)) throw invalid("A set must be written as an array. modify also accepts { add, remove }.");
-  const before = Array.isArray(had) ? had : [];
+  const before = elementsOf(had);
   return { add: without(whole, before), remove: without(before, whole) };
 };
 

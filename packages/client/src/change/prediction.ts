@@ -17,7 +17,12 @@ import {
 import { type IndexedEntries, MemoryIndex } from "@concordat/replica/portable/internal";
 import { decodeValue } from "../api/decode-value.js";
 import type { Operation, ValueChange } from "../api/messages.js";
-import type { LocalTransaction } from "./stored-rows.js";
+
+/** Identifies a transaction or an upload, and records when the user made it. */
+export interface Stamp {
+  readonly nonce: number;
+  readonly madeMicros: number;
+}
 
 /** The placeholder server UUID in the change IDs of writes that no server has confirmed. */
 const NO_SERVER = "00000000-0000-0000-0000-000000000000" as ServerUuid;
@@ -58,7 +63,7 @@ export class Prediction implements IndexedEntries {
   }
 
   /** Applies one operation of a transaction, and returns the UUIDs of the entries that it has changed. */
-  apply({ op, kind, uuid, changes, isCondition }: Operation, made: Omit<LocalTransaction, "operations">): Uuid[] {
+  apply({ op, kind, uuid, changes, isCondition }: Operation, made: Stamp): Uuid[] {
     const before = this.get(uuid);
     if (isCondition || (op === "create" ? before !== undefined : before === undefined)) return [];
     if (op === "delete") return this.#write(uuid, undefined, made);
@@ -78,7 +83,7 @@ export class Prediction implements IndexedEntries {
   }
 
   /** Writes or deletes an entry, and cascades a deletion or a change of area to its children. */
-  #write(uuid: Uuid, attributes: Attributes | undefined, made: Omit<LocalTransaction, "operations">): Uuid[] {
+  #write(uuid: Uuid, attributes: Attributes | undefined, made: Stamp): Uuid[] {
     const before = this.get(uuid);
     const modifiedAt = { ts: made.madeMicros, server: NO_SERVER };
     const area = attributes?.[this.areaAttribute];
@@ -129,7 +134,18 @@ export const decodeValues = (json: JsonObject): Attributes => mapMembers(json, d
 /** Returns a string key that identifies a value. The library sorts set elements by this key. */
 export const keyOf = (value: Value): string => elementKey(encodeValue(value));
 
-const changedValue = (had: Value | undefined, change: ValueChange, attribute?: EntryAttribute): Value | undefined => {
+/** Returns the elements of a set. A single value, from before the attribute became a set, is one element. */
+export const elementsOf = (value: Value | undefined): readonly Value[] => {
+  if (value === undefined) return [];
+  return Array.isArray(value) ? value : [value];
+};
+
+/** Returns the value of an attribute after a change. */
+export const changedValue = (
+  had: Value | undefined,
+  change: ValueChange,
+  attribute?: EntryAttribute,
+): Value | undefined => {
   // The outbox contains the untransformed values that the application wrote, because the server applies the validator's
   // transform. The prediction therefore has to apply the transform too.
   const converted = <T extends Value>(value: T): T => {
@@ -139,14 +155,16 @@ const changedValue = (had: Value | undefined, change: ValueChange, attribute?: E
   };
   switch (change.merge) {
     case "register":
-      return change.value === undefined ? undefined : converted(decodeValue(change.value));
+      if (change.value === undefined) return undefined;
+      if (change.isDefault) return had === undefined ? decodeValue(change.value) : had;
+      return converted(decodeValue(change.value));
     case "counter":
       return (typeof had === "number" ? had : 0) + change.increment;
     case "set": {
-      const elements = new Map((Array.isArray(had) ? had : []).map((element) => [keyOf(element), element]));
+      const elements = new Map(elementsOf(had).map((element) => [keyOf(element), element]));
       for (const element of converted(change.remove.map(decodeValue))) elements.delete(keyOf(element));
       for (const element of converted(change.add.map(decodeValue))) elements.set(keyOf(element), element);
-      return elements.size === 0 ? undefined : [...elements.keys()].sort().map((key) => elements.get(key));
+      return elements.size === 0 ? undefined : [...elements.keys()].sort().map((key) => elements.get(key) as Value);
     }
     case "map": {
       const kept = Object.entries(isRecord(had) ? had : {}).filter(([key]) => !change.remove.includes(key));

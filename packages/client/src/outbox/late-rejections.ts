@@ -1,0 +1,46 @@
+import type { EntryKinds } from "@concordat/replica/portable";
+import type { IndexedEntries } from "@concordat/replica/portable/internal";
+import { withDependents } from "./dependencies.js";
+import type { LocalTransaction, QueuedTransaction, Rejection, Upload } from "./rows.js";
+import { isPlaceholder } from "./states.js";
+import type { Transitions } from "./transitions.js";
+import { UploadOrder } from "./upload-order.js";
+
+/** What the callback of a transaction sees. A rejection that arrives during the callback does not change this view. */
+export interface View {
+  readonly entries: IndexedEntries;
+  /** The unconfirmed writes that `entries` includes. */
+  readonly predicted: readonly (QueuedTransaction | Upload)[];
+  readonly rejections: readonly Rejection[];
+}
+
+/** Rejects the newly appended transactions that depend on a write which was rejected while their callback was running. */
+export const applyLateRejections = (
+  update: Transitions,
+  appended: readonly LocalTransaction[],
+  view: View,
+  kinds: EntryKinds,
+): void => {
+  const { outbox } = update;
+  if (outbox.rejections === view.rejections) return;
+  const listed = new Map(outbox.rejections.map((one) => [one.nonce, one]));
+  const transactions = view.predicted.filter((one) => "number" in one);
+  // Another tab may have discarded the rejection already, but the placeholder remains.
+  const wasRejected = (one: QueuedTransaction): boolean => {
+    const row = outbox.queued(one.number);
+    return listed.has(one.nonce) || (row?.nonce === one.nonce && isPlaceholder(row));
+  };
+  const bases = new Set<LocalTransaction>(transactions.filter((one) => !isPlaceholder(one) && wasRejected(one)));
+  const uploads = view.predicted.filter((one) => !("number" in one) && listed.has(one.nonce));
+  const order = new UploadOrder(outbox, view.entries, kinds);
+  const waitedFor = (one: LocalTransaction): number[] | undefined => {
+    const needed = uploads.filter((upload) => order.dependsOn(one, upload));
+    return needed.length > 0 ? needed.map(({ nonce }) => nonce) : undefined;
+  };
+  const isRejected = (one: LocalTransaction): boolean =>
+    bases.has(one) || (appended.includes(one) && waitedFor(one) !== undefined);
+  const dependents = withDependents([...transactions, ...appended], isRejected).filter((one) => appended.includes(one));
+  const [cause] = [...bases, ...uploads].flatMap(({ nonce }) => listed.get(nonce) ?? []);
+  const includes = ({ nonce }: LocalTransaction): boolean => dependents.some((one) => one.nonce === nonce);
+  update.reject([], { code: cause?.code ?? "version_mismatch" }, { includes, waitedFor });
+};

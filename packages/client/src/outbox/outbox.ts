@@ -1,0 +1,120 @@
+import { writesSameFile } from "../change/file-change.js";
+import { groupIntoItems } from "./dependencies.js";
+import {
+  type Item,
+  type LocalTransaction,
+  OUTBOX,
+  type QueuedTransaction,
+  REJECTED,
+  type Rejection,
+  UPLOAD,
+  UPLOADED,
+  type Upload,
+} from "./rows.js";
+import { isExpired, isPlaceholder, type Progress } from "./states.js";
+
+/** The store that holds an outbox. */
+export interface OutboxSource {
+  row(key: string): unknown;
+  keys(prefix: string): string[];
+  progress(): Progress;
+}
+
+/** Reads the rows of the outbox. `uploads`, `uploaded` and `rejections` stay the same arrays until their rows change. */
+export class Outbox {
+  readonly #listsByPrefix = new Map<string, readonly LocalTransaction[]>();
+  /** Where the last search for the oldest row has ended. */
+  #oldest = Number.POSITIVE_INFINITY;
+
+  constructor(private readonly source: OutboxSource) {}
+
+  get progress(): Progress {
+    return this.source.progress();
+  }
+
+  /** The uploads that the cached entries do not reflect yet, oldest first. */
+  get uploads(): readonly Upload[] {
+    return this.#list(UPLOAD);
+  }
+
+  /** The uploads that the cached entries reflect, and that are kept for resending. */
+  get uploaded(): readonly Upload[] {
+    return this.#list(UPLOADED);
+  }
+
+  /** The token of the upload that is confirmed, but that the cached entries do not reflect yet. */
+  get uploadToken(): string | undefined {
+    return this.uploads.find(({ token }) => token)?.token;
+  }
+
+  /** The rejected transactions and uploads, oldest first. */
+  get rejections(): readonly Rejection[] {
+    return this.#list(REJECTED, (row, id) => ({ ...row, id })) as readonly Rejection[];
+  }
+
+  /** Returns the item that contains the rejection with this ID. */
+  findItem(id: string): Item | undefined {
+    return groupIntoItems(this.rejections).find((item) => item.some((one) => one.id === id));
+  }
+
+  queued(number: number): QueuedTransaction | undefined {
+    return this.source.row(OUTBOX + number) as QueuedTransaction | undefined;
+  }
+
+  /** Returns the transactions after `last`, in order. By default, these are the unconfirmed transactions. */
+  pending(last = this.progress.confirmed): QueuedTransaction[] {
+    const length = this.progress.next - last - 1;
+    return Array.from({ length }, (_, at) => this.queued(last + 1 + at) as QueuedTransaction);
+  }
+
+  /** Yields the confirmed transactions that are still stored, oldest first. There can be many thousands. */
+  *kept(): Generator<QueuedTransaction> {
+    const { confirmed } = this.progress;
+    let oldest = Math.min(this.#oldest, confirmed + 1);
+    while (oldest <= confirmed && !this.queued(oldest)) oldest += 1;
+    while (this.queued(oldest - 1)) oldest -= 1;
+    this.#oldest = oldest;
+    for (let one = this.queued(oldest); one && one.number <= confirmed; one = this.queued(one.number + 1)) yield one;
+  }
+
+  /** Returns the number of the oldest transaction that the client would still send or resend. */
+  floor(nowMicros: number): number {
+    for (const one of this.kept()) if (!isExpired(one, nowMicros)) return one.number;
+    return this.progress.confirmed + 1;
+  }
+
+  /** Returns the next upload for the same attribute of the same entry. */
+  replacementOf(upload: Upload): Upload | undefined {
+    return this.uploads.find((one) => one.madeMicros > upload.madeMicros && writesSameFile(one, upload));
+  }
+
+  /**
+   * Returns whether the user has deleted the upload's entry, and that deletion has not been rejected. The placeholder of
+   * a rejected deletion stays in the outbox even after the user has discarded the item.
+   */
+  isCancelled({ deletedMicros }: Upload): boolean {
+    if (deletedMicros === undefined) return false;
+    return ![...this.kept()].some((one) => one.madeMicros === deletedMicros && isPlaceholder(one));
+  }
+
+  /** Must be called with the key of every row of the store that has changed. */
+  observeChange(key: string): void {
+    for (const prefix of this.#listsByPrefix.keys()) if (key.startsWith(prefix)) this.#listsByPrefix.delete(prefix);
+  }
+
+  #list(prefix: string, convert = (row: LocalTransaction, _id: string) => row): readonly LocalTransaction[] {
+    const known = this.#listsByPrefix.get(prefix);
+    if (known) return known;
+    const read = (key: string) => convert(this.source.row(key) as LocalTransaction, key.slice(prefix.length));
+    const list = this.source.keys(prefix).map(read);
+    this.#listsByPrefix.set(prefix, list);
+    return list.sort((one, other) => one.madeMicros - other.madeMicros);
+  }
+}
+
+export const isTransactionKey = (key: string): boolean => key.startsWith(OUTBOX);
+
+export const isRejectionKey = (key: string): boolean => key.startsWith(REJECTED);
+
+/** Returns whether a row holds a queued upload or a rejection. Such a write may exist only on this device. */
+export const isUnnumberedKey = (key: string): boolean => key.startsWith(UPLOAD) || isRejectionKey(key);

@@ -1,0 +1,170 @@
+import type { EntryKinds, Uuid } from "@concordat/replica/portable";
+import type { Operation, RejectionCode, ValueChange } from "../api/messages.js";
+import { combinedChange } from "../change/value-change.js";
+import { loneEditOf } from "./corrections.js";
+import { isAssignment, usedBy, writesOf } from "./dependencies.js";
+import type { Item } from "./rows.js";
+
+/** The rejections that do not object to the written values. */
+const BLAMELESS: readonly RejectionCode[] = ["version_mismatch", "outcome_unknown", "rolled_back", "check_failed"];
+
+/** An operation whose changes may still move to an earlier operation. */
+interface Slot {
+  readonly operation: Operation;
+  readonly changes: Map<string, ValueChange>;
+  /** The position of the operation's transaction in the item. An amendment has none. */
+  readonly source: number | undefined;
+}
+
+/** An attribute whose rejected value may have been corrected by a later write. */
+interface Correction {
+  readonly uuid: Uuid;
+  readonly name: string;
+}
+
+/**
+ * Returns the operations of each transaction that retries an item. The transactions stay separate, because together they
+ * may exceed the limits, and because `allows` may insist on each step. The server checks every operation, so a
+ * correction must replace the faulty value instead of following it.
+ *
+ * @param amendments the operations that the application has made on top of the item.
+ * @param abandoned the new entries of the item that the amendments have deleted.
+ */
+export const planRetry = (
+  item: Item,
+  amendments: readonly Operation[],
+  abandoned: ReadonlySet<Uuid>,
+): Operation[][] => {
+  const isKept = ({ uuid }: Operation): boolean => !abandoned.has(uuid);
+  const transactions = item.map(({ operations }) => operations.filter(isKept));
+
+  // An amendment that needs nothing from the item comes first. It may create a parent, or free a unique value.
+  const written = new Set<unknown>(transactions.flat().map(({ uuid }) => uuid));
+  const [preparations, additions]: [Operation[], Operation[]] = [[], []];
+  for (const one of amendments.filter(isKept)) {
+    if (usedBy(one).some((used) => written.has(used))) {
+      written.add(one.uuid);
+      additions.push(one);
+    } else preparations.push(one);
+  }
+
+  const plan = transactions.map((_, at) => (at === 0 ? preparations : []));
+  for (const { changes, operation, source = item.length - 1 } of moveCorrections(item, transactions, additions))
+    if (operation.isCondition || operation.op !== "modify" || changes.size > 0)
+      plan[source]?.push({ ...operation, changes: Object.fromEntries(changes) });
+  return plan.filter((one) => one.length > 0);
+};
+
+/**
+ * Moves the final value of each corrected attribute into the first write to its entry.
+ *
+ * A transaction that changes a counter moves as a whole or not at all. Otherwise, the refund of a void could be applied
+ * without its deletion. If the moves would split such a transaction, it is pinned, and the moves are planned again.
+ */
+const moveCorrections = (item: Item, transactions: readonly Operation[][], additions: readonly Operation[]): Slot[] => {
+  const corrections = findCorrections(item, additions);
+  const isGuarded = transactions.map((own, at) => Boolean(item[at]?.waitedFor) || own.some((one) => one.isCondition));
+  const pinned = new Set<number | undefined>();
+  for (;;) {
+    const slotsBySource = transactions.map((own, at) => own.map((operation) => createSlot(operation, at)));
+    const slots = [...slotsBySource.flat(), ...additions.map((operation) => createSlot(operation, undefined))];
+    const destinations = transactions.map(() => new Set<Slot["source"]>());
+    for (const correction of corrections) {
+      const { first, moved = [] } = moveFinalValue(slots, correction, isGuarded, pinned) ?? {};
+      for (const { source } of moved) if (source !== undefined) destinations[source]?.add(first?.source);
+    }
+    const pinnedBefore = pinned.size;
+    for (const [at, own] of slotsBySource.entries()) {
+      if (own.some(({ changes, operation }) => operation.op !== "modify" || changes.size > 0))
+        destinations[at]?.add(at);
+      if (destinations[at]?.size !== 1 && own.some(({ operation }) => changesCounter(operation))) pinned.add(at);
+    }
+    if (pinned.size === pinnedBefore) return slots;
+  }
+};
+
+const findCorrections = (item: Item, amendments: readonly Operation[]): Correction[] => {
+  const correctionsByKey = new Map<string, Correction>();
+  const add = (uuid: Uuid, names: readonly string[]): void => {
+    for (const name of names) correctionsByKey.set(uuid + name, { uuid, name });
+  };
+  // The user may already have corrected the faulty value in a later transaction of the item.
+  const [{ attribute, code, entry, operations }] = item;
+  if (entry && attribute) add(entry, [attribute]);
+  const suspects = attribute || BLAMELESS.includes(code) || item.length === 1 ? [] : operations;
+  for (const { changes, op, uuid } of writesOf({ operations: [...suspects, ...amendments] }))
+    if (op === "modify") add(uuid, Object.keys(changes));
+  // A form may have saved other attributes together with the correction. With a counter, it can move only as a whole.
+  for (const { changes, uuid } of item.flatMap((one) => loneEditOf(one.operations) ?? []).filter(changesCounter))
+    if (Object.keys(changes).some((name) => correctionsByKey.has(uuid + name))) add(uuid, Object.keys(changes));
+  return [...correctionsByKey.values()];
+};
+
+/**
+ * Moves the changes to an attribute into the first write to its entry. They stay in place if they refer to a later
+ * entry, or if they would pass a condition, an upload or a pinned value.
+ *
+ * @param isGuarded whether each transaction has a condition or must follow an upload.
+ */
+const moveFinalValue = (
+  slots: readonly Slot[],
+  { name, uuid }: Correction,
+  isGuarded: readonly boolean[],
+  pinned: ReadonlySet<Slot["source"]>,
+): { readonly first: Slot; readonly moved: readonly Slot[] } | undefined => {
+  const first = slots.find(({ operation }) => operation.uuid === uuid && !operation.isCondition);
+  if (first === undefined) return undefined;
+  const rest = slots.slice(slots.indexOf(first));
+  const writers = rest.filter(({ changes, operation }) => operation.uuid === uuid && changes.has(name));
+  const changeOf = ({ changes }: Slot) => changes.get(name) as ValueChange;
+  const isCounter = (one: Slot): boolean => changeOf(one).merge === "counter";
+  const isAmended = writers.some(({ source }) => source === undefined);
+  const staying = writers.filter((one) => {
+    if (one.source === undefined || one.source === first.source) return one.operation.isCondition;
+    // An amendment replaces a value even in a pinned transaction, because the application has asked for that.
+    return isGuarded[one.source] || (pinned.has(one.source) && (isCounter(one) || !isAmended));
+  });
+  const moved = writers.filter((one) => !staying.includes(one));
+  // Increments can be applied in any order, so the other changes may pass them.
+  if (moved.length === 0 || staying.some((one) => !isCounter(one) || isAssignment(changeOf(one)))) return undefined;
+  const change = moved.map(changeOf).reduce(combinedChange);
+  const [, ...references] = usedBy({ ...first.operation, changes: { change } });
+  if (rest.some(({ operation }) => operation.op === "create" && references.includes(operation.uuid))) return undefined;
+  for (const { changes } of moved) changes.delete(name);
+  first.changes.set(name, change);
+  return { first, moved };
+};
+
+const createSlot = (operation: Operation, source: Slot["source"]): Slot => ({
+  operation,
+  changes: new Map(Object.entries(operation.changes)),
+  source,
+});
+
+const changesCounter = ({ changes }: Operation): boolean =>
+  Object.values(changes).some(({ merge }) => merge === "counter");
+
+/** A transaction or an upload that a retry queues. */
+export interface RetryStep {
+  readonly operations: readonly Operation[];
+  readonly isUpload?: true;
+}
+
+/** Moves each write to a file out of the planned transactions, into an upload that directly follows its transaction. */
+export const splitOffUploads = (plan: readonly (readonly Operation[])[], kinds: EntryKinds): RetryStep[] => {
+  const uploads: RetryStep[] = [];
+  const withoutFiles = (operation: Operation): Operation[] => {
+    const { isCondition, kind, op, uuid } = operation;
+    if (isCondition) return [operation];
+    const others = Object.entries(operation.changes).filter(([stored, change]) => {
+      const isFile = kinds.byName.get(kind)?.stored[stored]?.type === "file";
+      if (isFile)
+        uploads.push({ operations: [{ op: "modify", kind, uuid, changes: { [stored]: change } }], isUpload: true });
+      return !isFile;
+    });
+    return op === "modify" && others.length === 0 ? [] : [{ ...operation, changes: Object.fromEntries(others) }];
+  };
+  return plan
+    .flatMap((one) => [{ operations: one.flatMap(withoutFiles) }, ...uploads.splice(0)])
+    .filter((step) => writesOf(step).length > 0);
+};

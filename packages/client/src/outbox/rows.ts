@@ -1,0 +1,60 @@
+import type { Operation, RejectionReason, Write } from "../api/messages.js";
+import type { Stamp } from "../change/prediction.js";
+
+/*
+ * The outbox's rows in a client's store. Only this folder uses their keys.
+ *
+ *     outbox/NUMBER   one transaction that is unconfirmed, or is kept for resending
+ *     upload/NONCE    one write to a file attribute that the cached entries do not reflect yet
+ *     uploaded/NONCE  one upload that is kept for resending
+ *     rejected/ID     one rejected transaction or upload
+ *
+ * Tabs of older versions share these rows, so every new field must be optional.
+ */
+
+export const OUTBOX = "outbox/";
+export const UPLOAD = "upload/";
+export const UPLOADED = "uploaded/";
+export const REJECTED = "rejected/";
+
+export interface LocalTransaction extends Stamp {
+  readonly operations: readonly Operation[];
+}
+
+/** The token and the time of the response that confirmed a write. */
+export interface Confirmation {
+  readonly token: string;
+  readonly micros: number;
+}
+
+export interface QueuedTransaction extends LocalTransaction, Pick<Write, "former" | "withdrawn"> {
+  readonly number: number;
+  /** The number of requests that may have delivered this transaction to a server and caused it to be applied. */
+  readonly attempts: number;
+  readonly confirmed?: Confirmation | undefined;
+}
+
+/** A transaction that writes or removes the descriptor of one file. The file's bytes are in a second store. */
+export interface Upload extends LocalTransaction {
+  /** The number of requests that may have delivered the file. */
+  readonly attempts?: number;
+  /** The token that has confirmed the upload. */
+  readonly token?: string;
+  /** An earlier confirmation. The upload is sent again only to a node that lacks its token. */
+  readonly confirmed?: Confirmation | undefined;
+  /** When the user made a transaction that deletes the file's entry. */
+  readonly deletedMicros?: number;
+}
+
+export interface StoredRejection extends LocalTransaction, RejectionReason {
+  /** The nonces of the bases that the operations do not reveal. These are uploads and unreadable transactions. */
+  readonly waitedFor?: readonly number[] | undefined;
+  readonly mayHaveBeenApplied: boolean;
+}
+
+export interface Rejection extends StoredRejection {
+  readonly id: string;
+}
+
+/** The rejections that the application retries or discards together, oldest first. */
+export type Item = readonly [Rejection, ...Rejection[]];

@@ -1,0 +1,197 @@
+import type { RejectionCode, RejectionReason } from "../api/messages.js";
+import { fileChangeOf, operationOf } from "../change/file-change.js";
+import { groupIntoItems, withDependents } from "./dependencies.js";
+import type { Outbox } from "./outbox.js";
+import {
+  type Confirmation,
+  type LocalTransaction,
+  OUTBOX,
+  type QueuedTransaction,
+  REJECTED,
+  type Rejection,
+  type StoredRejection,
+  UPLOAD,
+  UPLOADED,
+  type Upload,
+} from "./rows.js";
+import { isExpired, mayHaveBeenApplied, type Progress, stateOf, takeExpired } from "./states.js";
+
+/** The rejections that originate on the device. The server hears neither of them nor of their dependents. */
+const LOCAL_CODES: readonly RejectionCode[] = ["file_lost", "upload_stalled", "write_lost"];
+
+/** Identifies the transactions that depend on a rejected write which is not in their queue, such as an upload. */
+export interface Followers {
+  includes(one: QueuedTransaction): boolean;
+  /** Returns the `waitedFor` of a dependent transaction. */
+  waitedFor(one: QueuedTransaction): readonly number[] | undefined;
+}
+
+/**
+ * Collects the row updates of one atomic change to the outbox. Each method sees the transactions as the earlier calls
+ * have left them. The caller stores `rows`, and records `progress` in the store's head. See `TRANSITIONS` for the states.
+ */
+export class Transitions {
+  readonly rows = new Map<string, unknown>();
+  progress: Progress;
+
+  constructor(readonly outbox: Outbox) {
+    this.progress = outbox.progress;
+  }
+
+  queued(number: number): QueuedTransaction | undefined {
+    const key = OUTBOX + number;
+    return this.rows.has(key) ? (this.rows.get(key) as QueuedTransaction | undefined) : this.outbox.queued(number);
+  }
+
+  /** Returns the unconfirmed transactions, in order. */
+  pending(): QueuedTransaction[] {
+    const { confirmed, next } = this.progress;
+    return Array.from({ length: next - confirmed - 1 }, (_, at) => this.queued(confirmed + 1 + at) ?? []).flat();
+  }
+
+  /** Gives transactions the next numbers. */
+  append(transactions: readonly (LocalTransaction & Partial<QueuedTransaction>)[]): this {
+    const { next } = this.progress;
+    for (const [at, one] of transactions.entries())
+      this.#put({ ...one, number: next + at, attempts: one.attempts ?? 0 });
+    this.progress = { ...this.progress, next: next + transactions.length };
+    return this;
+  }
+
+  /** Counts an attempt. It must be stored before the request is sent, in case the response never arrives. */
+  markSent(sent: readonly QueuedTransaction[]): this {
+    for (const { attempts, number } of sent) this.#amend(number, () => ({ attempts: attempts + 1 }));
+    return this;
+  }
+
+  /** Undoes `markSent` for transactions that the server is known not to have applied. Earlier attempts still count. */
+  markUnapplied(sent: readonly QueuedTransaction[]): this {
+    for (const { number } of sent) this.#amend(number, ({ attempts }) => ({ attempts: Math.max(attempts - 1, 0) }));
+    return this;
+  }
+
+  /** Records that a node has exactly the transactions up to `last`. All later ones are sent to it, even if confirmed. */
+  confirm(last: number, confirmed: Confirmation): this {
+    for (let number = this.progress.confirmed + 1; number <= last; number += 1)
+      this.#amend(number, ({ attempts }) => ({ attempts: Math.max(attempts, 1), withdrawn: undefined, confirmed }));
+    this.progress = { ...this.progress, confirmed: last };
+    return this;
+  }
+
+  /**
+   * Lists writes as rejected, together with all queued transactions that depend on them. Nothing else stores a new
+   * rejection. Each transaction leaves a placeholder, which reports the writes of a dependent to the server.
+   *
+   * A dependent is rejected even if it is in doubt. Servers apply the queue in order, so it can have been applied only
+   * where its base was applied too.
+   *
+   * @param causes queued transactions, queued uploads, or transactions that have never been queued.
+   */
+  reject(causes: readonly LocalTransaction[], reason: RejectionReason, followers?: Followers): this {
+    const nonces = new Set(causes.map(({ nonce }) => nonce));
+    const isCause = ({ nonce }: LocalTransaction): boolean => nonces.has(nonce);
+    const list = (one: LocalTransaction, details?: Partial<StoredRejection>): void => {
+      const { madeMicros, nonce, operations } = one;
+      const write = { nonce, madeMicros, operations, mayHaveBeenApplied: mayHaveBeenApplied(one) };
+      this.rows.set(REJECTED + nonce, { ...reason, ...write, ...details } satisfies StoredRejection);
+    };
+    for (const one of causes) list(one);
+    for (const upload of this.outbox.uploads.filter(isCause)) {
+      const { stored: concerns, uuid: entry } = fileChangeOf(upload);
+      list(upload, { entry, concerns });
+      this.skipUpload(upload);
+    }
+
+    const queue = this.pending().filter((one) => stateOf(one, this.progress) !== "placeholder");
+    const item = groupIntoItems([...this.outbox.rejections, ...causes]).find((members) => members.some(isCause));
+    const isRejected = (one: QueuedTransaction): boolean => isCause(one) || followers?.includes(one) === true;
+    for (const one of withDependents(queue, isRejected, item)) {
+      if (!isCause(one)) list(one, { waitedFor: followers?.waitedFor(one) });
+      const isReported = !isCause(one) && !LOCAL_CODES.includes(reason.code);
+      const withdrawn = isReported ? { code: reason.code, operations: one.operations } : undefined;
+      this.#put({ ...one, operations: [], confirmed: undefined, withdrawn });
+    }
+    return this;
+  }
+
+  discard(rejections: readonly Rejection[]): this {
+    for (const { id } of rejections) this.rows.set(REJECTED + id, undefined);
+    return this;
+  }
+
+  /** Stores rejections that have lost some of their changes. A rejection without any operations is discarded. */
+  trim(rejections: readonly Rejection[]): this {
+    for (const { id, ...one } of rejections) this.rows.set(REJECTED + id, one.operations.length > 0 ? one : undefined);
+    return this;
+  }
+
+  /** Removes the rows of transactions that will not be sent again under their numbers. */
+  forget(transactions: readonly Pick<QueuedTransaction, "number">[]): this {
+    for (const { number } of transactions) this.rows.set(OUTBOX + number, undefined);
+    return this;
+  }
+
+  /** Starts the numbers again from 1 for a new client ID, and keeps only the transactions in `pending`. */
+  renumber(pending: readonly QueuedTransaction[]): this {
+    for (let number = this.progress.next - 1; this.queued(number); number -= 1) this.forget([{ number }]);
+    this.progress = { reflected: 0, confirmed: 0, next: 1 };
+    return this.append(pending);
+  }
+
+  /** Queues an upload, or updates a queued one. */
+  putUpload(upload: Upload): this {
+    this.rows.set(UPLOAD + upload.nonce, upload);
+    return this;
+  }
+
+  removeUpload({ nonce }: Upload): this {
+    this.rows.set(UPLOAD + nonce, undefined);
+    return this;
+  }
+
+  /** Removes an unsent upload. The next upload of the same attribute then replaces the file that the server still has. */
+  skipUpload(upload: Upload): this {
+    const [next, { seen }] = [this.outbox.replacementOf(upload), fileChangeOf(upload)];
+    if (next) this.putUpload({ ...next, operations: [operationOf({ ...fileChangeOf(next), seen })] });
+    return this.removeUpload(upload);
+  }
+
+  /** Marks the queued and the kept uploads whose entries the user has deleted. */
+  markDeleted(isDeleted: (upload: Upload) => boolean, deletedMicros: number): this {
+    for (const one of this.outbox.uploads.filter(isDeleted)) this.putUpload({ ...one, deletedMicros });
+    for (const one of this.outbox.uploaded.filter(isDeleted))
+      this.rows.set(UPLOADED + one.nonce, { ...one, deletedMicros });
+    return this;
+  }
+
+  /**
+   * Keeps the upload that a response has reflected, and removes the expired ones. If the node is behind the client, all
+   * kept uploads return to their queue, in the same write that may remove their files from the cached entries.
+   */
+  keepUploads(reflected: Upload | undefined, isBehind: boolean, nowMicros: number): this {
+    const { uploaded } = this.outbox;
+    const affected = isBehind ? [...uploaded] : takeExpired(uploaded, nowMicros);
+    if (reflected) {
+      const { token = "", ...upload } = reflected;
+      // An upload that a node only had to acknowledge again keeps its age, so that it is forgotten eventually.
+      const confirmed = upload.confirmed?.token === token ? upload.confirmed : { token, micros: nowMicros };
+      this.removeUpload(upload);
+      affected.push({ ...upload, confirmed });
+    }
+    for (const one of affected) {
+      const isKept = !isExpired(one, nowMicros);
+      this.rows.set(UPLOADED + one.nonce, isKept && !isBehind ? one : undefined);
+      if (isKept && isBehind) this.putUpload(one);
+    }
+    return this;
+  }
+
+  #amend(number: number, changeOf: (one: QueuedTransaction) => Partial<QueuedTransaction>): void {
+    const one = this.queued(number);
+    if (one) this.#put({ ...one, ...changeOf(one) });
+  }
+
+  #put(one: QueuedTransaction): void {
+    this.rows.set(OUTBOX + one.number, one);
+  }
+}
