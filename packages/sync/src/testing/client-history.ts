@@ -2,7 +2,16 @@ import type { Client, ClientStorage, ClientTransaction, RejectedTransaction, Uui
 import { expect } from "vitest";
 import { KINDS, LATER_KINDS } from "./board-kinds.js";
 import { BOOKS, type Edit, type Step, TEAMS } from "./history-steps.js";
-import { type Board, DAY_MS, Device, type Library, type NodeOptions, SyncWorld, type TestNode } from "./sync-world.js";
+import {
+  type Board,
+  DAY_MS,
+  Device,
+  type Library,
+  type NodeOptions,
+  START_MS,
+  SyncWorld,
+  type TestNode,
+} from "./sync-world.js";
 
 /** The participants of a history. */
 export interface Setup {
@@ -103,7 +112,7 @@ export class ClientHistory {
         await db.kinds.task.create({ area: user, title: "tally" }),
         new Device(this.world, user),
       ];
-      const tabs = [await device.openTab({}, this.setup.tabs?.[0]), await device.openTab({}, this.setup.tabs?.[1])];
+      const tabs = [await this.#openTab(device, 0), await this.#openTab(device, 1)];
       await tabs[0]?.sync();
       const records = {
         sign: user === "bob" ? -1 : 1,
@@ -302,9 +311,20 @@ export class ClientHistory {
     }
   }
 
+  /**
+   * A history must outlast the six days for which a client keeps transactions, but not the nodes' purge after seven days.
+   * The clocks of current clients therefore run six times as fast. A released tab removes transactions after one day.
+   */
+  #openTab(device: Device, at: number, kinds: Board = KINDS): Promise<Client<Board>> {
+    const { setup, world } = this;
+    const wallMicros = (): number => (world.nowMs - START_MS) * 6_000 + START_MS * 1_000;
+    const clock = setup.tabs ? world.clock : { ...world.clock, wallMicros };
+    return device.openTab({ kinds, ports: { clock, random: world.random() } }, setup.tabs?.[at]);
+  }
+
   async #reload(member: Member, at: number, isLater: boolean): Promise<void> {
     await member.tabs[at]?.close();
-    const tab = await member.device.openTab({ kinds: (isLater ? LATER_KINDS : KINDS) as Board }, this.setup.tabs?.[at]);
+    const tab = await this.#openTab(member.device, at, (isLater ? LATER_KINDS : KINDS) as Board);
     member.tabs[at] = tab;
     if (isLater) this.later.add(tab);
   }
