@@ -71,7 +71,7 @@ const [script] = (await build({ ...bundling, format: "esm" })).outputFiles;
 for (const [path, type, content] of [
   ["/", "text/html", await readFile(pathOf("page/index.html"))],
   ["/style.css", "text/css", await readFile(pathOf("page/style.css"))],
-  ["/worker.js", "text/javascript", await readFile(pathOf("page/worker.js"))],
+  ["/worker.js", "text/javascript", await readFile(pathOf("../offline-worker.js"))],
   ["/main.js", "text/javascript", script.text],
 ])
   app.get(path, (c) => c.body(content, 200, { "content-type": `${type}; charset=utf-8` }));

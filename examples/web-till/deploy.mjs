@@ -12,6 +12,7 @@ export const deploy = async (directory, { port, issuer }) => {
   const www = join(directory, "www");
   const { resolve } = createRequire(import.meta.url);
   await cp(new URL("page", import.meta.url), www, { recursive: true });
+  await cp(new URL("../offline-worker.js", import.meta.url), join(www, "worker.js"));
   await cp(resolve("concordat/client"), join(www, "concordat.js"));
   await cp(
     join(resolve("oidc-client-ts/package.json"), "../dist/browser/oidc-client-ts.min.js"),

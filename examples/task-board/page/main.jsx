@@ -33,6 +33,6 @@ const account = JSON.parse(localStorage.getItem("account"));
 if (account) showBoard(account);
 else showLogin();
 
-navigator.serviceWorker?.register("/worker.js");
+navigator.serviceWorker?.register("/worker.js?files=/main.js,/style.css");
 // Asks the browser not to evict unsent changes when its disk is nearly full.
 navigator.storage?.persist?.();

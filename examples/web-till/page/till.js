@@ -1,6 +1,15 @@
 import { openSession } from "./session.js";
 
 const PRICES = { Coffee: 320, Tea: 280, Cake: 450 };
+const OFFLINE_FILES = [
+  "/concordat.js",
+  "/kinds.json",
+  "/oidc-client-ts.min.js",
+  "/session.js",
+  "/settings.json",
+  "/style.css",
+  "/till.js",
+];
 
 const element = (id) => document.getElementById(id);
 const create = (tag, textContent) => Object.assign(document.createElement(tag), { textContent });
@@ -47,4 +56,6 @@ const start = async () => {
   await Promise.all([showSales(db), showStatus(db)]);
 };
 
+// A browser that does not trust the certificate rejects the worker. The till then opens only while it is online.
+navigator.serviceWorker?.register(`/worker.js?files=${OFFLINE_FILES}`).catch(reportError);
 start();

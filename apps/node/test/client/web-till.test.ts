@@ -7,6 +7,7 @@ import { expect, it, onTestFinished } from "vitest";
 import { hasChromium, launchChromium } from "../testing/chromium.js";
 import { MovableClock } from "../testing/clock-shift.js";
 import { freePort } from "../testing/free-port.js";
+import { duringOutage, OUTAGES } from "../testing/http-outage.js";
 import { createNode } from "../testing/nodes.js";
 import { textOfFile } from "../testing/repository-files.js";
 
@@ -124,4 +125,22 @@ it.runIf(hasChromium)("sales arrive after a renewal, a key rotation, an outage a
   await Promise.all([page.waitForEvent("load"), click("Sign out")]);
   expect(await page.getByRole("heading", { name: "ann" }).count()).toBe(0);
   await Promise.all([page.waitForRequest(/audience=pos/), click("Sign in")]);
+});
+
+it.runIf(hasChromium)("the page opens at any path without its node, however the connection fails", async () => {
+  const [node, port, issuer] = [await createNode(), await freePort(), `http://127.0.0.1:${await freePort()}`];
+  await (await importExample("deploy.mjs")).deploy(node.directory, { port, issuer });
+  await node.start();
+  const browser = await launchChromium();
+  onTestFinished(() => browser.close());
+  const page = await browser.newPage();
+  page.setDefaultTimeout(100_000);
+  await page.goto(`http://127.0.0.1:${port}`);
+  await page.evaluate("navigator.serviceWorker.ready.then(() => {})");
+  await node.stop();
+  for (const outage of OUTAGES)
+    await duringOutage(port, outage, async () => {
+      await page.goto(`http://127.0.0.1:${port}/sales?after=${outage}`);
+      await page.getByRole("button", { name: "Sign in" }).waitFor();
+    });
 });

@@ -25,8 +25,8 @@ const LAUNCH_OPTIONS = { executablePath: found.stdout.trim(), args: process.getu
  * Launches Chromium. The sandbox does not work for root and is disabled in that case, which is safe because the tests
  * load only the web UI.
  */
-export const launchChromium = async (): Promise<Browser> => {
-  const browser = await chromium.launch(LAUNCH_OPTIONS);
+export const launchChromium = async (flags: readonly string[] = []): Promise<Browser> => {
+  const browser = await chromium.launch({ ...LAUNCH_OPTIONS, args: [...LAUNCH_OPTIONS.args, ...flags] });
   if (SLOWDOWN > 1) browser.on("context", (context) => context.on("page", slowDown));
   return browser;
 };
