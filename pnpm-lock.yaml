@@ -432,9 +432,6 @@ importers:
 
   examples/shops:
     dependencies:
-      '@hono/node-server':
-        specifier: 2.1.8
-        version: 2.1.8(hono@4.13.19)
       concordat:
         specifier: workspace:@concordat/concordat@*
         version: link:../../packages/concordat
@@ -701,6 +698,8 @@ importers:
       '@noble/hashes':
         specifier: 2.4.0
         version: 2.4.0
+
+  packages/create-concordat: {}
 
   packages/daemon:
     dependencies:

@@ -4,8 +4,9 @@ packages:
   - scripts/duckdb
   - scripts/node-versions
   - examples/*
-  # This example installs the packed library, and downloads Next.js only when it is used.
+  # These examples install the packed library, and download their large dependencies only when they are used.
   - "!examples/nextjs"
+  - "!examples/starter"
 # These packages work without their install scripts (they ship prebuilt binaries as npm packages).
 ignoredBuiltDependencies:
   - esbuild

@@ -11,7 +11,8 @@ const packages = workspacePackages("packages");
 /** Parses the diagram's lines, such as `json --> replica & config`, into the arrows that leave each package. */
 const readDiagram = () => {
   const [, diagram = ""] = /```mermaid\n(.*?)```/s.exec(readFileSync(join(root, "ARCHITECTURE.md"), "utf8")) ?? [];
-  const arrows = new Map();
+  // A line without an arrow is the full name of a package that stands alone.
+  const arrows = new Map([...diagram.matchAll(/^ +([\w-]+)$/gm)].map(([, name]) => [name, []]));
   for (const [, from, targets] of diagram.matchAll(/^\s*([\w-]+) --> (.+)$/gm)) {
     const [source, ...names] = [from, ...targets.split("&")].map((name) => `@concordat/${name.trim()}`);
     for (const name of names) arrows.set(name, arrows.get(name) ?? []);

@@ -1,6 +1,6 @@
 // Builds and packs the npm packages, and prints the command that installs them.
 //
-//     npm run pack:concordat              packs only `concordat`, which is much quicker
+//     npm run pack:concordat              packs only `concordat` and `create-concordat`, which is much quicker
 //     npm run pack                        packs all packages, and prints the command for `concordat`
 //     npm run pack -- @concordat/crdt     prints the command for these packages and their dependencies
 //     npm run pack -- DIRECTORY --built   writes to DIRECTORY, and skips installing and building
@@ -33,12 +33,13 @@ if (values["only-concordat"] && requested.length > 0) {
 const names = [...(requested.length > 0 ? withDependencies(packages, requested) : packages.keys())];
 const filters = names.map((name) => `--filter=${name}`);
 
-const tarballOf = (name) => `${name.slice(1).replace("/", "-")}-${packages.get(name).manifest.version}.tgz`;
+const tarballOf = (name) => `${name.replace("@", "").replace("/", "-")}-${packages.get(name).manifest.version}.tgz`;
 
 const build = () => {
   if (values["only-concordat"]) {
     install(["{.}"]);
     node("packages/concordat/build.mjs");
+    node("packages/create-concordat/build.mjs");
     return;
   }
   install();
@@ -47,8 +48,14 @@ const build = () => {
 
 mkdirSync(directory, { recursive: true });
 if (!values.built) build();
-if (!values["only-concordat"]) pnpm(...filters, "pack", "--pack-destination", directory);
+pnpm(...(values["only-concordat"] ? ["--filter=create-concordat"] : filters), "pack", "--pack-destination", directory);
 const tarballs = (requested.length > 0 ? names.map(tarballOf) : [packConcordat(directory)]).map((file) =>
   join(directory, file),
 );
-process.stdout.write(`\nnpm install ${tarballs.map((path) => (/\s/.test(path) ? `"${path}"` : path)).join(" ")}\n`);
+const quote = (path) => (/\s/.test(path) ? `"${path}"` : path);
+const paths = tarballs.map(quote).join(" ");
+if (requested.length === 0) {
+  const creator = quote(`file:${join(directory, tarballOf("create-concordat"))}`);
+  process.stdout.write(`\nTo create a chain of shops:\nnpx --yes ${creator} my-chain --concordat ${paths}\n`);
+}
+process.stdout.write(`\nTo install into your own project:\nnpm install ${paths}\n`);

@@ -8,6 +8,7 @@ const PROGRAMS = {
   integration: { openssl: "openssl", curl: "curl", jq: "jq", script: "bsdutils", sqlite3: "sqlite3", age: "age" },
   browser: {
     openssl: "openssl",
+    caddy: "caddy",
     chromium: "chromium",
     "firefox-esr": "firefox-esr",
     WebKitWebDriver: "webkit2gtk-driver",

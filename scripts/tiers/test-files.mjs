@@ -4,12 +4,14 @@ import { TIER_RULES } from "./tier-rules.mjs";
 
 const root = new URL("../..", import.meta.url);
 const SUFFIX = /\.test\.[jt]s$/;
+/** The starter's tests belong to the user's project. packages/concordat/test/starter.test.ts runs them there. */
+const STARTER = "examples/starter/";
 const matchers = TIER_RULES.map(([tier, patterns]) => ({ tier, matches: picomatch(patterns) }));
 
 /** Returns the path of every file that is named like a test, relative to the root of the repository. */
 export const testFiles = (folder = "") =>
   readdirSync(new URL(folder, root), { withFileTypes: true }).flatMap((entry) => {
-    if (/^(\.|node_modules$|dist$)/.test(entry.name)) return [];
+    if (/^(\.|node_modules$|dist$)/.test(entry.name) || folder === STARTER) return [];
     if (entry.isDirectory()) return testFiles(`${folder}${entry.name}/`);
     return /\.(test|spec)\.[cm]?[jt]sx?$/.test(entry.name) ? [folder + entry.name] : [];
   });

@@ -22,7 +22,7 @@ export const TIER_RULES = [
       "packages/storage-postgres/src/{connection-parameters,libpq-environment,medium-error,server-address}",
     ],
   ],
-  ["browser", ["apps/node/test/{client,ui}/**", "packages/concordat/test/{nextjs,shared-list}"]],
+  ["browser", ["apps/node/test/{client,ui}/**", "packages/concordat/test/{nextjs,shared-list,starter}"]],
   ["postgres", ["apps/node/test/postgres/**", "packages/storage-postgres/src/**"]],
   [
     "system",

@@ -53,7 +53,10 @@ it.each([...published, "apps/node"])(
   },
 );
 
-it.for(published)("the example in the README of %s prints the documented output", async (name, { skip }) => {
+// create-concordat is a command, which starter.test.ts runs.
+const libraries = published.filter((name) => name !== "create-concordat");
+
+it.for(libraries)("the example in the README of %s prints the documented output", async (name, { skip }) => {
   const example = readmeExample(readFileSync(join(folderOf(name), "README.md"), "utf8"), fileURLToPath(root));
   expect(example.packages).toContain(name);
 

@@ -1,0 +1,61 @@
+// The life of an order. Each function runs in a transaction, which the shop's node applies or rejects as a whole.
+// server/rights.ts checks every step again.
+import type { Uuid } from "concordat/client";
+import type { Attributes, Transaction } from "./kinds.ts";
+import { adjustStock } from "./stock.ts";
+
+export type Line = Omit<Attributes<"line">, "order">;
+export type PaymentMethod = NonNullable<Attributes<"order">["method"]>;
+
+export interface Cashier {
+  readonly name: string;
+  /** The code of the cashier's shop, which is also that shop's area. */
+  readonly shop: string;
+}
+
+/** Returns the amount to pay, in cents. The node rejects the payment of an order that states another amount. */
+export const totalOf = (lines: readonly Line[]): number =>
+  lines.reduce((sum, { cents, quantity }) => sum + cents * quantity, 0);
+
+/** Creates an open order, which any till in the shop can take the payment for. */
+export const placeOrder = async (tx: Transaction, cashier: Cashier, lines: readonly Line[]): Promise<Uuid> => {
+  const order = await tx.kinds.order.create({
+    area: cashier.shop,
+    status: "open",
+    cashier: cashier.name,
+    cents: totalOf(lines),
+    changedAt: new Date(),
+  });
+  for (const line of lines) await tx.kinds.line.create({ ...line, order });
+  return order;
+};
+
+/** Records the payment of an open order, and takes its goods out of stock. */
+export const payOrder = async (tx: Transaction, order: Uuid, method: PaymentMethod): Promise<void> => {
+  // If two tills take a payment for the same order, the node accepts only the first.
+  await tx.kinds.order.expect(order, { status: "open" });
+  const now = new Date();
+  await tx.kinds.order.modify(order, { status: "paid", method, paidAt: now, changedAt: now });
+  await moveGoods(tx, order, -1);
+};
+
+/** Refunds a paid order, and returns its goods to stock. */
+export const refundOrder = async (tx: Transaction, order: Uuid): Promise<void> => {
+  await tx.kinds.order.expect(order, { status: "paid" });
+  await tx.kinds.order.modify(order, { status: "refunded", changedAt: new Date() });
+  await moveGoods(tx, order, +1);
+};
+
+/** Deletes an open order with its lines. */
+export const cancelOrder = async (tx: Transaction, order: Uuid): Promise<void> => {
+  await tx.kinds.order.expect(order, { status: "open" });
+  await tx.kinds.order.delete(order);
+};
+
+const moveGoods = async (tx: Transaction, uuid: Uuid, sign: 1 | -1): Promise<void> => {
+  const order = await tx.kinds.order.get(uuid);
+  if (!order) throw new Error("The order no longer exists.");
+  const lines = await tx.kinds.line.query({ where: { order: uuid } });
+  for (const { attributes: line } of lines.entries)
+    await adjustStock(tx, order.attributes.area, line.product, sign * line.quantity);
+};

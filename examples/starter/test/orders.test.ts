@@ -1,0 +1,88 @@
+import type { Uuid } from "concordat/client";
+import { expect, test } from "vitest";
+import type { Transaction } from "../shared/kinds.ts";
+import { cancelOrder, payOrder, refundOrder } from "../shared/orders.ts";
+import { describeRejection } from "../till/describe-rejection.ts";
+import { openTestShop } from "./test-shop.ts";
+
+test("the offline sales of two tills both count, even if the product has been deleted", async () => {
+  const { node, tea, ann, bob, syncTills, stockIn } = await openTestShop();
+  for (const till of [ann, bob]) await till.orderTwoTeas("paid");
+  await node.kinds.product.delete(tea);
+  await syncTills();
+  expect(await node.kinds.order.count({ status: "paid", cents: 600 })).toBe(2);
+  expect(await stockIn("north")).toBe(6);
+});
+
+test("an order that two tills take a payment for is paid once, and headquarters is told", async () => {
+  const { node, ann, bob, syncTills, stockIn } = await openTestShop();
+  const order = await ann.orderTwoTeas("open");
+  await syncTills();
+  for (const { db } of [ann, bob]) await db.transact((tx) => payOrder(tx, order, "card"));
+  await syncTills();
+  expect(await stockIn("north")).toBe(8);
+  expect(bob.rejectionCodes()).toEqual(["version_mismatch"]);
+  expect(await node.kinds.rejection.count({ cashier: "Bob" })).toBe(1);
+});
+
+test("an order that two tills refund is refunded once", async () => {
+  const { ann, bob, syncTills, stockIn } = await openTestShop();
+  const order = await ann.orderTwoTeas("paid");
+  await syncTills();
+  for (const { db } of [ann, bob]) await db.transact((tx) => refundOrder(tx, order));
+  await syncTills();
+  expect(await stockIn("north")).toBe(10);
+  expect(bob.rejectionCodes()).toEqual(["version_mismatch"]);
+});
+
+test("an open order can be cancelled", async () => {
+  const { node, ann, syncTills } = await openTestShop();
+  const order = await ann.orderTwoTeas("open");
+  await syncTills();
+  await ann.db.transact((tx) => cancelOrder(tx, order));
+  await syncTills();
+  expect([await node.kinds.order.count(), await node.kinds.line.count()]).toEqual([0, 0]);
+});
+
+test.each<[string, (tx: Transaction, paid: Uuid, open: Uuid) => Promise<unknown>]>([
+  ["delete a paid order", (tx, paid) => tx.kinds.order.delete(paid)],
+  ["reopen a paid order", (tx, paid) => tx.kinds.order.modify(paid, { status: "open" })],
+  ["refund more than was paid", (tx, paid) => tx.kinds.order.modify(paid, { status: "refunded", cents: 900 })],
+  ["refund an open order", (tx, _, open) => tx.kinds.order.modify(open, { status: "refunded" })],
+  ["charge less than the total", (tx, _, open) => tx.kinds.order.modify(open, { status: "paid", cents: 1 })],
+  ["delete a paid line", (tx, paid) => tx.kinds.line.deleteAll({ order: paid })],
+  ["move a line out of a paid order", (tx, paid, open) => tx.kinds.line.modifyAll({ order: paid }, { order: open })],
+  ["move a line into a paid order", (tx, paid, open) => tx.kinds.line.modifyAll({ order: open }, { order: paid })],
+  ["change the catalogue", (tx) => tx.kinds.product.modifyAll({ name: "Tea" }, { cents: 1 })],
+])("a cashier cannot %s", async (_, write) => {
+  const { ann, syncTills } = await openTestShop();
+  const [paid, open] = [await ann.orderTwoTeas("paid"), await ann.orderTwoTeas("open")];
+  await syncTills();
+  await ann.db.transact((tx) => write(tx, paid, open));
+  await syncTills();
+  expect(ann.rejectionCodes()).toEqual(["not_allowed"]);
+});
+
+test("an old order leaves the tills, unless it is open or has just been paid", async () => {
+  const { node, ann, syncTills } = await openTestShop();
+  const [paid, open] = [await ann.orderTwoTeas("paid"), await ann.orderTwoTeas("open")];
+  await syncTills();
+  for (const order of [paid, open]) await node.kinds.order.modify(order, { changedAt: new Date("2020-01-01") });
+  await syncTills();
+  await ann.db.transact((tx) => payOrder(tx, open, "cash"));
+  await syncTills();
+  expect((await ann.db.kinds.order.query()).entries).toMatchObject([{ uuid: open, attributes: { status: "paid" } }]);
+});
+
+test("a rejected sale can be retried, unless it may have been applied", async () => {
+  const { node, ann, syncTills } = await openTestShop();
+  await ann.orderTwoTeas("paid");
+  await node.kinds.stock.deleteAll({ area: "north" });
+  await syncTills();
+  const rejected = ann.db.status().rejected[0] ?? expect.unreachable();
+  expect(describeRejection(ann.db, rejected)).toMatchObject({
+    title: expect.stringContaining("2 × Tea"),
+    canRetry: true,
+  });
+  expect(describeRejection(ann.db, { ...rejected, mayHaveBeenApplied: true }).canRetry).toBe(false);
+});

@@ -1,0 +1,78 @@
+import {
+  CakeSlice,
+  Citrus,
+  Coffee,
+  Cookie,
+  Croissant,
+  CupSoda,
+  Leaf,
+  type LucideIcon,
+  Package,
+  Pizza,
+  Salad,
+  Sandwich,
+  Search,
+  Soup,
+  Wheat,
+} from "lucide-react";
+import { type ReactNode, useState } from "react";
+import type { Entry } from "../../shared/kinds.ts";
+import { useProducts, useStatus, useStock } from "../queries.ts";
+
+const ICONS: Record<string, LucideIcon> = {
+  cake: CakeSlice,
+  citrus: Citrus,
+  coffee: Coffee,
+  cookie: Cookie,
+  croissant: Croissant,
+  leaf: Leaf,
+  pizza: Pizza,
+  salad: Salad,
+  sandwich: Sandwich,
+  soda: CupSoda,
+  soup: Soup,
+  wheat: Wheat,
+};
+
+interface CatalogueProps {
+  layout: "tiles" | "list";
+  children: (product: Entry<"product">, stock: number) => ReactNode;
+}
+
+/** A search field, and the products that match it. */
+export const Catalogue = ({ layout, children: render }: CatalogueProps) => {
+  const [search, setSearch] = useState("");
+  const products = useProducts(search);
+  const stockOf = useStock();
+  const { hasData } = useStatus();
+
+  return (
+    <section className="page" aria-label="Catalogue">
+      <label className="search">
+        <Search />
+        <input
+          type="search"
+          aria-label="Search products"
+          placeholder="Search products"
+          value={search}
+          onChange={(event) => setSearch(event.target.value)}
+        />
+      </label>
+      <ul className={layout}>
+        {products?.map((product) => (
+          <li key={product.uuid}>{render(product, stockOf(product.uuid))}</li>
+        ))}
+      </ul>
+      {products?.length === 0 && <p className="empty">{hasData ? "No product matches." : "Loading the catalogue…"}</p>}
+    </section>
+  );
+};
+
+export const ProductIcon = ({ product }: { product: Entry<"product"> }) => {
+  const Icon = ICONS[product.attributes.icon ?? ""] ?? Package;
+  return (
+    <span className="product-icon" data-category={product.attributes.category}>
+      <Icon strokeWidth={1.5} />
+    </span>
+  );
+};

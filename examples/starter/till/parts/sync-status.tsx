@@ -1,0 +1,79 @@
+import type { RejectedTransaction } from "concordat/client";
+import { TriangleAlert, Wifi, WifiOff } from "lucide-react";
+import { type ReactNode, useState } from "react";
+import { describeRejection } from "../describe-rejection.ts";
+import { formatTime } from "../format.ts";
+import { useStatus } from "../queries.ts";
+import { signIn, useSession } from "../session.ts";
+import { Action, Actions } from "./actions.tsx";
+import { Dialog } from "./dialog.tsx";
+
+/** Shows whether the till reaches its shop's node, and how many transactions exist only on this device. */
+export const SyncStatus = () => {
+  const { problem, unsent } = useStatus();
+  return (
+    <p role="status" className="badge" data-state={problem || unsent > 0 ? "waiting" : "done"}>
+      {problem ? <WifiOff /> : <Wifi />}
+      {problem ? "Offline" : "Online"} · {unsent === 0 ? "all sent" : `${unsent} unsent`}
+    </p>
+  );
+};
+
+/** Shows what needs a person. A rejected transaction has vanished from every screen, and is listed only here. */
+export const Notices = () => {
+  const session = useSession();
+  const { problem, rejected } = useStatus();
+  const needsSignIn = problem && ["unauthorized", "wrong_user", "closed"].includes(problem.code);
+  return (
+    <div className="notices">
+      {needsSignIn && (
+        <Notice text="Sign in again to send your sales.">
+          <Actions>
+            <Action look="secondary" work={() => signIn(session)}>
+              Sign in
+            </Action>
+          </Actions>
+        </Notice>
+      )}
+      {problem && !needsSignIn && problem.code !== "offline" && <Notice text={problem.message} />}
+      {rejected.map((transaction) => (
+        <Rejection key={transaction.id} transaction={transaction} />
+      ))}
+    </div>
+  );
+};
+
+const Rejection = ({ transaction }: { transaction: RejectedTransaction }) => {
+  const { db } = useSession();
+  const [isOpen, setIsOpen] = useState(false);
+  const { title, advice, canRetry } = describeRejection(db, transaction);
+  return (
+    <Notice text={`${title}.`}>
+      <button type="button" className="secondary" onClick={() => setIsOpen(true)}>
+        Review
+      </button>
+      {isOpen && (
+        <Dialog title={title} onClose={() => setIsOpen(false)}>
+          <small>{formatTime(transaction.madeAt)}</small>
+          <p>{advice}</p>
+          <Actions>
+            {canRetry && <Action work={() => db.retry(transaction.id)}>Try again</Action>}
+            <Action look="danger" work={() => db.discard(transaction.id)}>
+              Discard
+            </Action>
+          </Actions>
+        </Dialog>
+      )}
+    </Notice>
+  );
+};
+
+const Notice = ({ text, children }: { text: string; children?: ReactNode }) => (
+  <div className="row">
+    <TriangleAlert />
+    <p role="alert" className="grow">
+      {text}
+    </p>
+    {children}
+  </div>
+);

@@ -1,0 +1,106 @@
+import { CircleCheck, ShoppingBasket } from "lucide-react";
+import { useState } from "react";
+import { type Line, type PaymentMethod, payOrder, placeOrder, totalOf } from "../../shared/orders.ts";
+import { formatMoney } from "../format.ts";
+import { Action, Actions } from "../parts/actions.tsx";
+import { Catalogue, ProductIcon } from "../parts/catalogue.tsx";
+import { Dialog } from "../parts/dialog.tsx";
+import { PaymentActions, Receipt } from "../parts/receipt.tsx";
+import { Stepper } from "../parts/stepper.tsx";
+import { useSession } from "../session.ts";
+import type { Basket } from "../use-basket.ts";
+
+export const Sell = ({ basket }: { basket: Basket }) => (
+  <div className="screen">
+    <Catalogue layout="tiles">
+      {(product, stock) => (
+        <button
+          type="button"
+          data-quantity={basket.quantityOf(product.uuid) || undefined}
+          onClick={() => basket.add(product)}
+        >
+          <ProductIcon product={product} />
+          <b>{product.attributes.name}</b>
+          <span className="row">
+            <span className="grow">{formatMoney(product.attributes.cents)}</span>
+            <small>{stock} left</small>
+          </span>
+        </button>
+      )}
+    </Catalogue>
+    <BasketPanel basket={basket} />
+  </div>
+);
+
+const BasketPanel = ({ basket }: { basket: Basket }) => {
+  const [isCharging, setIsCharging] = useState(false);
+  const [lastSale, setLastSale] = useState<string>();
+
+  const finishSale = (summary: string): void => {
+    basket.clear();
+    setIsCharging(false);
+    setLastSale(summary);
+  };
+
+  return (
+    <section className="panel" aria-label="Basket">
+      <h2>Basket</h2>
+      {basket.isEmpty ? (
+        <p className="empty">
+          {lastSale ? <CircleCheck /> : <ShoppingBasket />}
+          {lastSale ? `Last sale: ${lastSale}` : "Tap a product to start a sale."}
+        </p>
+      ) : (
+        <>
+          <ul>
+            {basket.lines.map(({ product, name, cents, quantity }) => (
+              <li key={product} className="row">
+                <span className="grow">
+                  <b>{name}</b>
+                  <small>{formatMoney(quantity * cents)}</small>
+                </span>
+                <Stepper name={name} value={quantity} onChange={(value) => basket.setQuantity(product, value)} />
+              </li>
+            ))}
+          </ul>
+          <button type="button" className="primary" onClick={() => setIsCharging(true)}>
+            Charge {formatMoney(totalOf(basket.lines))}
+          </button>
+        </>
+      )}
+      {isCharging && <Checkout lines={basket.lines} onSold={finishSale} onClose={() => setIsCharging(false)} />}
+    </section>
+  );
+};
+
+interface CheckoutProps {
+  lines: readonly Line[];
+  onSold: (summary: string) => void;
+  onClose: () => void;
+}
+
+const Checkout = ({ lines, onSold, onClose }: CheckoutProps) => {
+  const { db, cashier } = useSession();
+  const cents = totalOf(lines);
+
+  const sell = async (method?: PaymentMethod): Promise<void> => {
+    // This resolves once the sale is stored on the device. The client sends it in the background.
+    await db.transact(async (tx) => {
+      const order = await placeOrder(tx, cashier, lines);
+      if (method) await payOrder(tx, order, method);
+    });
+    onSold(`${formatMoney(cents)}, ${method ?? "to pay later"}`);
+  };
+
+  return (
+    <Dialog title="Payment" onClose={onClose}>
+      <Receipt lines={lines} cents={cents} />
+      <Actions>
+        <PaymentActions pay={sell} />
+        <Action look="secondary" work={() => sell()}>
+          Pay later
+        </Action>
+      </Actions>
+    </Dialog>
+  );
+};

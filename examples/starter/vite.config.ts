@@ -1,0 +1,23 @@
+import { VitePWA } from "vite-plugin-pwa";
+import { defineConfig } from "vitest/config";
+
+export default defineConfig({
+  root: "till",
+  envDir: "..",
+  build: { outDir: "../dist", emptyOutDir: true, chunkSizeWarningLimit: 700 },
+  plugins: [
+    // The service worker answers from its cache without asking the network, so the page opens whatever the node does.
+    VitePWA({
+      // A new version waits until till/use-updates.ts activates it.
+      registerType: "prompt",
+      workbox: { globPatterns: ["**/*.{html,js,css,svg,woff2}"], clientsClaim: true },
+      manifest: {
+        name: "Till",
+        short_name: "Till",
+        theme_color: "#14352c",
+        icons: [{ src: "icon.svg", sizes: "any", type: "image/svg+xml" }],
+      },
+    }),
+  ],
+  test: { root: import.meta.dirname, testTimeout: 60_000, expect: { poll: { timeout: 30_000 } } },
+});

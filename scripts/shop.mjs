@@ -1,0 +1,3 @@
+import { startStandaloneExample } from "./lib/standalone-example.mjs";
+
+startStandaloneExample("examples/starter");
