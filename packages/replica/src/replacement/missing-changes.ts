@@ -12,12 +12,10 @@ import {
   type Uuid,
   withoutElsewhere,
 } from "@concordat/crdt";
-import { WriteBatch } from "../batch/write-batch.js";
 import type { Database } from "../database/database.js";
-import { ALL_ENTRIES } from "../database/key-space.js";
-import { pagesIn } from "../database/snapshot-reads.js";
-import { readStates, stateOf } from "../database/stored-state.js";
+import { readStates } from "../database/stored-state.js";
 import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
+import { comparedEntries } from "./compared-entries.js";
 
 /** A database that is about to replace the current one. */
 export interface Replacing {
@@ -49,19 +47,18 @@ export const findMissingChanges = async (
   // if the server that created it is known to have forked.
   const isEntryExpected = ({ createdAt, kind }: EntryState): boolean =>
     kind === "live" && isExpected(createdAt) && (!isPartial || from.withdrawnServers.has(createdAt.server));
-  for await (const rows of pagesIn(from.store, ALL_ENTRIES)) {
-    const states = rows
-      .map(({ value }) => stateOf(from, value))
-      .filter((state) => !from.site || state.attributes.size > 0)
-      .map(withoutElsewhere)
-      .filter((state) => newestChangeOfEntry(state).ts > purgedMicros);
-    const replacement = new WriteBatch(into);
-    await replacement.loadFor(states);
-    for (const state of states) {
-      const held = replacement.held(state);
-      if (held ? lacksAny(held, keptChanges(state, isExpected)) : isEntryExpected(state)) missing.add(state.uuid);
-    }
-  }
+  const pages = comparedEntries(from, into, {
+    select: (stored) => {
+      if (from.site && stored.attributes.size === 0) return undefined;
+      const state = withoutElsewhere(stored);
+      return newestChangeOfEntry(state).ts > purgedMicros ? state : undefined;
+    },
+    compare: (state, held) => {
+      const isMissing = held ? lacksAny(held, keptChanges(state, isExpected)) : isEntryExpected(state);
+      return isMissing ? state.uuid : undefined;
+    },
+  });
+  for await (const uuids of pages) for (const uuid of uuids) missing.add(uuid);
   return missing;
 };
 
