@@ -22,7 +22,7 @@ export interface LocalTransaction extends Stamp {
 }
 
 /** The token and the time of the response that confirmed a write. */
-export interface Confirmation {
+export interface Confirmation extends Pick<Write, "changeToken"> {
   readonly token: string;
   readonly micros: number;
 }

@@ -71,9 +71,14 @@ export class Transitions {
   }
 
   /** Records that a node has exactly the transactions up to `last`. All later ones are sent to it, even if confirmed. */
-  confirm(last: number, confirmed: Confirmation): this {
-    for (let number = this.progress.confirmed + 1; number <= last; number += 1)
-      this.#amend(number, ({ attempts }) => ({ attempts: Math.max(attempts, 1), withdrawn: undefined, confirmed }));
+  confirm(last: number, confirmation: Confirmation, changeTokens: readonly (string | null)[] = []): this {
+    const first = this.progress.confirmed + 1;
+    for (let number = first; number <= last; number += 1)
+      this.#amend(number, ({ attempts, confirmed }) => ({
+        attempts: Math.max(attempts, 1),
+        withdrawn: undefined,
+        confirmed: { ...confirmation, changeToken: changeTokens[number - first] ?? confirmed?.changeToken },
+      }));
     this.progress = { ...this.progress, confirmed: last };
     return this;
   }

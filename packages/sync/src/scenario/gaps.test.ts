@@ -1,6 +1,7 @@
 // Tests how a node reports confirmed writes that it lacks, and that their device no longer keeps.
 import { expect, test } from "vitest";
 import { oneDevice, syncWithin } from "../testing/one-device.js";
+import { jpeg, photoWorld } from "../testing/photo-world.js";
 import { loadReleasedLibrary } from "../testing/released-library.js";
 import { DAY_MS, Device, type TestNode } from "../testing/sync-world.js";
 
@@ -65,4 +66,32 @@ test("many gaps make a bounded number of findings, and displace no earlier findi
   expect(node.db.status().losses).toHaveLength(4);
   expect(gapsOf(node).map(({ user }) => user)).toEqual(users.slice(0, 35));
   expect(world.logged).toHaveLength(40);
+});
+
+test("a second loss is reported, although the client has changed its ID after the first gap", async () => {
+  const { world, node, db } = await oneDevice(1);
+  const restore = await node.backUp();
+  for (const waitMs of [OVER_SIX_DAYS_MS, 0]) {
+    await db.kinds.task.create(TASK);
+    await db.sync();
+    world.nowMs += waitMs;
+  }
+  await restore();
+  await db.sync().then(db.sync);
+  await restore();
+  await db.sync();
+  expect(gapsOf(node)).toMatchObject([{ last: 1 }, { user: "ann", last: 0 }]);
+});
+
+test.for([true, false])("a lost upload is reported after six days (synced since: %s)", async (hasSynced) => {
+  const { world, node, db, comment, id } = await photoWorld();
+  const restore = await node.backUp();
+  await comment.putFile(id, "photo", jpeg("tea"));
+  await db.sync();
+  world.nowMs += OVER_SIX_DAYS_MS;
+  await node.db.kinds.task.create(TASK);
+  if (hasSynced) await db.sync();
+  await restore();
+  await db.sync();
+  expect(gapsOf(node)).toMatchObject([{ user: "ann", last: 0 }]);
 });

@@ -1,0 +1,52 @@
+import type { SyncRequest } from "../api/messages.js";
+import type { Outbox } from "./outbox.js";
+import type { QueuedTransaction } from "./rows.js";
+import { takeExpired } from "./states.js";
+
+/** Tokens for the confirmed writes that a client no longer keeps. A node that does not cover one reports a gap. */
+export interface Forgotten {
+  /** The last transaction that has expired. */
+  readonly transaction?: { readonly client: string; readonly number: number; readonly token: string } | undefined;
+  /** Covers the last upload that has expired. */
+  readonly upload?: string | undefined;
+  /** Covers the transactions of the client's former ID. */
+  readonly formerId?: string | undefined;
+}
+
+interface Owner {
+  readonly client: string;
+  readonly forgotten?: Forgotten | undefined;
+}
+
+/** Returns what the client has forgotten once the transactions up to `last`, and all expired uploads, are gone. */
+export const forgottenAfter = (
+  outbox: Outbox,
+  { client, forgotten }: Owner,
+  last: QueuedTransaction | undefined,
+  nowMicros: number,
+): Forgotten => {
+  const token = last?.confirmed?.changeToken ?? last?.confirmed?.token;
+  return {
+    ...forgotten,
+    transaction: last && token ? { client, number: last.number, token } : forgotten?.transaction,
+    upload: takeExpired(outbox.uploaded, nowMicros).at(-1)?.confirmed?.token ?? forgotten?.upload,
+  };
+};
+
+/** Returns the members of a request that tell the server which writes the client will not resend. */
+export const describeForgotten = (
+  outbox: Outbox,
+  owner: Owner,
+  nowMicros: number,
+): Pick<SyncRequest, "floor" | "floorToken" | "forgottenTokens"> => {
+  const floor = outbox.floor(nowMicros);
+  const { formerId, transaction, upload } = forgottenAfter(outbox, owner, outbox.queued(floor - 1), nowMicros);
+  // A tab of an older version removes transactions without recording them.
+  const isCurrent = transaction?.client === owner.client && transaction.number === floor - 1;
+  const others = [upload, formerId].filter((token) => token !== undefined);
+  return {
+    floor,
+    floorToken: isCurrent ? transaction.token : undefined,
+    forgottenTokens: others.length > 0 ? others : undefined,
+  };
+};
