@@ -217,7 +217,7 @@ export const CLUSTER_STEPS: readonly Step[] = [
       ] as const) {
         await click(opener);
         // Hold back the web UI's polling requests, to simulate a slow connection.
-        const thaw = await freeze("**/api/overview");
+        const thaw = await freeze(/\/api\/overview$/);
         await hq.ask("POST", "/v1/admin/members/remove", { name: "thun" });
         await joinShop(hq, "thun");
         thaw();

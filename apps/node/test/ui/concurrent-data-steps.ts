@@ -137,7 +137,7 @@ export const DATA_STEPS: readonly Step[] = [
     run: async ({ hq, page, click, expectWrites, freeze, teas }) => {
       await visit(page, "/history/deleted");
       await page.getByRole("button", { name: "Restore Gunpowder" }).waitFor();
-      await freeze("**/api/v1/history/deleted?*limit=50");
+      await freeze(/\/history\/deleted\?.*limit=50$/);
       const again = { kind: "product", name: "Gunpowder", price: 3 };
       await hq.ask("POST", "/v1/transactions", {
         operations: [{ op: "create", uuid: teas.gunpowder, attributes: again, again: true }],
@@ -158,7 +158,7 @@ export const DATA_STEPS: readonly Step[] = [
       await page.getByLabel("Select all rows").waitFor();
       await visit(page, "/history/deleted");
       await page.getByRole("button", { name: "Restore Chai" }).waitFor();
-      await freeze("**/api/v1/history/deleted?*limit=50");
+      await freeze(/\/history\/deleted\?.*limit=50$/);
       const attributes = { kind: "product", name: "Chai", price: 2 };
       await hq.ask("POST", "/v1/transactions", { operations: [{ op: "create", uuid: chai, attributes, again: true }] });
       await expectWrites(() => click("Restore Chai"), "Could not restore Chai");
@@ -224,7 +224,7 @@ export const DATA_STEPS: readonly Step[] = [
       await disagreeOnPrice(cluster);
       await visit(page, "/conflicts");
       await page.getByRole("button", { name: "Use 13.5" }).waitFor();
-      await freeze("**/api/v1/conflicts?limit=*");
+      await freeze(/\/conflicts\?limit=/);
       await hq.pause(standby);
       await hq.patch(teas.assam, { price: 60 });
       await standby.patch(teas.assam, { price: 61 });

@@ -1,5 +1,6 @@
 import type { InvitationJson, MembersAnswer, RuleJson, TokensAnswer } from "@concordat/daemon";
 import type { EntryJson } from "@concordat/http-api/json";
+import type { Request } from "playwright-core";
 import { expect } from "vitest";
 import type { TestNode } from "../testing/node.js";
 import { openPage } from "../testing/page.js";
@@ -50,13 +51,23 @@ export const openScene = async () => {
     expect(await stateOf(hq), String(result)).toEqual(expected);
   };
 
+  const runningRequests = new Set<Request>();
+  page.on("request", (request) => runningRequests.add(request));
+  page.on("requestfinished", (request) => runningRequests.delete(request));
+  page.on("requestfailed", (request) => runningRequests.delete(request));
+
   /** Delays the requests to a URL, so that the web UI shows stale data. Returns a function that ends the delay. */
-  const freeze = async (url: string): Promise<() => void> => {
+  const freeze = async (url: RegExp): Promise<() => void> => {
     let thaw = (): void => {};
     const isThawed = new Promise<void>((resolve) => {
       thaw = resolve;
     });
-    await page.route(url, (route) => isThawed.then(() => route.continue()));
+    await page.route(url, (route) => {
+      runningRequests.delete(route.request());
+      return isThawed.then(() => route.continue());
+    });
+    // A request that is already under way could still read the second client's next change.
+    await expect.poll(() => [...runningRequests].some((request) => url.test(request.url()))).toBe(false);
     return thaw;
   };
 
