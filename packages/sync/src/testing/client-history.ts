@@ -282,7 +282,9 @@ export class ClientHistory {
       });
     else expect(await b.db.digest()).toEqual(await a.db.digest());
     for (const { db } of world.nodes) expect((await db.verify()).problems).toEqual([]);
-    expect(world.logged).toEqual([]);
+    // A lagging node reports a gap, which must end once the nodes have met.
+    expect(world.logged.filter((line) => !String(line).includes("This node may lack"))).toEqual([]);
+    for (const { db } of world.nodes) expect(db.status().losses).toBeUndefined();
   }
 
   async #write(member: Member, tab: Client<Board>, edit: Edit): Promise<void> {
