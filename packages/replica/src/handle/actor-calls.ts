@@ -80,10 +80,13 @@ export const actorCalls = (services: ActorServices, actor: string): ActorCalls =
       },
       resolveConflict: copying(async (id, resolution, options) =>
         whenIndexed(undefined, () =>
-          writable().transact((transaction) => resolveConflict(transaction, id, resolution), {
-            actor: actorOf(options),
-            readsStore: true,
-          }),
+          writable().transact(
+            (transaction) => transaction.calls.run(() => resolveConflict(transaction, id, resolution)),
+            {
+              actor: actorOf(options),
+              readsStore: true,
+            },
+          ),
         ),
       ),
       revert: async (givenFilter, given = {}) => {

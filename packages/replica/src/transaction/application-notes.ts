@@ -7,10 +7,11 @@ import {
   type Value,
 } from "@concordat/crdt";
 import { encodeValue } from "@concordat/protocol";
+import type { Snapshot } from "@concordat/storage";
 import type { Transaction } from "../api/transaction.js";
 import { localNotesFrom, nameOfLocalNoteKey } from "../database/key-space.js";
 import { readLocalNotes } from "../database/local-notes.js";
-import { pagesIn } from "../database/snapshot-reads.js";
+import { pagesOf, withSnapshot } from "../database/snapshot-reads.js";
 import { visibleState } from "../merge-type/visible-state.js";
 import { ownTransaction } from "./entry-transaction.js";
 
@@ -29,11 +30,15 @@ export interface ProgramNotes {
 
 /** Returns the notes API for a transaction from `replica.transact`. */
 export const notesIn = (transaction: Transaction): ProgramNotes => {
-  const { batch, localNotes: notes } = ownTransaction(transaction);
+  const { batch, calls, localNotes: notes } = ownTransaction(transaction);
+  const { store } = batch.database;
+  // The write lock keeps the pages consistent, and a caller that abandons the list leaves no snapshot open.
+  const scan: Snapshot["scan"] = (range, limits) =>
+    calls.run(() => withSnapshot(store, (snapshot) => snapshot.scan(range, limits)));
   return {
     read: async (names) => {
       const missing = names.filter((name) => !notes.has(name) && !batch.localNotes.has(name));
-      const stored = missing.length === 0 ? [] : await readLocalNotes(batch.database.store, missing);
+      const stored = missing.length === 0 ? [] : await calls.run(() => readLocalNotes(store, missing));
       if (missing.length === names.length) return stored;
       const found = new Map(missing.map((name, at) => [name, stored[at]]));
       return names.map((name) => [notes, batch.localNotes, found].find((some) => some.has(name))?.get(name));
@@ -41,7 +46,7 @@ export const notesIn = (transaction: Transaction): ProgramNotes => {
     write: (name, text) => void notes.set(name, text),
     list: async function* (prefix) {
       const staged = [...batch.localNotes].filter(([name]) => name.startsWith(prefix));
-      for await (const rows of pagesIn(batch.database.store, localNotesFrom(prefix)))
+      for await (const rows of pagesOf({ scan }, localNotesFrom(prefix)))
         for (const { key, value } of rows) {
           const name = nameOfLocalNoteKey(key);
           if (!batch.localNotes.has(name)) yield [name, new TextDecoder().decode(value)];

@@ -60,6 +60,6 @@ const parentNamedBy = async (transaction: FamilyTransaction, given: Attributes):
   const reference = rule && given[rule.attribute];
   const uuid = typeof reference === "string" ? parseUuid(reference) : undefined;
   if (uuid === undefined) return undefined;
-  await transaction.batch.load([uuid]);
+  await transaction.calls.run(() => transaction.batch.load([uuid]));
   return currentIn(transaction, uuid);
 };
