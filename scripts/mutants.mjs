@@ -1,11 +1,13 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { createVitest } from "vitest/node";
+import { buildMutatedCommand } from "./lib/mutated-command.mjs";
 
 /**
  * Runs mutation tests, which prove that the tests for each guarantee can fail. Each test runs against code with a
  * deliberate bug and must detect it. The bug is injected while the module loads, so no file on disk changes.
  * Each file in `mutants/` lists some mutants. A mutant's `env` is passed to its test, for example to select a seed.
+ * With `isInCommand`, the bug is built into a copy of the command, and the rest of the package must be built already.
  *
  *     npm run mutants              runs all mutants
  *     npm run mutants -- purge     runs those with this word in their guarantee, name, suite or test
@@ -31,7 +33,8 @@ const isStale = ({ name, file, find, suite, test }) => {
 };
 
 /** Returns the assertion that failed because of the mutant, or `undefined` if the test passed. */
-const failureWith = async ({ suite, test, file, find, replace, env }) => {
+const failureWith = async ({ suite, test, file, find, replace, env, isInCommand }) => {
+  const command = isInCommand && { CONCORDAT_CHAOS_MUTANT: await buildMutatedCommand({ file, find, replace }) };
   const isMutated = (id) => id.split("?")[0] === path(file);
   const mistake = {
     name: "mistake",
@@ -48,7 +51,7 @@ const failureWith = async ({ suite, test, file, find, replace, env }) => {
       watch: false,
       reporters: [{}],
       testNamePattern: `${test}$`,
-      env: { CONCORDAT_FIRST_FAILURE: "true", ...env },
+      env: { CONCORDAT_FIRST_FAILURE: "true", ...env, ...command },
       experimental: { fsModuleCache: true },
       maxWorkers: 1,
     },
@@ -78,9 +81,10 @@ else if (!process.argv.includes("--stale")) {
     const startedAt = performance.now();
     const why = await failureWith(mutant);
     const seconds = Math.round((performance.now() - startedAt) / 1_000);
-    say(`${why ? "killed  " : "SURVIVED"}  ${mutant.promise}: ${mutant.name} (${seconds} s)`);
+    const isKilled = why && (mutant.symptom?.test(why) ?? true);
+    say(`${isKilled ? "killed  " : "SURVIVED"}  ${mutant.promise}: ${mutant.name} (${seconds} s)`);
     if (why) say(`          ${why}`);
-    else survivors += 1;
+    if (!isKilled) survivors += 1;
   }
   // Override the exit code that vitest set for the expected failures.
   process.exitCode = survivors > 0 ? 1 : 0;

@@ -4,16 +4,18 @@ import { pnpm } from "./pnpm.mjs";
 
 const root = new URL("../..", import.meta.url);
 
-/** The packages with large dependencies, by the test tier that needs them. */
+/** The packages with large dependencies, and the test tiers that need them. */
 const OPTIONAL_PACKAGES = {
-  browser: "@concordat/example-web-till",
-  integration: "@concordat/duckdb",
-  long: "@concordat/node-versions",
+  "@concordat/example-web-till": ["browser", "postgres"],
+  "@concordat/duckdb": ["integration", "postgres"],
+  "@concordat/node-versions": ["long"],
 };
 
 /** Returns the pnpm filters that leave out the optional packages, unless one of `tiers` needs them. */
 export const filtersForTiers = (tiers) =>
-  Object.entries(OPTIONAL_PACKAGES).flatMap(([tier, name]) => (tiers.includes(tier) ? [] : `!${name}`));
+  Object.entries(OPTIONAL_PACKAGES).flatMap(([name, needing]) =>
+    needing.some((tier) => tiers.includes(tier)) ? [] : `!${name}`,
+  );
 
 /** Installs the dependencies of the packages that match the pnpm `filters`. By default, it omits the optional packages. */
 export const install = (filters = filtersForTiers([])) =>

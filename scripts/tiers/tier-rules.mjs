@@ -23,7 +23,7 @@ export const TIER_RULES = [
     ],
   ],
   ["browser", ["apps/node/test/{client,ui}/**", "packages/concordat/test/{nextjs,shared-list,starter}"]],
-  ["postgres", ["apps/node/test/postgres/**", "packages/storage-postgres/src/**"]],
+  ["postgres", ["apps/node/test/{postgres,chaos/shops}/**", "packages/storage-postgres/src/**"]],
   [
     "system",
     [

@@ -79,23 +79,6 @@ describe.runIf(server !== undefined)("a node on PostgreSQL", () => {
     expect(await hub.has(product)).toBe(true);
   });
 
-  it("refreshes from a node on LMDB, replicates both ways, and resumes after the PostgreSQL server restarts", async () => {
-    const [left, right] = [await createNode(""), await createNode(onPostgres(running))] as const;
-    await left.addPartner(right);
-    await right.addPartner(left);
-    await Promise.all([left.start(), right.start()]);
-    await left.put({ title: "from LMDB" });
-    expect((await right.run("refresh-replication-consumer")).exitCode).toBe(0);
-    await right.put({ title: "from PostgreSQL" });
-    await converge(left, right);
-
-    await running.crash();
-    await Promise.all([right.put({ title: "while the server was away" }), running.restart()]);
-    await left.put({ title: "afterwards" });
-    await converge(left, right);
-    expect((await right.run("entry", "list")).stdout).toContain("while the server was away");
-  });
-
   it.each(RELEASES)("opens PostgreSQL data from release %s, and exposes it to SQL", async (release) => {
     const schema = newSchema();
     const node = await createNode(`${onPostgres(running, schema)}sql_entries = true\n`);

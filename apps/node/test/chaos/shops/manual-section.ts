@@ -1,0 +1,27 @@
+import { readFileSync } from "node:fs";
+
+/** One section of the manual. A procedure takes its commands from the section, so that the two cannot drift apart. */
+export class ManualSection {
+  constructor(
+    private readonly page: string,
+    private readonly heading: string,
+  ) {}
+
+  /** Returns the arguments of the first printed `concordat` command that begins with `words`. */
+  command(words: string): string[] {
+    return this.#find(new RegExp(`(?<=concordat )${words}[^\`\\n]*`)).split(" ");
+  }
+
+  /** Returns the contents of the first code block in the given language. */
+  block(language: string): string {
+    return this.#find(new RegExp(`(?<=\`\`\`${language}\\n)[^\`]+`));
+  }
+
+  #find(pattern: RegExp): string {
+    const text = readFileSync(new URL(`../../../../../docs/${this.page}`, import.meta.url), "utf8");
+    const section = text.split(/^## /m).find((part) => part.startsWith(`${this.heading}\n`));
+    const [found] = pattern.exec(section ?? "") ?? [];
+    if (found === undefined) throw new Error(`Nothing matches ${pattern} under "${this.heading}" in ${this.page}.`);
+    return found;
+  }
+}

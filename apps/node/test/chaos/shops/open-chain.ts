@@ -1,0 +1,180 @@
+import { writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import type { Uuid } from "@concordat/client";
+import { Random } from "../../fuzz/random.js";
+import { freePort } from "../../testing/free-port.js";
+import { ApiWriter } from "./api-writer.js";
+import { type Chain, DAEMON_SHOP, EMBEDDED_SHOP, LMDB_HUB, POSTGRES_HUB, SHOPS } from "./chain.js";
+import { ChainNode, type NodeSettings, wifi } from "./chain-node.js";
+import { APPLICATION, type Installation, installReleased } from "./installation.js";
+import { AUDIENCE } from "./issuer.js";
+import { type Attributes, expectRows, KINDS } from "./ledger.js";
+import type { Plan } from "./plan.js";
+import type { SellerSettings } from "./seller.js";
+import { Tablet } from "./tablet.js";
+
+/** Shop 9 has no node of its own, so its tablets sync with the hubs. */
+export const CLERKS = [
+  { user: "ann", shop: "7", home: DAEMON_SHOP },
+  { user: "bob", shop: "7", home: DAEMON_SHOP },
+  { user: "cleo", shop: "8", home: EMBEDDED_SHOP },
+  { user: "dan", shop: "8", home: EMBEDDED_SHOP },
+  { user: "eve", shop: "9", home: LMDB_HUB },
+  { user: "finn", shop: "9", home: POSTGRES_HUB },
+];
+
+/** Each hub sells in the area of the shop that starts at the other hub, so its sales cross two links. */
+const WRITERS = [
+  { home: LMDB_HUB, area: EMBEDDED_SHOP, productArea: "all" },
+  { home: POSTGRES_HUB, area: DAEMON_SHOP, productArea: "all" },
+  ...SHOPS.map((shop) => ({ home: shop, area: shop, productArea: shop })),
+];
+
+const CLERK_RULE = {
+  claim: "shop",
+  match: "*",
+  reads: ["all"],
+  writes: ["shop-{match}"],
+  kinds: ["sale", "line", "stock", "till"],
+};
+const POLL_SECONDS = 5;
+const OFFLINE_GRACE_MS = 86_400_000;
+
+interface Setup {
+  readonly chain: Chain;
+  readonly plan: Plan;
+  readonly installation: Installation;
+}
+
+/** Starts the hubs and the shops, and signs the tablets in. Nobody sells yet. */
+export const openChain = async (chain: Chain, plan: Plan): Promise<void> => {
+  const isUpgraded = plan.procedures.some(({ name }) => name === "upgrade");
+  const setup = { chain, plan, installation: isUpgraded ? await installReleased(chain.directory) : chain.current };
+  const first = await startLmdbHub(setup);
+  await Promise.all([
+    startDaemonShop(setup, first),
+    startPostgresHub(setup, first).then((second) => startEmbeddedShop(setup, second)),
+  ]);
+  await addSellers(setup, first);
+  for (const node of chain.nodes)
+    await chain.timeline.until(`${node.name} has the tills`, async () =>
+      expectRows(node.name, await node.rows(), chain.ledger.live(node.settings.areas)),
+    );
+  await Promise.all(chain.tablets.map((tablet) => tablet.load().then(() => tablet.sync())));
+};
+
+const startLmdbHub = async (setup: Setup): Promise<ChainNode> => {
+  const hub = await initializeHub(setup, LMDB_HUB);
+  await startDaemon(setup, hub);
+  await writeFile(join(hub.settings.directory, "kinds.json"), JSON.stringify(KINDS));
+  await hub.run("schema", "apply", "kinds.json");
+  return hub;
+};
+
+const startPostgresHub = async (setup: Setup, inviter: ChainNode): Promise<ChainNode> => {
+  const hub = await initializeHub(setup, POSTGRES_HUB, { usesPostgres: true });
+  const url = new URL(`${setup.chain.postgres.url}?schema=hub`);
+  url.port = String(await setup.chain.network.expose("postgres", Number(url.port)));
+  await hub.admin.editConfig(
+    (text) => `${text}\n[storage]\n${formatToml({ type: "postgres", url, sql_entries: true })}`,
+  );
+  await hub.run("join", await invite(inviter));
+  await startDaemon(setup, hub);
+  return hub;
+};
+
+const startDaemonShop = async (setup: Setup, hub: ChainNode): Promise<void> => {
+  const shop = await addNode(setup, DAEMON_SHOP, { areas: ["all", DAEMON_SHOP] });
+  await shop.run("join", await inviteShop(hub, shop));
+  await startDaemon(setup, shop, { offline_grace: `${OFFLINE_GRACE_MS}ms` });
+};
+
+const startEmbeddedShop = async (setup: Setup, hub: ChainNode): Promise<void> => {
+  const { chain, plan } = setup;
+  const shop = await addNode({ ...setup, installation: chain.current }, EMBEDDED_SHOP, {
+    areas: ["all", EMBEDDED_SHOP],
+    application: join(chain.directory, APPLICATION),
+  });
+  const rights = { clerk: { ...CLERK_RULE, readOnlyKinds: ["product"] } };
+  const settings = {
+    port: shop.settings.syncPort,
+    replica: { kinds: KINDS, pollIntervalMs: POLL_SECONDS * 1_000, switchAfterMs: plan.switchAfterMs },
+    login: { issuer: chain.issuer.url, audience: AUDIENCE, offlineGraceMs: OFFLINE_GRACE_MS, rights },
+  };
+  await writeFile(join(shop.settings.directory, shop.configName), JSON.stringify(settings));
+  await writeFile(join(shop.settings.directory, "invitation"), await inviteShop(hub, shop));
+  await shop.start();
+};
+
+const addNode = async (
+  { chain, installation }: Setup,
+  name: string,
+  more?: Partial<NodeSettings>,
+): Promise<ChainNode> => {
+  const syncPort = await freePort();
+  const syncUrl = `http://127.0.0.1:${await chain.network.expose(wifi({ name }), syncPort)}/sync`;
+  const settings = { name, directory: join(chain.directory, name), syncPort, syncUrl, ...more };
+  const node = new ChainNode(settings, installation.command, chain.timeline);
+  chain.nodes.push(node);
+  return node;
+};
+
+const initializeHub = async (setup: Setup, name: string, more?: Partial<NodeSettings>): Promise<ChainNode> => {
+  const { network, nodes } = setup.chain;
+  const [hub, port] = [await addNode(setup, name, more), await freePort()];
+  await hub.run("init", "--origin", `repl://127.0.0.1:${await network.expose(name, port, nodes)}`);
+  await hub.admin.editConfig((text) => text.replace(/^bindaddress = .*/m, `bindaddress = "127.0.0.1:${port}"`));
+  return hub;
+};
+
+const startDaemon = async ({ chain, plan }: Setup, node: ChainNode, moreSync: object = {}): Promise<void> => {
+  const { admin, settings } = node;
+  const sync = formatToml({
+    bindaddress: `127.0.0.1:${settings.syncPort}`,
+    issuer: chain.issuer.url,
+    audience: AUDIENCE,
+    deleted_references: "reject",
+    ...moreSync,
+  });
+  const rule = formatToml({ ...CLERK_RULE, read_only_kinds: ["product"] });
+  await admin.addReplicationLines(
+    formatToml({ task_poll_interval: POLL_SECONDS, switch_after: `${plan.switchAfterMs}ms` }),
+  );
+  await admin.editConfig((text) => `${text}\n[sync]\n${sync}\n[sync.rights.clerk]\n${rule}`);
+  await node.start();
+};
+
+const invite = async (hub: ChainNode, ...options: string[]): Promise<string> =>
+  JSON.parse(await hub.run("invite", "--json", ...options)).token;
+
+const inviteShop = (hub: ChainNode, { name }: ChainNode): Promise<string> =>
+  invite(hub, "--name", name, "--reads", `all,${name}`, "--writes", name, "--gives", "none");
+
+const addSellers = async ({ chain, installation, plan }: Setup, hub: ChainNode): Promise<void> => {
+  const { issuer, ledger, timeline } = chain;
+  const create = async (attributes: Attributes): Promise<Uuid> => {
+    const uuid = await hub.admin.put(attributes);
+    ledger.write(uuid, attributes);
+    return uuid as Uuid;
+  };
+  const stockByArea = new Map<string, Uuid>();
+  const prepare = async (name: string, home: string, area: string): Promise<SellerSettings> => {
+    const stock = stockByArea.get(area) ?? (await create({ kind: "stock", area, sold: 0, voided: 0 }));
+    stockByArea.set(area, stock);
+    const random = Random.ofCase(plan.seed, chain.sellers.length);
+    return { name, home: chain.node(home), area, stock, ledger, random, timeline };
+  };
+  for (const { home, shop, user } of CLERKS) {
+    const settings = await prepare(user, home, `shop-${shop}`);
+    chain.tablets.push(new Tablet(settings, await create({ kind: "till", area: settings.area }), issuer, installation));
+  }
+  for (const { area, home, productArea } of WRITERS) {
+    const settings = await prepare(`the writer at ${home}`, home, area);
+    chain.writers.push(new ApiWriter(settings, await create({ kind: "product", area: productArea })));
+  }
+};
+
+export const formatToml = (values: object): string =>
+  Object.entries(values)
+    .map(([key, value]) => `${key} = ${JSON.stringify(value)}\n`)
+    .join("");

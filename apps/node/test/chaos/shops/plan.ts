@@ -1,0 +1,76 @@
+import { Random } from "../../fuzz/random.js";
+import { HUBS } from "./chain.js";
+import { FAULTS, type FaultChoices } from "./faults.js";
+import { OUTAGE_KINDS } from "./network.js";
+import { PROCEDURES } from "./procedures.js";
+
+type FaultName = keyof typeof FAULTS;
+type ProcedureName = keyof typeof PROCEDURES;
+
+export interface PlannedFault extends FaultChoices {
+  readonly name: FaultName;
+  /** How long before the fault the sellers at its target begin a transaction. */
+  readonly leadMs: number;
+  /** The time between the end of this fault and the next fault. */
+  readonly pauseMs: number;
+}
+
+/** The choices that a seed makes. The timing of a run is not reproducible. */
+export interface Plan {
+  readonly seed: number;
+  readonly switchAfterMs: number;
+  readonly procedures: readonly { readonly name: ProcedureName; readonly target: string }[];
+  readonly faults: Iterator<PlannedFault, never>;
+}
+
+export interface PlanOptions {
+  /** A soak run has retention, and never restarts a node, so that a leak can build up. */
+  readonly isSoak: boolean;
+  /** Comma-separated names, `all` or `none`. By default, the seed chooses the procedures. */
+  readonly procedures: string | undefined;
+  /** Comma-separated names. By default, all faults occur. */
+  readonly faults: string | undefined;
+}
+
+export const createPlan = (seed: number, { faults = "all", isSoak, procedures }: PlanOptions): Plan => {
+  const random = new Random(seed);
+  const drawn = parseNames("all", PROCEDURES).filter((name) => (isSoak ? name === "retention" : random.oneIn(2)));
+  const chosen = procedures === "none" ? [] : procedures === undefined ? drawn : parseNames(procedures, PROCEDURES);
+  const faultNames = parseNames(faults, FAULTS).filter((name) => !isSoak || !["kill", "restart"].includes(name));
+  if (faultNames.length === 0) throw new Error(`A soak run cannot use the faults "${faults}". Choose other faults.`);
+  return {
+    seed,
+    // With the shorter time, an ordinary fault makes a shop switch to the other hub.
+    switchAfterMs: random.oneIn(2) ? 6_000 : 600_000,
+    procedures: chosen.map((name) => ({ name, target: random.pick(PROCEDURES[name].targets) })),
+    faults: dealFaults(random, faultNames, isSoak ? 15_000 : 3_000),
+  };
+};
+
+/** Yields the faults in shuffled rounds, so that even a short run has every type. */
+function* dealFaults(random: Random, names: readonly FaultName[], pauseMsMax: number): Generator<PlannedFault, never> {
+  for (let left = names; ; left = left.length > 0 ? left : names) {
+    const name = random.pick(left);
+    const target = random.pick(FAULTS[name].targets);
+    left = left.filter((other) => other !== name);
+    yield {
+      name,
+      target,
+      partner: random.pick(HUBS.filter((hub) => hub !== target)),
+      outage: random.pick(OUTAGE_KINDS),
+      durationMs: 1_000 + random.below(9_000),
+      isAbrupt: random.oneIn(2),
+      leadMs: 2 ** random.below(9),
+      pauseMs: random.below(pauseMsMax),
+    };
+  }
+}
+
+/** Returns the listed keys of `table`, in the table's order. */
+const parseNames = <Name extends string>(list: string, table: Record<Name, unknown>): Name[] => {
+  const known = Object.keys(table) as Name[];
+  const names = list === "all" ? known : list.split(",");
+  const unknown = names.find((name) => !Object.hasOwn(table, name));
+  if (unknown !== undefined) throw new Error(`Unknown name "${unknown}". Choose from: ${known.join(", ")}`);
+  return known.filter((name) => names.includes(name));
+};

@@ -1,0 +1,61 @@
+import type { Uuid } from "@concordat/client";
+import { Mutex } from "@concordat/replica/portable";
+import type { Random } from "../../fuzz/random.js";
+import type { ChainNode } from "./chain-node.js";
+import type { Ledger } from "./ledger.js";
+import type { Timeline } from "./timeline.js";
+
+/** The workload is light, so that a run mostly waits, and several runs can share a machine. */
+const PAUSE_MS_MAX = 12_000;
+
+export interface SellerSettings {
+  readonly name: string;
+  readonly home: ChainNode;
+  readonly area: string;
+  /** The entry whose counters all sellers of the area increment. */
+  readonly stock: Uuid;
+  readonly ledger: Ledger;
+  readonly random: Random;
+  readonly timeline: Timeline;
+}
+
+/** Makes one transaction after another at its home node, and records each in the ledger. */
+export abstract class Seller {
+  transactionCount = 0;
+  protected readonly busy = new Mutex();
+  #isPaused = false;
+
+  constructor(readonly settings: SellerSettings) {}
+
+  /** Sells until the run ends. */
+  async run(): Promise<never> {
+    const { random, timeline } = this.settings;
+    for (;;) {
+      await timeline.pass(random.below(PAUSE_MS_MAX));
+      await this.transactUnlessPaused();
+    }
+  }
+
+  async transactUnlessPaused(): Promise<void> {
+    if (!this.#isPaused) await this.transactNow();
+  }
+
+  transactNow(): Promise<void> {
+    return this.busy.run(async () => {
+      await this.transact(this.transactionCount + 1);
+      this.transactionCount += 1;
+    });
+  }
+
+  /** Resolves once the transaction in progress is in the ledger. */
+  pause(): Promise<void> {
+    this.#isPaused = true;
+    return this.busy.run(async () => undefined);
+  }
+
+  resume(): void {
+    this.#isPaused = false;
+  }
+
+  protected abstract transact(number: number): Promise<void>;
+}

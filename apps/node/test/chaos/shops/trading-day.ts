@@ -1,0 +1,58 @@
+import { type Chain, POSTGRES_HUB } from "./chain.js";
+import { FAULTS } from "./faults.js";
+import type { Plan, PlannedFault } from "./plan.js";
+import { PROCEDURES } from "./procedures.js";
+
+const OVERLAPPING_FAULTS = 2;
+/** The procedures start within this time, so that a long run has retention almost throughout. */
+const PROCEDURES_WITHIN_MS = 45_000;
+
+/**
+ * Sells under faults for `durationMs`, or until the last procedure has finished if that is later. Returns the number of
+ * faults, all of which are over by then.
+ */
+export const runTradingDay = async (chain: Chain, plan: Plan, durationMs: number): Promise<number> => {
+  const { sellers, timeline } = chain;
+  let [isOpen, faultCount] = [true, 0];
+  const recordStep = async (step: string, work: () => Promise<unknown>): Promise<void> => {
+    timeline.record(`begin ${step}`);
+    await work();
+    timeline.record(`end ${step}`);
+  };
+  const causeFault = async ({ leadMs, name, ...choices }: PlannedFault): Promise<void> => {
+    const node = chain.node(choices.target === "postgres" ? POSTGRES_HUB : choices.target);
+    if (chain.closedShops.has(node)) return;
+    // The light workload alone would rarely have a transaction in flight when the fault begins.
+    for (const seller of sellers) if (seller.settings.home === node) timeline.watch(seller.transactUnlessPaused());
+    await timeline.pass(leadMs);
+    faultCount += 1;
+    await recordStep(`fault ${name} at ${choices.target}`, () => FAULTS[name].run(chain, choices));
+  };
+  /** The faults whose targets were busy. Waiting for a target would leave a procedure without overlapping faults. */
+  const postponed = new Set<PlannedFault>();
+  const causeFaults = async (): Promise<void> => {
+    while (isOpen) {
+      const fault = [...postponed].find(({ target }) => !chain.isOperatedOn(target)) ?? plan.faults.next().value;
+      postponed.delete(fault);
+      if (chain.isOperatedOn(fault.target)) postponed.add(fault);
+      else await chain.operate(fault.target, () => causeFault(fault));
+      await timeline.pass(fault.pauseMs);
+    }
+  };
+  const runProcedures = async (): Promise<void> => {
+    const startMs = performance.now();
+    const intervalMs = Math.min(durationMs, PROCEDURES_WITHIN_MS) / (plan.procedures.length + 1);
+    const passUntil = (offsetMs: number) => timeline.pass(Math.max(0, startMs + offsetMs - performance.now()));
+    for (const [index, { name, target }] of plan.procedures.entries()) {
+      await passUntil((index + 1) * intervalMs);
+      await recordStep(`procedure ${name} at ${target}`, () => PROCEDURES[name].run(chain, chain.node(target)));
+    }
+    await passUntil(durationMs);
+    isOpen = false;
+  };
+  for (const seller of sellers) timeline.watch(seller.run());
+  await Promise.all([runProcedures(), ...Array.from({ length: OVERLAPPING_FAULTS }, causeFaults)]);
+  await Promise.all(sellers.map((seller) => seller.pause()));
+  timeline.record("the faults and the sales have ended");
+  return faultCount;
+};

@@ -1,0 +1,55 @@
+/**
+ * The mutants that the chain of shops must detect. Each is built into the `concordat` command. A run has only the faults
+ * and the procedures that its mutant needs, and counts only if its failure matches `symptom`.
+ */
+
+const inChain = (faults, procedures) => ({
+  promise: "chain of shops",
+  suite: "apps/node/test/chaos/shops/shops.test.ts",
+  test: "every copy of the sales agrees with the ledger",
+  isInCommand: true,
+  env: { CONCORDAT_CHAOS_FAULTS: faults, CONCORDAT_CHAOS_PROCEDURES: procedures, CONCORDAT_CHAOS_SECONDS: "25" },
+});
+
+export const mutants = [
+  {
+    ...inChain("wifi", "retention"),
+    name: "the daemon ignores the filter of a retention rule",
+    file: "packages/daemon/src/database/retention-rules.ts",
+    find: "condition: retentionFilter(rule)",
+    replace: "condition: undefined",
+    symptom: /entries differ|was rejected|deleted|not found|not exist/,
+  },
+  {
+    ...inChain("wifi", "closing"),
+    name: "a retired shop leaves without erasing its data",
+    file: "packages/cluster/src/membership/leave-if-retired.ts",
+    find: "const { kind } = await replica.compact();",
+    replace: 'const kind = "compacted";',
+    symptom: /still has sales in/,
+  },
+  {
+    ...inChain("postgres-restart", "none"),
+    name: "a hub mistakes a restart of PostgreSQL for a takeover by another node",
+    file: "packages/storage-postgres/src/writer.ts",
+    find: "epoch: claimed.epoch, commits: claimed.commits }",
+    replace: "epoch, commits: claimed.commits }",
+    symptom: /hub-postgres exited unexpectedly/,
+  },
+  {
+    ...inChain("wifi", "retention"),
+    name: "the SQL view keeps deleted entries",
+    file: "packages/storage-postgres/src/entry-table.ts",
+    find: "last.filter(({ isDeleted }) => isDeleted)",
+    replace: "[]",
+    symptom: /entries differ in the SQL view/,
+  },
+  {
+    ...inChain("issuer-key", "none"),
+    name: "a token is accepted before its signature has been verified",
+    file: "packages/sync/src/login/key-set.ts",
+    find: "if (await compactVerify(",
+    replace: "if (compactVerify(",
+    symptom: /a token with the wrong signature/,
+  },
+];
