@@ -13,6 +13,9 @@ import { parentRuleFor } from "../areas/parents.js";
 import { placementOf } from "../database/area.js";
 import type { Database } from "../database/database.js";
 import { currentIn, type FamilyTransaction } from "./family-writes.js";
+import type { TransactionCalls } from "./transaction-calls.js";
+
+type RunningTransaction = FamilyTransaction & { readonly calls: TransactionCalls };
 
 /** Returns the new `entry` with initial values filled in for the attributes that were not specified. */
 export const withInitialValues = (database: Database, entry: LiveEntry, kind: unknown, at: ChangeId): LiveEntry => {
@@ -29,7 +32,7 @@ export const withInitialValues = (database: Database, entry: LiveEntry, kind: un
  * Returns the attributes that a new entry would have if it were created with `given`: with its initial values, and in
  * the area of its parent.
  */
-export const asCreated = async (transaction: FamilyTransaction, given: Attributes): Promise<Attributes> => {
+export const asCreated = async (transaction: RunningTransaction, given: Attributes): Promise<Attributes> => {
   const { area, batch } = transaction;
   const filled = initialValuesOf(batch.database, given[KIND]);
   const parent = area === undefined ? undefined : await parentNamedBy(transaction, given);
@@ -55,7 +58,7 @@ const initialValuesOf = ({ index, site }: Database, kind: unknown): (readonly [n
   return values;
 };
 
-const parentNamedBy = async (transaction: FamilyTransaction, given: Attributes): Promise<EntryState | undefined> => {
+const parentNamedBy = async (transaction: RunningTransaction, given: Attributes): Promise<EntryState | undefined> => {
   const rule = parentRuleFor(transaction.batch.database, given[KIND]);
   const reference = rule && given[rule.attribute];
   const uuid = typeof reference === "string" ? parseUuid(reference) : undefined;
