@@ -31,6 +31,8 @@ export class ChainNode {
   readonly name: string;
   /** Reaches the node's admin socket and its configuration. */
   readonly admin: TestNode;
+  /** The script that the node was last started with. It differs from `command` in the middle of an upgrade. */
+  startedScript: string | undefined;
   #process: DaemonProcess | undefined;
 
   /** @param command The path to the installed `concordat` script. */
@@ -57,6 +59,7 @@ export class ChainNode {
     if (this.timeline.hasEnded) throw new Error(`${this.name} was not started, because the run has ended.`);
     const started = new DaemonProcess(directory, [], {}, [], application);
     this.#process = started;
+    this.startedScript = application;
     const exited = started.exited().finally(() => appendFileSync(`${directory}.log`, started.stderr));
     try {
       await started.ready();

@@ -28,14 +28,18 @@ export const runTradingDay = async (chain: Chain, plan: Plan, durationMs: number
     faultCount += 1;
     await recordStep(`fault ${name} at ${choices.target}`, () => FAULTS[name].run(chain, choices));
   };
-  /** The faults whose targets were busy. Waiting for a target would leave a procedure without overlapping faults. */
+  // The promise needs current nodes. Version 0.9.0 can reject a transaction that waits five seconds for PostgreSQL.
+  const canBegin = ({ target }: PlannedFault): boolean =>
+    !chain.isOperatedOn(target) &&
+    (target !== "postgres" || chain.node(POSTGRES_HUB).startedScript === chain.current.command);
+  /** The faults that could not begin. Waiting for a target would leave a procedure without overlapping faults. */
   const postponed = new Set<PlannedFault>();
   const causeFaults = async (): Promise<void> => {
     while (isOpen) {
-      const fault = [...postponed].find(({ target }) => !chain.isOperatedOn(target)) ?? plan.faults.next().value;
+      const fault = [...postponed].find(canBegin) ?? plan.faults.next().value;
       postponed.delete(fault);
-      if (chain.isOperatedOn(fault.target)) postponed.add(fault);
-      else await chain.operate(fault.target, () => causeFault(fault));
+      if (canBegin(fault)) await chain.operate(fault.target, () => causeFault(fault));
+      else postponed.add(fault);
       await timeline.pass(fault.pauseMs);
     }
   };
