@@ -6,7 +6,7 @@ import { expiredUndoneIn, type FieldTimeline, type KnownValue, newestFirst } fro
 import type { FormerValue } from "../record/entry-diff.js";
 import { type HeldContent, versionsByPart } from "../record/fields.js";
 import type { CreationAncestry } from "./creation-ancestry.js";
-import { isValueInForce, type JudgedChange } from "./existence.js";
+import { isValueInForce, type JudgedChange, type LastingReverts } from "./existence.js";
 
 /*
  * This file finds a field's effective value in an entry that several disconnected nodes have created independently.
@@ -24,6 +24,7 @@ export const branchedValueOf = (
   { oldestMicros, rules }: EntryLog<JudgedChange>,
   content: HeldContent,
   lineage: CreationAncestry,
+  lasting: LastingReverts,
 ): Known | undefined => {
   const { attribute, type, part, writes } = field;
   const held = new Map<CreationKey, Known[]>();
@@ -49,7 +50,7 @@ export const branchedValueOf = (
   const combinedOf = (creations: readonly CreationKey[]): Known =>
     combined(creations.flatMap((one) => inForce.get(one) ?? []));
   for (const [creation, values] of known) {
-    const own = values.filter((one) => isValueInForce(one) && !isExpiredUndone(one.micros));
+    const own = values.filter((one) => isValueInForce(one, lasting) && !isExpiredUndone(one.micros));
     const birth = lineage.birthOf(creation);
     // If a creation was made by a revert or has been undone, it inherits the values of the creations that it replaced.
     if (birth && (isRevert(birth) || birth.isUndone)) own.push(combinedOf(birth.creations));

@@ -16,7 +16,7 @@ import { type EntryWrite, putUnblockedWrites } from "./blocked-writes.js";
 import { existenceOf, type JudgedChange } from "./existence.js";
 import { declined, type EntryPlan, planEntry } from "./plan-entry.js";
 import type { RevertSelection } from "./revert-selection.js";
-import { type MarkedChange, withSkippedChanges } from "./skipped-changes.js";
+import { withSkippedChanges } from "./skipped-changes.js";
 import { rejectedEntry, skippedEntry } from "./skipped-entry.js";
 
 export interface StepOutcome {
@@ -148,7 +148,7 @@ class StepPlanner {
 
   async #judged(held: HeldEntry): Promise<EntryLog<JudgedChange>> {
     const entry = await readEntryLog(this.log, held);
-    const changes: MarkedChange[] = [];
+    const changes: JudgedChange[] = [];
     for (const change of entry.changes) {
       const turn = this.selection.turns.get(change.record.id);
       const marks = await this.log.marksOf(change.record);

@@ -1,9 +1,9 @@
 import { sameValue } from "@concordat/crdt";
 import { isRevert, microsOf } from "../read/counted-changes.js";
 import type { EntryLog } from "../read/entry-log.js";
-import { isUndoneAt, type LoggedMark, turnAfter } from "../read/history-log.js";
+import { turnAfter } from "../read/history-log.js";
 import { type Timeline, timelineOf } from "../read/timeline.js";
-import { type JudgedChange, keptRecreationIn } from "./existence.js";
+import { type JudgedChange, keptRecreationIn, wasUndone } from "./existence.js";
 import { wasCompensated } from "./plan-counts.js";
 
 /*
@@ -15,15 +15,11 @@ import { wasCompensated } from "./plan-counts.js";
  * It stays undone, so two mistakes can be reverted in either order.
  */
 
-export interface MarkedChange extends JudgedChange {
-  readonly marks: readonly LoggedMark[];
-}
-
 /** Corrects `isUndone` for each unselected change whose last revert has skipped the entry. The function is pure. */
-export const withSkippedChanges = (entry: EntryLog<MarkedChange>): EntryLog<JudgedChange> => {
+export const withSkippedChanges = (entry: EntryLog<JudgedChange>): EntryLog<JudgedChange> => {
   const { changes, content } = entry;
   const writers = new Set(changes.map(({ record }) => record.revert));
-  const unwritten = new Map<MarkedChange, number>();
+  const unwritten = new Map<JudgedChange, number>();
   for (const change of changes) {
     const turn = change.isSelected ? 0 : turnAfter(change.marks);
     const last = turn === 0 ? [] : change.marks.filter((mark) => mark.turn === turn);
@@ -31,7 +27,7 @@ export const withSkippedChanges = (entry: EntryLog<MarkedChange>): EntryLog<Judg
   }
   if (unwritten.size === 0 || content === undefined) return entry;
   const timeline = timelineOf(entry, content, (change) => unwritten.has(change));
-  const skipped = new Set<MarkedChange>();
+  const skipped = new Set<JudgedChange>();
   for (const micros of new Set(unwritten.values())) {
     const marked = new Set([...unwritten].flatMap(([change, markedMicros]) => (markedMicros === micros ? change : [])));
     const earlier = changes.filter((change) => microsOf(change) < micros);
@@ -51,13 +47,10 @@ export const withSkippedChanges = (entry: EntryLog<MarkedChange>): EntryLog<Judg
   return { ...entry, changes: changes.map((one) => (skipped.has(one) ? { ...one, isUndone: !one.isUndone } : one)) };
 };
 
-const wasUndone = ({ marks }: MarkedChange, micros: number): boolean =>
-  isUndoneAt(turnAfter(marks.filter((mark) => mark.micros <= micros)));
-
 /** Returns whether the revert at `micros` should have deleted or restored the entry for one of the `marked` changes. */
 const hasKeptExistence = (
-  earlier: readonly MarkedChange[],
-  marked: ReadonlySet<MarkedChange>,
+  earlier: readonly JudgedChange[],
+  marked: ReadonlySet<JudgedChange>,
   micros: number,
   isDeleted: boolean,
 ): boolean => {
@@ -71,7 +64,7 @@ const hasKeptExistence = (
 };
 
 /** Returns whether the revert at `micros` should have changed a field that one of the `marked` changes wrote. */
-const hasKeptField = ({ fields }: Timeline<MarkedChange>, marked: ReadonlySet<MarkedChange>, micros: number): boolean =>
+const hasKeptField = ({ fields }: Timeline<JudgedChange>, marked: ReadonlySet<JudgedChange>, micros: number): boolean =>
   fields.some(({ values, writes }) => {
     if (!writes.some(({ change }) => marked.has(change))) return false;
     const earlier = values.filter((known) => known.micros < micros);
@@ -83,7 +76,7 @@ const hasKeptField = ({ fields }: Timeline<MarkedChange>, marked: ReadonlySet<Ma
   });
 
 /** Returns whether the revert at `micros` should have undone or reapplied an increment of a `marked` change. */
-const hasKeptCount = ({ counters }: Timeline<MarkedChange>, marked: ReadonlySet<MarkedChange>, micros: number) =>
+const hasKeptCount = ({ counters }: Timeline<JudgedChange>, marked: ReadonlySet<JudgedChange>, micros: number) =>
   counters.some((counter) => {
     const assignedMicros = counter.counts
       .flatMap(({ changes: [change], isAssignment }) => (isAssignment ? change : []))
