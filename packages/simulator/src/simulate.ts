@@ -10,6 +10,7 @@ import { heal } from "./run/heal.js";
 import { checkHistory } from "./run/history-checks.js";
 import { checkLiveQuery } from "./run/live-check.js";
 import { perform } from "./run/perform.js";
+import { checkReusedKey } from "./run/reused-key-check.js";
 import { beginIncident, checkSites } from "./run/site-checks.js";
 import { World } from "./run/world.js";
 import type { Action } from "./schedule/action.js";
@@ -168,6 +169,7 @@ export const simulate = async (options: SimulationOptions): Promise<SimulationOu
     await world.until(Promise.resolve(options.check?.(world.running)), "the `check` callback").catch(asViolation);
     if (plan.history) await checkHistory(world);
     await (plan.faultySite ? checkContainment(world) : checkLiveQuery(world));
+    if (!plan.faultySite) await checkReusedKey(world);
     return { kind: "converged", ...healed, ...measured, ...report() };
   } catch (error) {
     const violation =
