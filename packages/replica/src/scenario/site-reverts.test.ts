@@ -61,6 +61,18 @@ describe("a site", () => {
     expect(await shown(north, order)).toEqual({ area: "north", quantity: 1, hits: 5 });
   });
 
+  it("a site reverts a write to a restored entry whose original it has given away", async () => {
+    const { hq, north, sync } = await open();
+    const order = await hq.replica.create({ area: "north", quantity: 1, hits: 5 });
+    await sync();
+    await north.replica.modify(order, { area: "office" });
+    await hq.replica.revert({ transactions: [await writeAs(hq, "hq", (tx) => tx.delete(order))] });
+    await follow(north, hq);
+    await writeAs(north, "job", (tx) => tx.modify(order, { quantity: 9, hits: { increment: 2 } }));
+    expect(await north.replica.revert(JOB)).toMatchObject({ changed: 1, skippedEntries: [] });
+    expect(await shown(north, order)).toEqual({ area: "north", quantity: 1, hits: 5 });
+  });
+
   it("a site can restore an entry repeatedly after its full node has purged the deletion", async () => {
     const { hq, north, sync } = await open();
     const order = await north.replica.create({ quantity: 1 });

@@ -82,3 +82,20 @@ describe.for(["the current version", "version 0.9"])("a site of %s that reuses a
     expect([inSouth, conflicts?.toSorted()]).toEqual([["first"], listed]);
   });
 });
+
+test("a reused key inherits no reference once the hub's reference conflicts are resolved", async () => {
+  const world = new SyncWorld({ replica: { area: "area" } });
+  onTestFinished(() => world.close());
+  const hub = await world.addNode();
+  const first = await save(hub, "first");
+  const referrer = await hub.db.kinds.task.create({ area: "south", title: "blocked", blockedBy: first });
+  await hub.db.kinds.task.modify(first, { area: "archive" });
+  await hub.db.delete(first);
+  const { conflicts } = await hub.db.conflicts();
+  expect(conflicts).toMatchObject([{ kind: "reference", uuid: referrer }]);
+  await hub.db.resolveConflict(conflicts[0]?.id as string, { action: "keep-winner" });
+  const north = await world.addNode({ site: { reads: ["north"], writes: ["north"] } });
+  expect(await save(north, "second")).toBe(first);
+  await world.meet();
+  expect((await hub.db.kinds.task.get(referrer))?.attributes.blockedBy).toBeUndefined();
+});

@@ -1,9 +1,9 @@
-import { type ChangeId, compareChangeIds, type EntryState, seenIn, type Uuid } from "@concordat/crdt";
+import { type ChangeId, compareChangeIds, type EntryState, isElsewhere, seenIn, type Uuid } from "@concordat/crdt";
 import { type CreationKey, creationKeyOf } from "../../database/creation-key.js";
 import type { HistoryRecord } from "../../database/history-record.js";
 import { isCopy, type MemberRole } from "../../database/line-note.js";
 import { creationsOf } from "../../database/stored-state.js";
-import { isRestored, type Line, linesOf, rootOf } from "../../restored/entry-line.js";
+import { isRestored, isSource, type Line, linesOf, rootOf } from "../../restored/entry-line.js";
 import { stateOfLine } from "../../restored/line-state.js";
 import type { EntryDiff } from "../record/entry-diff.js";
 import { everVisible, type HeldContent, heldContentOf } from "../record/fields.js";
@@ -41,12 +41,19 @@ export interface EntryLog<C extends LoggedChange = LoggedChange> extends HeldEnt
 
 export const heldEntryOf = (log: HistoryLog, uuid: Uuid, held: readonly EntryState[]): HeldEntry => {
   const visible = everVisible(held);
-  const all = visible.some(isCopy) ? linesOf(visible) : undefined;
+  const all = visible.some(isCopy) ? withoutHiddenSources(linesOf(visible)) : undefined;
   const creations = all?.map(stateOfLine) ?? visible;
   const lines = new Map(all?.filter(isRestored).map((line) => [creationKeyOf(rootOf(line)), line]));
   const content = heldContentOf(creations, log.database.index.constraints.merges);
   return { uuid, creations, content, rules: log.rules.forEntry(content), lines };
 };
+
+/**
+ * Omits the creations that a site has hidden, and whose restored copy the site holds. Such a creation would look like a
+ * deleted predecessor with the copy's own identity, so the writes to the copy would count as lost.
+ */
+const withoutHiddenSources = (lines: readonly Line[]): Line[] =>
+  lines.filter(({ members: [first] }) => !(isElsewhere(first) && lines.some((line) => isSource(first, line))));
 
 /**
  * For each record cache, the cached entries that have several creations. One page may list such an entry many times.
