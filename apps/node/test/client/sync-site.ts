@@ -33,6 +33,9 @@ const kinds = defineKinds({
 
 export type Db = Client<typeof kinds>;
 
+/** The nodes reject a write that leaves a task with more votes. */
+export const VOTES_MAX = 1_000_000;
+
 const BUNDLE = new URL("../../../../packages/concordat/dist/client/", import.meta.url);
 
 export interface SiteNode {
@@ -131,8 +134,8 @@ export class SyncSite {
       rightsOf: ({ url }) => {
         const user = this.lines.get(new URL(url).pathname)?.session ?? "";
         const areas = this.areas.get(user);
-        const allows: Rights<typeof kinds>["allows"] = ({ before }) =>
-          Object(before?.attributes).status !== "submitted";
+        const allows: Rights<typeof kinds>["allows"] = ({ before, after }) =>
+          Object(before?.attributes).status !== "submitted" && !(Object(after?.attributes).votes > VOTES_MAX);
         return areas && { user, reads: areas, writes: areas, kinds: ["task", "comment"], allows };
       },
       onRejection: () => undefined,

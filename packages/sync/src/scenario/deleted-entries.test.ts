@@ -37,7 +37,9 @@ test.for([
   const { effects, sale, second } = await voidTwice(companion);
   for (const { id } of second.status().rejected) await second.retry(id);
   await second.sync();
-  expect(second.status().rejected).toMatchObject([{ code: "entry_not_found", entry: sale }]);
+  expect(second.status().rejected).toMatchObject([
+    { code: "entry_not_found", entry: sale, message: expect.stringContaining("already deleted") },
+  ]);
   expect(await effects()).toEqual(once);
 });
 

@@ -11,11 +11,14 @@
 // 8. Progress. The queues empty, and every tablet shows the server's data.
 import fc from "fast-check";
 import { test } from "vitest";
+import { campaignTimeoutMs } from "../../../../vitest.defaults.js";
 import { THEMES, type Theme } from "../testing/outbox/actions.js";
 import { checkHistory, histories, type Versions } from "../testing/outbox/history.js";
 import { loadReleasedLibrary } from "../testing/released-library.js";
 
 const themes = Object.keys(THEMES) as Theme[];
+
+const timeoutMs = campaignTimeoutMs(process.env.CONCORDAT_PROPERTY_RUNS);
 
 const check = (chosen: readonly Theme[], share: number, versions?: Versions): Promise<void> =>
   fc.assert(
@@ -24,12 +27,16 @@ const check = (chosen: readonly Theme[], share: number, versions?: Versions): Pr
     { numRuns: Math.ceil((fc.readConfigureGlobal().numRuns ?? 100) * share), endOnFailure: true },
   );
 
-test("a rejected write never corrupts the writes after it", () => check(themes, 1));
+test("a rejected write never corrupts the writes after it", () => check(themes, 1), timeoutMs);
 
 // That version ignores reports, and accepts a second void.
-test("the same holds with a 0.9.0 server", async () =>
-  check(
-    themes.filter((theme) => theme !== "voids"),
-    0.1,
-    { server: await loadReleasedLibrary("b2a832b") },
-  ));
+test(
+  "the same holds with a 0.9.0 server",
+  async () =>
+    check(
+      themes.filter((theme) => theme !== "voids"),
+      0.1,
+      { server: await loadReleasedLibrary("b2a832b") },
+    ),
+  timeoutMs,
+);
