@@ -76,9 +76,12 @@ const upgrade = async (world: SyncWorld, initial: object, queued: object) => {
     await page.sync();
     if (Object.keys(queued).length > 0) await retryAll(page);
     expect([page.status().rejected, await read(node.db.kinds.task, ofClient)]).toEqual([[], visible]);
-    // Only a register's default can change, so only there does a stored default differ from a missing value.
-    const [{ due, rate }, own] = [await read(node.db, ofReplica), await read(node.db, ofClient)];
-    expect([own.due, own.rate]).toEqual([due, rate]);
+    const readStored = async (uuid: Uuid) => {
+      const { owners = [], ...others } = await read(node.db, uuid);
+      // A single value from the old schema is the same set, whether or not it has been rewritten as one.
+      return { ...others, owners: [owners].flat() };
+    };
+    expect(await readStored(ofClient)).toEqual(await readStored(ofReplica));
   };
   return { expectSame, performOnBoth };
 };
