@@ -22,7 +22,9 @@ export interface OutboxSource {
 
 /** Reads the rows of the outbox. `uploads`, `uploaded` and `rejections` stay the same arrays until their rows change. */
 export class Outbox {
-  readonly #listsByPrefix = new Map<string, readonly LocalTransaction[]>();
+  readonly #listsByPrefix = new Map<string, readonly LocalTransaction[]>(
+    [UPLOAD, UPLOADED, REJECTED].map((prefix) => [prefix, []]),
+  );
   /** Where the last search for the oldest row has ended. */
   #oldest = Number.POSITIVE_INFINITY;
 
@@ -97,7 +99,7 @@ export class Outbox {
     return ![...this.kept()].some((one) => one.madeMicros === deletedMicros && isPlaceholder(one));
   }
 
-  /** Must be called with the key of every row of the store that has changed. */
+  /** Must be called with the key of every row of the store that has been loaded or has changed. */
   observeChange(key: string): void {
     for (const prefix of this.#listsByPrefix.keys()) if (key.startsWith(prefix)) this.#listsByPrefix.delete(prefix);
   }

@@ -126,5 +126,7 @@ const transactionsIn = (rows: Rows): QueuedTransaction[] =>
 
 const transitionsOn = (rows: Rows, progress: Progress): Transitions => {
   const keys = (prefix: string): string[] => [...rows.keys()].filter((key) => key.startsWith(prefix) && rows.get(key));
-  return new Transitions(new Outbox({ row: (key) => rows.get(key), keys, progress: () => progress }));
+  const outbox = new Outbox({ row: (key) => rows.get(key), keys, progress: () => progress });
+  for (const key of rows.keys()) outbox.observeChange(key);
+  return new Transitions(outbox);
 };
