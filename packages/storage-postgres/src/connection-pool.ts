@@ -1,7 +1,7 @@
 import { Connection, type ConnectionOptions } from "./connection.js";
 import { NO_CONNECTION_FREE, sqlState } from "./medium-error.js";
 import { retryRolledBack } from "./retry-rolled-back.js";
-import { retryWhileUnavailable } from "./retry-while-unavailable.js";
+import { isPermanent, retryWhileUnavailable } from "./retry-while-unavailable.js";
 
 /** Decides which sessions may be used for reading. */
 export interface SessionGuard {
@@ -29,7 +29,7 @@ export class ConnectionPool {
 
   /** Runs a read on a pooled session, and retries on another session if the server becomes unavailable. */
   run<T>(read: (connection: Connection) => Promise<T>): Promise<T> {
-    return retryWhileUnavailable(this.reconnectMs, async () => {
+    return this.#retry(async () => {
       const connection = await this.#take();
       try {
         return await retryRolledBack(() => read(connection));
@@ -41,7 +41,7 @@ export class ConnectionPool {
 
   /** Takes a session and runs `begin` on it, retrying like `run`. The caller must return the session with `give`. */
   takeFor(begin: (connection: Connection) => Promise<void>): Promise<Connection> {
-    return retryWhileUnavailable(this.reconnectMs, async () => {
+    return this.#retry(async () => {
       const connection = await this.#take();
       try {
         await begin(connection);
@@ -51,6 +51,11 @@ export class ConnectionPool {
         throw error;
       }
     });
+  }
+
+  /** Stops retrying once the pool is closed, because further attempts would only keep the process alive. */
+  #retry<T>(attempt: () => Promise<T>): Promise<T> {
+    return retryWhileUnavailable(this.reconnectMs, attempt, (error) => this.#isClosed || isPermanent(error));
   }
 
   async #take(): Promise<Connection> {

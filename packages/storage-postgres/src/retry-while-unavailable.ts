@@ -4,6 +4,10 @@ import { monotonicMs, pause } from "./system-time.js";
 
 const RETRY_INTERVAL_MS = 250;
 
+/** Returns whether an error would occur again on a new session. */
+export const isPermanent = (error: unknown): boolean =>
+  (error instanceof StorageError && error.isFinal) || !endsSession(error);
+
 /**
  * Retries `attempt` for up to `reconnectMs` while the server is unavailable. The attempt must be idempotent, or must
  * detect whether it has already taken effect.
@@ -11,8 +15,7 @@ const RETRY_INTERVAL_MS = 250;
 export const retryWhileUnavailable = async <T>(
   reconnectMs: number,
   attempt: () => Promise<T>,
-  isFinal: (error: unknown) => boolean = (error) =>
-    (error instanceof StorageError && error.isFinal) || !endsSession(error),
+  isFinal: (error: unknown) => boolean = isPermanent,
 ): Promise<T> => {
   const untilMs = monotonicMs() + reconnectMs;
   for (;;) {
