@@ -4,6 +4,7 @@ import { expect, it } from "vitest";
 import type { Entry } from "../api/entry.js";
 import { openReplica } from "../open-replica.js";
 import { connect } from "../replication/in-process/connect.js";
+import { withLimits } from "../testing/with-limits.js";
 import { entryRowReader } from "./entry-rows.js";
 
 /** A storage that keeps a readable copy of the entries alongside its rows. */
@@ -114,4 +115,26 @@ it("entryRowReader returns the same entries as the replica, regardless of which 
   const removal = rows.map(({ key }): Operation => ({ key, value: undefined }));
   expect(read(removal).every(({ entry }) => entry === undefined)).toBe(true);
   await storage.close();
+});
+
+it.each(["restore", "compaction"])("entryRowReader follows a %s that takes several commits", async (copy) => {
+  const storage = storageWithTable();
+  const attributes = { sold: { merge: "counter" } } as const;
+  const left = await openReplica({ storage, attributes });
+  const right = await openReplica({ storage: memoryStorage(), attributes });
+  const uuid = await left.create({ title: "Tea", sold: 2 });
+  const connection = connect(left, right);
+  await right.waitFor(left.token());
+  await right.modify(uuid, { sold: { increment: 3 } });
+  await left.waitFor(right.token());
+  connection.disconnect();
+
+  storage.table.clear();
+  const { kind } = await withLimits({ pageRowsMax: 2, restoredRowsMax: 1 }, async () =>
+    copy === "restore" ? left.restore({ backup: right.backup(), discardLocalChanges: true }) : left.compact(),
+  );
+  expect(kind).toBe(copy === "restore" ? "restored" : "compacted");
+  expect(storage.table.get(uuid)?.attributes).toEqual({ title: "Tea", sold: 5 });
+  expect(storage.table.get(uuid)?.modifiedAt.ts).toBe((await left.get(uuid))?.modifiedAt.ts);
+  await Promise.all([left.close(), right.close()]);
 });

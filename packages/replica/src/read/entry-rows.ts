@@ -1,10 +1,10 @@
-import { ServerTable, type ServerUuid, type Uuid, uuidFromBytes } from "@concordat/crdt";
+import { type ServerList, ServerTable, type ServerUuid, type Uuid, uuidFromBytes } from "@concordat/crdt";
 import { readEntry } from "@concordat/protocol";
 import type { Operation, Store } from "@concordat/storage";
 import type { Entry } from "../api/entry.js";
 import { combinedRowOf } from "../database/combined-rows.js";
 import { NO_MERGES } from "../database/constraint-index.js";
-import { numberOfKey, SPACES, uuidAtEnd } from "../database/key-space.js";
+import { numberBytes, numberOfKey, SPACES, uuidAtEnd } from "../database/key-space.js";
 import { storedEntryOf } from "../database/rows.js";
 import { pagesIn } from "../database/snapshot-reads.js";
 import { liveView } from "../view/entry-view.js";
@@ -22,6 +22,9 @@ export type EntryRowReader = (operations: readonly Operation[]) => EntryRow[];
  * Creates a reader that decodes entries from the commits to a replica's `store`. It is meant for storage adapters that
  * also keep a readable copy, such as a table of JSON. The entries include hidden values, and custom merge types are
  * left unread.
+ *
+ * A restore or a compaction can commit entries before the list of servers. Such entries have correct values and times,
+ * but their change IDs and their `version` are based on placeholders for the servers.
  */
 export const entryRowReader = async (store: Pick<Store, "snapshot">): Promise<EntryRowReader> => {
   const servers = new ServerTable();
@@ -55,7 +58,13 @@ export const entryRowReader = async (store: Pick<Store, "snapshot">): Promise<En
   };
 };
 
+/** Each unknown server gets its own placeholder, because a counter has one total for each server. */
+const withPlaceholders = (servers: ServerTable): ServerList => ({
+  length: servers.length,
+  at: (index) => servers.at(index) ?? uuidFromBytes(numberBytes(0, index)),
+});
+
 const entryRow = (key: Uint8Array, value: Uint8Array | undefined, servers: ServerTable): EntryRow => {
-  const state = value && readEntry(storedEntryOf(value).record, servers);
+  const state = value && readEntry(storedEntryOf(value).record, withPlaceholders(servers));
   return { uuid: uuidAtEnd(key), entry: state?.conflictOf ? undefined : liveView(state, NO_MERGES) };
 };
