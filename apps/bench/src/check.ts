@@ -33,9 +33,10 @@ export const checkAgainstBaseline = async (): Promise<readonly string[]> => {
 };
 
 /** Runs the workloads several times with this build, and saves the worst ratios as the baseline. */
-export const takeBaseline = async (): Promise<void> => {
+export const takeBaseline = async (runs = TRIES): Promise<void> => {
+  if (!Number.isInteger(runs) || runs < 1) throw new RangeError(`--runs must be a positive integer, but got ${runs}.`);
   let baseline: Baseline = {};
-  for (let left = TRIES; left > 0; left -= 1)
+  for (let left = runs; left > 0; left -= 1)
     for (const workload of CHECKED_WORKLOADS) baseline = withWorst(baseline, workload.id, await runWorkload(workload));
   await writeFile(FILE, `${JSON.stringify(baseline, undefined, 2)}\n`);
 };

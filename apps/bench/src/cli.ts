@@ -109,6 +109,23 @@ bench
   );
 
 bench
+  .command("sale")
+  .description("Compare the CPU time of one sale in a transaction, through the sync route and in a pull with SQLite.")
+  .action(async () => {
+    const { compareSales } = await import("./sqlite/compare-sales.js");
+    process.stdout.write(`${await compareSales()}\n`);
+  });
+
+bench
+  .command("hubs")
+  .description("Compare a hub's CPU time for one sale between fleets of different sizes.")
+  .option("--sites <numbers>", "The numbers of sites.", "10,100")
+  .action(async ({ sites }: { readonly sites: string }) => {
+    const { compareHubs } = await import("./fleet/compare-hubs.js");
+    process.stdout.write(`${await compareHubs(sites.split(",").map(Number))}\n`);
+  });
+
+bench
   .command("search")
   .description("Compare the text index with a scan, and with the FTS5 trigram index of better-sqlite3.")
   .option("--entries <number>", "The number of entries.", Number, 100_000)
@@ -208,9 +225,10 @@ bench
     "Fail if refreshes, pulls, reads, commands or imports have regressed by more than a third since the baseline.",
   )
   .option("--rebase", "Save this build's results as the new baseline.", false)
-  .action(async ({ rebase }: { readonly rebase: boolean }) => {
+  .option("--runs <number>", "With --rebase, save the worst of this many runs instead of three.", Number)
+  .action(async ({ rebase, runs }: { readonly rebase: boolean; readonly runs?: number }) => {
     process.stdout.write(`${tableHead()}\n`);
-    if (rebase) return takeBaseline();
+    if (rebase) return takeBaseline(runs);
     const regressed = await checkAgainstBaseline();
     for (const figure of regressed) process.stderr.write(`Performance regressed by more than a third in ${figure}\n`);
     if (regressed.length > 0) process.exitCode = 1;

@@ -53,6 +53,7 @@ if (save) {
   writeFileSync(BASELINE_FILE, `${JSON.stringify(baselines, undefined, 2)}\n`);
 } else if (baseline === undefined) {
   print(`\nNothing was checked, because ${BASELINE_FILE} has no baseline for ${version}. To add one, pass --save.`);
+  if (process.env.CI === "true") process.exitCode = 1;
 } else {
   const grown = Object.entries(counted).flatMap(([name, counts]) =>
     grownCounts(counts, baseline[name]).map((growth) => `  ${name}: ${growth}`),

@@ -69,3 +69,10 @@ export const refresh = async (consumer: Node, supplier: Node): Promise<void> => 
   if (outcome.kind !== "refreshed") throw new Error(`The refresh did not complete: ${JSON.stringify(outcome)}`);
   consumer.db.setPartners([]);
 };
+
+/** Pulls once, and throws unless the pull has brought exactly this many entries. */
+export const pullAll = async (consumer: Node, supplier: Node, entries: number): Promise<void> => {
+  const outcome = await consumer.db.pullFrom(openChannel(consumer, supplier));
+  if (!("entries" in outcome) || outcome.entries !== entries)
+    throw new Error(`The pull did not complete: ${JSON.stringify(outcome)}`);
+};

@@ -3,11 +3,21 @@ import { join } from "node:path";
 import { importFile } from "@concordat/import/file";
 import { defineKinds, type KindReplica, type Uuid } from "@concordat/replica";
 import { sampleAttributes, sampleUuid } from "../sample/sample-entries.js";
-import { createProduct, fillShop, openTill, readPage, SHOP_KINDS, type Shop, SITE } from "../sample/sample-shop.js";
+import {
+  createProduct,
+  fillShop,
+  openRoute,
+  openTill,
+  readPage,
+  SHOP_KINDS,
+  type Shop,
+  SITE,
+} from "../sample/sample-shop.js";
+import { ScriptedTill } from "../sample/scripted-till.js";
 import { CHAIN_KINDS, orderMaker } from "../sqlite/chain.js";
 import { ORDER_KINDS, orderAt, spread } from "../sqlite/orders.js";
 import { temporaryDirectory } from "../subject/temporary-directory.js";
-import { type Node, type Nodes, openChannel, partnerOptions, refresh } from "./nodes.js";
+import { type Node, type Nodes, partnerOptions, pullAll, refresh } from "./nodes.js";
 
 /** The measured part of an operation. Each `run` follows a call of `prepare`, which is not measured. */
 export interface Job {
@@ -127,12 +137,6 @@ const pull: Operation = async (nodes) => {
   return { items: BATCH, prepare: modifyBatch, run: () => pullAll(consumer, node, BATCH) };
 };
 
-const pullAll = async (consumer: Node, supplier: Node, entries: number): Promise<void> => {
-  const outcome = await consumer.db.pullFrom(openChannel(consumer, supplier));
-  if (!("entries" in outcome) || outcome.entries !== entries)
-    throw new Error(`The pull did not complete: ${JSON.stringify(outcome)}`);
-};
-
 const refreshOrders: Operation = async (nodes) => {
   const { node, createBatch } = await openOrders(nodes);
   await repeat(4, createBatch);
@@ -202,6 +206,19 @@ const pullIncrements: Operation = async (nodes) => {
   return { items: BATCH, prepare, run: () => pullAll(consumer, hub, BATCH) };
 };
 
+/** Sends sales to the sync route of a full node, without a client's work. */
+const salesThroughRoute =
+  (salesPerRequest: number): Operation =>
+  async (nodes) => {
+    const hub = await openShop(nodes);
+    const till = new ScriptedTill();
+    const run = (): Promise<void> => {
+      const route = openRoute(hub.db);
+      return repeat(CALLS / salesPerRequest, () => till.send(route, salesPerRequest));
+    };
+    return { items: CALLS, prepare: () => till.queue(CALLS), run };
+  };
+
 /** Each sale starts on a client, which sends it to a site. The hub then pulls all of them. */
 const wholeSale: Operation = async (nodes) => {
   const hub = await openShop(nodes);
@@ -241,5 +258,7 @@ export const OPERATIONS: Readonly<Record<string, Operation>> = {
   "product-get": inShop(({ kinds }, at) => kinds.product.get(sampleUuid(at))),
   "product-page": inShop(readPage),
   increments: pullIncrements,
+  "route-sale": salesThroughRoute(1),
+  "route-backlog": salesThroughRoute(CALLS),
   "whole-sale": wholeSale,
 };

@@ -12,6 +12,7 @@ import { standingBytes } from "./traffic.js";
 /** The number of processes that run the sites. A single process could not complete a thousand handshakes in time. */
 const PROCESSES = 4;
 const STARTS_AT_ONCE = 32;
+const TIMED_SALES = 100;
 
 /** Drives one hub and its sites, which run in other processes. */
 export class Fleet {
@@ -22,6 +23,7 @@ export class Fleet {
   #origin = "";
   #product = "" as Uuid;
   #price = 0;
+  #sales = 0;
 
   static async start(formerWriters: number): Promise<Fleet> {
     const fleet = new Fleet();
@@ -70,6 +72,16 @@ export class Fleet {
   async sellEverywhere(): Promise<void> {
     await this.sell(this.names);
     await this.calm();
+  }
+
+  /** Lets the shops sell in turn, and returns the hub's CPU time per sale in milliseconds. */
+  async timeSales(): Promise<number> {
+    const before = await this.hub.sample();
+    for (const end = this.#sales + TIMED_SALES; this.#sales < end; this.#sales += 1) {
+      const name = this.names[this.#sales % this.names.length] as string;
+      await this.#processOf(name).sell([name]);
+    }
+    return ((await this.hub.sample()).processorMs - before.processorMs) / TIMED_SALES;
   }
 
   /** Advances the named shops' version vectors to `token`. An idle site receives such an update every four hours. */

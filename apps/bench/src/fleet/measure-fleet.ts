@@ -62,7 +62,8 @@ const ROWS: readonly (readonly [label: string, cell: (figures: Figures, smallest
   ],
   ["The same in a quiet cluster", (one) => costText(one.quietChange)],
   ["Time until a change to a shared entry has reached every site", ({ sharedChangeMs }) => seconds(sharedChangeMs)],
-  ["One sale after sales at all other sites: traffic and the hub's CPU time", ({ sale }) => costText(sale)],
+  // Ten sales take less CPU time than the heartbeats in their window, so `compareHubs` measures that time instead.
+  ["Traffic of one sale after sales at all other sites", ({ sale }) => kilobytes(sale.bytes)],
   ["Traffic of one membership exchange", ({ restart }) => kilobytes(restart.meetingBytes)],
   ["The hub restarts: time until all sites are in sync", ({ restart }) => seconds(restart.elapsedMs)],
   ["The hub restarts: its CPU time per site", (one) => `${(one.restart.processorMs / one.sites).toFixed(0)} ms`],

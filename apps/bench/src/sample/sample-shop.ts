@@ -1,4 +1,4 @@
-import { type ClientOptions, memoryClientStorage, openClient } from "@concordat/client";
+import { type ClientOptions, type ClientTransaction, memoryClientStorage, openClient } from "@concordat/client";
 import { defineKinds, type KindReplica, type KindTransaction, type SiteOptions, type Uuid } from "@concordat/replica";
 import { createSync } from "@concordat/sync";
 import { sampleUuid } from "./sample-entries.js";
@@ -34,7 +34,7 @@ export type Shop = KindReplica<typeof SHOP_KINDS>;
 
 /** The site holds only the first products, like one shop of a chain. */
 export const SITE: SiteOptions = { reads: ["north"], writes: ["north"] };
-const PRODUCTS_OF_SITE = 100;
+export const PRODUCTS_OF_SITE = 100;
 
 const SUPPLIER = sampleUuid(-1);
 const CATEGORIES = 10;
@@ -73,22 +73,46 @@ export const fillShop = async (shop: Shop, count: number): Promise<void> => {
 export const readPage = ({ kinds }: Shop, at: number): Promise<unknown> =>
   kinds.product.query({ where: { category: `category-${at % CATEGORIES}` }, orderBy: "cents", limit: 20 });
 
+const PRODUCTS = Array.from({ length: PRODUCTS_OF_SITE }, (_, at) => sampleUuid(at));
+
+export const productsOfSale = (number: number): Uuid[] =>
+  Array.from({ length: LINES }, (_, line) => PRODUCTS[(number * LINES + line) % PRODUCTS_OF_SITE] as Uuid);
+
+/** Creates an order with three lines, decrements their stock, and returns the order's UUID. */
+export const writeSale = async (
+  { kinds }: KindTransaction<typeof SHOP_KINDS> | ClientTransaction<typeof SHOP_KINDS>,
+  number: number,
+): Promise<Uuid> => {
+  const order = await kinds.order.create({ area: "north", number, placedAt: new Date(number * 1_000), cents: 960 });
+  for (const product of productsOfSale(number)) {
+    await kinds.line.create({ order, product, quantity: 1 });
+    await kinds.product.modify(product, { stock: { increment: -1 } });
+  }
+  return order;
+};
+
+export const TILL = { url: "http://localhost/sync", user: "till" };
+
+export type Route = ReturnType<typeof createSync>;
+
+export const openRoute = (shop: Shop): Route =>
+  createSync(shop, {
+    rightsOf: () => ({ user: TILL.user, ...SITE, kinds: ["product", "order", "line"] }),
+    // The route warns that the catalogue's `sku` is unique across areas, which is intended.
+    onWarning: () => undefined,
+  });
+
 /** A client that syncs with a node in the same process. */
 export interface Till {
-  /** Creates an order with three lines, decrements their stock, and resolves when the node has confirmed the sale. */
+  /** Makes one sale, and resolves when the node has confirmed it. */
   sell(): Promise<Uuid>;
   close(): Promise<void>;
 }
 
 export const openTill = async (shop: Shop, ports?: ClientOptions<typeof SHOP_KINDS>["ports"]): Promise<Till> => {
-  const route = createSync(shop, {
-    rightsOf: () => ({ user: "till", ...SITE, kinds: ["product", "order", "line"] }),
-    // The route warns that the catalogue's `sku` is unique across areas, which is intended.
-    onWarning: () => undefined,
-  });
+  const route = openRoute(shop);
   const client = await openClient({
-    url: "http://localhost/sync",
-    user: "till",
+    ...TILL,
     kinds: SHOP_KINDS,
     storage: memoryClientStorage(),
     autoSync: false,
@@ -100,13 +124,8 @@ export const openTill = async (shop: Shop, ports?: ClientOptions<typeof SHOP_KIN
   const sell = async (): Promise<Uuid> => {
     number += 1;
     let uuid = "" as Uuid;
-    await client.transact(async ({ kinds }) => {
-      uuid = await kinds.order.create({ area: "north", number, placedAt: new Date(number * 1_000), cents: 960 });
-      for (let line = 0; line < LINES; line += 1) {
-        const product = sampleUuid((number * LINES + line) % PRODUCTS_OF_SITE);
-        await kinds.line.create({ order: uuid, product, quantity: 1 });
-        await kinds.product.modify(product, { stock: { increment: -1 } });
-      }
+    await client.transact(async (transaction) => {
+      uuid = await writeSale(transaction, number);
     });
     await client.sync();
     const [rejected] = client.status().rejected;
