@@ -2,7 +2,7 @@
 // server/rights.ts checks every step again.
 import type { Uuid } from "concordat/client";
 import type { Attributes, Transaction } from "./kinds.ts";
-import { adjustStock } from "./stock.ts";
+import { adjustStock, ensureStock } from "./stock.ts";
 
 export type Line = Omit<Attributes<"line">, "order">;
 export type PaymentMethod = NonNullable<Attributes<"order">["method"]>;
@@ -26,7 +26,11 @@ export const placeOrder = async (tx: Transaction, cashier: Cashier, lines: reado
     cents: totalOf(lines),
     changedAt: new Date(),
   });
-  for (const line of lines) await tx.kinds.line.create({ ...line, order });
+  for (const line of lines) {
+    await tx.kinds.line.create({ ...line, order });
+    // If a payment created this entry and was rejected, the later sales of the product would be rejected with it.
+    await ensureStock(tx, cashier.shop, line.product);
+  }
   return order;
 };
 

@@ -25,6 +25,18 @@ test("an order that two tills take a payment for is paid once, and headquarters 
   expect(await node.kinds.rejection.count({ cashier: "Bob" })).toBe(1);
 });
 
+test("a rejected payment for a new product does not affect the next sale", async () => {
+  const { node, ann, bob, syncTills, stockIn } = await openTestShop();
+  await node.kinds.stock.deleteAll({ area: "north" });
+  await syncTills();
+  const order = await ann.orderTwoTeas("open");
+  await syncTills();
+  for (const { db } of [ann, bob]) await db.transact((tx) => payOrder(tx, order, "card"));
+  await bob.orderTwoTeas("paid");
+  await syncTills();
+  expect(await stockIn("north")).toBe(-4);
+});
+
 test("an order that two tills refund is refunded once", async () => {
   const { ann, bob, syncTills, stockIn } = await openTestShop();
   const order = await ann.orderTwoTeas("paid");

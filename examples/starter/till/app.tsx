@@ -22,7 +22,7 @@ export const App = () => {
   return (
     <div className="till">
       <header>
-        <h1>{shop?.name ?? cashier.shop}</h1>
+        <h1 className="grow">{shop?.name ?? cashier.shop}</h1>
         <SyncStatus />
         <CashierButton />
       </header>

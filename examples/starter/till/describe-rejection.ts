@@ -24,10 +24,13 @@ export const describeRejection = (db: Client<Kinds>, rejected: RejectedTransacti
 };
 
 const describeWrites = (db: Client<Kinds>, rejected: RejectedTransaction): string => {
-  const [order] = rejectedWrites(db, "order", rejected);
+  const orders = rejectedWrites(db, "order", rejected);
   const [transfer] = rejectedWrites(db, "transfer", rejected);
   const lines = rejectedWrites(db, "line", rejected).map((line) => line.changes);
-  if (order?.op === "create") return `A sale of ${formatMoney(order.changes.cents ?? 0)} (${formatLines(lines)})`;
+  // Sales that depend on each other are rejected together.
+  const sales = orders.filter(({ op }) => op === "create").map(({ changes }) => formatMoney(changes.cents ?? 0));
+  if (sales.length > 0) return `A sale of ${sales.join(" + ")} (${formatLines(lines)})`;
+  const [order] = orders;
   if (order?.op === "delete") return "A cancellation";
   if (order?.changes.status === "paid") return `A ${order.changes.method} payment`;
   if (order?.changes.status === "refunded") return "A refund";
