@@ -170,6 +170,7 @@ it.runIf(hasChromium && hasCaddy)("headquarters gets each sale once, after outag
   await see(bob, "A cash payment was not recorded");
   await review(bob, "notice");
   await tap(bob, "Review");
+  await see(bob, "1 × Tomato soup");
   await review(bob, "rejection");
   await tap(bob, "Discard");
   await bob.getByRole("alert").waitFor({ state: "hidden" });

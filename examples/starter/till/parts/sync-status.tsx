@@ -1,4 +1,5 @@
-import type { RejectedTransaction } from "concordat/client";
+import { type RejectedTransaction, rejectedWrites, type Uuid } from "concordat/client";
+import { useLiveQuery } from "concordat/client/react";
 import { TriangleAlert, Wifi, WifiOff } from "lucide-react";
 import { type ReactNode, useState } from "react";
 import { describeRejection } from "../describe-rejection.ts";
@@ -7,6 +8,7 @@ import { useStatus } from "../queries.ts";
 import { signIn, useSession } from "../session.ts";
 import { Action, Actions } from "./actions.tsx";
 import { Dialog } from "./dialog.tsx";
+import { Receipt } from "./receipt.tsx";
 
 /** Shows whether the till reaches its shop's node, and how many transactions exist only on this device. */
 export const SyncStatus = () => {
@@ -47,6 +49,7 @@ const Rejection = ({ transaction }: { transaction: RejectedTransaction }) => {
   const { db } = useSession();
   const [isOpen, setIsOpen] = useState(false);
   const { title, advice, canRetry } = describeRejection(db, transaction);
+  const [order] = rejectedWrites(db, "order", transaction);
   return (
     <Notice text={`${title}.`}>
       <button type="button" className="secondary" onClick={() => setIsOpen(true)}>
@@ -55,6 +58,7 @@ const Rejection = ({ transaction }: { transaction: RejectedTransaction }) => {
       {isOpen && (
         <Dialog title={title} onClose={() => setIsOpen(false)}>
           <small>{formatTime(transaction.madeAt)}</small>
+          {order && <StoredReceipt uuid={order.uuid} />}
           <p>{advice}</p>
           <Actions>
             {canRetry && <Action work={() => db.retry(transaction.id)}>Try again</Action>}
@@ -66,6 +70,15 @@ const Rejection = ({ transaction }: { transaction: RejectedTransaction }) => {
       )}
     </Notice>
   );
+};
+
+/** Shows the order that a rejected payment or refund was for. A rejected sale has left no order behind. */
+const StoredReceipt = ({ uuid }: { uuid: Uuid }) => {
+  const { db } = useSession();
+  const follow = () => db.kinds.line.live({ where: { order: uuid }, include: { order: true } });
+  const lines = useLiveQuery(follow, [db, uuid])?.entries ?? [];
+  const order = lines[0]?.included.order;
+  return order && <Receipt lines={lines.map((line) => line.attributes)} cents={order.attributes.cents} />;
 };
 
 const Notice = ({ text, children }: { text: string; children?: ReactNode }) => (
