@@ -18,7 +18,9 @@ type RejectedChange<Rules, Value> = Rules extends { readonly merge: "counter" }
 /** A rejected write to an entry of the kind `K`. */
 export interface RejectedKindWrite<K> extends Omit<RejectedWrite, "changes"> {
   readonly changes: {
-    readonly [Name in keyof KindAttributes<K> & keyof K]?: RejectedChange<K[Name], KindAttributes<K>[Name]> | undefined;
+    readonly [Name in keyof KindAttributes<K> & keyof K]?:
+      | RejectedChange<K[Name], Exclude<KindAttributes<K>[Name], undefined>>
+      | undefined;
   };
 }
 

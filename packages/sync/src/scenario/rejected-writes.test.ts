@@ -42,12 +42,11 @@ test("rejectedWrites returns the writes to one kind, with types that match their
   const changes = db.status().rejected.flatMap((one) => rejectedWrites(db, "task", one).map((write) => write.changes));
   const expected: (typeof changes)[number] = {
     area: "north",
-    dueAt,
     votes: { increment: 2 },
     reminders: { add: [dueAt.toISOString()], remove: [] },
     hours: { set: { ann: 3 }, remove: [] },
   };
-  expect(changes).toEqual([expected]);
-  expectTypeOf(expected.dueAt).toEqualTypeOf<Date | undefined>();
+  expect(changes).toEqual([{ ...expected, dueAt }]);
+  expectTypeOf(expected.dueAt?.getTime()).toEqualTypeOf<number | undefined>();
   expectTypeOf(expected.hours?.set.ann).toEqualTypeOf<number | undefined>();
 });
