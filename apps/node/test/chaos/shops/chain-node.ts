@@ -9,6 +9,7 @@ import type { Timeline } from "./timeline.js";
 
 /** `RestartSec` in the packaged systemd unit. */
 const RESTART_DELAY_MS = 2_000;
+const REPEAT_DELAY_MS = 5_000;
 
 export interface NodeSettings {
   readonly name: string;
@@ -33,6 +34,7 @@ export class ChainNode {
   readonly admin: TestNode;
   /** The script that the node was last started with. It differs from `command` in the middle of an upgrade. */
   startedScript: string | undefined;
+  isRepeatingCommand = false;
   #process: DaemonProcess | undefined;
 
   /** @param command The path to the installed `concordat` script. */
@@ -59,17 +61,17 @@ export class ChainNode {
     if (this.timeline.hasEnded) throw new Error(`${this.name} was not started, because the run has ended.`);
     const started = new DaemonProcess(directory, [], {}, [], application);
     this.#process = started;
-    this.startedScript = application;
     const exited = started.exited().finally(() => appendFileSync(`${directory}.log`, started.stderr));
     try {
       await started.ready();
     } catch (error) {
       // A node cannot start while PostgreSQL is unreachable, and systemd then starts it again.
       if (!usesPostgres || (await exited) !== 1) throw error;
-      this.timeline.record(`  ${this.name} cannot start yet: ${started.log().at(-1)?.msg}`);
+      this.timeline.record(`  ${this.name} cannot start yet, ${started.lastWords}`);
       await this.timeline.pass(RESTART_DELAY_MS);
       return this.start();
     }
+    this.startedScript = application;
     this.timeline.watch(
       exited.then(() => {
         if (this.#process === started) throw new Error(`${this.name} exited unexpectedly, ${started.lastWords}`);
@@ -112,12 +114,18 @@ export class ChainNode {
   }
 
   /** Repeats a command that a fault elsewhere can interrupt, until the command succeeds. */
-  runPatiently(...args: string[]): Promise<string> {
-    return this.timeline.until(`${args[0]} succeeds on ${this.name}`, () =>
-      this.run(...args).catch((error: unknown) =>
-        this.timeline.pass(RESTART_DELAY_MS).then(() => Promise.reject(error)),
-      ),
-    );
+  async runPatiently(...args: string[]): Promise<string> {
+    try {
+      return await this.timeline.until(`${args[0]} succeeds on ${this.name}`, async () => {
+        if (this.isRepeatingCommand) await this.timeline.pass(REPEAT_DELAY_MS);
+        return this.run(...args).catch((error: unknown) => {
+          this.isRepeatingCommand = true;
+          throw error;
+        });
+      });
+    } finally {
+      this.isRepeatingCommand = false;
+    }
   }
 
   async conflicts(): Promise<readonly ConflictJson[]> {

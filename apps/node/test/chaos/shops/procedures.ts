@@ -50,8 +50,7 @@ const startRetention = (chain: Chain, hub: ChainNode): Promise<void> =>
     await hub.admin.editConfig((text) => `${text}\n[retention.sale]\n${formatToml(rule)}`);
     chain.ledger.hasRetention = true;
     await hub.runPatiently("reload");
-    // On a busy machine, a pass can take longer than the time between two faults, each of which would abort its scan.
-    await (hub.settings.usesPostgres ? chain.operate("postgres", () => runRetention(hub)) : runRetention(hub));
+    await runRetention(hub);
   });
 
 export const runRetention = (hub: ChainNode): Promise<string> =>

@@ -28,18 +28,14 @@ export const runTradingDay = async (chain: Chain, plan: Plan, durationMs: number
     faultCount += 1;
     await recordStep(`fault ${name} at ${choices.target}`, () => FAULTS[name].run(chain, choices));
   };
-  // The promise needs current nodes. Version 0.9.0 can reject a transaction that waits five seconds for PostgreSQL.
-  const canBegin = ({ target }: PlannedFault): boolean =>
-    !chain.isOperatedOn(target) &&
-    (target !== "postgres" || chain.node(POSTGRES_HUB).startedScript === chain.current.command);
-  /** The faults that could not begin. Waiting for a target would leave a procedure without overlapping faults. */
-  const postponed = new Set<PlannedFault>();
+  // Waiting for a busy target would leave a procedure without overlapping faults.
+  const postponedByName = new Map<string, PlannedFault>();
   const causeFaults = async (): Promise<void> => {
     while (isOpen) {
-      const fault = [...postponed].find(canBegin) ?? plan.faults.next().value;
-      postponed.delete(fault);
-      if (canBegin(fault)) await chain.operate(fault.target, () => causeFault(fault));
-      else postponed.add(fault);
+      const fault = [...postponedByName.values()].find((one) => canBegin(chain, one)) ?? plan.faults.next().value;
+      postponedByName.delete(fault.name);
+      if (canBegin(chain, fault)) await chain.operate(fault.target, () => causeFault(fault));
+      else postponedByName.set(fault.name, fault);
       await timeline.pass(fault.pauseMs);
     }
   };
@@ -59,4 +55,11 @@ export const runTradingDay = async (chain: Chain, plan: Plan, durationMs: number
   await Promise.all(sellers.map((seller) => seller.pause()));
   timeline.record("the faults and the sales have ended");
   return faultCount;
+};
+
+const canBegin = (chain: Chain, { target }: PlannedFault): boolean => {
+  // On a busy machine, new faults could interrupt every attempt at a command, such as the check before an upgrade.
+  if (chain.isOperatedOn(target) || chain.nodes.some((node) => node.isRepeatingCommand)) return false;
+  // The promise needs current nodes. Version 0.9.0 can reject a transaction that waits five seconds for PostgreSQL.
+  return target !== "postgres" || chain.node(POSTGRES_HUB).startedScript === chain.current.command;
 };
