@@ -21,6 +21,10 @@ const PARTS = {
     run: (seeds) => simulate("--seeds", String(seeds), "--each-fault", String(Math.floor(seeds / 8))),
   },
   application: { times: 2_000, run: (seeds) => pnpm("run", "test:application", "--seeds", String(seeds)) },
+  strict: {
+    times: 1_000,
+    run: (seeds) => pnpm("run", "test:application", "--with", "strict", "--seeds", String(seeds)),
+  },
   forgeries: { times: 1_000, run: (seeds) => simulate("--faulty-site", "--steps", "200", "--seeds", String(seeds)) },
   topologies: { times: 50, run: (rounds) => stressMembership(String(rounds)) },
   kills: { times: 200, run: (cycles) => pnpm("run", "chaos", "--cycles", String(cycles), "--cuts", String(cycles)) },

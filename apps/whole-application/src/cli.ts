@@ -15,6 +15,7 @@ const USAGE = `Usage: npm run test:application -- [options]
   --trace            With --seed, print the whole history instead of shrinking it.
   --with A,B         Use these features in every seed, and use them often.
   --without A,B      Use these features in no seed.
+  --with strict      Run the strict profile, which has no exemptions.
 
 Features: ${Object.keys(FEATURES).join(", ")}`;
 
@@ -58,7 +59,7 @@ const printFailure = (seed: number, { message, step }: Failure, flags = ""): voi
 
 /** Runs one seed with its history, and returns whether it has passed. */
 const replay = async (seed: number): Promise<boolean> => {
-  let steps: readonly number[] = values.steps?.split(",").map(parseCount) ?? allSteps();
+  let steps: readonly number[] = values.steps?.split(",").map(parseCount) ?? allSteps(overrides);
   if (!values.trace && values.steps === undefined) {
     const { failure } = await runSeed(seed, { steps, overrides });
     if (failure) {

@@ -5,7 +5,11 @@ it("a seed gives the same history every time, with LMDB, crashes, autoSync and v
   const overrides = { lmdb: true, crash: true, autoSync: true, released: true };
   const historyOf = async (): Promise<string[]> => {
     const lines: string[] = [];
-    const { failure } = await runSeed(3, { steps: allSteps(30), overrides, trace: (line) => lines.push(line) });
+    const { failure } = await runSeed(3, {
+      steps: allSteps(overrides).slice(0, 30),
+      overrides,
+      trace: (line) => lines.push(line),
+    });
     expect(failure).toBeUndefined();
     return lines;
   };

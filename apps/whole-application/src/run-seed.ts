@@ -3,9 +3,11 @@ import { RouteWatcher } from "./checks/route-watcher.js";
 import type { Exemptions } from "./model/exemptions.js";
 import type { Tally } from "./model/tally.js";
 import { Violation } from "./model/violation.js";
+import { avoidReturningElements, endLongOutage } from "./steps/promise-limits.js";
 import { setUp } from "./steps/set-up.js";
-import { meet, settle } from "./steps/settle.js";
+import { meet, mergeSplitEntries, settle } from "./steps/settle.js";
 import { chooseStep } from "./steps/step-table.js";
+import { completePurges } from "./steps/time-steps.js";
 import { codeOf } from "./steps/write-transaction.js";
 import { type Overrides, planOf } from "./world/plan.js";
 import { RunContext } from "./world/run-context.js";
@@ -24,8 +26,9 @@ const TIMEOUT_MS = 120_000;
  */
 const spentMs = (): number => process.cpuUsage().user / 1_000 + performance.nodeTiming.idleTime;
 
-/** Returns the numbers of the steps of a complete run. */
-export const allSteps = (count = 160): number[] => Array.from({ length: count }, (_, at) => at + 1);
+/** Returns the numbers of the steps of a complete run. A strict run is shorter, because its incidents are expensive. */
+export const allSteps = ({ strict }: Overrides): number[] =>
+  Array.from({ length: strict ? 80 : 160 }, (_, at) => at + 1);
 
 export interface RunOptions {
   /** The numbers of the steps to run. Each number always makes the same random choices. */
@@ -49,7 +52,7 @@ export interface RunResult {
 
 /** Runs the application with one seed. The same seed and options always give the same history. */
 export const runSeed = async (seed: number, options: RunOptions = {}): Promise<RunResult> => {
-  const { overrides = {}, steps = allSteps(), trace } = options;
+  const { overrides = {}, steps = allSteps(overrides), trace } = options;
   const run = new RunContext(planOf(seed, overrides), trace);
   const world = new World(run, (tablet) => new RouteWatcher(run, tablet));
   let timer: NodeJS.Timeout | undefined;
@@ -82,6 +85,9 @@ const perform = async (world: World, steps: readonly number[]): Promise<void> =>
     const step = chooseStep(world);
     run.events.add(`steps: ${step.name}`);
     await step.perform(world);
+    await mergeSplitEntries(world);
+    if (run.isStrict) await avoidReturningElements(world);
+    await endLongOutage(world);
     await turns(1);
     run.throwErrors();
   }
@@ -89,6 +95,7 @@ const perform = async (world: World, steps: readonly number[]): Promise<void> =>
   run.log(() => "everybody meets");
   run.nowMs += 2 * MINUTE_MS;
   await settle(world);
+  await completePurges(world);
   await checkFinalState(world);
   run.throwErrors();
 };
@@ -109,6 +116,7 @@ const endAfterSplit = async (world: World, error: unknown): Promise<void> => {
   run.errors.length = 0;
   run.log(() => "all nodes meet after a split");
   await meet(world);
+  await completePurges(world);
   await checkDigests(hubs);
 };
 

@@ -11,13 +11,14 @@ import {
   type Rows,
 } from "../model/row.js";
 import { check, checkEqual } from "../model/violation.js";
+import { describeWrites } from "../model/write.js";
 import type { RunContext } from "../world/run-context.js";
 import type { World } from "../world/world.js";
 import { inspectParty } from "./inspect-party.js";
 import { checkLedger } from "./ledger-check.js";
 
 /** Runs the checks that hold once all nodes and tablets have exchanged their writes. */
-export const checkFinalState = async ({ hubs, nodes, parties, run }: World): Promise<void> => {
+export const checkFinalState = async ({ hubs, nodes, parties, run, tablets }: World): Promise<void> => {
   const [rows, conflicts] = [await hubs[0].rows(), await hubs[0].reviewConflicts()];
   for (const node of nodes) {
     const { db, name, rights, role } = node;
@@ -39,6 +40,11 @@ export const checkFinalState = async ({ hubs, nodes, parties, run }: World): Pro
   for (const row of rows) checkConstraints(run, rows, row, conflicts);
   for (const party of parties) await inspectParty(run, party);
   checkLedger(run, rows, conflicts);
+  // The ledger cannot follow a transaction that writes neither a marker nor an increment.
+  for (const { name, outbox } of run.isStrict ? tablets : []) {
+    const lost = [...outbox.strays.values()].flatMap(({ writes }) => writes);
+    check(lost.length === 0, "a confirmed transaction is lost", () => `${name}: ${describeWrites(lost)}`);
+  }
 };
 
 /** Compares the hubs' states. A restored entry can bring an expired removal to one hub, until that hub's next purge. */

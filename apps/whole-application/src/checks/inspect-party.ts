@@ -21,7 +21,7 @@ export const inspectParty = async (run: RunContext, party: Party): Promise<void>
   const rows = declaredRows(party, await party.rows());
   for (const row of rows) checkIncrements(run, row, party.name);
   if (party instanceof Tablet) {
-    await checkTabletFiles(party, rows);
+    await checkTabletFiles(run, party, rows);
     await checkRejectedFiles(party);
     await checkForeignFiles(party);
   } else {
@@ -45,14 +45,15 @@ const checkNodeFiles = async ({ kinds, name }: Party, rows: Rows): Promise<void>
 };
 
 /** A file that is not on the device comes from the server, which may have a newer file, or none that the user may read. */
-const checkTabletFiles = async (tablet: Tablet, rows: Rows): Promise<void> => {
+const checkTabletFiles = async ({ exemptions }: RunContext, tablet: Tablet, rows: Rows): Promise<void> => {
   const { kinds, name, rights, server } = tablet;
   for (const { fields, uuid } of rows.filter(({ kind }) => kind === "photo")) {
     const served = findRow(await server.rows(), uuid);
     let isServed = mayRead(rights, served) && served?.fields.image === fields.image && tablet.isUpToDate;
     const file = await kinds.photo.getFile(uuid, "image").catch((error: { code?: string }) => {
       // Version 0.8.0 serves no files to a client whose earlier writes it lacks.
-      isServed &&= !(server.library.isReleased && tablet.hasChangedServer && error.code === "server_busy");
+      const isWithheld = server.library.isReleased && tablet.hasChangedServer && error.code === "server_busy";
+      isServed &&= !exemptions.cover({ "old-server-withholds-file": isWithheld });
       if (isServed) throw error;
     });
     const bytes = file && new Uint8Array(await file.arrayBuffer());

@@ -30,43 +30,54 @@ export const checkLedger = (run: RunContext, rows: Rows, conflicts: readonly Con
   const { exemptions, ledger } = run;
   const disputed = new Set<string>(conflicts.filter(({ kind }) => kind === "deletion").map(({ uuid }) => uuid));
   for (const fact of ledger.facts.values()) {
+    const isMisreported = run.isStrict && fact.rejection === "certain" && fact.executions > 0;
+    check(!isMisreported, "an applied write is reported as certainly rejected", () => describeFact(fact));
     const row = findRow(rows, fact.uuid);
     if (contains(run, row, fact)) checkPresent(run, fact, disputed.has(fact.uuid));
     else checkAbsent(run, fact, row, disputed.has(fact.uuid));
   }
   for (const row of rows) {
-    const { creations, deletions, hasMissedCreation, restoredOn } = ledger.entry(row.uuid);
+    const { creations, deletions, restoredOn } = ledger.entry(row.uuid);
     check(creations > 0, "an entry exists that no node has created", () => describeRow(row));
     const isAllowed =
-      deletions === 0 || restoredOn.size > 0 || exemptions.cover({ "deletion-of-one-creation": hasMissedCreation });
+      deletions === 0 ||
+      restoredOn.size > 0 ||
+      exemptions.cover({ "deletion-of-one-creation": mayMissCreation(run, row.uuid) });
     check(isAllowed, "a deleted entry is back", () => describeRow(row));
   }
   for (const [uuid, { creations, deletions }] of ledger.entries)
     check(creations === 0 || deletions > 0 || findRow(rows, uuid), "an entry is lost", () => uuid);
 };
 
-const checkPresent = ({ exemptions, ledger }: RunContext, fact: Fact, isDisputed: boolean): void => {
+/** Returns whether a deletion may have spared another creation. The creations from one resent transaction go together. */
+const mayMissCreation = (run: RunContext, uuid: string): boolean => {
+  const { hasMissedCreation, isRejectedButApplied, isSaved, restoredOn } = run.ledger.entry(uuid);
+  const hasMoved = new Set(run.ledger.areasOf(uuid)).size > 1;
+  return (
+    hasMissedCreation && (isSaved || restoredOn.size > 0 || hasMoved || isRejectedButApplied || run.has("released"))
+  );
+};
+
+const checkPresent = (run: RunContext, fact: Fact, isDisputed: boolean): void => {
+  const { exemptions, ledger } = run;
   const entry = ledger.entry(fact.uuid);
   const isExplained =
     fact.executions > 0 ||
     exemptions.cover({ "rejected-but-applied": entry.isRejectedButApplied && fact.field === "points" });
   check(isExplained, "a write is visible that no node has accepted", () => describeFact(fact));
-  if (!fact.isReplaced) return;
+  // A second execution is concurrent with the edits that followed the first, so it causes a listed conflict.
+  if (!fact.isReplaced || (fact.executions > 1 && fact.isContested)) return;
   const isCovered = exemptions.cover({
     "repaired-entry": fact.isBroughtBack || (isDisputed && entry.restoredOn.size > 0),
     "applied-on-two-nodes": fact.executions > 1,
-    "deletion-of-one-creation": entry.hasMissedCreation,
+    "deletion-of-one-creation": mayMissCreation(run, fact.uuid),
   });
   check(isCovered, "a removed value is back", () => describeFact(fact));
 };
 
 /** @param isDisputed whether a `deletion` conflict lists writes that the entry lacks. */
-const checkAbsent = (
-  { exemptions, ledger }: RunContext,
-  fact: Fact,
-  row: Row | undefined,
-  isDisputed: boolean,
-): void => {
+const checkAbsent = (run: RunContext, fact: Fact, row: Row | undefined, isDisputed: boolean): void => {
+  const { exemptions, isStrict, ledger } = run;
   const entry = ledger.entry(fact.uuid);
   if (fact.executions === 0) {
     // An upload is cancelled if a node has executed its author's deletion of the entry, or if the entry never existed.
@@ -76,6 +87,7 @@ const checkAbsent = (
     const isDropped = fact.field === "image" && fact.isWithdrawnByOldClient;
     const isExplained =
       fact.rejection ||
+      fact.isInGap ||
       isCancelled ||
       exemptions.cover({ "upload-given-up": isDropped, "forgotten-after-gap": fact.isForgotten });
     check(isExplained, "a queued write has vanished", () => describeFact(fact));
@@ -83,12 +95,18 @@ const checkAbsent = (
   }
   if (fact.isReplaced || fact.isReleased) return;
   const isCounter = fact.field === "points";
-  if ((isCounter || fact.isBuried) && (row === undefined || isDisputed)) return;
+  // The client's next total omits a rejected increment, and the user has been told that its outcome is unknown.
+  if (isCounter && fact.rejection === "uncertain") return;
+  if (isDisputed ? isCounter || fact.isBuried : row === undefined && (fact.isBuried || (isCounter && !isStrict)))
+    return;
   const hasRival = entry.facts.some((other) => other !== fact && other.field === fact.field && other.executions > 0);
+  const isOutvoted = entry.deletions > 0 && hasRival && !isCounter && fact.field !== "tags";
+  // A `deletion` conflict lists the entry with the latest of its concurrent values.
+  if (isOutvoted && isDisputed) return;
   const isCovered = exemptions.cover({
     "repaired-entry": fact.isRevertedWhileHidden,
-    "deletion-of-one-creation": entry.hasMissedCreation && (isCounter || fact.isBuried),
-    "latest-value-only": entry.deletions > 0 && hasRival && !isCounter && fact.field !== "tags",
+    "deletion-of-one-creation": mayMissCreation(run, fact.uuid) && (isCounter || fact.isBuried),
+    "latest-value-only": isOutvoted && entry.isRepaired,
     "rejected-but-applied": entry.isRejectedButApplied && isCounter,
   });
   check(isCovered, "an acknowledged write is lost", () => `${describeFact(fact)}, which is ${describeRow(row)}`);

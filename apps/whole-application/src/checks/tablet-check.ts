@@ -1,11 +1,15 @@
+import type { Fact } from "../model/ledger.js";
 import { checkRows, findRow, inFirstVersion, type Rows } from "../model/row.js";
-import { check } from "../model/violation.js";
-import { describeWrites, type Write } from "../model/write.js";
+import { check, Violation } from "../model/violation.js";
+import { describeWrite, describeWrites, type Write } from "../model/write.js";
 import { writeOfRejected } from "../world/client-messages.js";
-import type { RunContext } from "../world/run-context.js";
+import { RESEND_MS, type RunContext } from "../world/run-context.js";
 import type { Tablet } from "../world/tablet.js";
 import { DAY_MS } from "../world/test-clock.js";
 import { contains } from "./ledger-check.js";
+
+/** The number with which a gap names uploads, and the transactions of a former client ID. */
+const UNNUMBERED = 0;
 
 /** Checks that a tablet without unsent writes has exactly its user's part of the server's entries. */
 export const checkSynced = async (tablet: Tablet): Promise<void> => {
@@ -39,12 +43,33 @@ export const reviewRejections = (run: RunContext, tablet: Tablet): void => {
       reviewedRejections.has(item.id) ||
       writes.some(({ uuid }) => expectedRejections.has(`${item.code} ${uuid}`)) ||
       mayRejectUpload(run, tablet, item.code, writes) ||
-      mayBeEarlyFollower(run, tablet, item.code, writes);
+      run.exemptions.cover({ "old-client-rejects-early": mayBeEarlyFollower(run, tablet, item.code, writes) });
     const describe = (): string => `${name} lists ${describeWrites(writes)} with ${item.code}`;
     check(isExplained, "a client lists a rejection that no node has sent", describe);
+    if (run.isStrict && mayRejectUpload(run, tablet, item.code, writes))
+      tablet.outbox.reject(writes.filter(({ fields }) => "image" in fields));
+    const bystander = run.isStrict ? tablet.outbox.findBystander(writes) : undefined;
+    if (bystander)
+      throw new Violation("a client rejects an independent write", `${describeWrite(bystander)}: ${describe()}`);
     reviewedRejections.add(item.id);
     for (const fact of writes.flatMap((write) => run.ledger.factsOf(write)))
       run.ledger.reject(fact, item.mayHaveBeenApplied ? "uncertain" : "certain");
+  }
+};
+
+/** Excuses the transactions that the tablet's server reports as a gap, unless the tablet still had to keep them. */
+export const reviewGaps = ({ events, ledger }: RunContext, { clock, name, network, outbox, server }: Tablet): void => {
+  const gaps = server.db.status().losses?.flatMap(({ gaps = [] }) => gaps.filter(({ user }) => user === name)) ?? [];
+  const isExcused = (number: number, confirmedAtMs: number): boolean =>
+    clock.nowMs - confirmedAtMs > RESEND_MS && gaps.some(({ first, last }) => first <= number && number <= last);
+  for (const [file, confirmedAtMs] of outbox.strayFiles)
+    if (isExcused(UNNUMBERED, confirmedAtMs)) ledger.mark([file], "isInGap");
+  for (const [nonce, { clientId, confirmedAtMs, number, writes }] of outbox.strays) {
+    const numbers = clientId === network.clientId ? [number] : [number, UNNUMBERED];
+    if (!numbers.some((one) => isExcused(one, confirmedAtMs))) continue;
+    events.add("lost transactions that a gap names");
+    outbox.strays.delete(nonce);
+    for (const fact of writes.flatMap((write) => ledger.factsOf(write))) fact.isInGap = true;
   }
 };
 
@@ -56,33 +81,35 @@ const mayRejectUpload = (run: RunContext, tablet: Tablet, code: string, writes: 
   const isUncreated = run.ledger.entry(upload.uuid).creations === 0 && tablet.expectedRejections.size > 0;
   if (code === "entry_not_found")
     return isUncreated || [...tablet.expectedRejections].some((one) => one.endsWith(upload.uuid));
-  // The device may have dropped a confirmed file by the time that it has to send the file again.
-  const isConfirmed = run.ledger.factsOf(upload).some(({ executions, isStray }) => executions > 0 || isStray);
+  // The device keeps a confirmed file only while its entry has that file, and only if the file fits into the cache.
+  const isDropped = ({ executions, id, isEvicted, isStray }: Fact): boolean =>
+    (executions > 0 || isStray) && (isEvicted || tablet.replacedMarkers.has(id) || run.has("smallCache"));
+  if (code === "file_lost") return run.ledger.factsOf(upload).some(isDropped);
+  if (code !== "upload_stalled") return false;
   // Only an upload that fails can delay other writes for long.
-  const isStalled = code === "upload_stalled" && tablet.network.hasFailedUpload;
-  return run.exemptions.cover({ "upload-given-up": isStalled || (code === "file_lost" && isConfirmed) });
+  const { failedUploads } = tablet.network;
+  const hasFailed = writes.some(({ fields, uuid }) => "image" in fields && failedUploads.has(uuid));
+  return hasFailed || run.exemptions.cover({ "upload-given-up": failedUploads.size > 0 });
 };
 
 /**
- * Checks that a user still sees their own writes of the last day, whether they are unsent or were confirmed by another
+ * Checks that a user still sees their own writes that the client must keep, whether they are unsent or were confirmed by another
  * node. This covers the writes that nobody has removed, in entries that are still on the tablet.
  */
 export const checkOwnWrites = async (run: RunContext, tablet: Tablet): Promise<void> => {
   const rows = await tablet.rows();
+  // The tablet's clock can be set forwards by up to ten hours.
+  const sinceMs = run.nowMs - (tablet.hasRunReleased ? DAY_MS : RESEND_MS) + DAY_MS / 2;
   for (const fact of run.ledger.facts.values()) {
-    if (fact.author !== tablet.name || fact.madeAtMs < run.nowMs - DAY_MS / 2 || fact.field === "image") continue;
+    if (fact.author !== tablet.name || fact.madeAtMs < sinceMs || fact.field === "image") continue;
     const { deletions, isRejectedButApplied } = run.ledger.entry(fact.uuid);
     const isRemoved = fact.isReplaced || fact.isReleased || tablet.replacedMarkers.has(fact.id);
-    if (fact.rejection || isRemoved || deletions > 0 || isRejectedButApplied) continue;
+    if (fact.rejection || isRemoved || deletions > 0 || (isRejectedButApplied && !run.isStrict)) continue;
     const row = findRow(rows, fact.uuid);
     const isDeclared = fact.field !== "channel" || tablet.server.schemaVersion === 2;
     if (!row || !isDeclared || contains(run, row, fact)) continue;
-    const isForgotten = fact.executions > 0 && fact.madeAtMs < tablet.renewedAtMs && run.hasLastedForADay;
-    // A site that switches to a lagging hub can get an older copy of an entry that had left its areas.
-    const mayHaveReturned = run.events.counts.has("steps: switch") && new Set(run.ledger.areasOf(fact.uuid)).size > 1;
-    const isCovered = run.exemptions.cover({
-      "forgotten-after-gap": isForgotten || fact.isForgotten || (fact.executions > 0 && mayHaveReturned),
-    });
+    const isForgotten = fact.executions > 0 && fact.madeAtMs < tablet.renewedAtMs && run.mayHaveGaps;
+    const isCovered = run.exemptions.cover({ "forgotten-after-gap": isForgotten || fact.isForgotten });
     check(isCovered, "a user's own write is missing", () => `${fact.id} on ${tablet.name}`);
   }
 };

@@ -2,6 +2,7 @@
 import type { Fact } from "../model/ledger.js";
 import { familyOf, findRow, isSameRow, type Row, type Rows } from "../model/row.js";
 import { check } from "../model/violation.js";
+import { rowsInWindow } from "../model/window-model.js";
 import { describeWrite, type Write } from "../model/write.js";
 import type { RunContext } from "../world/run-context.js";
 import type { Tablet } from "../world/tablet.js";
@@ -12,7 +13,7 @@ import type { Tablet } from "../world/tablet.js";
  * @param rows the rows of a node before it executes the transaction for the first time.
  */
 export const checkIntent = (run: RunContext, tablet: Tablet, rows: Rows, writes: readonly Write[]): void => {
-  const { exemptions, ledger } = run;
+  const { ledger } = run;
   for (const write of writes) {
     const row = findRow(rows, write.uuid);
     const isPayment = write.addedTags.some((tag) => tablet.payments.has(tag));
@@ -31,14 +32,17 @@ export const checkIntent = (run: RunContext, tablet: Tablet, rows: Rows, writes:
         upload.rejection ||
         upload.isSuperseded ||
         upload.withdrawnBy.length > 0 ||
+        upload.isOutOfWindow ||
         upload.isStray
       );
     // The client follows the parents that it sees, so a child with a new parent may belong to another family there.
     const family = familyOf(rows, row).map(({ uuid }) => uuid);
     if (family.some((uuid) => ledger.entry(uuid).reparentedOn.size > 0 || tablet.reparentedUuids.has(uuid))) continue;
-    const overtaken = family.flatMap((uuid) => ledger.entry(uuid).facts).find(isOvertaken);
-    const isAllowed = !overtaken || exemptions.cover({ "parent-left-window": run.has("windows") });
-    check(isAllowed, "a transaction overtakes an upload", () => `${describeWrite(write)} before ${overtaken?.id}`);
+    // A client cannot relate an upload to its ancestors once the entries between them have left the window.
+    const delivered = tablet.server.hasWindow ? rowsInWindow(rows, tablet.server.clock.nowMs) : rows;
+    const related = familyOf(delivered, row);
+    const overtaken = related.flatMap(({ uuid }) => ledger.entry(uuid).facts).find(isOvertaken);
+    check(!overtaken, "a transaction overtakes an upload", () => `${describeWrite(write)} before ${overtaken?.id}`);
   }
 };
 

@@ -9,23 +9,31 @@ export const EXEMPTIONS = {
   "latest-value-only": "guides/retention.md#late-writes",
   "applied-on-two-nodes": "guides/client-guarantees.md#limits-of-roaming",
   "rejected-but-applied": "guides/client-guarantees.md#limits-of-roaming",
-  "forgotten-after-gap": "guides/client-guarantees.md#limits-of-roaming",
-  "parent-left-window": "guides/files.md#limits",
-  "upload-given-up": "guides/client-guarantees.md#limits-of-roaming",
+  "forgotten-after-gap": "guides/client-guarantees.md#gaps",
+  "upload-given-up": "guides/files.md#the-order-of-uploads",
   "write-waits": "guides/partial-replication.md#decide-on-waiting-writes",
   "repaired-entry": "guides/recover-from-a-mistake.md#revert-it",
   "known-split": "guides/partial-replication.md#limits",
+  "old-client-rejects-early": "upgrading/0.9.md#browser-clients",
+  "old-server-withholds-file": "upgrading/0.9.md#browser-clients",
+  "old-token-lacks-cluster": "upgrading/0.9.md#browser-clients",
 } as const;
 
 export type ExemptionName = keyof typeof EXEMPTIONS;
 
 /** Counts the results that each exemption has covered in one run. */
 export class Exemptions extends Tally<ExemptionName> {
+  /** @param isStrict makes `cover` reject every result. */
+  constructor(private readonly isStrict = false) {
+    super();
+  }
+
   /**
    * Returns whether one of the exemptions applies, and counts the first that does. Call this only for a result that
    * would otherwise be a violation.
    */
   cover(candidates: Partial<Record<ExemptionName, boolean>>): boolean {
+    if (this.isStrict) return false;
     const name = (Object.keys(candidates) as ExemptionName[]).find((one) => candidates[one]);
     if (name) this.add(name);
     return name !== undefined;

@@ -30,7 +30,7 @@ export interface Fact {
   isReplaced: boolean;
   /** Whether the fact has lost a listed conflict, or an operator has undone it. It may then be present or absent. */
   isReleased: boolean;
-  /** Whether the marker has disappeared with a deleted entry. It must return if the entry does. */
+  /** Whether the fact has disappeared with a deleted entry. It must return if the entry does. */
   isBuried: boolean;
   /** Whether the client may skip the write, because its user has replaced a queued file or a retried value. */
   isSuperseded: boolean;
@@ -46,6 +46,16 @@ export interface Fact {
   isStray: boolean;
   /** Whether the client has changed its ID after such a confirmation, and so can no longer resend the write. */
   isForgotten: boolean;
+  /** Whether a node has reported a gap that names the write, after the client no longer had to keep the write. */
+  isInGap: boolean;
+  /** Whether a node has listed the marker in an `overwrite` conflict, as the winner or as a loser. */
+  isContested: boolean;
+  /** Whether the file's entry or an ancestor has left the device's window before the file was uploaded. */
+  isOutOfWindow: boolean;
+  /** Whether the device may have dropped the file's bytes, because none of its entries had that file any more. */
+  isEvicted: boolean;
+  /** A token for the latest execution, if a client's write adds a set element to an existing entry. */
+  addedBy?: string;
 }
 
 type Flag = Extract<keyof Fact, `is${string}`>;
@@ -66,6 +76,12 @@ export interface EntryHistory {
   readonly places: Set<string>;
   /** The nodes that have created the entry. */
   readonly createdOn: Set<string>;
+  /** The nodes that have modified the entry. */
+  readonly modifiedOn: Set<string>;
+  /** Whether `save` has created the entry, and so has derived its UUID from a key. */
+  isSaved: boolean;
+  /** Whether a hub has first received the entry's move from a site, and so cannot verify that move. */
+  hasRelayedMove: boolean;
   /** The nodes that have given the entry another parent. */
   readonly reparentedOn: Set<string>;
   /** The nodes that have given the entry another area. */
@@ -76,8 +92,6 @@ export interface EntryHistory {
   hasHiddenChange: boolean;
   /** Whether a revert or a conflict resolution has written to the entry. */
   isRepaired: boolean;
-  /** Whether a site's revert has skipped a part of the entry. A site lacks the history records of the hubs. */
-  isSkippedOnSite: boolean;
   /** Whether a client has listed a write to the entry as rejected, although a node has executed that write. */
   isRejectedButApplied: boolean;
   /** Whether an operator has accepted the entry's dangling reference. */
@@ -110,12 +124,14 @@ export class Ledger {
       deletedBy: new Set(),
       places: new Set(),
       createdOn: new Set(),
+      modifiedOn: new Set(),
+      isSaved: false,
+      hasRelayedMove: false,
       reparentedOn: new Set(),
       movedOn: new Set(),
       restoredOn: new Set(),
       hasHiddenChange: false,
       isRepaired: false,
-      isSkippedOnSite: false,
       isRejectedButApplied: false,
       mayDangle: false,
     };
@@ -169,6 +185,10 @@ export class Ledger {
         isWithdrawnByOldClient: false,
         isStray: false,
         isForgotten: false,
+        isInGap: false,
+        isContested: false,
+        isOutOfWindow: false,
+        isEvicted: false,
       };
       this.facts.set(id, fact);
       this.entry(write.uuid).facts.push(fact);
@@ -185,6 +205,7 @@ export class Ledger {
       const entry = this.entry(write.uuid);
       const place = write.fields[placementOf(write.kind)];
       if (place !== undefined) entry.places.add(String(place));
+      if (write.op === "modify") entry.modifiedOn.add(node);
       if (write.op === "delete") entry.deletedBy.add(author);
       else if (write.op === "create") {
         entry.creations += 1;
@@ -218,7 +239,7 @@ export class Ledger {
         entry.deletions += 1;
         const hasSeveralCreations = entry.creations + entry.restoredOn.size > 1;
         entry.hasMissedCreation ||= hasSeveralCreations && entry.createdAfterMeetings === this.meetings;
-        this.mark(markersOf(old), "isBuried");
+        this.mark([...markersOf(old), ...this.incrementsIn(old).keys()], "isBuried");
         continue;
       }
       const kept = markersOf(row);

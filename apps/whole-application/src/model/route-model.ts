@@ -15,6 +15,8 @@ export interface RouteSetting {
   readonly hasRules: boolean;
   /** Whether the route accepts a reference to an entry of which it has a tombstone. */
   readonly acceptsDeleted: boolean;
+  /** Whether another node has confirmed the transaction, so that an earlier deletion may be the transaction's own. */
+  readonly wasConfirmed: boolean;
   /** Returns whether some node has deleted an entry. */
   readonly mayHaveTombstone: (uuid: string) => boolean;
   /**
@@ -69,6 +71,13 @@ export const inOrderOfEffect = (rows: Rows, writes: readonly Write[]): readonly 
 
 /** Predicts the route's answer to a transaction that the node has not applied before. */
 export const judgeTransaction = (before: Rows, writes: readonly Write[], setting: RouteSetting): Verdict => {
+  const verdict = judgeWrites(before, writes, setting);
+  if (setting.isReleased || !isSecondVoid(before, writes)) return verdict;
+  const causes = new Set([...verdict.causes, "entry_not_found"]);
+  return { ...verdict, causes, mustReject: verdict.mustReject || !setting.wasConfirmed };
+};
+
+const judgeWrites = (before: Rows, writes: readonly Write[], setting: RouteSetting): Verdict => {
   const ordered = inOrderOfEffect(before, writes);
   const verdict = judgeInOrder(before, ordered, setting);
   if (ordered === writes) return verdict;
@@ -88,6 +97,11 @@ const judgeInOrder = (before: Rows, writes: readonly Write[], setting: RouteSett
   for (const write of writes) {
     const old = findRow(rows, write.uuid);
     const isRepeated = write.op === "create" ? old !== undefined : write.op === "delete" && old === undefined;
+    if (setting.acceptsDeleted && setting.mayHaveTombstone(write.uuid) && countsOnDeleted(rows, writes, write)) {
+      // The node may lack the tombstone.
+      causes.add("entry_not_found");
+      continue;
+    }
     const isKindAllowed = setting.rights.kinds.includes(write.kind);
     if (isRepeated && isKindAllowed) {
       // A repeated deletion succeeds only while the node has a tombstone that the user may read.
@@ -119,6 +133,21 @@ const judgeInOrder = (before: Rows, writes: readonly Write[], setting: RouteSett
   const violation = uniqueViolationOf(before, rows, writes);
   if (violation) causes.add("unique_violation");
   return { rows, causes, mustReject: hasForbiddenCascade || violation === "certain" || sightings.includes(false) };
+};
+
+/** Returns whether a write only increments an absent entry, to which a new entry of the same transaction refers. */
+export const countsOnDeleted = (rows: Rows, writes: readonly Write[], write: Write): boolean => {
+  const { addedTags, fields, op, removedTags, uuid } = write;
+  const onlyCounts = op === "modify" && Object.keys(fields).length + addedTags.length + removedTags.length === 0;
+  return onlyCounts && writes.some((one) => one.op === "create" && missingTargetsOf(rows, one).includes(uuid));
+};
+
+/** Returns whether a transaction deletes an entry that is already gone, and also creates an entry or counts. */
+const isSecondVoid = (rows: Rows, writes: readonly Write[]): boolean => {
+  const created = writes.filter(({ op }) => op === "create").map(({ uuid }) => uuid);
+  const isGone = ({ isGuarded, op, uuid }: Write): boolean =>
+    op === "delete" && isGuarded === true && !findRow(rows, uuid) && !created.includes(uuid);
+  return writes.some(isGone) && (created.length > 0 || writes.some(({ increment }) => increment !== 0));
 };
 
 /** Returns the absent entries to which a write refers, apart from a parent. */

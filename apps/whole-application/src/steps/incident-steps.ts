@@ -1,5 +1,4 @@
 // The steps in which a node confirms a tablet's writes, and those writes never reach the cluster from that node.
-import { check } from "../model/violation.js";
 import { pull, refresh } from "../world/replication.js";
 import type { RunContext } from "../world/run-context.js";
 import type { Tablet } from "../world/tablet.js";
@@ -30,33 +29,17 @@ export const replaceSite = async (world: World): Promise<void> => {
   await pull({ consumer: hub, supplier: site });
   // A waiting write would need the site's own copy.
   if ((await hub.reviewConflicts()).some(({ kind }) => kind === "waiting")) return;
-  const backup: Uint8Array[] = [];
-  if (hasBackup) for await (const chunk of site.db.backup()) backup.push(chunk);
+  const backup = hasBackup ? await site.backUp() : undefined;
 
-  const spare = world.createNode(site.name, "site", site.rights);
-  Object.assign(spare, { hub, schemaVersion: site.schemaVersion });
+  const spare = world.createSpare(site);
   await sellAtDeadEnd(run, tablet, site, spare);
   await site.close();
   await spare.open();
-  sites[position] = spare;
-  world.listPartners();
-  if (hasBackup) await restore(spare, backup);
+  world.replace(site, spare);
+  if (backup) await spare.restore(backup);
   else await refresh({ consumer: spare, supplier: hub }, { discardLocalChanges: true });
-  for (const one of tablets) {
-    one.network.delayed.length = 0;
-    if (one.server === site) one.roamTo(spare);
-  }
   run.log(() => `${tablet.name} syncs with ${tablet.server.name}, after the replacement`);
   await syncTablet(run, tablet);
-};
-
-const restore = async (node: TestNode, chunks: readonly Uint8Array[]): Promise<void> => {
-  async function* backup(): AsyncGenerator<Uint8Array> {
-    yield* chunks;
-  }
-  const outcome = await node.db.restore({ backup: backup(), discardLocalChanges: true });
-  check(outcome.kind === "restored", "a restore fails", () => JSON.stringify(outcome));
-  await node.disk.idle();
 };
 
 /** Lets a tablet sell at an unrelated, empty cluster, and return to its own. */

@@ -3,6 +3,8 @@ import { mayWrite } from "../model/rights.js";
 import { describeWrite, NO_CHANGES, type Write } from "../model/write.js";
 import { changesOf } from "../world/conversions.js";
 import { pull } from "../world/replication.js";
+import type { RunContext } from "../world/run-context.js";
+import type { Tablet } from "../world/tablet.js";
 import type { NetworkFault } from "../world/tablet-network.js";
 import { turns } from "../world/test-clock.js";
 import type { World } from "../world/world.js";
@@ -29,6 +31,12 @@ export const syncOnce = async ({ hubs, run, sites, tablets }: World): Promise<vo
   const ownSite = sites[tablets.indexOf(tablet)];
   const servers = ownSite ? [ownSite, ownSite, ...hubs] : [...hubs, ...hubs, ...hubs, chance.pick(sites)];
   if (run.uses("roam", 0.25) || tablet.isAtWrongSite) tablet.roamTo(chance.pick(servers));
+  await syncWithFaults(run, tablet);
+};
+
+/** Syncs a tablet with its server, sometimes with network faults or a crash. */
+export const syncWithFaults = async (run: RunContext, tablet: Tablet): Promise<void> => {
+  const { chance } = run;
   const faults = run.uses("loss", 0.3) ? Array.from({ length: 4 }, () => chance.pick(FAULTS)) : [];
   run.log(() => `${tablet.name} syncs with ${tablet.server.name}${faults.length > 0 ? `, with ${faults.join()}` : ""}`);
   maybePlanCrash(run, chance.pick([tablet, tablet.server]), 4);

@@ -4,6 +4,7 @@ import { CATALOGUE, mayRead, mayWrite, SHOPS } from "../model/rights.js";
 import { areaOf, checkRows, findRow, inFirstVersion, KINDS, type Row } from "../model/row.js";
 import { CURRENT_LIBRARY } from "../world/library.js";
 import { pull, refresh } from "../world/replication.js";
+import type { RunContext } from "../world/run-context.js";
 import type { TestNode } from "../world/test-node.js";
 import { rightsIn, type World } from "../world/world.js";
 import { syncTablet } from "./sync-tablet.js";
@@ -59,20 +60,24 @@ export const changeRights = async (world: World): Promise<void> => {
   server.endLongPolls();
 };
 
-export const switchHub = async (world: World): Promise<void> => {
-  const { hubs, run, sites } = world;
-  const site = run.chance.pick(sites);
+export const switchHub = async (world: World, site = world.run.chance.pick(world.sites)): Promise<void> => {
+  const { hubs, run } = world;
   const hub = site.hub === hubs[0] ? hubs[1] : hubs[0];
   site.hub = hub;
   site.hasSwitchedHub = true;
   run.log(() => `${site.name} switches to ${hub.name}`);
+  await observeRelayedMoves(run, site, hub);
+  await refreshSite(world, site);
+};
+
+/** Records the moves into a site's areas that its new hub lacks. */
+export const observeRelayedMoves = async (run: RunContext, site: TestNode, hub: TestNode): Promise<void> => {
   const known = await hub.rows();
   for (const row of await site.rows()) {
     const isForeign = run.ledger.areasOf(row.uuid).some((area) => !site.rights.writes.includes(area));
     const held = findRow(known, row.uuid);
-    if (isForeign && (!held || areaOf(held) !== areaOf(row))) run.relayedMoves.add(row.uuid);
+    if (isForeign && (!held || areaOf(held) !== areaOf(row))) run.ledger.entry(row.uuid).hasRelayedMove = true;
   }
-  await refreshSite(world, site);
 };
 
 const refreshSite = ({ hubs }: World, site: TestNode): Promise<void> =>

@@ -40,11 +40,7 @@ const revert = async (run: RunContext, node: TestNode, transactionId: string): P
         "isReleased",
       );
   }
-  for (const { reason, uuid } of outcome.skippedEntries) {
-    run.log(() => `  skipped ${uuid}: ${reason}`);
-    const isWritten = outcome.entries.some((entry) => entry.uuid === uuid);
-    run.ledger.entry(uuid).isSkippedOnSite ||= node.role === "site" && isWritten;
-  }
+  for (const { reason, uuid } of outcome.skippedEntries) run.log(() => `  skipped ${uuid}: ${reason}`);
   const rows = await node.rows();
   for (const { action, after, uuid } of outcome.entries) {
     const row = findRow(rows, uuid);
@@ -125,10 +121,7 @@ export const revertAtOnce = async (world: World): Promise<void> => {
   // A change that has lost a conflict against an earlier revert returns with the next revert. So does a late write
   // from the former area of a restored entry.
   const isContested = (row: Row): boolean => contested.some(({ uuid }) => uuid === row.uuid);
-  // A hub may complete a site's revert, because it knows which of its own writes are undone.
-  const isCompleted = ({ uuid }: Row): boolean => node.role === "hub" && run.ledger.entry(uuid).isSkippedOnSite;
-  const mayDiffer = (row: Row): boolean =>
-    isMerged(row) || isContested(row) || isCompleted(row) || findRow(resent, row.uuid) !== undefined;
+  const mayDiffer = (row: Row): boolean => isMerged(row) || isContested(row) || findRow(resent, row.uuid) !== undefined;
   // If such a change moves an entry, the entry's descendants follow.
   const followers = after.filter(mayDiffer).flatMap((row) => familyOf(after, row));
   const others = after.map((row): Row => {

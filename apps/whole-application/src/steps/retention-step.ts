@@ -1,11 +1,10 @@
-import { expiringRows } from "../model/retention-model.js";
-import { checkRows, describeRow, familyOf, findRow, type KindName, type Row, type Rows } from "../model/row.js";
+import { expiringRows, type RetentionSetting } from "../model/retention-model.js";
+import { checkRows, describeRow, findRow, type KindName, REFERENCES, type Row, type Rows } from "../model/row.js";
 import { check } from "../model/violation.js";
 import { applyWrite } from "../model/write.js";
 import { rowOf } from "../world/conversions.js";
 import { pull } from "../world/replication.js";
 import { HOUR_MS } from "../world/test-clock.js";
-import { KEEP_MS } from "../world/test-node.js";
 import type { World } from "../world/world.js";
 import { editNote } from "./write-steps.js";
 import { codeOf } from "./write-transaction.js";
@@ -26,25 +25,23 @@ export const runRetention = async (world: World): Promise<void> => {
     await hub.reviewConflicts(),
     await hub.db.list({ limit: 1_000 }),
   ];
-  const due = expiringRows(rows, {
-    // The partner may have renewed any entry that was not yet due at the last pull.
-    placedBeforeMs: hub.pulledAtMs - KEEP_MS,
-    createdBeforeMs: hub.clock.nowMs - KEEP_MS,
+  const setting: RetentionSetting = {
+    nowMs: hub.clock.nowMs,
+    pulledAtMs: hub.pulledAtMs,
     createdAtMs: new Map(entries.map(({ createdAt, uuid }) => [uuid, createdAt.ts / 1_000])),
-    conflicting: new Set(conflicts.filter(({ kind }) => kind === "overwrite").map(({ uuid }) => uuid)),
-  });
+    held: conflicts.filter(({ kind }) => kind === "overwrite").map(({ uuid }) => uuid),
+  };
+  const due = expiringRows(rows, setting);
   hub.archive.length = 0;
   let before = rows;
-  /** The family that is edited while it is being archived. The pass may leave it for the next pass. */
+  /** The family that is edited while it is being archived, and those that it holds. They may stay until the next pass. */
   let edited: Rows = [];
   const target = chance.is(0.3) ? chance.pickByUuid(due) : undefined;
   if (target)
     hub.duringArchive = async () => {
       before = applyWrite(rows, await editNote(world.run, hub, target));
-      edited = due
-        .map((row) => familyOf(due, row))
-        .filter((family) => family.includes(target))
-        .flat();
+      const unaffected = expiringRows(rows, { ...setting, held: [...setting.held, target.uuid] });
+      edited = due.filter((row) => !unaffected.includes(row));
     };
   await hub.db.runRetention().catch((error: unknown) => {
     if (!(hub.isArchiveBroken && codeOf(error) === "retention_failed")) throw error;
@@ -54,10 +51,12 @@ export const runRetention = async (world: World): Promise<void> => {
   const after = await hub.rows();
   const gone = before.filter(({ uuid }) => !findRow(after, uuid));
   for (const { uuid } of gone) world.run.log(() => `  ${uuid} expires`);
-  events.add("expired entries", gone.length);
+  for (const { kind } of gone) events.add(`expired entries: ${kind}`);
 
   const early = gone.find((row) => hub.isArchiveBroken || !findRow(due, row.uuid));
   check(!early, "retention deletes an entry that it must keep", () => describeRow(early));
+  const referrer = after.find(({ fields }) => Object.keys(REFERENCES).some((name) => findRow(gone, fields[name])));
+  check(!referrer, "retention leaves a dangling reference", () => describeRow(referrer));
   const kept = due.find(({ uuid }) => findRow(after, uuid) && !findRow(edited, uuid));
   check(!(kept && hasPulled && !hub.isArchiveBroken), "retention keeps a due entry", () => describeRow(kept));
   checkRows(

@@ -1,13 +1,12 @@
 import { CATALOGUE, SHOPS } from "../model/rights.js";
 import type { Fields, KindName } from "../model/row.js";
-import { NO_CHANGES, type Write } from "../model/write.js";
+import type { Write } from "../model/write.js";
 import { loadReleasedLibrary } from "../released-library.js";
-import { changesOf } from "../world/conversions.js";
 import { refresh } from "../world/replication.js";
 import type { World } from "../world/world.js";
 import { randomValue } from "./random-value.js";
 import { syncTablet } from "./sync-tablet.js";
-import { recordWrites } from "./write-transaction.js";
+import { createEntry, recordWrites } from "./write-transaction.js";
 
 /** Opens the cluster and the tablets, with one family of entries in each shop. */
 export const setUp = async (world: World): Promise<void> => {
@@ -38,12 +37,7 @@ export const setUp = async (world: World): Promise<void> => {
 const createEntries = async ({ hubs: [hub], run }: World): Promise<void> => {
   const writes: Write[] = [];
   await hub.transact(async (kinds) => {
-    const create = async (kind: KindName, fields: Fields): Promise<string> => {
-      const write: Write = { ...NO_CHANGES, op: "create", kind, uuid: "", fields };
-      const uuid = await kinds[kind].create(changesOf(write, 1));
-      writes.push({ ...write, uuid });
-      return uuid;
-    };
+    const create = (kind: KindName, fields: Fields): Promise<string> => createEntry(kinds, writes, kind, fields);
     await create("product", { area: CATALOGUE, number: 0 });
     for (const area of SHOPS.slice(0, 2)) {
       await create("customer", { area, number: 0 });

@@ -1,4 +1,6 @@
+import { predictsWaiting } from "../model/conflict-model.js";
 import { check } from "../model/violation.js";
+import { rowOf } from "../world/conversions.js";
 import { type Link, pull } from "../world/replication.js";
 import { HOUR_MS } from "../world/test-clock.js";
 import type { TestNode } from "../world/test-node.js";
@@ -40,33 +42,39 @@ export const settle = async (world: World): Promise<void> => {
     check(round < ROUNDS_MAX, "the tablets do not settle", () => `after ${ROUNDS_MAX} rounds`);
     await meet(world);
     await acceptWaitingWrites(world);
+    await mergeSplitEntries(world);
     isBusy = tablets.some(({ db }) => db.status().unsent > 0);
     const before = tokens();
     for (const tablet of tablets) await syncTablet(run, tablet);
     // A node also stores a receipt for the empty transaction that takes the place of a rejected one.
     isBusy ||= tokens() !== before;
-    if (tablets.some(({ network }) => network.isHeldBack)) world.passTime(HOUR_MS);
+    if (tablets.some(({ network }) => network.isHeldBack)) {
+      world.passTime(HOUR_MS);
+      isBusy = true;
+    }
   }
   world.settledAtMs = run.nowMs;
 };
 
 /**
- * A site's write may wait if it restores, creates again, or gives a new parent to, an entry that has been outside the
- * site's writable areas. So may its move of such an entry that was restored. The operator accepts the write.
+ * Accepts the waiting writes that the model predicts. An exemption also covers a site that restores, or gives a new parent
+ * to, an entry that has been outside the site's writable areas, or that moves such an entry after it was restored.
  */
 const acceptWaitingWrites = async (world: World): Promise<void> => {
   const { exemptions, ledger } = world.run;
   for (const hub of world.hubs) {
-    for (const { id, kind, uuid } of await hub.reviewConflicts()) {
+    for (const { id, kind, losers, message, uuid, winner } of await hub.reviewConflicts()) {
       if (kind !== "waiting" || !(await hub.db.conflict(id))) continue;
-      const { createdOn, movedOn, reparentedOn, restoredOn } = ledger.entry(uuid);
+      const { movedOn, reparentedOn, restoredOn } = ledger.entry(uuid);
       const mayWait = ({ name, rights }: TestNode): boolean =>
-        (reparentedOn.has(name) ||
-          restoredOn.has(name) ||
-          (createdOn.has(name) && createdOn.size > 1) ||
-          (movedOn.has(name) && restoredOn.size > 0)) &&
+        (reparentedOn.has(name) || restoredOn.has(name) || (movedOn.has(name) && restoredOn.size > 0)) &&
         ledger.areasOf(uuid).some((area) => !rights.writes.includes(area));
-      if (!exemptions.cover({ "write-waits": world.sites.some(mayWait) })) continue;
+      const site = world.sites.find(({ origin }) => message.includes(origin)) as TestNode;
+      const [held, offered] = [winner, losers[0]].map(
+        (side) => side?.attributes && rowOf({ uuid, attributes: side.attributes }),
+      );
+      if (predictsWaiting(ledger, { site, uuid, held, offered })) world.run.events.add("predicted conflicts: waiting");
+      else if (!exemptions.cover({ "write-waits": world.sites.some(mayWait) })) continue;
       world.run.log(() => `  ${hub.name} accepts the waiting write to ${uuid}`);
       // A hub does not trust a site's claim that its restored copy belongs to a copy in another area.
       world.run.maySplit ||= restoredOn.size > 1;
@@ -75,4 +83,19 @@ const acceptWaitingWrites = async (world: World): Promise<void> => {
       await meet(world);
     }
   }
+};
+
+/** Merges the entries of each predicted `creation` conflict, as the manual advises. All checks then apply to the result. */
+export const mergeSplitEntries = async (world: World): Promise<void> => {
+  const { hubs, run } = world;
+  if (run.splitUuids.size === 0) return;
+  await meet(world);
+  for (const { id, kind, uuid } of await hubs[0].reviewConflicts()) {
+    if (kind !== "creation" || !(await hubs[0].db.conflict(id))) continue;
+    run.log(() => `all nodes meet, and ${hubs[0].name} merges the creations of ${uuid}`);
+    run.events.add("predicted conflicts: creation");
+    await hubs[0].db.resolveConflict(id, { action: "merge" });
+  }
+  await meet(world);
+  run.splitUuids.clear();
 };

@@ -2,6 +2,7 @@ import { inspectParty } from "../checks/inspect-party.js";
 import type { Feature } from "../world/plan.js";
 import { HOUR_MS } from "../world/test-clock.js";
 import type { World } from "../world/world.js";
+import { backUpNode, loseNode, switchAfterSale } from "./disaster-steps.js";
 import { replaceSite, visitOtherCluster } from "./incident-steps.js";
 import { deliverDelayed, pullOnce, race, syncOnce } from "./network-steps.js";
 import { changeRights, restart, switchHub } from "./operator-steps.js";
@@ -9,12 +10,14 @@ import { resolveConflict, revertAtOnce, revertEarlier } from "./repair-steps.js"
 import { runRetention } from "./retention-step.js";
 import { meet } from "./settle.js";
 import { pause, purge, skewClock } from "./time-steps.js";
-import { pay, retryRejected, saveForm, switchTab, writeBatch, writeFile } from "./write-steps.js";
+import { enterPastSale, pay, retryRejected, saveForm, switchTab, writeBatch, writeFile } from "./write-steps.js";
 import { writeTransaction } from "./write-transaction.js";
 
 export interface Step {
   readonly name: string;
   readonly weight: number;
+  /** The weight in the strict profile, if it differs. */
+  readonly strictWeight?: number;
   /** The feature whose intensity multiplies the weight. */
   readonly feature?: Feature;
   readonly perform: (world: World) => unknown;
@@ -26,7 +29,12 @@ const meetAll = (world: World): Promise<void> => {
 };
 
 const STEPS: readonly Step[] = [
-  { name: "write on a node", weight: 20, perform: ({ nodes, run }) => writeTransaction(run, run.chance.pick(nodes)) },
+  {
+    name: "write on a node",
+    weight: 20,
+    strictWeight: 14,
+    perform: ({ nodes, run }) => writeTransaction(run, run.chance.pick(nodes)),
+  },
   {
     name: "write on a tablet",
     weight: 20,
@@ -35,7 +43,12 @@ const STEPS: readonly Step[] = [
   { name: "pull", weight: 18, perform: pullOnce },
   { name: "sync", weight: 18, perform: syncOnce },
   { name: "meet", weight: 2, perform: meetAll },
-  { name: "inspect", weight: 9, perform: ({ parties, run }) => inspectParty(run, run.chance.pick(parties)) },
+  {
+    name: "inspect",
+    weight: 9,
+    strictWeight: 2,
+    perform: ({ parties, run }) => inspectParty(run, run.chance.pick(parties)),
+  },
   { name: "delayed request", weight: 1.5, feature: "loss", perform: deliverDelayed },
   { name: "race", weight: 2, feature: "race", perform: race },
   { name: "batch", weight: 1.5, feature: "batch", perform: writeBatch },
@@ -54,14 +67,19 @@ const STEPS: readonly Step[] = [
   { name: "skew", weight: 2, feature: "skew", perform: skewClock },
   { name: "restart", weight: 2, feature: "restart", perform: restart },
   { name: "rights", weight: 1.2, feature: "rights", perform: changeRights },
-  { name: "replaced site", weight: 0.6, feature: "replace", perform: replaceSite },
+  { name: "replaced site", weight: 0.6, strictWeight: 0, feature: "replace", perform: replaceSite },
   { name: "visit", weight: 0.5, feature: "visit", perform: visitOtherCluster },
   { name: "switch", weight: 0.6, feature: "switch", perform: switchHub },
+  { name: "backup", weight: 0, strictWeight: 3, perform: backUpNode },
+  { name: "lost node", weight: 0, strictWeight: 2, feature: "replace", perform: loseNode },
+  { name: "switch after a sale", weight: 0, strictWeight: 0.7, feature: "switch", perform: switchAfterSale },
+  { name: "past sale", weight: 0, strictWeight: 1, feature: "retention", perform: enterPastSale },
 ];
 
 /** Chooses what happens in the current step. */
-export const chooseStep = ({ run: { chance, plan } }: World): Step => {
-  const weightOf = ({ feature, weight }: Step): number => weight * (feature ? plan.intensity[feature] : 1);
+export const chooseStep = ({ run: { chance, isStrict, plan } }: World): Step => {
+  const weightOf = ({ feature, weight, strictWeight = weight }: Step): number =>
+    (isStrict ? strictWeight : weight) * (feature ? plan.intensity[feature] : 1);
   let rest = chance.fraction() * STEPS.reduce((sum, step) => sum + weightOf(step), 0);
   for (const step of STEPS) {
     rest -= weightOf(step);

@@ -1,4 +1,5 @@
-import { checkOwnWrites, checkSynced, reviewRejections } from "../checks/tablet-check.js";
+import { checkOwnWrites, checkSynced, reviewGaps, reviewRejections } from "../checks/tablet-check.js";
+import { findRow } from "../model/row.js";
 import { check } from "../model/violation.js";
 import type { RunContext } from "../world/run-context.js";
 import type { Tablet } from "../world/tablet.js";
@@ -48,17 +49,31 @@ export const syncTablet = async (
   await server.recover();
 
   if (clientId !== undefined && clientId !== network.clientId) observeRenewal(run, tablet);
+  tablet.outbox.observeReferences(await tablet.rows());
+  reviewGaps(run, tablet);
   reviewRejections(run, tablet);
+  await observeCache(run, tablet);
   tablet.isUpToDate = failure === undefined && !isWrongSite && !isRacing && !(tablet.autoSync && isDisturbed);
   if (tablet.isUpToDate) await checkSynced(tablet);
   if (!isRacing && !server.isDeadEnd) await checkOwnWrites(run, tablet);
+};
+
+/** Records the parts of a tablet's cache on which the fate of its uploads depends. */
+const observeCache = async ({ ledger }: RunContext, tablet: Tablet): Promise<void> => {
+  const rows = await tablet.rows();
+  for (const fact of ledger.facts.values()) {
+    if (fact.field !== "image" || fact.author !== tablet.name) continue;
+    const { image, line } = findRow(rows, fact.uuid)?.fields ?? {};
+    if (fact.executions > 0 || fact.isStray) fact.isEvicted ||= image !== fact.id;
+    else fact.isOutOfWindow ||= tablet.server.hasWindow && !findRow(rows, line);
+  }
 };
 
 /** Records that a client has changed its ID, because it has met a node that may lack its expired transactions. */
 const observeRenewal = (run: RunContext, tablet: Tablet): void => {
   tablet.renewedAtMs = run.nowMs;
   for (const fact of run.ledger.facts.values())
-    fact.isForgotten ||= fact.author === tablet.name && fact.isStray && run.hasLastedForADay;
+    fact.isForgotten ||= fact.author === tablet.name && fact.isStray && run.mayHaveGaps;
 };
 
 /** Syncs the user's tab, and sometimes the other tab at the same time. */

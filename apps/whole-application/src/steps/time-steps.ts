@@ -1,22 +1,24 @@
 // The steps in which time passes.
 import { checkRows } from "../model/row.js";
+import { RESEND_MS } from "../world/run-context.js";
 import { DAY_MS, HOUR_MS, MINUTE_MS } from "../world/test-clock.js";
 import type { World } from "../world/world.js";
+import { OUTAGE_MS_MAX } from "./promise-limits.js";
 import { meet, settle } from "./settle.js";
-
-/** Writes stay unreplicated for less than this, which is well below the week for which nodes keep tombstones. */
-const OUTAGE_MS_MAX = 4 * DAY_MS;
 
 /** The clocks of two nodes differ by at most twice this much, which their partners still accept. */
 const NODE_SKEW_MS_MAX = 25_000;
 
 /**
- * Lets a day pass, after which the tablets can no longer resend their confirmed transactions. A purge must not yet remove
- * anything that another node or a tablet still needs.
+ * Lets a day pass, or six days, after which the tablets can no longer resend their confirmed transactions. A purge must
+ * not yet remove anything that another node or a tablet still needs.
  */
 export const pause = async (world: World): Promise<void> => {
-  if (world.run.nowMs + 26 * HOUR_MS - world.settledAtMs < OUTAGE_MS_MAX) world.passTime(26 * HOUR_MS);
-  await world.run.chance.pick(world.nodes).db.purge();
+  const { nodes, run } = world;
+  const node = run.chance.pick(nodes);
+  const pauseMs = run.chance.pick([DAY_MS, RESEND_MS]) + 2 * HOUR_MS;
+  if (run.nowMs + pauseMs - world.settledAtMs < OUTAGE_MS_MAX) world.passTime(pauseMs);
+  await node.db.purge();
 };
 
 /** Delivers all writes, lets the tombstones expire, and purges them. */
@@ -26,6 +28,16 @@ export const purge = async (world: World): Promise<void> => {
   world.passTime(9 * DAY_MS);
   world.settledAtMs = world.run.nowMs;
   await meet(world);
+  await purgeAllNodes(world);
+};
+
+/** Lets all nodes purge if a pause may have let only one of them remove its expired tombstones. */
+export const completePurges = async (world: World): Promise<void> => {
+  if (world.run.nowMs - world.purgedAtMs >= 7 * DAY_MS) await purgeAllNodes(world);
+};
+
+const purgeAllNodes = async (world: World): Promise<void> => {
+  world.purgedAtMs = world.run.nowMs;
   for (const node of world.nodes) {
     const before = await node.rows();
     await node.db.purge();

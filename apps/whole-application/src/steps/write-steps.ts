@@ -2,8 +2,18 @@
 
 import { reviewRejections } from "../checks/tablet-check.js";
 import { matchingRows } from "../model/query-model.js";
-import { mayWrite } from "../model/rights.js";
-import { checkRows, findRow, markersIn, markersOf, type Row, type Rows } from "../model/row.js";
+import { CATALOGUE, mayWrite } from "../model/rights.js";
+import {
+  checkRows,
+  type Fields,
+  findRow,
+  type KindName,
+  markersIn,
+  markersOf,
+  type Row,
+  type Rows,
+  type Scalar,
+} from "../model/row.js";
 import { checkEqual } from "../model/violation.js";
 import { describeWrite, describeWrites, NO_CHANGES, type Write } from "../model/write.js";
 import { writeOfRejected } from "../world/client-messages.js";
@@ -16,9 +26,10 @@ import type { World } from "../world/world.js";
 import { randomFilter } from "./random-question.js";
 import { randomValue } from "./random-value.js";
 import { pickTarget } from "./random-write.js";
-import { codeOf, observeFamilies, observeReplaced, recordWrites, rowsAfter } from "./write-transaction.js";
+import { codeOf, createEntry, observeFamilies, observeReplaced, recordWrites, rowsAfter } from "./write-transaction.js";
 
-const expectEffect = async (
+/** Records writes, and checks that they have had exactly the predicted effect. */
+export const expectEffect = async (
   run: RunContext,
   party: Party,
   before: Rows,
@@ -88,6 +99,7 @@ export const pay = async ({ nodes, run, tablets }: World): Promise<void> => {
   const { uuid } = order;
   const payment = { fields: { status: "paid" }, addedTags: [run.nextMarker()], increment: ledger.nextIncrement(uuid) };
   const write: Write = { ...NO_CHANGES, op: "modify", kind: "order", uuid, ...payment };
+  const condition: Write = { ...write, ...NO_CHANGES, fields: { status: "open" }, isCondition: true };
   run.log(() => `${party.name}, if the order is open: ${describeWrite(write)}`);
   const code = await party
     .transact(async (kinds) => {
@@ -98,7 +110,29 @@ export const pay = async ({ nodes, run, tablets }: World): Promise<void> => {
   const isOpen = order.fields.status === "open";
   checkEqual(code, isOpen ? undefined : "version_mismatch", "a condition has the wrong result", () => party.name);
   if (party instanceof Tablet) for (const marker of write.addedTags) party.payments.add(marker);
-  await expectEffect(run, party, before, isOpen ? [write] : [], "a payment has the wrong effect");
+  await expectEffect(run, party, before, isOpen ? [condition, write] : [], "a payment has the wrong effect");
+};
+
+/** Enters a past sale, whose order, customer and product refer to each other and expire under different rules. */
+export const enterPastSale = async ({ hubs, run, tablets }: World): Promise<void> => {
+  const { chance } = run;
+  const party = chance.pick<Party>([hubs[0], ...hubs, ...tablets]);
+  const area = chance.pick(party.rights.writes.filter((one) => one !== CATALOGUE));
+  const someDate = (): Scalar => randomValue(run, "placedAt");
+  const before = await party.rows();
+  const writes: Write[] = [];
+  await party.transact(async (kinds) => {
+    const create = (kind: KindName, fields: Fields): Promise<string> => createEntry(kinds, writes, kind, fields);
+    const customer = await create("customer", { area, lastUsedAt: someDate() });
+    const order = await create("order", { area, customer, status: "paid", placedAt: someDate() });
+    if (party.role === "hub")
+      await create("line", { order, product: await create("product", { area: CATALOGUE, lastUsedAt: someDate() }) });
+    if (chance.is(0.5)) return;
+    await kinds.customer.modify(customer, { lastOrder: order });
+    writes.push({ ...NO_CHANGES, op: "modify", kind: "customer", uuid: customer, fields: { lastOrder: order } });
+  });
+  run.log(() => `${party.name}: ${describeWrites(writes)}`);
+  await expectEffect(run, party, before, writes, "a write has the wrong effect");
 };
 
 /** Saves the form that a user has opened in an earlier step, with one edited field, and opens the next form. */
@@ -123,7 +157,8 @@ export const saveForm = async ({ run, tablets }: World): Promise<void> => {
   for (const marker of markersIn(note)) tablet.replacedMarkers.add(marker);
   // The client itself rejects the edit if the tablet already has another value.
   const isStale = findRow(before, form.uuid)?.fields.note !== note;
-  if (isStale) tablet.expectedRejections.add(`version_mismatch ${form.uuid}`);
+  tablet.outbox.queue([write]);
+  if (isStale) tablet.expectRejection("version_mismatch", [write]);
   reviewRejections(run, tablet);
   const expected = isStale ? before : rowsAfter(tablet, before, [write]);
   checkRows(await tablet.rows(), expected, "a form has the wrong effect", tablet.name);
@@ -150,10 +185,13 @@ export const retryRejected = async ({ run, tablets }: World): Promise<void> => {
   const tablet = chance.pick(candidates);
   const item = chance.pick(tablet.db.status().rejected);
   const writes = item.writes.map(writeOfRejected);
-  const [before, isDiscarded] = [await tablet.rows(), chance.is(0.25)];
+  const before = await tablet.rows();
+  // The third limit of the promise is a retry of an item that may have been applied.
+  const isDiscarded = chance.is(0.25) || (run.isStrict && item.mayHaveBeenApplied);
+  run.events.add(isDiscarded ? "discarded items" : "retried items");
   run.log(() => `${tablet.name} ${isDiscarded ? "discards" : "retries"} ${describeWrites(writes)}`);
   // The user has checked the outcome, so no earlier attempt is still under way.
-  tablet.network.delayed.length = 0;
+  if (!run.isStrict) tablet.network.delayed.length = 0;
   try {
     await (isDiscarded ? tablet.db.discard(item.id) : tablet.db.retry(item.id));
   } catch (error) {
@@ -166,6 +204,7 @@ export const retryRejected = async ({ run, tablets }: World): Promise<void> => {
   checkEqual(isListed, false, "a retried or discarded item is still listed", () => tablet.name);
   if (isDiscarded) return checkRows(after, before, "a discard changes the data", tablet.name);
 
+  tablet.outbox.retry(writes);
   observeReplaced(tablet, before, after);
   // A retried file replaces a queued one, as a newly attached file does.
   for (const { uuid } of writes.filter(({ fields }) => "image" in fields))

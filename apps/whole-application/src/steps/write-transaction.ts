@@ -5,7 +5,9 @@ import {
   areaOf,
   checkRows,
   differenceOf,
+  type Fields,
   findRow,
+  type KindName,
   markersOf,
   PARENT,
   parentUuidOf,
@@ -42,19 +44,34 @@ export const rowsAfter = (party: Party, before: Rows, writes: readonly Write[]):
   return party.role === "site" ? rows.filter((row) => mayRead(party.rights, row)) : rows;
 };
 
+/** Creates an entry in a transaction, appends that write to `writes`, and returns the entry's UUID. */
+export const createEntry = async (
+  kinds: AllKindCalls,
+  writes: Write[],
+  kind: KindName,
+  fields: Fields,
+): Promise<string> => {
+  const write: Write = { ...NO_CHANGES, op: "create", kind, uuid: "", fields };
+  const uuid = await kinds[kind].create(changesOf(write, 1));
+  writes.push({ ...write, uuid });
+  return uuid;
+};
+
 /** Records writes that a node has committed, or that a tablet has queued. */
 export const recordWrites = (run: RunContext, party: Party, before: Rows, writes: readonly Write[]): void => {
   const { ledger, nowMs } = run;
   let rows = before;
-  for (const write of writes) {
+  for (const write of writes.filter(({ isCondition }) => !isCondition)) {
     const next = applyWrite(rows, write, siteRightsOf(party));
     ledger.issue(write, party.name, nowMs);
     if (party instanceof Tablet) observeReplaced(party, rows, next);
     else ledger.observe(rows, next);
     rows = next;
   }
-  if (party instanceof Tablet) observeFamilies(run, party, before, writes);
-  else {
+  if (party instanceof Tablet) {
+    observeFamilies(run, party, before, writes);
+    party.outbox.queue(writes);
+  } else {
     ledger.execute(writes, party.name);
     ledger.releaseDeleted(writes, rows);
   }
@@ -95,6 +112,8 @@ export const writeTransaction = async (run: RunContext, party: Party): Promise<s
   const writes: Write[] = [];
   const tokenOf = (): string | undefined => (party instanceof TestNode ? party.db.token() : undefined);
   const token = tokenOf();
+  const countQueued = (): number => (party instanceof Tablet ? party.db.status().unsent : 0);
+  const queued = countQueued();
   maybePlanCrash(run, party, 1);
   let failure: unknown;
   const transactionId = await party
@@ -108,7 +127,8 @@ export const writeTransaction = async (run: RunContext, party: Party): Promise<s
   const hasCrashed = await party.recover();
   const [after, expected] = [await party.rows(), rowsAfter(party, before, writes)];
   // After a crash, the transaction may have been stored although it has failed.
-  const isCommitted = failure === undefined || (hasCrashed && differenceOf(after, before) !== undefined);
+  const hasEffect = differenceOf(after, before) !== undefined || countQueued() > queued;
+  const isCommitted = failure === undefined || (hasCrashed && hasEffect);
   if (!hasCrashed) checkOutcome(party, before, writes, { failure, isStored: tokenOf() !== token });
   if (isCommitted) recordWrites(run, party, before, writes);
   checkRows(after, isCommitted ? expected : before, "a write has the wrong effect", party.name);
@@ -173,9 +193,7 @@ const save = async (run: RunContext, party: Party, kinds: AllKindCalls, rows: Ro
   const holders = rows.filter((row) => uniqueKeyOf(row) === uniqueKeyOf(write));
   const isRight = holders.length > 0 ? findRow(holders, uuid) : !findRow(rows, uuid);
   check(isRight, "save chooses the wrong entry", () => `${party.name}: ${describeWrites([write])} returns ${uuid}`);
-  // After a purge, a site has forgotten the entries that have left its areas, and derives their UUIDs again.
-  const hasLeft = run.ledger.areasOf(uuid).some((area) => !party.rights.reads.includes(area));
-  run.maySplit ||= holders.length === 0 && hasLeft && run.events.counts.has("steps: purge");
+  run.ledger.entry(uuid).isSaved ||= holders.length === 0;
   return { ...write, uuid, op: holders.length > 0 ? "modify" : "create" };
 };
 

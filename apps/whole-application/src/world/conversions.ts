@@ -8,6 +8,8 @@ import type { SchemaVersion } from "./schema.js";
 
 export const FILE_TYPE = "image/png";
 
+const DATES = ["placedAt", "lastUsedAt"];
+
 /** Returns the content of the file with this name. Its length is from 1 to about 2,000 bytes. */
 export const fileBytesOf = (name: string): Uint8Array<ArrayBuffer> => {
   const outputLength = 1 + ((Number(name.replace(/\D/g, "")) * 7_919) % 2_000);
@@ -17,13 +19,13 @@ export const fileBytesOf = (name: string): Uint8Array<ArrayBuffer> => {
 /** Converts a value of a register as it is stored, returned or sent. */
 export const scalarOf = (name: string, value: unknown): Scalar | undefined => {
   if (value === undefined) return undefined;
-  if (name === "placedAt") return new Date(value as string | Date).getTime();
+  if (DATES.includes(name)) return new Date(value as string | Date).getTime();
   return name === "image" ? (value as { readonly name: string }).name : (value as Scalar);
 };
 
 const givenValueOf = (name: string, value: unknown): unknown => {
   if (value === undefined) return undefined;
-  if (name === "placedAt") return Array.isArray(value) ? value.map((one) => new Date(one)) : new Date(value as number);
+  if (DATES.includes(name)) return Array.isArray(value) ? value.map((one) => new Date(one)) : new Date(value as number);
   return name === "image" ? { name: value, type: FILE_TYPE, bytes: fileBytesOf(String(value)) } : value;
 };
 

@@ -38,9 +38,20 @@ export const FEATURES = {
   autoSync: 0.25,
   released: 0.15,
   lmdb: 0.05,
+  /** Selects the strict profile, which stays within the promise to clients and has no exemptions. */
+  strict: 0,
 } as const;
 
 export type Feature = keyof typeof FEATURES;
+
+/**
+ * The shares that differ in the strict profile. Every seed has all faults that the promise covers. Each device keeps its
+ * home node, all versions are current, and operators neither revert writes nor choose between values.
+ */
+const STRICT_SHARES: Partial<Record<Feature, number>> = {
+  ...{ loss: 1, interrupt: 1, crash: 1, restart: 1, replace: 1, switch: 1, retry: 1 },
+  ...{ roam: 0, visit: 0, released: 0, revert: 0, resolve: 0 },
+};
 
 /** Forces features on or off, whatever the seed chooses. A feature that is forced on is also used more often. */
 export type Overrides = Partial<Record<Feature, boolean>>;
@@ -68,7 +79,8 @@ export const planOf = (seed: number, overrides: Overrides): Plan => {
     const own = new Chance(`${seed} ${feature}`);
     const forced = overrides[feature];
     if (forced !== undefined) return forced ? 3 : 0;
-    return own.is(FEATURES[feature]) ? own.pick([1, 1, 3]) : 0;
+    const share = (overrides.strict ? STRICT_SHARES[feature] : undefined) ?? FEATURES[feature];
+    return own.is(share) ? own.pick([1, 1, 3]) : 0;
   };
   const features = Object.keys(FEATURES) as Feature[];
   // Every other seed fights over very few entries.

@@ -38,7 +38,12 @@ export const pull = async (link: Link, messagesMax = Number.POSITIVE_INFINITY): 
   if (outcome.kind === "applied" || outcome.kind === "up-to-date") {
     if (supplier.role === "hub") consumer.pulledAtMs = consumer.clock.nowMs;
   } else if (outcome.kind === "refresh-required" && consumer.role === "site") await refresh(link);
-  else {
+  else if (outcome.kind === "unwilling" && supplier.mayNeedCopy) {
+    // A site sends nothing to a restored hub until it has fetched a new copy from that hub.
+    supplier.mayNeedCopy = false;
+    await pull({ consumer: supplier, supplier: consumer });
+    await pull(link, messagesMax);
+  } else {
     const isExpected = outcome.kind === "interrupted" || hasCrashed;
     check(isExpected, "a pull fails", () => `${consumer.name} from ${supplier.name}: ${JSON.stringify(outcome)}`);
   }

@@ -8,10 +8,13 @@ import { DAY_MS, TestClock } from "./test-clock.js";
 
 const START_MS = Date.UTC(2027, 0, 20, 0, 10);
 
+/** How long a client must keep a confirmed transaction, so that it can resend the transaction. */
+export const RESEND_MS = 6 * DAY_MS;
+
 /** The state that all nodes, devices and steps of a run share. */
 export class RunContext {
   readonly ledger: Ledger;
-  readonly exemptions = new Exemptions();
+  readonly exemptions: Exemptions;
   /** What has happened in the run, such as the steps and the rejections. */
   readonly events = new Tally();
   /** Errors from background work, which the end of the step throws. */
@@ -21,10 +24,12 @@ export class RunContext {
   step = 0;
   /** Whether a split entry has been accepted, after which only the nodes' convergence is checked. */
   hasSplit = false;
-  /** Whether a site has created or restored an entry that the hubs keep apart from another entry with its UUID. */
+  /** Whether a site has restored an entry that the hubs keep apart from another entry with its UUID. */
   maySplit = false;
-  /** The entries whose move from another site's area a hub has first received from a site, and so cannot verify. */
-  readonly relayedMoves = new Set<string>();
+  /** The entries with a predicted `creation` conflict, which an operator has yet to merge. */
+  readonly splitUuids = new Set<string>();
+  /** The last step in which a node has added a set element for the second time. */
+  readdedInStep: number | undefined;
   /** The random choices of the current step. */
   chance: Chance;
   #markers = 0;
@@ -35,13 +40,18 @@ export class RunContext {
     readonly plan: Plan,
     private readonly trace: ((line: string) => void) | undefined,
   ) {
+    this.exemptions = new Exemptions(this.isStrict);
     this.ledger = new Ledger(plan.sign);
     this.chance = new Chance(`${plan.seed} start`);
   }
 
+  get isStrict(): boolean {
+    return this.has("strict");
+  }
+
   /** Whether a client's first transactions may have expired. */
-  get hasLastedForADay(): boolean {
-    return this.nowMs - START_MS > DAY_MS;
+  get mayHaveGaps(): boolean {
+    return this.nowMs - START_MS > RESEND_MS;
   }
 
   /** Starts a step. Its random numbers depend only on the seed and `step`, so that the shrinker can remove others. */

@@ -6,6 +6,7 @@ export type SchemaVersion = 1 | 2;
 
 const area = { type: "string", index: true } as const;
 const cents = { type: "integer", ordered: true } as const;
+const lastUsedAt = { type: "date", ordered: true } as const;
 const status = { type: "string", default: "open", index: true } as const;
 
 /** The application's kinds. Version 2 renames `note` to `remark`, adds `channel`, and changes two compound indexes. */
@@ -28,8 +29,19 @@ const kindsOf = (version: SchemaVersion): Record<KindName, Kinds[string]> => {
           channel: { type: "string", index: true },
         };
   return {
-    product: { ...shared, area: { ...area, initial: CATALOGUE }, number: { type: "integer", unique: true }, cents },
-    customer: { ...shared, number: { type: "integer", uniqueWith: ["area"] }, lastOrder: { reference: "order" } },
+    product: {
+      ...shared,
+      area: { ...area, initial: CATALOGUE },
+      number: { type: "integer", unique: true },
+      cents,
+      lastUsedAt,
+    },
+    customer: {
+      ...shared,
+      number: { type: "integer", uniqueWith: ["area"] },
+      lastOrder: { reference: "order" },
+      lastUsedAt,
+    },
     order: {
       ...shared,
       ...ofVersion,
@@ -51,6 +63,8 @@ const kindsOf = (version: SchemaVersion): Record<KindName, Kinds[string]> => {
 
 export const SCHEMAS = { 1: kindsOf(1), 2: kindsOf(2) } as const;
 
-/** Returns the stored names of the attributes of a kind. */
+/** Returns the stored names of the attributes of a kind that random writes and queries use. */
 export const attributesOf = (kind: KindName, version: SchemaVersion): string[] =>
-  Object.entries(SCHEMAS[version][kind]).map(([name, { stored }]) => stored ?? name);
+  Object.entries(SCHEMAS[version][kind])
+    .map(([name, { stored }]) => stored ?? name)
+    .filter((name) => name !== "lastUsedAt");

@@ -48,8 +48,8 @@ export class TabletNetwork {
   /** The faults for the next requests, in order. */
   faults: (NetworkFault | undefined)[] = [];
   hasFailed = false;
-  /** Whether a request for a file has ever failed or been held back. */
-  hasFailedUpload = false;
+  /** The entries for which an upload has ever failed or been held back. */
+  readonly failedUploads = new Set<string>();
   /** Whether a node has held back a transaction, because another tablet may yet resend what the transaction needs. */
   isHeldBack = false;
   /** Replaces the page size that the client asks for, so that small downloads have several pages too. */
@@ -125,7 +125,8 @@ export class TabletNetwork {
     const { body, sync } = request;
     const isDamaged = fault === "damage-upload" && body instanceof Uint8Array;
     this.hasFailed ||= fault !== undefined;
-    this.hasFailedUpload ||= fault !== undefined && sync === undefined;
+    const uploadsTo = isWriting(request) && request.url.searchParams.get("entry");
+    if (uploadsTo && fault) this.failedUploads.add(uploadsTo);
     if (fault === "proxy-busy") return { status: 503, headers: new Headers(), body: new Uint8Array() };
     if (fault === "delay" && sync?.writes.length) this.delayed.push(() => this.#deliver(server, request));
     if (fault === "delay" || fault === "lose-request") throw new TypeError("The request was lost.");
@@ -139,7 +140,7 @@ export class TabletNetwork {
       if (isPoll) this.pollingAt = undefined;
     });
     this.isHeldBack ||= reply.status === 429;
-    this.hasFailedUpload ||= reply.status >= 400 && sync === undefined && isWriting(request);
+    if (uploadsTo && reply.status >= 400) this.failedUploads.add(uploadsTo);
     if (fault === "lose-response") throw new TypeError("The response was lost.");
     return reply;
   }

@@ -1,7 +1,9 @@
 import type { Client } from "@concordat/client";
 import type { Kinds, Random } from "@concordat/replica";
+import { OutboxModel } from "../model/outbox-model.js";
 import { includesAreas, type Rights } from "../model/rights.js";
 import type { Rows } from "../model/row.js";
+import type { Write } from "../model/write.js";
 import { readRows } from "./conversions.js";
 import { type AllKindCalls, kindCallsOf } from "./kind-calls.js";
 import { CURRENT_LIBRARY } from "./library.js";
@@ -31,6 +33,7 @@ export class Tablet implements Party {
   readonly clock: TestClock;
   readonly network: TabletNetwork;
   readonly disk = new TabletDisk();
+  readonly outbox = new OutboxModel();
   rights: Rights;
   schemaVersion: SchemaVersion = 1;
   library = CURRENT_LIBRARY;
@@ -96,6 +99,12 @@ export class Tablet implements Party {
     this.hasChangedServer = true;
     this.network.server = node;
     this.isUpToDate = false;
+  }
+
+  /** Records that a transaction has been rejected for a cause that the model has confirmed. */
+  expectRejection(code: string, writes: readonly Write[]): void {
+    for (const { uuid } of writes) this.expectedRejections.add(`${code} ${uuid}`);
+    this.outbox.reject(writes);
   }
 
   async open(): Promise<void> {

@@ -1,9 +1,12 @@
+import { Readable } from "node:stream";
 import type { ArchiveRow, Conflict, KindReplica, Kinds, PartnerOptions, Random } from "@concordat/replica";
 import type { Rights as RouteRights } from "@concordat/sync";
+import { predictsSplit } from "../model/conflict-model.js";
+import { RETENTION_RULES } from "../model/retention-model.js";
 import { mayRead, type Rights, SHOPS } from "../model/rights.js";
 import { breaksEntryRule, breaksPaymentRule } from "../model/route-model.js";
 import { type KindName, markersIn, type Rows } from "../model/row.js";
-import { Violation } from "../model/violation.js";
+import { check, Violation } from "../model/violation.js";
 import { rowsInWindow, WINDOW_MS } from "../model/window-model.js";
 import { rowOf } from "./conversions.js";
 import { type AllKindCalls, kindCallsOf } from "./kind-calls.js";
@@ -12,10 +15,7 @@ import { NodeDisk } from "./node-disk.js";
 import type { Crash, Party } from "./party.js";
 import type { RunContext } from "./run-context.js";
 import { SCHEMAS, type SchemaVersion } from "./schema.js";
-import { DAY_MS, HOUR_MS, type TestClock } from "./test-clock.js";
-
-/** How long the retention rule keeps a paid order. */
-export const KEEP_MS = HOUR_MS;
+import { DAY_MS, type TestClock } from "./test-clock.js";
 
 export const SPLIT_RULE = "an entry has split in two";
 
@@ -24,6 +24,13 @@ export const LONG_POLL_MS = 24_321;
 
 /** The header in which the test's network names the signed-in user. */
 export const USER_HEADER = "x-user";
+
+export interface Backup {
+  readonly chunks: readonly Uint8Array[];
+  readonly madeAtMs: number;
+  /** The areas that the node had at that time. */
+  readonly rights: Rights;
+}
 
 export interface NodeOptions {
   readonly name: string;
@@ -45,7 +52,14 @@ export class TestNode implements Party {
   library = CURRENT_LIBRARY;
   /** The hub that a site follows. */
   hub: TestNode | undefined;
+  /** Whether a site's hub has changed, or has been restored or replaced. */
   hasSwitchedHub = false;
+  /** Whether a site's copy may stem from another database than the database that its hub has now. */
+  mayNeedCopy = false;
+  /** Whether the node has started from a backup. */
+  isRestored = false;
+  /** The node's latest backup. */
+  backup: Backup | undefined;
   /** The nodes that a hub lists as its partners. */
   partners: readonly TestNode[] = [];
   /** When the node's last complete pull from a hub began, by its own clock. */
@@ -103,13 +117,13 @@ export class TestNode implements Party {
       this.duringArchive = undefined;
       await work?.();
     };
-    const rule = { by: "placedAt", keepMs: KEEP_MS, where: { status: "paid" }, archive };
+    const rules = Object.entries(RETENTION_RULES).map(([kind, rule]) => [kind, { ...rule, archive }]);
     this.db = await library.openReplica({
       storage: this.disk.mount(library),
       kinds: SCHEMAS[this.schemaVersion] as Kinds,
       area: "area",
       history: run.has("revert"),
-      retention: this.options.hasRetention ? { order: rule } : {},
+      retention: this.options.hasRetention ? Object.fromEntries(rules) : {},
       chunk: { entriesMax: run.plan.chunkEntries, bytesMax: 250_000 },
       clock,
       random: this.#random,
@@ -179,6 +193,27 @@ export class TestNode implements Party {
     return true;
   }
 
+  async backUp(): Promise<Backup> {
+    const chunks: Uint8Array[] = [];
+    for await (const chunk of this.db.backup()) chunks.push(chunk);
+    this.backup = { chunks, madeAtMs: this.run.nowMs, rights: this.rights };
+    return this.backup;
+  }
+
+  async restore(backup: Backup): Promise<void> {
+    const outcome = await this.db.restore({ backup: Readable.from(backup.chunks), discardLocalChanges: true });
+    check(outcome.kind === "restored", "a restore fails", () => JSON.stringify(outcome));
+    this.backup = backup;
+    this.isRestored = true;
+    this.mayNeedCopy = this.role === "site";
+    await this.disk.idle();
+  }
+
+  /** Returns whether the node has all writes that a token stands for. */
+  async covers(token: string): Promise<boolean> {
+    return (await this.db.waitFor(token, { timeoutMs: 0 })).kind === "seen";
+  }
+
   /** Tells a hub its partners and the areas of its sites. The links never connect, because the steps do the pulling. */
   listPartners(): void {
     const partnerOf = ({ origin, rights: { reads, writes }, role }: TestNode): PartnerOptions => ({
@@ -205,12 +240,15 @@ export class TestNode implements Party {
   async reviewConflicts(): Promise<readonly Conflict[]> {
     const { conflicts } = await this.db.conflicts();
     const { ledger } = this.run;
-    for (const { kind, losers, uuid } of conflicts) {
+    for (const { kind, losers, uuid, winner } of conflicts) {
       if (kind === "overwrite") ledger.mark(markersIn(losers), "isReleased");
+      if (kind === "overwrite") ledger.mark(markersIn([winner, losers]), "isContested");
       if (kind === "deletion") ledger.mark(markersIn(losers), "isBuried");
-      // The application never chooses a UUID, so it should never see one entry as two.
       if (kind !== "creation" || this.run.hasSplit) continue;
-      this.run.maySplit ||= this.run.relayedMoves.has(uuid);
+      if (!this.run.has("released") && predictsSplit(ledger, uuid)) {
+        this.run.splitUuids.add(uuid);
+        continue;
+      }
       this.run.errors.push(new Violation(SPLIT_RULE, `${uuid} on ${this.name}`));
     }
     return conflicts;

@@ -18,11 +18,13 @@ export const HUB_RIGHTS = rightsIn([...SHOPS, CATALOGUE]);
 
 /** The nodes and devices of a chain with two shops. Each shop has a site and a tablet, and the office has a tablet. */
 export class World {
-  readonly hubs: readonly [TestNode, TestNode];
+  readonly hubs: [TestNode, TestNode];
   readonly sites: TestNode[];
   readonly tablets: readonly [Tablet, Tablet, Tablet];
   /** When all nodes and tablets last had the same data. */
   settledAtMs: number;
+  /** When all nodes last purged at the same time. */
+  purgedAtMs: number;
   readonly #allNodes: TestNode[] = [];
 
   constructor(
@@ -43,6 +45,7 @@ export class World {
       new Tablet(run, { user: "manager", rights: rightsIn(SHOPS), server: this.hubs[0], watcherOf }),
     ];
     this.settledAtMs = run.nowMs;
+    this.purgedAtMs = run.nowMs;
   }
 
   get nodes(): TestNode[] {
@@ -81,6 +84,27 @@ export class World {
     });
     this.#allNodes.push(node);
     return node;
+  }
+
+  /** Creates the spare computer for a node. The caller opens it. */
+  createSpare({ hub, name, rights, role, schemaVersion }: TestNode): TestNode {
+    return Object.assign(this.createNode(name, role, rights), { hub, schemaVersion });
+  }
+
+  /** Gives a spare the place and the address of a lost node. */
+  replace(lost: TestNode, spare: TestNode): void {
+    const peers: TestNode[] = lost.role === "hub" ? this.hubs : this.sites;
+    peers[peers.indexOf(lost)] = spare;
+    for (const site of this.sites.filter(({ hub }) => hub === lost)) {
+      site.hub = spare;
+      site.hasSwitchedHub = true;
+      site.mayNeedCopy = true;
+    }
+    for (const tablet of this.tablets) {
+      tablet.network.delayed.length = 0;
+      if (tablet.server === lost) tablet.roamTo(spare);
+    }
+    this.listPartners();
   }
 
   /** Gives both hubs the current list of nodes, and the current areas of the sites. */

@@ -1,0 +1,96 @@
+import { markersOf, PARENT, REFERENCES, type Rows } from "./row.js";
+import type { Write } from "./write.js";
+
+type Transaction = readonly Write[];
+
+/** A transaction that only a lost node has executed. */
+interface Stray {
+  readonly clientId: string;
+  readonly number: number;
+  readonly writes: Transaction;
+  /** The time of the execution, by the tablet's clock. */
+  readonly confirmedAtMs: number;
+}
+
+/** Predicts which of a user's transactions a client has to resend, and which it may list as rejected. */
+export class OutboxModel {
+  /** The transactions to resend, by their nonce. */
+  readonly strays = new Map<number, Stray>();
+  /** The names of the files to resend, each with the time of its confirmation by the tablet's clock. */
+  readonly strayFiles = new Map<string, number>();
+  readonly #made: Transaction[] = [];
+  /** The writes whose own transaction has been rejected, rather than a transaction that they depend on. */
+  #rejected: Write[] = [];
+  /** The targets that each entry has referred to on the tablet, each with whether the target was the entry's parent. */
+  readonly #targets = new Map<unknown, Map<unknown, boolean>>();
+
+  queue(writes: Transaction): void {
+    this.#made.push(writes);
+    this.observeReferences(writes);
+  }
+
+  reject(writes: Transaction): void {
+    this.#rejected.push(...writes);
+  }
+
+  /** Records a retry, after which the writes need a new cause to be rejected again. */
+  retry(writes: readonly Write[]): void {
+    this.#rejected = this.#rejected.filter((one) => !writes.some((write) => sharesMarker(write, one)));
+  }
+
+  observeReferences(entries: Rows | Transaction): void {
+    for (const { fields, kind, uuid } of entries) {
+      const targets = this.#targets.get(uuid) ?? new Map<unknown, boolean>();
+      for (const name in REFERENCES) if (fields[name]) targets.set(fields[name], name === PARENT[kind]);
+      this.#targets.set(uuid, targets);
+    }
+  }
+
+  /** Returns a write of a listed item that was not rejected itself, and that depends on no earlier write of the item. */
+  findBystander(item: readonly Write[]): Write | undefined {
+    return item.find((write, at) => {
+      if (this.#rejected.some((one) => stemsFrom(write, one))) return false;
+      const origins = this.#made.filter((made) => made.some((one) => stemsFrom(write, one)));
+      return !origins.some((made) => this.#dependsOn(made, item.slice(0, at), item.slice(at)));
+    });
+  }
+
+  /** Applies the manual's rule. The application never assigns a number to a counter, and never moves a counter back. */
+  #dependsOn(made: Transaction, earlier: readonly Write[], later: readonly Write[]): boolean {
+    const isWritten = (uuid: string, field: string): boolean =>
+      earlier.some((one) => one.uuid === uuid && field in one.fields);
+    const created = earlier.filter(({ op }) => op === "create").map(({ uuid }): unknown => uuid);
+    const awaited = earlier.filter(({ fields }) => "image" in fields).flatMap(({ uuid }) => this.#reachOf(uuid));
+    const needsEarlier = ({ fields, isCondition, uuid }: Write): boolean =>
+      [uuid, ...Object.values(fields)].some((used) => created.includes(used)) ||
+      awaited.includes(uuid) ||
+      (isCondition === true && Object.keys(fields).some((field) => isWritten(uuid, field)));
+    const isFurtherEdit = ({ addedTags, fields, increment, op, removedTags, uuid }: Write): boolean =>
+      op === "modify" &&
+      increment === 0 &&
+      addedTags.length === 0 &&
+      removedTags.every((tag) => earlier.some((one) => [...one.addedTags, ...one.removedTags].includes(tag))) &&
+      // The client omits a value that it already shows.
+      Object.keys(fields).every(
+        (field) => isWritten(uuid, field) || !later.some((one) => one.uuid === uuid && field in one.fields),
+      );
+    return made.some(needsEarlier) || (earlier.length > 0 && made.every(isFurtherEdit));
+  }
+
+  /** Returns an entry, its ancestors, and the entries that those refer to. */
+  #reachOf(uuid: unknown): unknown[] {
+    const targets = [...(this.#targets.get(uuid) ?? [])];
+    return [uuid, ...targets.flatMap(([target, isParent]) => (isParent ? this.#reachOf(target) : [target]))];
+  }
+}
+
+const markersWrittenBy = ({ addedTags, fields }: Write): string[] => markersOf({ fields, tags: addedTags });
+
+const sharesMarker = (one: Write, other: Write): boolean =>
+  markersWrittenBy(one).some((marker) => markersWrittenBy(other).includes(marker));
+
+/** Returns whether a listed write can be the client's form of an original write. A retry can combine several writes. */
+const stemsFrom = (listed: Write, original: Write): boolean =>
+  listed.uuid === original.uuid &&
+  listed.op === original.op &&
+  (listed.op !== "modify" || markersWrittenBy(listed).length === 0 || sharesMarker(listed, original));

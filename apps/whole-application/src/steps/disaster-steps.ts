@@ -1,0 +1,86 @@
+// The steps of the strict profile in which a hub or a site loses its disk, or a site loses its hub.
+import { pull, refresh } from "../world/replication.js";
+import { RESEND_MS, type RunContext } from "../world/run-context.js";
+import { DAY_MS, HOUR_MS } from "../world/test-clock.js";
+import type { Backup, TestNode } from "../world/test-node.js";
+import type { World } from "../world/world.js";
+import { observeRelayedMoves, switchHub } from "./operator-steps.js";
+import { avoidReturningElements, OUTAGE_MS_MAX, saveLastCopies } from "./promise-limits.js";
+import { handleOrder, sell } from "./sales.js";
+import { settle } from "./settle.js";
+
+/** How long it can take to get a spare computer. After the longest delay, the tablets no longer keep their sales. */
+const DELAYS_MS = [...Array<number>(7).fill(HOUR_MS), 2 * DAY_MS, RESEND_MS - 12 * HOUR_MS, RESEND_MS + 2 * HOUR_MS];
+
+export const backUpNode = async ({ nodes, run }: World): Promise<void> => {
+  const node = run.chance.pick(nodes);
+  run.log(() => `${node.name} is backed up`);
+  await node.backUp();
+};
+
+/** Destroys a node after it has confirmed sales that no other node has. A spare takes over, with or without its partner. */
+export const loseNode = async (world: World): Promise<void> => {
+  const { hubs, nodes, run, tablets } = world;
+  const { chance } = run;
+  const node = chance.pick([...nodes, ...tablets.map(({ server }) => server)]);
+  const partner = node.hub ?? (node === hubs[0] ? hubs[1] : hubs[0]);
+  const tablet = tablets.find(({ server }) => server === node);
+  const delayMs = chance.pick(DELAYS_MS);
+  if (run.nowMs + delayMs - world.settledAtMs > OUTAGE_MS_MAX) await settle(world);
+
+  const source = chance.pick(["a copy", "a current backup", "an old backup", "an old backup"] as const);
+  run.log(() => `${node.name} will be replaced from ${source}`);
+  let backup = source === "an old backup" ? await latestBackup(run, node, delayMs) : undefined;
+  const order = tablet && backup && (await sell(run, tablet));
+  if (source === "a current backup") backup = await node.backUp();
+  else if (!(await saveLastCopies(node, partner))) return;
+  await handleOrder(run, partner, order);
+
+  run.log(() => `the further writes of ${node.name} will be lost`);
+  node.isDeadEnd = true;
+  if (tablet && chance.is(0.8)) await sell(run, tablet, order);
+  await node.close();
+  world.passTime(delayMs);
+
+  const spare = world.createSpare(node);
+  const link = { consumer: spare, supplier: partner };
+  await spare.open();
+  world.replace(node, spare);
+  if (backup) await spare.restore(backup);
+  else await refresh(link, { discardLocalChanges: true });
+  const isCutOff = backup !== undefined && chance.is(0.6);
+  const event = `replaced from ${source}${isCutOff ? ", without reaching a hub" : ""}`;
+  run.log(() => `${node.name} is ${event}`);
+  run.events.add(`${node.role}s ${event}`);
+  if (!isCutOff) await pull(link);
+  for (const site of world.sites) if (site.hub === spare) await observeRelayedMoves(run, site, spare);
+  await avoidReturningElements(world);
+  if (tablet && chance.is(0.8)) await sell(run, tablet, order);
+};
+
+/** Switches a site to the other hub, which has heard neither of a sale nor of what the first hub has done with it. */
+export const switchAfterSale = async (world: World): Promise<void> => {
+  const { hubs, run, tablets } = world;
+  const tablet = run.chance.pick(tablets.filter(({ server }) => server.role === "site"));
+  const site = tablet.server;
+  const hub = site.hub ?? hubs[0];
+  const order = await sell(run, tablet);
+  run.log(() => `${hub.name} pulls from ${site.name}`);
+  await pull({ consumer: hub, supplier: site });
+  await handleOrder(run, hub, order);
+  // A refresh gives the site a new server UUID.
+  const isRefreshed = run.chance.is(0.5);
+  run.log(() => `${site.name} pulls ${isRefreshed ? "a new copy " : ""}from ${hub.name}`);
+  await (isRefreshed ? refresh : pull)({ consumer: site, supplier: hub });
+  await sell(run, tablet);
+  await switchHub(world, site);
+  await sell(run, tablet, order);
+};
+
+/** Returns the node's backup. Makes a new one if it has other areas, or would be older than the purge when it is needed. */
+const latestBackup = async (run: RunContext, node: TestNode, delayMs: number): Promise<Backup> => {
+  const earlier = node.backup;
+  if (earlier?.rights === node.rights && run.nowMs + delayMs - earlier.madeAtMs < OUTAGE_MS_MAX) return earlier;
+  run.log(() => `${node.name} is backed up`);
+  return node.backUp();
+};

@@ -1,0 +1,40 @@
+// Keeps a run within the limits of the promise, which docs/guides/client-guarantees.md lists. The step
+// `retryRejected` avoids the third limit.
+import { pull } from "../world/replication.js";
+import { DAY_MS, HOUR_MS } from "../world/test-clock.js";
+import type { TestNode } from "../world/test-node.js";
+import type { World } from "../world/world.js";
+import { meet, settle } from "./settle.js";
+
+/** Writes stay unreplicated for at most about this long. Nodes keep tombstones and receipts for seven days. */
+export const OUTAGE_MS_MAX = 6 * DAY_MS + 14 * HOUR_MS;
+
+/**
+ * Avoids the first limit. No device keeps the writes that were made on a node itself, so its partner pulls them before
+ * the node is destroyed. Returns false if the node is still needed, because one of its writes is waiting.
+ */
+export const saveLastCopies = async (node: TestNode, partner: TestNode): Promise<boolean> => {
+  await pull({ consumer: partner, supplier: node });
+  return node.role === "hub" || !(await partner.reviewConflicts()).some(({ kind }) => kind === "waiting");
+};
+
+/** Avoids the second limit. A restored node catches up if it would otherwise add a removed set element again. */
+export const avoidReturningElements = async (world: World): Promise<void> => {
+  const { run, tablets } = world;
+  // A removal in the next steps must not get an earlier timestamp than the second execution.
+  if (run.readdedInStep === run.step && run.has("skew")) world.passTime(HOUR_MS);
+  for (const { addedBy, author, id, isReplaced } of run.ledger.facts.values()) {
+    const home = tablets.find(({ name }) => name === author)?.server;
+    if (addedBy === undefined || !isReplaced || !home?.isRestored || (await home.covers(addedBy))) continue;
+    run.log(() => `all nodes meet, because ${home.name} would add ${id} again`);
+    run.events.add("restored nodes that catch up to avoid the second limit");
+    return meet(world);
+  }
+};
+
+/** Avoids the fourth limit. All responses and writes are delivered before their receipts can be purged. */
+export const endLongOutage = async (world: World): Promise<void> => {
+  if (world.run.nowMs - world.settledAtMs <= OUTAGE_MS_MAX) return;
+  world.run.log(() => "everybody meets, because the outage has lasted almost a week");
+  await settle(world);
+};
