@@ -3,7 +3,9 @@ import { gzipSync } from "node:zlib";
 import { build } from "esbuild";
 import { expect, it } from "vitest";
 
-/** The client's size, minified and gzipped. It is not a budget. Raise it when needed, and give the reason in the commit. */
+/**
+ * The client's size, minified and gzipped. It is not a budget. Raise it when needed, and give the reason in the commit.
+ */
 const RECORDED_BYTES = 56_400;
 
 // The client shares the library's query code, so a single new import in that code can pull the storage format into

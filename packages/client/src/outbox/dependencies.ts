@@ -37,8 +37,8 @@ export const withDependents = <T extends LocalTransaction>(
 };
 
 /**
- * Divides rejections into items, and keeps their order. A rejection shares an item with its bases. Rejections that write
- * the same field share an item too, so that they cannot be retried in the wrong order.
+ * Divides rejections into items, and keeps their order. A rejection shares an item with its bases. Rejections that
+ * write the same field share an item too, so that they cannot be retried in the wrong order.
  */
 export const groupIntoItems = <T extends LocalTransaction & Pick<StoredRejection, "waitedFor">>(
   rejections: readonly T[],
@@ -110,7 +110,8 @@ class RejectedWrites {
     const used = mayHaveBeenApplied(one) ? [] : operations.flatMap(usedBy);
     const expected = attributesOf(conditions);
     const assigned = attributesOf(writes, isAssignment);
-    // If a register has become a set or a map, the change is a difference from the register's value, like an assignment.
+    // If a register has become a set or a map, the change is a difference from the register's value, like an
+    // assignment.
     const converted = attributesOf(writes, ({ merge }) => merge === "set" || merge === "map");
     const isFurtherEdit = writes.every((write) => this.#onlyOverwrites(write));
     const movesBack = countsOf(writes, -1).some((count) => this.#counts.has(count));

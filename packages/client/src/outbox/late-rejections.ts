@@ -14,7 +14,9 @@ export interface View {
   readonly rejections: readonly Rejection[];
 }
 
-/** Rejects the newly appended transactions that depend on a write which was rejected while their callback was running. */
+/**
+ * Rejects the newly appended transactions that depend on a write which was rejected while their callback was running.
+ */
 export const applyLateRejections = (
   update: Transitions,
   appended: readonly LocalTransaction[],

@@ -20,7 +20,9 @@ export interface OutboxSource {
   progress(): Progress;
 }
 
-/** Reads the rows of the outbox. `uploads`, `uploaded` and `rejections` stay the same arrays until their rows change. */
+/**
+ * Reads the rows of the outbox. `uploads`, `uploaded` and `rejections` stay the same arrays until their rows change.
+ */
 export class Outbox {
   readonly #listsByPrefix = new Map<string, readonly LocalTransaction[]>(
     [UPLOAD, UPLOADED, REJECTED].map((prefix) => [prefix, []]),
@@ -91,8 +93,8 @@ export class Outbox {
   }
 
   /**
-   * Returns whether the user has deleted the upload's entry, and that deletion has not been rejected. The placeholder of
-   * a rejected deletion stays in the outbox even after the user has discarded the item.
+   * Returns whether the user has deleted the upload's entry, and that deletion has not been rejected. The placeholder
+   * of a rejected deletion stays in the outbox even after the user has discarded the item.
    */
   isCancelled({ deletedMicros }: Upload): boolean {
     if (deletedMicros === undefined) return false;

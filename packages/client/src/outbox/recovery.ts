@@ -17,8 +17,8 @@ export interface Identity extends Progress {
 export type WriteId = string | number;
 
 /**
- * Lists each unreadable transaction, upload or rejection as `write_lost`, and closes the gaps in the numbers. If the head
- * is lost too, the unconfirmed transactions are numbered for a new client ID.
+ * Lists each unreadable transaction, upload or rejection as `write_lost`, and closes the gaps in the numbers. If the
+ * head is lost too, the unconfirmed transactions are numbered for a new client ID.
  */
 export const repairOutbox = (
   readable: Rows,

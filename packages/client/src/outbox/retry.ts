@@ -23,8 +23,8 @@ interface Correction {
 }
 
 /**
- * Returns the operations of each transaction that retries an item. The transactions stay separate, because together they
- * may exceed the limits, and because `allows` may insist on each step. The server checks every operation, so a
+ * Returns the operations of each transaction that retries an item. The transactions stay separate, because together
+ * they may exceed the limits, and because `allows` may insist on each step. The server checks every operation, so a
  * correction must replace the faulty value instead of following it.
  *
  * @param amendments the operations that the application has made on top of the item.

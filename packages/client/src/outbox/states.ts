@@ -85,7 +85,8 @@ export const isExpired = ({ confirmed }: Kept, nowMicros: number): boolean =>
 
 /**
  * Returns the kept writes that can be removed, given all of them from the oldest. The search ends at the first recent
- * confirmation. A confirmation from the future, which a corrected clock leaves behind, expires with the writes after it.
+ * confirmation. A confirmation from the future, which a corrected clock leaves behind, expires with the writes after
+ * it.
  */
 export const takeExpired = <T extends Kept>(kept: Iterable<T>, nowMicros: number): T[] => {
   const visited: T[] = [];

@@ -28,7 +28,8 @@ export interface Followers {
 
 /**
  * Collects the row updates of one atomic change to the outbox. Each method sees the transactions as the earlier calls
- * have left them. The caller stores `rows`, and records `progress` in the store's head. See `TRANSITIONS` for the states.
+ * have left them. The caller stores `rows`, and records `progress` in the store's head. See `TRANSITIONS` for the
+ * states.
  */
 export class Transitions {
   readonly rows = new Map<string, unknown>();
@@ -70,7 +71,9 @@ export class Transitions {
     return this;
   }
 
-  /** Records that a node has exactly the transactions up to `last`. All later ones are sent to it, even if confirmed. */
+  /**
+   * Records that a node has exactly the transactions up to `last`. All later ones are sent to it, even if confirmed.
+   */
   confirm(last: number, confirmation: Confirmation, changeTokens: readonly (string | null)[] = []): this {
     const first = this.progress.confirmed + 1;
     for (let number = first; number <= last; number += 1)
@@ -154,7 +157,9 @@ export class Transitions {
     return this;
   }
 
-  /** Removes an unsent upload. The next upload of the same attribute then replaces the file that the server still has. */
+  /**
+   * Removes an unsent upload. The next upload of the same attribute then replaces the file that the server still has.
+   */
   skipUpload(upload: Upload): this {
     const [next, { seen }] = [this.outbox.replacementOf(upload), fileChangeOf(upload)];
     if (next) this.putUpload({ ...next, operations: [operationOf({ ...fileChangeOf(next), seen })] });

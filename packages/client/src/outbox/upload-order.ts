@@ -40,9 +40,9 @@ export class UploadOrder {
   }
 
   /**
-   * Returns whether a later transaction depends on an upload. That is the case if the transaction changes or expects the
-   * file's entry or an ancestor, or changes an entry that one of them refers to. A transaction that only expects such a
-   * referenced entry waits for the upload, but survives its rejection.
+   * Returns whether a later transaction depends on an upload. That is the case if the transaction changes or expects
+   * the file's entry or an ancestor, or changes an entry that one of them refers to. A transaction that only expects
+   * such a referenced entry waits for the upload, but survives its rejection.
    */
   dependsOn({ operations }: LocalTransaction, upload: Upload): boolean {
     const { family, reach } = this.#relativesOf(upload);

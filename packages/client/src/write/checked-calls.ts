@@ -1,8 +1,8 @@
 import { TransactionCalls } from "@concordat/replica/portable";
 
 /**
- * Fails a transaction if one of its calls has failed, and the callback has not awaited that call. A browser only logs an
- * unhandled rejection, so the transaction would otherwise be stored without the failed condition or write.
+ * Fails a transaction if one of its calls has failed, and the callback has not awaited that call. A browser only logs
+ * an unhandled rejection, so the transaction would otherwise be stored without the failed condition or write.
  */
 export class CheckedCalls extends TransactionCalls {
   readonly #failures = new Map<Promise<unknown>, unknown>();

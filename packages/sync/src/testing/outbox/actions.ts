@@ -5,9 +5,9 @@ import { type Call, type Fixture, type Fixtures, PRICE, type Values } from "./ca
  * The things that the staff of a café do, each with its meaning and with the earlier actions that it builds on. Nothing
  * here is derived from the client's own rule for dependencies.
  *
- * The actions stay clear of the five limits in `outbox-limits.test.ts`. Refunds and voids by status have conditions where
- * two tablets can meet, sales increment, and tables count only upwards. Nobody repeats a listed payment or booking
- * without a condition, or changes the amounts of a sale whose differences are listed.
+ * The actions stay clear of the five limits in `outbox-limits.test.ts`. Refunds and voids by status have conditions
+ * where two tablets can meet, sales increment, and tables count only upwards. Nobody repeats a listed payment or
+ * booking without a condition, or changes the amounts of a sale whose differences are listed.
  */
 
 export interface Plan {

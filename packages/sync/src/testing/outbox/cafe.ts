@@ -2,7 +2,9 @@ import { defineKinds, type Kinds, type Uuid } from "@concordat/replica";
 
 const [text, counter] = [{ type: "string" }, { merge: "counter", default: 0 }] as const;
 
-/** An action writes its ID into `marks`, so that it can be recognized even after a retry has combined it with others. */
+/**
+ * An action writes its ID into `marks`, so that it can be recognized even after a retry has combined it with others.
+ */
 const shared = { area: { type: "string", index: true }, marks: { merge: "map", default: {} } } as const;
 
 const FIRST = defineKinds({
