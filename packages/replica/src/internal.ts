@@ -10,6 +10,13 @@ export { findInternals, internalsOf } from "./internals/internals-of.js";
 export { isBackwardCursor } from "./query/order-position.js";
 export { tokenOfRows } from "./read/ruv-token.js";
 export { RELEASE } from "./runtime/release.js";
-export { lastChangeOf, outlineEffects, outlineToWrite } from "./transaction/client-writes.js";
+export {
+  holdsOwnChange,
+  isOwnSiteChange,
+  lastChangeOf,
+  markResent,
+  outlineEffects,
+  outlineToWrite,
+} from "./transaction/client-writes.js";
 export { assumeUnused, entryToWrite, isUnused } from "./transaction/entry-transaction.js";
 export type { EntryOutline } from "./view/entry-outline.js";

@@ -34,8 +34,8 @@ import { isMereRepeat } from "./twins.js";
  */
 
 /**
- * A UUID that is created this long after an entry with that UUID has left the area is a new entry. All
- * full nodes must use the same value.
+ * A UUID that is created this long after an entry with that UUID has left the area is a new entry. All full nodes
+ * must use the same value.
  */
 const REUSE_MICROS = 7 * 24 * 3_600 * 1_000_000;
 

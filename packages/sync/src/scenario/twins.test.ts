@@ -13,7 +13,7 @@ const edited = { ...initial, status: "open", title: "served", tags: ["vegan"], n
 
 /** Lets `first` apply a creation whose response is lost. `resend` sends that creation to `second`. */
 const setUp = async (ofSecond: NodeOptions = {}, ofFirst: NodeOptions = {}) => {
-  const world = new SyncWorld({ replica: { area: "area", chunk: { entriesMax: 1 } } });
+  const world = new SyncWorld({ replica: { area: "area", chunk: { entriesMax: 1, bytesMax: 4_096 } } });
   onTestFinished(() => world.close());
   const [first, second] = [await world.addNode(ofFirst), await world.addNode(ofSecond)];
   world.grant("ann", ["north"]);

@@ -1,6 +1,7 @@
 import type { Operation, Write } from "@concordat/client/protocol";
 import type { ChangeId, Transaction, Uuid } from "@concordat/replica";
-import { clientCountOf, holdsOwnChange, isOwnSiteChange } from "@concordat/replica/sync";
+import { holdsOwnChange, isOwnSiteChange } from "@concordat/replica/internal";
+import { clientCountOf } from "@concordat/replica/sync";
 import { firstStepOf } from "./running-total.js";
 
 /**
