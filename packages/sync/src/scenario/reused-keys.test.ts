@@ -83,7 +83,7 @@ describe.for(["the current version", "version 0.9"])("a site of %s that reuses a
   });
 });
 
-test("a reused key inherits no reference once the hub's reference conflicts are resolved", async () => {
+test("a reused key inherits no reference once the references that the hub lists are removed", async () => {
   const world = new SyncWorld({ replica: { area: "area" } });
   onTestFinished(() => world.close());
   const hub = await world.addNode();
@@ -93,7 +93,7 @@ test("a reused key inherits no reference once the hub's reference conflicts are 
   await hub.db.delete(first);
   const { conflicts } = await hub.db.conflicts();
   expect(conflicts).toMatchObject([{ kind: "reference", uuid: referrer }]);
-  await hub.db.resolveConflict(conflicts[0]?.id as string, { action: "keep-winner" });
+  await hub.db.kinds.task.modify(referrer, { blockedBy: undefined });
   const north = await world.addNode({ site: { reads: ["north"], writes: ["north"] } });
   expect(await save(north, "second")).toBe(first);
   await world.meet();
