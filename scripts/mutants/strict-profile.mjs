@@ -1,0 +1,95 @@
+/**
+ * Planted faults in the client, the route, sites and retention, which the strict profile of the whole-application test
+ * must detect. Run them with `npm run mutants -- strict-profile`.
+ */
+
+const CLIENT = "packages/client/src";
+const ROUTE = "packages/sync/src/write";
+const REPLICA = "packages/replica/src";
+
+/**
+ * A change of the product can change a seed's history, so these seeds are tried if a mutant survives its own seed. CI runs
+ * them without a mutant. The report names the seed that has failed.
+ */
+const FALLBACK_SEEDS = Array.from({ length: 30 }, (_, at) => at + 1);
+
+const faults = [
+  {
+    name: "the client keeps confirmed transactions for only five days",
+    seed: 24,
+    file: `${CLIENT}/outbox/states.ts`,
+    find: "nowMicros - KEEP_MICROS",
+    replace: "nowMicros - (KEEP_MICROS * 5) / 6",
+  },
+  {
+    name: "the client reports an applied transaction as certainly rejected",
+    seed: 35,
+    file: `${CLIENT}/outbox/states.ts`,
+    find: "attempts > 0 || former !== undefined",
+    replace: "former !== undefined",
+  },
+  {
+    name: "a rejection takes along every transaction that overwrites one of its values",
+    seed: 13,
+    file: `${CLIENT}/outbox/dependencies.ts`,
+    find: "isFurtherEdit || movesBack",
+    replace: "true",
+  },
+  {
+    name: "the route does not report a gap",
+    seed: 10,
+    file: `${ROUTE}/gaps.ts`,
+    find: "first < floor",
+    replace: "false",
+  },
+  {
+    name: "the route forgets a client's earlier increments",
+    seed: 8,
+    file: `${ROUTE}/running-total.ts`,
+    find: "known.total + amountOf(operation)",
+    replace: "amountOf(operation)",
+  },
+  {
+    name: "the route does not mark a resent creation",
+    seed: 12,
+    file: `${ROUTE}/apply-operations.ts`,
+    find: 'op === "create" && context.write.isRetry',
+    replace: "false",
+  },
+  {
+    name: "a site vouches for the writes that it has erased",
+    seed: 2,
+    file: `${REPLICA}/replacement/site-changes.ts`,
+    find: "hasAllOf(site, state.ruv, own, this.#theirs)",
+    replace: "true",
+  },
+  {
+    name: "a site's new copy omits its unsent changes to existing entries",
+    seed: 2,
+    file: `${REPLICA}/replacement/site-changes.ts`,
+    find: "held && merged === held",
+    replace: "held",
+  },
+  {
+    name: "retention deletes a young entry that refers to a due entry",
+    seed: 14,
+    file: `${REPLICA}/retention/deletion-order.ts`,
+    find: "isDue(entry, active.limits)",
+    replace: "true",
+  },
+  {
+    name: "retention deletes an entry to which a remaining entry refers",
+    seed: 14,
+    file: `${REPLICA}/retention/deletion-order.ts`,
+    find: "family.referrers.length === 0",
+    replace: "true",
+  },
+];
+
+export const mutants = faults.map(({ seed, ...fault }) => ({
+  ...fault,
+  promise: "a transaction takes effect once, or a person is told",
+  suite: "apps/whole-application/src/strict-profile.test.ts",
+  test: "the strict profile passes its seeds",
+  env: { CONCORDAT_STRICT_SEEDS: [...new Set([seed, ...FALLBACK_SEEDS])].join() },
+}));
