@@ -1,7 +1,7 @@
 export { noteReleasedWrite } from "./compat/released-write.js";
 export { printsOfColumn } from "./write/cells.js";
 export { derivedUuid } from "./write/derived-uuid.js";
-export { type ImportSummary, withNotes } from "./write/import-notes.js";
+export { withNotes } from "./write/import-notes.js";
 export {
   type DifferentValue,
   type ImportedRows,
@@ -16,5 +16,6 @@ export { forgetImports, listImports } from "./write/import-runs.js";
 export { allPlaces, changesOf } from "./write/places.js";
 export { hashOf, textOf } from "./write/print.js";
 export { RowSearch } from "./write/row-search.js";
+export type { ImportSummary } from "./write/run-notes.js";
 export { textsAmong } from "./write/typed-row.js";
 export { type UndoAnswer, undoImport } from "./write/undo-import.js";

@@ -1,4 +1,4 @@
-import type { ImportSummary } from "../write/import-notes.js";
+import type { ImportSummary } from "../write/run-notes.js";
 import type { Doubt, SentRows } from "./sent-rows.js";
 
 /**

@@ -1,11 +1,12 @@
 import { parseJson } from "@concordat/json";
 import { mergeKindOf, type Replica, type Uuid } from "@concordat/replica";
 import { EntryRules } from "../write/entry-rules.js";
-import { type ImportSummary, withNotes } from "../write/import-notes.js";
+import { withNotes } from "../write/import-notes.js";
 import { readImportRequest } from "../write/import-request.js";
 import { importRows } from "../write/import-rows.js";
 import { listImports } from "../write/import-runs.js";
 import { RowSearch } from "../write/row-search.js";
+import type { ImportSummary } from "../write/run-notes.js";
 import { textsAmong } from "../write/typed-row.js";
 import { type UndoAnswer, undoImport } from "../write/undo-import.js";
 import type { Schema } from "./import-options.js";

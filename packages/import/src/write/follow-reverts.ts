@@ -11,9 +11,10 @@ import {
   nameOfChange,
 } from "./entry-life.js";
 import { importActor, notesUndoActor } from "./import-actor.js";
-import { type ImportNotes, type RevertNote, withNotes } from "./import-notes.js";
+import { type ImportNotes, withNotes } from "./import-notes.js";
 import { noteSubtracted } from "./noted-counts.js";
 import { isEqual } from "./print.js";
+import type { RevertNote } from "./run-notes.js";
 import { undoFromNotes } from "./undo-from-notes.js";
 
 /** One transaction of an import whose notes are behind the history. */

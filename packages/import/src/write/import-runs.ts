@@ -2,7 +2,8 @@ import type { Replica } from "@concordat/replica";
 import { forEachNote } from "./each-note.js";
 import { changeNamed, isReverted, type OfChange } from "./entry-life.js";
 import { followReverts } from "./follow-reverts.js";
-import { type ImportSummary, withNotes } from "./import-notes.js";
+import { withNotes } from "./import-notes.js";
+import type { ImportSummary } from "./run-notes.js";
 
 /** Lists the recorded imports, including undone ones, newest first. An import that was reverted counts as undone. */
 export const listImports = async (replica: Replica): Promise<readonly ImportSummary[]> => {

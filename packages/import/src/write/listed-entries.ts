@@ -1,7 +1,8 @@
 import type { Replica, Uuid } from "@concordat/replica";
+import { isOfList } from "./column-hashes.js";
 import { STEP_ENTRIES } from "./each-note.js";
 import { nameOfChange } from "./entry-life.js";
-import { isOfList, withNotes } from "./import-notes.js";
+import { withNotes } from "./import-notes.js";
 import type { ImportRow } from "./import-request.js";
 import { listImports } from "./import-runs.js";
 import type { RowKey } from "./row-key.js";

@@ -1,9 +1,10 @@
 import { mapMembers, Problem } from "@concordat/json";
 import type { Entry, Uuid } from "@concordat/replica";
 import { rowHashesOf } from "./cells.js";
+import { isOfList } from "./column-hashes.js";
 import { derivedUuid } from "./derived-uuid.js";
 import type { FirstImport } from "./first-import.js";
-import { type ImportNotes, isOfList } from "./import-notes.js";
+import type { ImportNotes } from "./import-notes.js";
 import type { ImportRow } from "./import-request.js";
 import { WITHIN } from "./places.js";
 import { looseText, shortHashOf } from "./print.js";

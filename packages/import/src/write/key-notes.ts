@@ -1,0 +1,74 @@
+import { notesIn, type Transaction } from "@concordat/replica";
+import { firstLineOf, hashOfNames, isOfList } from "./column-hashes.js";
+import { keyFields } from "./import-request.js";
+import { WITHIN } from "./places.js";
+
+const KEYLESS = "keyless ";
+const KEYED = "keyed ";
+const UUID_CHARACTERS = 36;
+
+/** The local notes `keyed <hash>` and `keyless <hash>`, which record whether files with certain columns used a key. */
+export class KeyNotes {
+  #hadKeyless: Promise<boolean> | undefined;
+
+  constructor(readonly transaction: Transaction) {}
+
+  /** Records the key for files with these columns, or records that such files no longer have a key. */
+  async noteList(
+    columns: readonly string[],
+    run: string,
+    key: string | undefined,
+    keyColumns: readonly string[] = [],
+  ): Promise<void> {
+    const notes = notesIn(this.transaction);
+    const name = nameOfList(columns, KEYED);
+    if (key === undefined) {
+      notes.write(nameOfList(columns, KEYLESS), run);
+      return notes.write(name, undefined);
+    }
+    // Versions up to 0.7.0 read only the first two fields, and reject a file that has no column with the key's name.
+    const text = [key, firstLineOf(columns), ...keyColumns].join(WITHIN);
+    const [known] = await notes.read([name]);
+    if (known?.slice(UUID_CHARACTERS) !== text) notes.write(name, run + text);
+  }
+
+  /**
+   * Returns the key columns recorded for files with these columns. Falls back to the key recorded for a subset or
+   * superset of the columns.
+   */
+  async keyColumnsOfList(columns: readonly string[]): Promise<readonly string[] | undefined> {
+    const isInFile = (part: string): boolean => columns.some((one) => `${part}.`.startsWith(`${one}.`));
+    let similar: readonly string[] | undefined;
+    for await (const [name, text] of notesIn(this.transaction).list(KEYED)) {
+      const [single = "", firstLine, ...parts] = text.slice(UUID_CHARACTERS).split(WITHIN);
+      const key = parts.length > 0 ? parts : [single];
+      if (name === nameOfList(columns, KEYED)) return key;
+      if (isOfList(firstLine, columns) && key.every(isInFile)) similar = key;
+    }
+    return similar;
+  }
+
+  /** @deprecated Use `keyColumnsOfList`. For a composite key, this method returns only the key's name. */
+  async keyOfList(columns: readonly string[]): Promise<string | undefined> {
+    return keyFields((await this.keyColumnsOfList(columns)) ?? []).key;
+  }
+
+  /** Deletes the key column recorded by an undone import, because a wrong key may have been the reason for the undo. */
+  async forgetKeyOf(run: string): Promise<void> {
+    const notes = notesIn(this.transaction);
+    for await (const [name, text] of notes.list(KEYED)) if (text.startsWith(run)) notes.write(name, undefined);
+  }
+
+  /**
+   * Returns whether a file with these columns was imported without a key. The result is cached, because all rows in a
+   * transaction have the same columns.
+   */
+  hadKeyless(columns: readonly string[]): Promise<boolean> {
+    this.#hadKeyless ??= notesIn(this.transaction)
+      .read([nameOfList(columns, KEYLESS)])
+      .then(([text]) => text !== undefined);
+    return this.#hadKeyless;
+  }
+}
+
+const nameOfList = (columns: readonly string[], prefix: string): string => prefix + hashOfNames(columns);
