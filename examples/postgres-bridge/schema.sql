@@ -21,25 +21,7 @@ create view published as
   union all
   select uuid, 'delivery', jsonb_build_object('area', shop, 'sku', sku, 'quantity', quantity) from deliveries;
 
--- The outbox names the rows that have changed. The bridge reads their current values.
-create table outbox (id bigint generated always as identity primary key, uuid uuid not null);
-
-create function fill_outbox() returns trigger language plpgsql set search_path from current as $$
-begin
-  if tg_op = 'TRUNCATE' then
-    execute format('insert into outbox (uuid) select uuid from %s', tg_relid::regclass);
-  else
-    insert into outbox (uuid) select distinct uuid from unnest(array[old.uuid, new.uuid]) as uuid where uuid is not null;
-  end if;
-  return null;
-end $$;
-
-create trigger changed after insert or update or delete on products for each row execute function fill_outbox();
-create trigger changed after insert or update or delete on deliveries for each row execute function fill_outbox();
-create trigger emptied before truncate on products execute function fill_outbox();
-create trigger emptied before truncate on deliveries execute function fill_outbox();
-
--- The shops own orders and their lines. There are no foreign keys, because a line can arrive before its order.
+-- The shops own orders and their lines.
 create table orders (
   uuid uuid primary key,
   shop text,
@@ -58,9 +40,6 @@ create table order_lines (
   archived boolean not null
 );
 
-create table bridge_position (position text);
-insert into bridge_position values (null);
-
 -- The join leaves out a line until its order has arrived.
 create view report as
   select shop, sku, sum(quantity) as stock, sum(revenue) as revenue
@@ -70,3 +49,129 @@ create view report as
     select shop, sku, -quantity, quantity::numeric * cents from order_lines join orders on orders.uuid = order_uuid
   ) as movements
   group by shop, sku;
+
+-- generated: POSTGRES_BRIDGE_SQL of concordat/postgres. Run that export in your own migrations, instead of this copy.
+do $$ begin
+  -- A first installation must fail if the schema has an unrelated table named outbox.
+  if to_regclass(format('%I.bridge_position', current_schema())) is null then
+    create table outbox (id bigint generated always as identity primary key, uuid uuid);
+    create table bridge_position (position text);
+    insert into bridge_position values (null);
+  end if;
+end $$;
+
+-- The outbox names the entries to publish. NULL stands for all entries.
+alter table outbox alter uuid drop not null;
+
+alter table bridge_position
+  add if not exists owner uuid,
+  add if not exists checkpoint text,
+  add if not exists comparison jsonb;
+
+-- The entries that the bridge has stored in the application's tables.
+create table if not exists bridge_rows (
+  uuid uuid primary key,
+  kind text not null,
+  created jsonb not null,
+  archived boolean not null,
+  changed_micros bigint not null default 0
+);
+
+-- The rows that are set aside.
+create table if not exists bridge_rejected (
+  uuid uuid,
+  rejected_by text check (rejected_by in ('postgres', 'concordat')),
+  kind text,
+  error text not null,
+  since timestamptz not null default now(),
+  retry_at timestamptz not null default now(),
+  primary key (uuid, rejected_by)
+);
+create index if not exists bridge_rejected_retry on bridge_rejected (rejected_by, retry_at);
+
+-- Runs each attempt in a subtransaction, with the caller's rights. Returns each attempt's results or its error.
+create or replace function bridge_try(attempts json) returns table (results text, error text) language plpgsql as $$
+declare
+  attempt json;
+  step json;
+  result jsonb;
+  collected jsonb;
+begin
+  for attempt in select json_array_elements(attempts) loop
+    collected := '[]';
+    begin
+      set constraints all deferred;
+      for step in select json_array_elements(attempt) loop
+        execute step->>'text' into result using convert_from(decode(step->>'value', 'base64'), 'UTF8');
+        collected := collected || coalesce(result, '[]');
+      end loop;
+      set constraints all immediate;
+      results := collected;
+      error := null;
+    exception
+      when connection_exception or transaction_rollback or lock_not_available or insufficient_resources
+        or operator_intervention or system_error or internal_error then raise;
+      when others or assert_failure then
+        get stacked diagnostics error = pg_exception_detail;
+        results := '[]';
+        error := concat_ws('. ', sqlerrm, nullif(error, ''));
+        -- If the statement also fails without any rows, as with a missing grant, then no row is at fault.
+        execute step->>'text' using null::text;
+    end;
+    return next;
+  end loop;
+end $$;
+
+-- Installs the triggers on a table. The query selects the UUIDs of the entries that depend on the row "changed".
+create or replace procedure bridge_watch(source regclass, query text default 'select changed.uuid')
+language plpgsql set search_path from current as $$
+declare
+  home text := current_schema();
+  uuids text := coalesce('array_remove(array(' || query || ')::uuid[], null)', 'array[null::uuid]');
+  routine text;
+  part regclass;
+begin
+  -- A query that does not qualify its tables fails here, instead of in the trigger.
+  set local search_path = pg_catalog, pg_temp;
+  execute format('select %s from %s as changed limit 0', uuids, source);
+  routine := format('%I.%I()', home, 'bridge_changed_' || left(encode(sha256(textsend(source::text)), 'hex'), 16));
+  execute format(
+    'create or replace function %s returns trigger language plpgsql security definer
+     set search_path = pg_catalog, pg_temp set row_security = off as %L',
+    routine,
+    format($body$
+      declare
+        changed record;
+        bridge_uuids uuid[];
+      begin
+        begin
+          if tg_op in ('UPDATE', 'DELETE') then changed := old; bridge_uuids := %1$s; end if;
+          if tg_op in ('UPDATE', 'INSERT') then changed := new; bridge_uuids := bridge_uuids || %1$s; end if;
+        exception when syntax_error_or_access_rule_violation or data_exception then
+          -- A migration that breaks the query must not lock out the application.
+          raise warning 'The bridge''s query for %% failed: %%. Call bridge_watch again.', tg_table_name, sqlerrm;
+          bridge_uuids := null;
+        end;
+        insert into %2$I.outbox (uuid) select distinct unnest(coalesce(bridge_uuids, array[null::uuid]));
+        return null;
+      end
+    $body$, uuids, home));
+  execute format('revoke all on function %s from public', routine);
+  execute format(
+    'drop trigger if exists bridge_changed on %1$s;
+     create trigger bridge_changed after insert or update or delete on %1$s for each row execute function %2$s',
+    source, routine);
+  -- Partitions inherit only row triggers. Logical replication fires only the triggers that are always enabled.
+  for part in select source union select relid from pg_partition_tree(source) loop
+    execute format(
+      'drop trigger if exists bridge_truncated on %1$s;
+       create trigger bridge_truncated after truncate on %1$s execute function %2$s;
+       alter table %1$s enable always trigger bridge_changed, enable always trigger bridge_truncated',
+      part, routine);
+  end loop;
+  execute format('insert into %I.outbox (uuid) values (null)', home);
+end $$;
+-- end of generated SQL
+
+call bridge_watch('products');
+call bridge_watch('deliveries');

@@ -4,7 +4,7 @@ import { readFile } from "node:fs/promises";
 import { setTimeout as sleep } from "node:timers/promises";
 import { lmdbStorage, openReplica, serve } from "concordat";
 import pg from "pg";
-import { catchUp, postgresArchive } from "./bridge.mjs";
+import { catchUp, createBridge, postgresArchive } from "./bridge.mjs";
 import { kinds, sell } from "./shop.mjs";
 
 const [url, port = "8444"] = process.argv.slice(2);
@@ -16,8 +16,8 @@ const warn = (error) => process.stderr.write(`${error.message || error.code}. Th
 
 // The example keeps to a schema of its own, so that it cannot touch your tables.
 const pool = new pg.Pool({ connectionString: url, options: "-c search_path=bridge_example" });
-// A lost connection fails the next query. Without these listeners, it would also end the process.
-pool.on("error", warn).on("connect", (client) => client.on("error", () => undefined));
+// Without a listener, the loss of an idle connection would end the process.
+pool.on("error", warn);
 const { rowCount } = await pool.query("select from pg_namespace where nspname = 'bridge_example'");
 if (rowCount === 0)
   await pool.query(`create schema bridge_example; set local search_path = bridge_example;
@@ -50,9 +50,12 @@ for (; ; await sleep(1_000))
   try {
     await catchUp(hq, pool);
     const { rows } = await pool.query("select * from report order by shop, sku");
-    const report = rows
-      .map((row) => `${row.shop}: ${row.stock} ${row.sku} left, ${row.revenue} cents taken\n`)
-      .join("");
+    const { setAside, state } = await createBridge(pool).status(hq);
+    const report = [
+      ...rows.map((row) => `${row.shop}: ${row.stock} ${row.sku} left, ${row.revenue} cents taken\n`),
+      state === "standby" ? "The bridge stands by, because another node's bridge owns this database.\n" : "",
+      setAside > 0 ? `Rows set aside in bridge_example.bridge_rejected: ${setAside}\n` : "",
+    ].join("");
     if (report !== lastReport) process.stdout.write(`${report}\n`);
     lastReport = report;
   } catch (error) {

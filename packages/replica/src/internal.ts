@@ -1,6 +1,7 @@
 // Exports for sibling packages. They may change in any release.
 
 export { isDayText } from "./api/date-value.js";
+export type { EntryKind } from "./api/entry-kinds.js";
 export { offsetReader } from "./api/time-zone.js";
 export { describeGap } from "./database/client-gaps.js";
 export { isRevertStep, isSubtracted, recordedWriteAt } from "./history/read/recorded-writes.js";
@@ -9,6 +10,7 @@ export { expectComplete } from "./internals/damage-access.js";
 export { findInternals, internalsOf } from "./internals/internals-of.js";
 export { isBackwardCursor } from "./query/order-position.js";
 export { tokenOfRows } from "./read/ruv-token.js";
+export { undatedRow } from "./retention/archive-row.js";
 export { RELEASE } from "./runtime/release.js";
 export {
   holdsOwnChange,
@@ -20,3 +22,4 @@ export {
 } from "./transaction/client-writes.js";
 export { assumeUnused, entryToWrite, isUnused } from "./transaction/entry-transaction.js";
 export type { EntryOutline } from "./view/entry-outline.js";
+export { isOfKind } from "./view/kind-view.js";

@@ -1,23 +1,24 @@
 // biome-ignore-all lint/suspicious/noExplicitAny: the example is JavaScript, so its kinds have no types here.
 import { randomUUID } from "node:crypto";
 import { mkdtemp, rm } from "node:fs/promises";
-import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Readable } from "node:stream";
-import { pathToFileURL } from "node:url";
+import type { PostgresServer } from "@concordat/storage-postgres/testing";
 import { expect, onTestFinished } from "vitest";
 import { freePort } from "../testing/free-port.js";
-import { ROOT, textOfFile } from "../testing/repository-files.js";
+import {
+  concordat,
+  createOrderDatabase,
+  EXAMPLE,
+  intercept,
+  MAPPING,
+  type OrderDatabase,
+  postgresBridge,
+} from "./order-database.js";
 
-const EXAMPLE = new URL("examples/postgres-bridge/", ROOT);
-const importExample = (name: string) => import(new URL(name, EXAMPLE).href);
-const importDependency = (name: string) => import(pathToFileURL(createRequire(EXAMPLE).resolve(name)).href);
-
-const { catchUp, postgresArchive } = await importExample("bridge.mjs");
-const { cancel, kinds, readStock, sell } = await importExample("shop.mjs");
-const { memoryStorage, openReplica, serve } = await importDependency("concordat");
-const { default: pg } = await importDependency("pg");
+const { cancel, kinds, readStock, sell } = await import(new URL("shop.mjs", EXAMPLE).href);
+const { memoryStorage, openReplica, serve } = concordat;
 
 export const SHOPS = ["north", "south"] as const;
 export const SKUS = ["tea", "cake", "jam"] as const;
@@ -38,7 +39,7 @@ interface Movement extends Omit<Step, "amount"> {
 
 class Killed extends Error {}
 
-/** A hub with the example's bridge, its sites, a PostgreSQL schema, and a ledger that is independent of them all. */
+/** A hub with a bridge, the example's shops, an order database, and a ledger that is independent of them all. */
 export class BridgeWorld {
   hub: any;
   readonly #shops = new Map<string, any>();
@@ -48,25 +49,26 @@ export class BridgeWorld {
   readonly #prices = new Map<string, number>();
   readonly #openOrders = new Map<string, string[]>();
   readonly #deliveries: string[] = [];
+  /** The products whose price Concordat rejects. */
+  readonly #mispriced = new Set<string>();
+  /** The orders whose only line PostgreSQL rejects. */
+  readonly #typos: (Step & { readonly order: string; readonly line: string })[] = [];
   #backup: Uint8Array[] = [];
   #commitLate: (() => Promise<void>) | undefined;
 
-  private constructor(private readonly pool: any) {}
+  private constructor(private readonly pools: OrderDatabase) {}
 
-  static async start(url: string, shops: readonly string[] = SHOPS): Promise<BridgeWorld> {
-    const [schema, directory] = [
-      `bridge_${randomUUID().slice(0, 8)}`,
-      await mkdtemp(join(tmpdir(), "concordat-bridge-")),
-    ];
-    const pool = new pg.Pool({ connectionString: url, options: `-c search_path=${schema}` });
-    await pool.query(`create schema ${schema}; ${textOfFile("examples/postgres-bridge/schema.sql")}`);
-    const world = new BridgeWorld(pool);
+  static async start(server: PostgresServer | undefined, shops: readonly string[] = SHOPS): Promise<BridgeWorld> {
+    const directory = await mkdtemp(join(tmpdir(), "concordat-bridge-"));
+    const pools = await createOrderDatabase(server);
+    const world = new BridgeWorld(pools);
     onTestFinished(async () => {
       await world.#commitLate?.();
       for (const replica of [...world.#shops.values(), world.hub]) await replica.close();
-      await Promise.all([pool.end(), rm(directory, { recursive: true })]);
+      await rm(directory, { recursive: true });
     });
-    const retention = { order: { by: "placedAt", keepMs: 90 * DAY_MS, archive: postgresArchive(pool) } };
+    const { archive } = postgresBridge({ ...MAPPING, pool: pools.bridge });
+    const retention = { order: { by: "placedAt", keepMs: 90 * DAY_MS, archive } };
     world.hub = await openReplica({ storage: memoryStorage(), kinds, retention });
     const origin = `repl://127.0.0.1:${await freePort()}`;
     const { members } = await serve(world.hub, { directory: join(directory, "hub"), origin });
@@ -83,11 +85,11 @@ export class BridgeWorld {
   }
 
   async query(sql: string, values?: readonly unknown[]): Promise<any[]> {
-    return (await this.pool.query(sql, values)).rows;
+    return (await this.pools.owner.query(sql, values)).rows;
   }
 
   async sell({ amount, shop, sku }: Step, placedAt?: Date): Promise<void> {
-    const lines = [sku, ...SKUS.slice(amount % 4)].map((one, index) => ({
+    const lines = [...new Set([sku, ...SKUS.slice(amount % 4)])].map((one, index) => ({
       sku: one,
       quantity: amount,
       cents: 100 + index,
@@ -104,6 +106,40 @@ export class BridgeWorld {
     return this.sell(step, new Date(Date.now() - 100 * DAY_MS));
   }
 
+  /** Sells at a price that violates a check constraint, or that overflows its column. */
+  async sellWithTypo(step: Step): Promise<void> {
+    const { amount, sku } = step;
+    const shop = this.#shops.get(step.shop);
+    const order = await sell(shop, [{ sku, quantity: amount, cents: amount % 2 === 0 ? -1 : 1e12 }]);
+    this.#typos.push({ ...step, order, line: (await shop.kinds.line.first({ where: { order } })).uuid });
+  }
+
+  /** Corrects or cancels the oldest sale with a typo. */
+  async correctTypo(): Promise<void> {
+    const typo = this.#typos.shift();
+    if (typo === undefined) return;
+    const { amount, line, order, shop, sku } = typo;
+    if (amount % 3 === 0) return cancel(this.#shops.get(shop), order);
+    await this.#shops.get(shop).kinds.line.modify(line, { cents: 7 });
+    this.#ledger.set(order, [{ shop, sku, quantity: -amount, revenue: 7 * amount }]);
+  }
+
+  /** Removes a line, and adds the same product again. The table allows each product once per order. */
+  async replaceLine({ shop }: Step): Promise<void> {
+    const order = this.#openOrders.get(shop)?.at(-1);
+    if (order === undefined) return;
+    const { line } = this.#shops.get(shop).kinds;
+    const { attributes, uuid } = await line.first({ where: { order } });
+    await line.delete(uuid);
+    await line.create(attributes);
+  }
+
+  /** Makes a trigger reject the new lines of one product, or of no product. */
+  async recall({ amount, sku }: Step): Promise<void> {
+    await this.pools.office.query("delete from recalls");
+    if (amount % 2 === 0) await this.pools.office.query("insert into recalls values ($1)", [sku]);
+  }
+
   async cancel({ amount, shop }: Step): Promise<void> {
     const open = this.#openOrders.get(shop) ?? [];
     const [order] = open.splice(amount % open.length, 1);
@@ -112,11 +148,11 @@ export class BridgeWorld {
     this.#ledger.delete(order);
   }
 
-  async deliver({ amount, shop, sku }: Step, sql = this.pool): Promise<void> {
+  async deliver({ amount, shop, sku }: Step, sql: any = this.pools.office): Promise<void> {
     const uuid = randomUUID();
     await sql.query("insert into deliveries values ($1, $2, $3, $4)", [uuid, shop, sku, amount]);
     this.#ledger.set(uuid, [{ shop, sku, quantity: amount, revenue: 0 }]);
-    if (sql === this.pool) this.#deliveries.push(uuid);
+    if (sql === this.pools.office) this.#deliveries.push(uuid);
   }
 
   /** Deletes a delivery, or changes its quantity and its shop. */
@@ -124,10 +160,10 @@ export class BridgeWorld {
     const uuid = this.#deliveries[amount % this.#deliveries.length];
     if (uuid === undefined || !this.#ledger.has(uuid)) return;
     if (amount % 3 === 0) {
-      await this.query("delete from deliveries where uuid = $1", [uuid]);
+      await this.pools.office.query("delete from deliveries where uuid = $1", [uuid]);
       this.#ledger.delete(uuid);
     } else {
-      await this.query("update deliveries set shop = $2, sku = $3, quantity = $4 where uuid = $1", [
+      await this.pools.office.query("update deliveries set shop = $2, sku = $3, quantity = $4 where uuid = $1", [
         uuid,
         shop,
         sku,
@@ -139,22 +175,40 @@ export class BridgeWorld {
 
   /** Few prices exist, so that a price often returns to the one in the backup. */
   async setPrice({ amount, sku }: Omit<Step, "shop">): Promise<void> {
-    await this.query("insert into products values ($1, $1, $2) on conflict (sku) do update set cents = $2", [
-      sku,
-      amount % 4,
-    ]);
+    await this.#writePrice(sku, (amount % 4) / 100);
     this.#prices.set(sku, amount % 4);
+    this.#mispriced.delete(sku);
   }
 
-  async removeProduct({ sku }: Step): Promise<void> {
-    await this.query("delete from products where sku = $1", [sku]);
+  /** Clears a price, or sets it to a fraction of a cent. */
+  async setInvalidPrice({ amount, sku }: Step): Promise<void> {
+    await this.#writePrice(sku, amount % 2 === 0 ? null : 0.015);
     this.#prices.delete(sku);
+    this.#mispriced.add(sku);
+  }
+
+  async #writePrice(sku: string, price: number | null): Promise<void> {
+    const { office } = this.pools;
+    await office.query("insert into products (sku, title) values ($1, 'Title') on conflict do nothing", [sku]);
+    await office.query(
+      "insert into prices select id, $2 from products where sku = $1 on conflict (product_id) do update set amount = $2",
+      [sku, price],
+    );
+  }
+
+  async removeProduct({ amount, sku }: Step): Promise<void> {
+    const isAll = amount % 4 === 0;
+    await this.pools.office.query(isAll ? "truncate prices" : `delete from products where sku = '${sku}'`);
+    for (const removed of isAll ? SKUS : [sku]) {
+      this.#prices.delete(removed);
+      this.#mispriced.delete(removed);
+    }
   }
 
   /** Commits the open SQL transaction, and opens another, whose outbox row is then overtaken by later rows. */
   async commitLate(step: Step): Promise<void> {
     await this.#commitLate?.();
-    const sql = await this.pool.connect();
+    const sql = await this.pools.office.connect();
     await sql.query("begin");
     await this.deliver(step, sql);
     this.#commitLate = async () => {
@@ -184,26 +238,30 @@ export class BridgeWorld {
     }
   }
 
-  runBridge(): Promise<void> {
-    return catchUp(this.hub, this.pool);
+  async runBridge(): Promise<void> {
+    expect(await postgresBridge({ ...MAPPING, pool: this.pools.bridge }).catchUp(this.hub)).toBe("active");
   }
 
   /** Ends the bridge just before or just after one of its statements. Its connection closes, as after a kill. */
-  async killBridge({ amount }: Step): Promise<void> {
-    let left = amount;
+  async killBridge({ amount, shop }: Step): Promise<void> {
+    let left = shop === "north" ? amount : 30 + amount;
     const countDown = (): void => {
       left -= 1;
       if (left <= 0) throw new Killed();
     };
-    const pool = this.#intercept(async (run) => {
+    const pool = intercept(this.pools.bridge, async (run) => {
       countDown();
       return run().finally(countDown);
     });
-    await catchUp(this.hub, pool).catch((error: unknown) => expect(error).toBeInstanceOf(Killed));
+    await postgresBridge({ ...MAPPING, pool })
+      .catchUp(this.hub)
+      .catch((error: unknown) => expect(error).toBeInstanceOf(Killed));
   }
 
   async expire(): Promise<void> {
-    await this.hub.runRetention({ includeRecent: true });
+    await this.hub
+      .runRetention({ includeRecent: true })
+      .catch((error: Error) => expect(error.message).toContain("is recalled"));
   }
 
   async backUp(): Promise<void> {
@@ -227,11 +285,20 @@ export class BridgeWorld {
     });
   }
 
-  /** Ends all faults, decides on the writes that the shops return to a restored hub, and checks the ledger. */
+  async correctEverything(): Promise<void> {
+    while (this.#typos.length > 0) await this.correctTypo();
+    for (const sku of [...this.#mispriced]) await this.setPrice({ sku, amount: 1 });
+  }
+
+  /**
+   * Ends all faults, decides on the writes that the shops return to a restored hub, and checks the ledger. Exactly the
+   * rows that have not been corrected must be set aside.
+   */
   async settle(decision: "keep-winner" | "keep-loser"): Promise<void> {
     await this.#commitLate?.();
     for (const shop of [...this.#offline]) await this.toggleLink({ shop });
     await this.#eventually(async () => {
+      await this.query("delete from recalls; update bridge_rejected set retry_at = now()");
       await this.runBridge();
       for (const { id, kind } of (await this.hub.conflicts()).conflicts)
         if (kind === "waiting") await this.hub.resolveConflict(id, { action: decision });
@@ -250,6 +317,12 @@ export class BridgeWorld {
   }
 
   async #expectLedger(): Promise<void> {
+    const setAside = await this.query(
+      "select coalesce(sku, uuid::text) as name from bridge_rejected left join products using (uuid)",
+    );
+    expect(setAside.map(({ name }) => name).sort()).toEqual(
+      [...this.#mispriced, ...this.#typos.map(({ line }) => line)].sort(),
+    );
     const report = await this.query("select * from report");
     for (const [shop, replica] of this.#shops) {
       for (const sku of SKUS) {
@@ -258,14 +331,16 @@ export class BridgeWorld {
           movements.reduce((sum, one) => sum + one[name], 0),
         );
         const row = report.find((one) => one.shop === shop && one.sku === sku) ?? { stock: 0, revenue: 0 };
+        const typos = this.#typos.filter((one) => one.shop === shop && one.sku === sku);
         expect([Number(row.stock), Number(row.revenue), await readStock(replica, sku)], `${sku} in ${shop}`).toEqual([
           stock,
           revenue,
-          stock,
+          typos.reduce((left, { amount }) => left - amount, Number(stock)),
         ]);
       }
       const { entries } = await replica.kinds.product.query();
-      expect(entries.map(({ attributes }: any) => [attributes.sku, attributes.cents]).sort()).toEqual(
+      const priced = entries.filter(({ attributes }: any) => !this.#mispriced.has(attributes.sku));
+      expect(priced.map(({ attributes }: any) => [attributes.sku, attributes.cents]).sort()).toEqual(
         [...this.#prices].sort(),
       );
     }
@@ -302,23 +377,13 @@ export class BridgeWorld {
         await tx.kinds.order.create({ area: "north", placedAt: new Date() });
     });
     let work = 0;
-    const pool = this.#intercept(async (run) => {
+    const pool = intercept(this.pools.bridge, async (run) => {
       const result = await run();
       work += 1 + (result.rowCount ?? 0);
       return result;
     });
-    await catchUp(this.hub, pool);
+    await postgresBridge({ ...MAPPING, pool }).catchUp(this.hub);
     return work;
-  }
-
-  /** Returns a pool whose statements pass through `around`. */
-  #intercept(around: (run: () => Promise<any>) => Promise<unknown>) {
-    const wrap = (target: any) => ({
-      query: (...args: unknown[]) => around(() => target.query(...args)),
-      connect: async () => wrap(await target.connect()),
-      release: (isBroken?: boolean) => target.release(isBroken),
-    });
-    return wrap(this.pool);
   }
 
   /** Repeats a check until it passes, and keeps the links from waiting for their next retry. */

@@ -1,19 +1,19 @@
-// Runs examples/postgres-bridge with PostgreSQL, a hub and two sites. Seeded steps write on both sides, kill the
-// bridge, partition the shops and restore the hub. Afterwards, SQL and the shops must agree with a ledger.
+// Runs the bridge with an order database, a hub and two sites. Seeded steps write valid and invalid rows on both sides,
+// kill the bridge, partition the shops and restore the hub. Afterwards, SQL and the shops must agree with a ledger.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { startPostgres } from "@concordat/storage-postgres/testing";
 import fc from "fast-check";
 import { afterAll, describe, expect, it, onTestFinished } from "vitest";
 import { freePort } from "../testing/free-port.js";
 import { ROOT } from "../testing/repository-files.js";
 import { BridgeWorld, SHOPS, SKUS } from "./bridge-world.js";
+import { startOrderServer } from "./order-database.js";
 
-const server = await startPostgres({ fsync: false });
+const server = await startOrderServer();
 afterAll(() => server?.stop());
 const url = server?.url ?? "";
 
@@ -24,6 +24,11 @@ const SEEDS = Array.from({ length: last - first + 1 }, (_, index) => first + ind
 const STEPS = {
   sell: 8,
   sellLongAgo: 2,
+  sellWithTypo: 3,
+  correctTypo: 2,
+  replaceLine: 2,
+  recall: 2,
+  setInvalidPrice: 2,
   cancel: 2,
   deliver: 3,
   correctDelivery: 2,
@@ -49,15 +54,18 @@ const anyStep = fc.record({
 });
 
 describe.skipIf(!server)("the PostgreSQL bridge", () => {
-  it.for(SEEDS)("agrees with the ledger after kills, partitions and restores: seed %i", async (seed) => {
-    const world = await BridgeWorld.start(url);
-    for (const step of fc.sample(fc.noBias(anyStep), { seed, numRuns: 80 })) await world[step.name](step);
-    await world.settle(seed % 2 === 0 ? "keep-winner" : "keep-loser");
+  it.for(SEEDS)("agrees with the ledger after rejections, kills, partitions and restores: seed %i", async (seed) => {
+    const world = await BridgeWorld.start(server);
+    for (const step of fc.sample(fc.noBias(anyStep), { seed, numRuns: 100 })) await world[step.name](step);
+    const decision = seed % 2 === 0 ? "keep-winner" : "keep-loser";
+    await world.settle(decision);
+    await world.correctEverything();
+    await world.settle(decision);
     await world.expectNoEcho();
   });
 
   it("counts a delivery once if the hub has lost it, and it has been moved to another shop since", async () => {
-    const world = await BridgeWorld.start(url);
+    const world = await BridgeWorld.start(server);
     const step = { shop: "north", sku: "tea", amount: 2 } as const;
     await world.deliver(step);
     await world.settle("keep-winner");
@@ -69,7 +77,7 @@ describe.skipIf(!server)("the PostgreSQL bridge", () => {
   });
 
   it("keeps what only SQL has after a restore, and notices a deletion that was purged", async () => {
-    const world = await BridgeWorld.start(url);
+    const world = await BridgeWorld.start(server);
     const step = { shop: "north", sku: "tea", amount: 2 } as const;
     await world.sell(step);
     await world.settle("keep-winner");
@@ -87,7 +95,7 @@ describe.skipIf(!server)("the PostgreSQL bridge", () => {
   });
 
   it("joins a line with an order that arrives later, and leaves other owners' attributes alone", async () => {
-    const world = await BridgeWorld.start(url);
+    const world = await BridgeWorld.start(server);
     const { hub } = world;
     const order = "0190f6e4-7d2a-4c3e-9f00-000000000001";
     await hub.create({ kind: "line", order, area: "north", sku: "te\0a", quantity: 2, cents: 5 });
@@ -103,20 +111,20 @@ describe.skipIf(!server)("the PostgreSQL bridge", () => {
     await hub.modify(uuid, { shelf: "B2", cents: 1 });
     await world.runBridge();
     expect((await hub.get(uuid)).attributes).toMatchObject({ shelf: "B2", cents: 3 });
-    await world.query("truncate products");
+    await world.query("truncate products cascade");
     await world.runBridge();
     expect(await hub.get(uuid)).toBeUndefined();
   });
 
   it("does about ten times the work for ten times the rows, and no more for one change", async () => {
-    const world = await BridgeWorld.start(url, []);
+    const world = await BridgeWorld.start(server, []);
     const small = [await world.countWork(200), await world.countWork(1)];
     const large = [await world.countWork(2_000), await world.countWork(1)];
     expect(large[0]).toBeLessThan(11 * Number(small[0]));
     expect(large[1]).toBe(small[1]);
   });
 
-  it("starts with a connection URL, and continues after SIGKILL and after losing its connections", async () => {
+  it("the example starts with a connection URL, and continues after SIGKILL and after losing its connections", async () => {
     const [cwd, port] = [await mkdtemp(join(tmpdir(), "concordat-bridge-")), String(await freePort())];
     onTestFinished(() => rm(cwd, { recursive: true }));
     const script = fileURLToPath(new URL("examples/postgres-bridge/start.mjs", ROOT));

@@ -1,5 +1,6 @@
 import { readFile } from "node:fs/promises";
 import { commandsPage, commandTree, createProgram, manPage } from "@concordat/cli/testing";
+import { POSTGRES_BRIDGE_SQL } from "@concordat/concordat/postgres";
 import { VERSION } from "@concordat/daemon/console";
 import { openapiDocument } from "@concordat/http-api/testing";
 import { expect, it } from "vitest";
@@ -38,6 +39,13 @@ it("docs/reference/metrics.md lists every metric", async () => {
 
 it("docs/errors/README.md explains every code", async () => {
   await expect(await errorsPage()).toMatchFileSnapshot("../../../../docs/errors/README.md");
+});
+
+it("the example's schema.sql has the bridge's current SQL", async () => {
+  const file = "../../../../examples/postgres-bridge/schema.sql";
+  const source = await readFile(new URL(file, import.meta.url), "utf8");
+  const [before, after] = source.split(/(?<=^-- generated: [^\n]*\n).*(?=^-- end of generated SQL)/ms);
+  await expect(`${before}${POSTGRES_BRIDGE_SQL}${after}`).toMatchFileSnapshot(file);
 });
 
 it("release.ts names the version of the concordat package", async () => {

@@ -1,0 +1,387 @@
+// Runs the bridge on one node, against the constraints, triggers, roles and column types of an existing database.
+import { Readable } from "node:stream";
+import type { PostgresBridgeOptions } from "@concordat/concordat/postgres";
+import { afterAll, describe, expect, it, onTestFinished } from "vitest";
+import {
+  concordat,
+  createOrderDatabase,
+  intercept,
+  MAPPING,
+  POSTGRES_BRIDGE_SQL,
+  postgresBridge,
+  startOrderServer,
+} from "./order-database.js";
+
+const server = await startOrderServer();
+afterAll(() => server?.stop());
+
+const [string, integer] = [{ type: "string" }, { type: "integer", required: true }] as const;
+const kinds = concordat.defineKinds({
+  product: {
+    area: string,
+    sku: { type: "string", unique: true },
+    title: string,
+    cents: integer,
+    since: { type: "date" },
+  },
+  delivery: { area: string, sku: string, quantity: integer },
+  order: { area: string, placedAt: { type: "date", ordered: true } },
+  line: {
+    order: { reference: "order", belongs: "cascade" },
+    sku: string,
+    quantity: { type: "integer", default: 1 },
+    cents: integer,
+  },
+});
+
+const PLACED_AT = new Date("2020-03-04T05:06:07.089Z");
+
+const start = async (options: Partial<PostgresBridgeOptions> = {}, encoding?: string) => {
+  const pools = await createOrderDatabase(server, encoding);
+  const through = (pool: PostgresBridgeOptions["pool"]) => postgresBridge({ ...MAPPING, ...options, pool });
+  const bridge = through(pools.bridge);
+  const retention = { order: { by: "placedAt", archive: bridge.archive } } as const;
+  const db = await concordat.openReplica({ storage: concordat.memoryStorage(), kinds, retention });
+  onTestFinished(() => db.close());
+  await pools.office.query(`insert into products (sku, title) values ('tea', 'Tea'), ('jam', 'Jam');
+    insert into prices select id, id from products`);
+  await bridge.catchUp(db);
+  const sql = async (text: string) => (await pools.owner.query(text)).rows;
+  return {
+    bridge,
+    db,
+    pools,
+    sql,
+    through,
+    run: () => bridge.catchUp(db),
+    column: async (text: string) => (await sql(text)).flatMap(Object.values),
+    prices: async () =>
+      Object.fromEntries(
+        (await db.kinds.product.query()).entries.map(({ attributes: { sku, cents } }) => [sku, cents]),
+      ),
+    sell: async (values: { sku?: string; quantity?: number; cents?: number } = {}, area = "north") => {
+      const { result } = await db.transact(async (tx) => {
+        const order = await tx.kinds.order.create({ area, placedAt: PLACED_AT });
+        return { order, line: await tx.kinds.line.create({ order, sku: "tea", cents: 250, ...values }) };
+      });
+      return result;
+    },
+  };
+};
+
+const withView = (attributes: string, from = "products join prices on product_id = id"): string =>
+  `create or replace view published as
+   select uuid, 'product' as kind, jsonb_build_object('sku', sku, ${attributes}) as attributes from ${from}`;
+
+describe.skipIf(!server)("rejected rows", () => {
+  it("sets aside whatever PostgreSQL rejects, until it is corrected on either side or deleted", async () => {
+    const { bridge, column, db, run, sell, sql } = await start({}, "LATIN1");
+    await sql(`insert into recalls values ('jam');
+      create function discard() returns trigger language plpgsql as 'begin return null; end';
+      create trigger discard before insert on order_lines for each row when (new.sku = 'gift') execute function discard()`);
+    const faults = [{ quantity: 0 }, { quantity: 40_000 }, { sku: "x".repeat(13) }, { sku: "茶" }, { sku: "gift" }];
+    const sales = await Promise.all(faults.map((fault) => sell(fault)));
+    const [recalled, cancelled, unknownShop] = [
+      await sell({ sku: "jam" }),
+      await sell({ cents: -1 }),
+      await sell({}, "west"),
+    ];
+    await sell({ sku: "thé" });
+    await run();
+    expect(await column("select sku from order_lines")).toEqual(["thé"]);
+    expect(await column("select uuid from bridge_rejected order by 1")).toEqual(
+      [...[...sales, recalled, cancelled, unknownShop].map(({ line }) => line), unknownShop.order].sort(),
+    );
+    expect(await column(`select kind, error from bridge_rejected where uuid = '${recalled.line}'`)).toEqual([
+      "line",
+      "jam is recalled",
+    ]);
+
+    for (const { line } of sales) await db.kinds.line.modify(line, { sku: "tea", quantity: 1 });
+    await db.delete(cancelled.order);
+    await sql("delete from recalls; insert into shops values ('west')");
+    await run();
+    expect(await sql("select from order_lines")).toHaveLength(8);
+    expect(await bridge.status(db)).toMatchObject({ setAside: 0 });
+  });
+
+  it("sets aside an entry whose mapping throws", async () => {
+    const toColumns = ({ area }: { area?: unknown }) => ({ shop: JSON.parse(String(area)), PlacedAt: PLACED_AT });
+    const { column, run, sell } = await start({ tables: { order: { name: "orders", toColumns } } });
+    const [bad, good] = [await sell(), await sell({}, '"south"')];
+    await run();
+    expect(await column("select uuid from orders union all select uuid from bridge_rejected")).toEqual([
+      good.order,
+      bad.order,
+    ]);
+  });
+
+  it.for([
+    ["a missing value", withView("'cents', nullif(amount, 7)")],
+    [
+      "a bigint that a number cannot hold",
+      withView("'cents', case amount when 7 then 9007199254740993 else amount end"),
+    ],
+    ["an expression that fails", withView("'cents', amount + 0 / (amount - 7)")],
+    [
+      "a join that repeats it",
+      withView("'cents', amount", "products join prices on product_id = id, generate_series(0, amount / 7)"),
+    ],
+  ] as const)("keeps the last values of a product with %s", async ([, view]) => {
+    const { column, prices, run, sql } = await start();
+    await sql(`${view}; update prices set amount = 8 - product_id`);
+    await run();
+    expect([await prices(), await column("select rejected_by from bridge_rejected")]).toEqual([
+      { tea: 100, jam: 6 },
+      ["concordat"],
+    ]);
+    await sql(withView("'cents', amount"));
+    await run();
+    expect([await prices(), await sql("select from bridge_rejected")]).toEqual([{ tea: 7, jam: 6 }, []]);
+  });
+
+  it("applies swaps of unique values, even next to a rejected row", async () => {
+    const { column, db, prices, run, sell, sql } = await start();
+    await sql("alter table order_lines add unique (quantity) deferrable");
+    const [first, second] = [await sell({ quantity: 1 }), await sell({ quantity: 2 })];
+    await run();
+    await db.transact(async (tx) => {
+      await tx.kinds.line.modify(first.line, { quantity: 2 });
+      await tx.kinds.line.modify(second.line, { quantity: 1 });
+    });
+    await sell({ quantity: 0 });
+    await sql(`update products set sku = id; update products set sku = (array['jam', 'tea'])[id];
+      insert into products (sku, title) values ('cake', 'Cake'); insert into prices values (3, null)`);
+    await run();
+    expect(await column(`select quantity from order_lines where uuid = '${first.line}'`)).toEqual([2]);
+    expect(await prices()).toEqual({ jam: 100, tea: 200 });
+  });
+
+  it.for([
+    ["57P01", "perform pg_terminate_backend(pg_backend_pid())"],
+    ["40P01", "raise deadlock_detected"],
+    ["53100", "raise disk_full"],
+  ])("does not blame a row for the error %s", async ([code, statement]) => {
+    const { run, sell, sql } = await start();
+    await sql(`create function fail() returns trigger language plpgsql as 'begin ${statement}; return new; end';
+      create trigger fail before insert on order_lines for each row execute function fail()`);
+    await sell();
+    await expect(run()).rejects.toMatchObject({ code });
+    expect(await sql("select from bridge_rejected")).toEqual([]);
+    await sql("drop function fail cascade");
+    await run();
+    expect(await sql("select from order_lines")).toHaveLength(1);
+  });
+
+  it("lets retention delete an order only once all of its rows are stored", async () => {
+    const { column, db, run, sell, sql } = await start();
+    await sql("insert into recalls values ('tea')");
+    await sell();
+    for (const _ of ["before the feed has been read", "while the line is set aside"]) {
+      await expect(db.runRetention({ includeRecent: true })).rejects.toMatchObject({ code: "retention_failed" });
+      await run();
+    }
+    expect(await column("select archived from bridge_rows")).toEqual([false]);
+    await sql("delete from recalls");
+    await run();
+    await db.runRetention({ includeRecent: true });
+    await run();
+    expect([await db.kinds.line.count(), await column("select total from order_lines")]).toEqual([0, ["2.50"]]);
+  });
+
+  it("needs at most twice the statements for a sale while 1,000 rows are set aside in each direction", async () => {
+    const { bridge, db, pools, run, sell, sql, through } = await start();
+    const countStatements = async (): Promise<number> => {
+      let count = 0;
+      await sell();
+      await sql("update bridge_rejected set retry_at = now()");
+      await through(intercept(pools.bridge, (statement) => statement().finally(() => count++))).catchUp(db);
+      return count;
+    };
+    const withNone = await countStatements();
+    await Promise.all(Array.from({ length: 1_000 }, () => sell({ quantity: 0 })));
+    await sql(`insert into products (sku, title) select generate_series(1, 1000), '';
+      insert into prices select id from products where title = ''`);
+    await run();
+    expect(await bridge.status(db)).toMatchObject({ setAside: 2_000 });
+    expect(await countStatements()).toBeLessThanOrEqual(2 * withNone);
+    expect(await sql("select from order_lines")).toHaveLength(2);
+
+    await sql(
+      "alter table order_lines drop constraint order_lines_quantity_check; update bridge_rejected set retry_at = now()",
+    );
+    await sql("delete from products where title = ''");
+    await run();
+    expect(await bridge.status(db)).toMatchObject({ setAside: 0 });
+  });
+});
+
+describe.skipIf(!server)("an existing database", () => {
+  it("keeps its defaults, its own columns and its own rows, even in a full comparison", async () => {
+    const { column, db, run, sell, sql } = await start();
+    await sql(`insert into orders (shop, "PlacedAt", uuid) values ('south', now(), gen_random_uuid())`);
+    const { order, line } = await sell();
+    await run();
+    expect(await column("select status, currency from orders where id = 2")).toEqual(["new", "EUR"]);
+    await sql("update orders set status = 'invoiced'");
+    await db.kinds.order.modify(order, { area: "south" });
+    await db.delete(line);
+    await db.kinds.line.create({ order, sku: "tea", quantity: 3, cents: 1 });
+    await run();
+    expect(await column("select status, shop from orders where id = 2")).toEqual(["invoiced", "south"]);
+    expect(await column("select id, quantity from order_lines")).toEqual(["2", 3]);
+    const versions = await sql("select xmin from orders");
+    await sql(`${POSTGRES_BRIDGE_SQL}; update bridge_position set position = null`);
+    await run();
+    expect(await sql("select xmin from orders")).toEqual(versions);
+  });
+
+  it("exchanges exact values, whatever the session's time zone", async () => {
+    const toColumns = ({ placedAt }: { placedAt?: unknown }) => ({
+      at: placedAt,
+      utc: placedAt,
+      big: 2n ** 62n + 1n,
+      exact: "0.12345678901234567891",
+      bytes: Buffer.from([0, 255]),
+      tags: ["a", "b,c"],
+      details: { gift: true },
+    });
+    const { column, db, run, sell, sql } = await start({ tables: { order: { name: "log", toColumns } } });
+    await sql(`create table log (uuid uuid, at timestamptz, utc timestamp, big bigint, exact numeric, bytes bytea,
+        tags text[], details json) partition by range (at);
+      create table log_rest partition of log default; grant all on log to bridge;
+      ${withView("'since', timestamptz '2020-03-04 05:06:07.089123Z'")}; insert into outbox default values`);
+    await sell();
+    await run();
+    expect(await column("select at, utc::text, big, exact, bytes::text, tags, details from log")).toEqual([
+      PLACED_AT,
+      "2020-03-04 05:06:07.089",
+      "4611686018427387905",
+      "0.12345678901234567891",
+      "\\x00ff",
+      ["a", "b,c"],
+      { gift: true },
+    ]);
+    expect((await db.kinds.product.first())?.attributes.since).toEqual(PLACED_AT);
+  });
+
+  it("reports rows that a policy hides, deletes nothing, and keeps copying sales", async () => {
+    const { db, pools, prices, run, sell, sql } = await start();
+    await sql("alter table products force row level security");
+    await pools.office.query("update prices set amount = 5");
+    await sell();
+    await db.delete((await sell()).order);
+    await expect(run()).rejects.toMatchObject({ code: "42501" });
+    expect([await prices(), await sql("select from orders")]).toEqual([{ tea: 100, jam: 200 }, [{}]]);
+    await sql("alter table products no force row level security");
+    await run();
+    expect(await prices()).toEqual({ tea: 500, jam: 500 });
+  });
+
+  it("reports a missing grant, and keeps publishing", async () => {
+    const { bridge, db, prices, run, sell, sql } = await start();
+    await sql("revoke insert on order_lines from bridge; update prices set amount = 5");
+    await sell();
+    expect((await bridge.status(db)).backlog).toEqual({ toConcordat: 2, toPostgres: 2 });
+    await expect(run()).rejects.toMatchObject({ code: "42501" });
+    expect(await prices()).toEqual({ tea: 500, jam: 500 });
+    expect(await bridge.status(db)).toMatchObject({ backlog: { toConcordat: 0, toPostgres: 2 }, setAside: 0 });
+  });
+
+  it("publishes the writes and truncations of logical replication, even in a partition", async () => {
+    const { pools, prices, run, sql } = await start();
+    await sql(`create table offers (uuid uuid, cents integer) partition by range (cents);
+      create table offers_rest partition of offers default; call bridge_watch('offers');
+      ${withView("'cents', cents", "products join offers using (uuid)")}`);
+    await run();
+    await pools.concordat.query(
+      "set session_replication_role = replica; insert into offers select uuid, 9 from products",
+    );
+    await run();
+    expect(await prices()).toEqual({ tea: 9, jam: 9 });
+    await pools.concordat.query("set session_replication_role = replica; truncate offers_rest");
+    await run();
+    expect(await prices()).toEqual({});
+  });
+
+  it("has triggers that ignore the application's temporary tables, and survive a renamed column", async () => {
+    const { column, pools, prices, run, sql } = await start();
+    await pools.office.query("create temporary table outbox (uuid uuid); update prices set amount = 5");
+    await run();
+    expect(await prices()).toEqual({ tea: 500, jam: 500 });
+    expect(
+      await column(`select distinct proconfig[1], has_function_privilege('office', oid, 'execute')
+        from pg_proc where prosecdef and pronamespace = 'bridge'::regnamespace`),
+    ).toEqual(["search_path=pg_catalog, pg_temp", false]);
+    await expect(sql("call bridge_watch('prices', 'select uuid from products')")).rejects.toMatchObject({
+      code: "42P01",
+    });
+
+    await sql("alter table prices rename product_id to product");
+    await pools.office.query("update prices set amount = 6");
+    await run();
+    expect(await prices()).toEqual({ tea: 600, jam: 600 });
+    await sql("call bridge_watch('prices', null)");
+    await run();
+    await pools.office.query("update prices set amount = 7");
+    await run();
+    expect(await prices()).toEqual({ tea: 700, jam: 700 });
+  });
+
+  it("keeps an outbox table of its own", async () => {
+    const { sql } = await start();
+    const install = sql(
+      `set local search_path = sales; create table outbox (id bigint, uuid uuid); ${POSTGRES_BRIDGE_SQL}`,
+    );
+    await expect(install).rejects.toMatchObject({ code: "42P07" });
+  });
+});
+
+describe.skipIf(!server)("a running bridge", () => {
+  it.for(["backlog", "full comparison"])("publishes a price in the middle of a %s", async (cause) => {
+    const { db, pools, prices, sell, sql, through } = await start();
+    await Promise.all(Array.from({ length: 600 }, () => sell()));
+    if (cause === "full comparison") await sql("update bridge_position set position = null");
+    let linesBeforePrice = 0;
+    const pool = intercept(pools.bridge, async (statement, text) => {
+      if (text.startsWith("begin") && (await prices()).tea === 100) {
+        await sql("update prices set amount = 5 where exists (select from orders)");
+        linesBeforePrice = (await sql("select from order_lines")).length;
+      }
+      return statement();
+    });
+    await through(pool).catchUp(db);
+    expect([(await prices()).tea, (await sql("select from order_lines")).length]).toEqual([500, 600]);
+    expect(linesBeforePrice).toBeLessThan(600);
+  });
+
+  it("stands by on a second node until it takes over, and stays active after a restore", async () => {
+    const { bridge, db, run, sell, sql } = await start();
+    const other = await concordat.openReplica({ storage: concordat.memoryStorage(), kinds });
+    onTestFinished(() => other.close());
+    const link = concordat.connect(db, other);
+    await sell();
+    await other.waitFor(db.token());
+    link.disconnect();
+    expect([await bridge.catchUp(other), await sql("select from orders")]).toEqual(["standby", []]);
+    expect(await bridge.status(other)).toMatchObject({ state: "standby", owner: db.serverUuid });
+
+    await db.restore({ backup: Readable.from(await Readable.from(db.backup()).toArray()) });
+    await sell();
+    expect(await run()).toBe("active");
+    await other.kinds.order.create({ area: "south", placedAt: PLACED_AT });
+    await bridge.takeOver(other);
+    expect([await run(), await bridge.catchUp(other)]).toEqual(["standby", "active"]);
+    expect(await sql("select from orders")).toHaveLength(3);
+  });
+
+  it("rejects a mapping that does not fit the kinds or the tables", async () => {
+    const { db, pools, sell } = await start();
+    await sell();
+    const order = { name: "orders", toColumns: () => ({ placed_at: PLACED_AT }) };
+    for (const options of [{ published: ["prodcut"] }, { published: ["order"] }, { tables: { order } }]) {
+      const run = async () => postgresBridge({ ...MAPPING, ...options, pool: pools.bridge }).catchUp(db);
+      await expect(run()).rejects.toMatchObject({ code: "invalid_argument" });
+    }
+  });
+});

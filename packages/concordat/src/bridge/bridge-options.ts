@@ -1,0 +1,65 @@
+import type { ChangeId, Uuid } from "@concordat/crdt";
+import { type Attributes, type Replica, ReplicaError } from "@concordat/replica";
+import { kindsInForce, siteAreasOf } from "@concordat/replica/sync";
+
+/** Options for `postgresBridge`. */
+export interface PostgresBridgeOptions {
+  /** A `Pool` of the package `pg`. Its search path must find the bridge's tables and the view `published`. */
+  readonly pool: {
+    connect(): Promise<{
+      query(text: string, values?: unknown[]): Promise<{ readonly rows: unknown[] }>;
+      release(destroy?: boolean): void;
+      on?(event: "error", listener: () => void): unknown;
+      off?(event: "error", listener: () => void): unknown;
+    }>;
+  };
+  /** The kinds that PostgreSQL owns. An entry of these kinds is deleted unless the view `published` has its row. */
+  readonly published: readonly string[];
+  /** The table for each kind that Concordat owns. List a table before the tables whose foreign keys refer to it. */
+  readonly tables: Readonly<
+    Record<
+      string,
+      {
+        /** The table's name in SQL syntax, such as `sales."Orders"`. The table needs an indexed column `uuid`. */
+        readonly name: string;
+        /**
+         * Returns the values to write, by column name. `undefined` is written as NULL. The attributes have their stored
+         * names, and include defaults. If the function throws, the entry is set aside.
+         */
+        toColumns(
+          attributes: Attributes,
+          entry: { readonly uuid: Uuid; readonly createdAt: ChangeId; readonly isArchived: boolean },
+        ): Readonly<Record<string, unknown>>;
+      }
+    >
+  >;
+}
+
+export type Tables = PostgresBridgeOptions["tables"];
+
+/** @throws ReplicaError `invalid_argument`. */
+export const expectBridgeOptions = (options: PostgresBridgeOptions): void => {
+  const { pool, published, tables, ...others }: PostgresBridgeOptions = Object(options);
+  const [unknown] = Object.keys(others);
+  if (unknown) throw invalid(`The bridge has no option "${unknown}". Its options are pool, published and tables.`);
+  if (typeof pool?.connect !== "function") throw invalid('"pool" must be a Pool of the package pg.');
+  if (!Array.isArray(published)) throw invalid('"published" must be an array of kinds, such as ["product"].');
+  if (typeof tables !== "object" || tables === null || Array.isArray(tables))
+    throw invalid('"tables" must be an object, such as { order: { name: "orders", toColumns } }.');
+  for (const [kind, table] of Object.entries(tables)) {
+    if (typeof table?.name !== "string" || typeof table.toColumns !== "function")
+      throw invalid(`The table for the kind "${kind}" must have a string "name" and a function "toColumns".`);
+    if (published.includes(kind))
+      throw invalid(`The kind "${kind}" is in both "published" and "tables". Give each kind one owner.`);
+  }
+};
+
+/** @throws ReplicaError `invalid_argument` unless `db` is a full node that has all kinds in the options. */
+export const expectBridgeNode = (db: Replica, { published, tables }: PostgresBridgeOptions): void => {
+  if (siteAreasOf(db)) throw invalid("A site has only some of the entries. Run the bridge on a full node.");
+  const missing = [...published, ...Object.keys(tables)].find((kind) => !kindsInForce(db).byName.has(kind));
+  if (missing !== undefined)
+    throw invalid(`The bridge's kind "${missing}" is not declared. Check its name, or add it to the replica's kinds.`);
+};
+
+const invalid = (message: string): ReplicaError => new ReplicaError("invalid_argument", message);

@@ -1,0 +1,66 @@
+import { declaredKinds, type Replica } from "@concordat/replica";
+import type { PostgresBridgeOptions } from "./bridge-options.js";
+import { findKind } from "./kind-entries.js";
+import { withConnection } from "./sql-transaction.js";
+import { isOwner, type Progress, readProgress } from "./turn.js";
+
+/** The result of `PostgresBridge.status`. */
+export interface PostgresBridgeStatus {
+  /** A bridge is on `standby` while the bridge of another node is active. */
+  readonly state: "active" | "standby";
+  /** The server UUID of the node whose bridge is active. It is `undefined` until a bridge has run. */
+  readonly owner: string | undefined;
+  readonly backlog: {
+    /** The number of rows in the outbox. */
+    readonly toConcordat: number;
+    /**
+     * The number of changed and deleted entries that the bridge has yet to read. On standby, and until a full comparison
+     * has ended, it is the number of all entries that have a table.
+     */
+    readonly toPostgres: number;
+  };
+  /** The number of rows that are set aside in the table `bridge_rejected`. They are not part of the backlog. */
+  readonly setAside: number;
+}
+
+/** Reads the status without the bridge's lock, so that it also works while a turn is blocked. */
+export const readStatus = async (
+  db: Replica,
+  { pool, tables }: PostgresBridgeOptions,
+): Promise<PostgresBridgeStatus> => {
+  const { progress, toConcordat, setAside } = await withConnection(pool, async (sql) => {
+    const count = async (table: string): Promise<number> =>
+      Number((await sql<{ count: string }>(`select count(*) from ${table}`))[0]?.count);
+    return {
+      progress: await readProgress(sql),
+      toConcordat: await count("outbox"),
+      setAside: await count("bridge_rejected"),
+    };
+  });
+  return {
+    state: (await isOwner(db, progress)) ? "active" : "standby",
+    owner: progress.owner ?? undefined,
+    backlog: { toConcordat, toPostgres: await countUnread(db, Object.keys(tables), progress) },
+    setAside,
+  };
+};
+
+const countUnread = async (
+  db: Replica,
+  kinds: readonly string[],
+  { comparison, position }: Progress,
+): Promise<number> => {
+  if (position === null || comparison !== null) return countEntries(db, kinds);
+  let count = 0;
+  for await (const change of db.changes({ after: position, follow: false })) {
+    if (change.kind === "reset") return countEntries(db, kinds);
+    if (change.kind === "delete" || findKind(db, change.entry, kinds)) count += 1;
+  }
+  return count;
+};
+
+const countEntries = async (db: Replica, kinds: readonly string[]): Promise<number> => {
+  let count = 0;
+  for (const kind of declaredKinds(db)) if (kinds.includes(kind.name)) count += await kind.count();
+  return count;
+};
