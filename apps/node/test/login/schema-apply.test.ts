@@ -102,3 +102,23 @@ it("schema apply changes nothing if any part of the file is invalid, or on a sit
   expect((await apply(shop, valid)).exitCode).not.toBe(0);
   expect([await schemaOf(node), await schemaOf(shop)]).toEqual([{}, {}]);
 });
+
+it("schema apply names the omitted kinds that depend on the file's kinds, and its advice removes their rules", async () => {
+  const node = await createNode();
+  await node.start();
+  const order = { code: { type: "string" } };
+  await applyKinds(node, {
+    order,
+    line: { order: { reference: "order", belongs: "cascade" } },
+    discount: { line: { reference: "line", belongs: "cascade" } },
+    complaint: { order: { reference: "order" } },
+    reply: { complaint: { reference: "complaint", belongs: "cascade" } },
+  });
+  const before = await schemaOf(node);
+  const { referrers } = JSON.parse((await apply(node, { order }, "--prune")).stdout);
+  const names: string[] = referrers.map(({ name }: { name: string }) => name);
+  expect(names.toSorted()).toEqual(["complaint.order", "discount.line", "line.order"]);
+  expect(await schemaOf(node)).toEqual(before);
+  for (const name of names) expect((await node.run("schema", "unset", name)).exitCode).toBe(0);
+  expect(JSON.parse((await apply(node, { order })).stdout)).not.toHaveProperty("referrers");
+});

@@ -1,7 +1,7 @@
 import type { Command } from "@commander-js/extra-typings";
 import type { RuleAnswer, RuleJson, RuleRequest } from "@concordat/daemon";
 import type { KindsAnswer } from "@concordat/daemon/internal";
-import { parseJson } from "@concordat/http-api/json";
+import { commandText, parseJson, run } from "@concordat/http-api/json";
 import { CommandError, EXIT_CODE, systemReason } from "@concordat/system";
 import { readText } from "../client/typed-text.js";
 import { formatTable } from "../terminal/table.js";
@@ -61,7 +61,7 @@ const addApply = (rules: Command): void => {
     const body = parseKinds(await readText(file), file);
     const path = `/v1/admin/kinds?dry-run=${dryRun}${prune ? "&prune=true" : ""}`;
     const answer = await context.withDaemon((daemon) => daemon.json<KindsAnswer>({ method: "POST", path, body }));
-    const notes = keptText(answer);
+    const notes = [...keptText(answer), ...referrersText(answer)];
     if (answer.changed.length === 0) return { json: [answer], notes, says: ["✔ No attribute needs to change"] };
     const rows = answer.changed.map((one) => [one.name, one.rules.join(" ") || "none"]);
     return {
@@ -80,6 +80,16 @@ const keptText = ({ kept = [] }: KindsAnswer): string[] =>
         "The file omits these attributes, but their settings stay in force:",
         ...kept.map(({ name, rules }) => `  ${name}: ${rules.join(" ")}`),
         "To drop their constraints and cascades, add --prune.",
+      ];
+
+const referrersText = ({ referrers = [] }: KindsAnswer): string[] =>
+  referrers.length === 0
+    ? []
+    : [
+        "The file omits these kinds, but their references and cascades still affect the file's kinds:",
+        ...referrers.map(({ name, rules }) => `  ${name}: ${rules.join(" ")}`),
+        "Omitted kinds are never pruned, because another application may use them. To remove the references, run:",
+        ...referrers.map(({ name }) => `  ${commandText(run("schema", "unset", name))}`),
       ];
 
 const parseKinds = (text: string, file: string): unknown => {

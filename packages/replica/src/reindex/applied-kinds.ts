@@ -52,6 +52,24 @@ export const relaxedOmissions = (list: RuleList, given: Kinds): Declared => {
   return Object.fromEntries(relaxed);
 };
 
+/**
+ * Returns the references through which omitted kinds depend on the kinds in `given`, or on their omitted descendants.
+ * They are never pruned, because another application may own those kinds.
+ */
+export const omittedReferrers = (list: RuleList, given: Kinds): RuleList => {
+  const referrers: Record<string, RuleList[string]> = {};
+  const targets = new Set(Object.keys(given));
+  for (const target of targets)
+    for (const [name, statement] of Object.entries(list)) {
+      const [kind = ""] = name.split("\0");
+      const [, , { belongs, reference }] = statement;
+      if (reference !== target || kind === "" || Object.hasOwn(given, kind)) continue;
+      referrers[name] = statement;
+      if (belongs) targets.add(kind);
+    }
+  return referrers;
+};
+
 /** The rules that can reject a write that does not name the attribute, or that can move or delete an entry. */
 const CONSTRAINTS = ["required", "unique", "uniqueWith", "belongs"];
 
