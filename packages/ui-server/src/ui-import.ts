@@ -1,7 +1,11 @@
 import { type ImportTarget, importUpload, type UploadOptions } from "@concordat/import";
+import { findLaterFiles } from "@concordat/import/internal";
 import { Problem } from "@concordat/json";
 import { Hono } from "hono";
 import { bodyLimit } from "hono/body-limit";
+
+/** The web UI offers to undo only this many imports. */
+const RECENT_IMPORTS_MAX = 20;
 
 /** The size limit of an upload. An upload is held in memory, so that the web UI needs no temporary directory. */
 const UPLOAD_BYTES_MAX = 64 * 1024 * 1024;
@@ -12,7 +16,13 @@ const UPLOAD_BYTES_MAX = 64 * 1024 * 1024;
  */
 export const importRoutes = (target: ImportTarget): Hono => {
   const app = new Hono();
-  app.get("/", async (context) => context.json(await target.imports()));
+  app.get("/", async (context) => {
+    const imports = await target.imports();
+    const recent = imports.slice(0, RECENT_IMPORTS_MAX);
+    return context.json(
+      imports.map((one) => (recent.includes(one) ? { ...one, laterFiles: findLaterFiles(recent, one.id) } : one)),
+    );
+  });
   app.post("/", bodyLimit({ maxSize: UPLOAD_BYTES_MAX, onError: rejectLargeFile }), async (context) => {
     const options = uploadOptions(new URL(context.req.url).searchParams);
     return context.json(await importUpload(target, new Uint8Array(await context.req.arrayBuffer()), options));

@@ -84,3 +84,15 @@ it("import and export warn about a repeated option only if it takes one value", 
   expect(repeated(await node.runWith("1,2\n", "import", "-", ...options))).toEqual(["--kind", "--columns"]);
   expect(repeated(await node.run("export", "--filter", "x pr", "--filter", "y pr"))).toEqual(["--filter"]);
 });
+
+it("an undo names a later file with the same rows, and importing that file again restores them", async () => {
+  const node = await createNode();
+  await node.start();
+  await writeFile(join(node.directory, "all.csv"), "name,town\nAnn,Basel\nBen,Chur\n");
+  await writeFile(join(node.directory, "some.csv"), "name,town\nBen,Chur\n");
+  const first = await node.run("import", "all.csv", "--key", "name");
+  await node.run("import", "some.csv", "--key", "name");
+  expect((await typeUndo(node, first)).stderr).toMatch(/some\.csv.*Undid/s);
+  await node.run("import", "some.csv", "--key", "name");
+  expect(await entriesOf(node)).toMatchObject([{ attributes: { name: "Ben", town: "Chur" } }]);
+});

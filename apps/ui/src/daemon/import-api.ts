@@ -17,7 +17,9 @@ export const planImport = (upload: Upload, choices: ImportChoices, signal?: Abor
 
 export const runImport = (upload: Upload, choices: ImportChoices): Promise<UploadReport> => send(upload, choices, null);
 
-export const listImports = (signal: AbortSignal): Promise<readonly ImportSummary[]> => json("api/imports", { signal });
+export type ListedImport = ImportSummary & Pick<UndoAnswer, "laterFiles">;
+
+export const listImports = (signal: AbortSignal): Promise<readonly ListedImport[]> => json("api/imports", { signal });
 
 export const undoImport = (id: string): Promise<UndoAnswer> => json(`api/imports/${id}/undo`, post());
 

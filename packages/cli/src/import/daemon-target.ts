@@ -1,5 +1,6 @@
 import type { SchemaJson } from "@concordat/http-api/json";
 import { type ImportTarget, rulesOfAll, type SendOptions } from "@concordat/import";
+import type { ImportSummary } from "@concordat/import/write";
 import type { DaemonClient } from "../client/daemon-client.js";
 
 /** Returns the import target for a running node. */
@@ -14,6 +15,17 @@ export const daemonTarget = (daemon: DaemonClient): ImportTarget => {
     end: async (id, print) => {
       await post(`${id}/end?print=${print}`, undefined);
     },
+    endUnchanged: (imported) => postUnchanged(post, imported),
     undo: (id) => post(`${id}/undo`, undefined),
   };
+};
+
+/** Reports an import that wrote nothing. Nodes up to version 0.9 do not have this route. */
+export const postUnchanged = async (
+  post: SendOptions["post"],
+  { file, kind }: Pick<ImportSummary, "file" | "kind">,
+): Promise<void> => {
+  await post(`unchanged?${new URLSearchParams({ file, ...(kind && { kind }) })}`, undefined).catch((error: unknown) => {
+    if (Object(error).status !== 404) throw error;
+  });
 };

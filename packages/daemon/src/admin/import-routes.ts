@@ -1,6 +1,7 @@
 import { strictText } from "@concordat/config";
 import { Problem } from "@concordat/http-api";
 import { parseJson } from "@concordat/http-api/json";
+import { noteUnchangedImport } from "@concordat/import/internal";
 import {
   type ImportedRows,
   importRows,
@@ -60,6 +61,10 @@ export const importRoutes = (replica: Replica, ready?: Promise<void>): Hono => {
   // This route does not exist in version 0.2.0, so an old node cannot mistake a dry run for a real import.
   app.post("/imports/rows", async (c) => c.json(await write(c)));
   app.post("/imports/texts", async (c) => c.json(await textsAmong(replica, await c.req.json(), c.req.query("kind"))));
+  app.post("/imports/unchanged", async (c) => {
+    await noteUnchangedImport(replica, { file: c.req.query("file") ?? "-", kind: c.req.query("kind") });
+    return c.json({});
+  });
   app.post("/imports/:id/end", async (c) => {
     const id = await knownId(c);
     await withNotes(replica, (notes) => notes.noteRun({ id, isComplete: true, print: c.req.query("print") }));

@@ -1,5 +1,8 @@
 import { optionValue } from "@concordat/system";
 import { type Cell, type CellRules, type CellType, isAddress, quoted, readCell, truthOf } from "../cell/cell.js";
+import { parsePrice } from "../cell/currency.js";
+import { BARE_NUMBER_REMEDY, isBareNumber } from "../cell/date-cell.js";
+import { acceptsText } from "../cell/declared-type.js";
 import { type DecimalSign, localNumber } from "../cell/local-number.js";
 import { UnclearFile } from "./import-options.js";
 import { nullOption } from "./null-option.js";
@@ -11,7 +14,21 @@ export interface Column extends CellRules {
   readonly isSet: boolean;
   /** The column's type, which is the type of its first value. */
   type?: CellType | undefined;
+  /** The type that the schema declares for the kinds of the rows. */
+  readonly declaredType?: string | undefined;
+  /** Whether the first rows show that the column holds dates. */
+  readonly hasDates?: boolean | undefined;
+  /** The currency of the first cell that has one, in a column of declared numbers. */
+  currency?: string | undefined;
 }
+
+/** Removes the currency from a cell of a declared number. A second currency stays, and `cellFault` rejects it. */
+export const withoutCurrency = (column: Pick<Column, "currency" | "declaredType" | "isText">, cell: string): string => {
+  const price = column.declaredType === "number" && !column.isText ? parsePrice(cell) : undefined;
+  if (price === undefined) return cell;
+  column.currency ??= price.currency;
+  return price.currency === column.currency ? price.amount : cell;
+};
 
 export type CellFault = readonly [message: string, remedy: string];
 
@@ -19,10 +36,20 @@ export type CellFault = readonly [message: string, remedy: string];
 export const cellFault = (column: Column, cell: string, { type }: Cell): CellFault | undefined => {
   const found = type === "text" || type === "number" || type === "boolean" ? type : undefined;
   column.type ??= found;
+  if (column.hasDates && type !== "empty" && isBareNumber(cell))
+    return [
+      `has the number ${quoted(cell)} among dates`,
+      `${BARE_NUMBER_REMEDY} Otherwise, ${asNull(column, cell)}${orAsText(column)}.`,
+    ];
+  if (column.currency && type === "text" && parsePrice(cell))
+    return [
+      `has ${quoted(cell)}, but earlier lines have the currency ${column.currency}`,
+      "Convert the amounts to one currency, or move the currency to a column of its own.",
+    ];
   if (type === "shortened")
     return [
       `has ${quoted(cell)}, a number whose last digits were lost when a spreadsheet rounded it`,
-      `Format the column as "0" or "Text" in the spreadsheet and save it again, or ${keep(column)}.`,
+      `Format the column as "0" or "Text" in the spreadsheet and save it again${orAsText(column)}.`,
     ];
   if (column.isSet && found === "text" && /[;,|\n]/.test(cell))
     return [
@@ -33,21 +60,22 @@ export const cellFault = (column: Column, cell: string, { type }: Cell): CellFau
   if (type === "ambiguous")
     return [
       `has the ambiguous number ${quoted(cell)}, whose value depends on the locale`,
-      `Add --decimal comma or --decimal point, or ${keep(column)}.`,
+      `Add --decimal comma or --decimal point${orAsText(column)}.`,
     ];
   if (found === undefined || found === column.type) return undefined;
   const before = column.type === "boolean" ? "true or false" : "numbers";
-  return [
-    `has ${quoted(cell)}, but earlier lines have ${before}`,
-    `Correct the cell, ${asNull(column, cell)}, or ${keep(column)}.`,
-  ];
+  return [`has ${quoted(cell)}, but earlier lines have ${before}`, cellRemedy(column, cell)];
 };
 
 const asText = ({ name }: Column): string => `--text ${optionValue(name, JSON.stringify(name))}`;
 
 const asNull = ({ name }: Column, cell: string): string => `read it as empty with ${nullOption(name, cell)}`;
 
-const keep = (column: Column): string => `import the column as strings with ${asText(column)}`;
+const orAsText = (column: Column): string =>
+  acceptsText(column.declaredType) ? `, or import the column as strings with ${asText(column)}` : "";
+
+const cellRemedy = (column: Column, cell: string): string =>
+  `Correct the cell, ${acceptsText(column.declaredType) ? "" : "or "}${asNull(column, cell)}${orAsText(column)}.`;
 
 /**
  * Detects the decimal separator from the unambiguous numbers in `cells`. Returns `undefined` if the cells are
@@ -86,21 +114,23 @@ export const typeOf = (column: Column, cells: readonly string[]): CellType | und
   if (plain.text.every((cell) => truthOf(cell) !== undefined))
     throw unclear(
       `has only ${quoted(odd)}, which could be a string or a spreadsheet's word for true or false`,
-      `Write TRUE and FALSE instead, or ${keep(column)}.`,
+      `Write TRUE and FALSE instead${orAsText(column)}.`,
     );
   const isMeantAsText = plain.text.some((cell) => /^[+0]\d/.test(cell));
   if (isMeantAsText || plain.number.length <= plain.text.length + plain.boolean.length) return column.type;
   const above = odd === cells[0] ? "If that cell is the column name, remove the lines above it. " : "";
-  throw unclear(
-    `has ${quoted(odd)} among numbers`,
-    `${above}Correct the cell, ${asNull(column, odd)}, or ${keep(column)}.`,
-  );
+  throw unclear(`has ${quoted(odd)} among numbers`, above + cellRemedy(column, odd));
 };
 
 /** Returns warnings about a column whose values a spreadsheet may have reformatted. */
-export const columnNotes = (name: string, type: CellType | undefined, cells: readonly string[]): readonly string[] => {
+export const columnNotes = (
+  { currency, name }: Pick<Column, "currency" | "name">,
+  type: CellType | undefined,
+  cells: readonly string[],
+): readonly string[] => {
   const [first] = cells;
   if (first === undefined) return [];
+  if (currency) return [`Column ${name} is declared as a number, so its currency ${currency} is not stored.`];
   if (type === "text" && cells.every((cell) => /\p{Sc}/u.test(cell) && /^[^\p{L}]*\d[^\p{L}]*$/u.test(cell)))
     return [
       `Column ${name} is imported as strings, because its numbers have a currency symbol, as in ${quoted(first)}.`,

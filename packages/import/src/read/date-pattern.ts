@@ -1,4 +1,5 @@
 import { DEFAULT_NULLS, quoted, readCell } from "../cell/cell.js";
+import { BARE_NUMBER_REMEDY, isBareNumber } from "../cell/date-cell.js";
 import { TIME_SUFFIX } from "../cell/timestamp.js";
 import { UnclearFile } from "./import-options.js";
 import { markerRemedy } from "./null-option.js";
@@ -37,7 +38,8 @@ export const dateReader = (name: string, pattern: string, nulls = DEFAULT_NULLS)
     if (day !== undefined) return day;
     throw new UnclearFile(
       `has ${quoted(cell)}, which is not a date of the form ${pattern} (column ${quoted(name)})`,
-      markerRemedy(name, json) ?? "Correct the cell, or the pattern in --date.",
+      markerRemedy(name, json) ??
+        (isBareNumber(json) ? BARE_NUMBER_REMEDY : "Correct the cell, or the pattern in --date."),
     );
   };
 };

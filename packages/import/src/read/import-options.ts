@@ -1,7 +1,11 @@
+import { mapMembers } from "@concordat/json";
+import { declaredTypeOf } from "../cell/declared-type.js";
 import type { DecimalSign } from "../cell/local-number.js";
 
 /** The user-supplied options that describe a file's format. */
 export interface ImportOptions {
+  /** The kind of every row. `false` confirms that new entries should be created without a kind. */
+  readonly kind?: string | false | undefined;
   /** Whether each JSON object holds the attributes directly, without an `attributes` wrapper. */
   readonly bare?: boolean | undefined;
   /**
@@ -28,7 +32,19 @@ export interface ImportOptions {
 }
 
 /** The schema settings that affect an import, by attribute name. */
-export type Schema = Readonly<Record<string, { readonly merge: string; readonly unique?: boolean | undefined }>>;
+export type Schema = Readonly<
+  Record<
+    string,
+    {
+      readonly merge: string;
+      readonly unique?: boolean | undefined;
+      readonly type?: unknown;
+      readonly format?: unknown;
+      /** The attribute's type in each kind that declares one. It is absent if `type` applies to all kinds. */
+      readonly typesByKind?: ReadonlyMap<string, string | undefined>;
+    }
+  >
+>;
 
 /** A node's schema, as returned by `GET /v1/schema`. */
 export interface NodeSchema {
@@ -42,7 +58,11 @@ export interface NodeSchema {
  * @internal
  */
 export const rulesOfAll = ({ attributes, kinds = {} }: NodeSchema): Schema =>
-  Object.assign({}, ...Object.values(kinds), attributes);
+  mapMembers(Object.assign({}, ...Object.values(kinds), attributes) as Schema, (rules, name) => {
+    if (declaredTypeOf(attributes[name])) return rules;
+    const types = Object.entries(kinds).map(([kind, own]) => [kind, declaredTypeOf(own[name])] as const);
+    return { ...rules, typesByKind: new Map(types) };
+  });
 
 /**
  * The default remedy, for errors whose message already explains what is wrong.

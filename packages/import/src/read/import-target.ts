@@ -1,15 +1,15 @@
-import { parseJson } from "@concordat/json";
-import { mergeKindOf, type Replica, type Uuid } from "@concordat/replica";
-import { EntryRules } from "../write/entry-rules.js";
+import { mapMembers, parseJson } from "@concordat/json";
+import { declaredKinds, mergeKindOf, type Replica, type Uuid } from "@concordat/replica";
 import { withNotes } from "../write/import-notes.js";
 import { readImportRequest } from "../write/import-request.js";
 import { importRows } from "../write/import-rows.js";
 import { listImports } from "../write/import-runs.js";
+import { type ImportedFile, noteUnchangedImport } from "../write/later-imports.js";
 import { RowSearch } from "../write/row-search.js";
 import type { ImportSummary } from "../write/run-notes.js";
 import { textsAmong } from "../write/typed-row.js";
 import { type UndoAnswer, undoImport } from "../write/undo-import.js";
-import type { Schema } from "./import-options.js";
+import { rulesOfAll, type Schema } from "./import-options.js";
 import type { SendOptions } from "./send.js";
 
 /**
@@ -28,6 +28,8 @@ export interface ImportTarget {
   sender(request: SendOptions["request"]): Promise<SendOptions["post"]>;
   /** Records that an import is complete. `print` is the fingerprint of its rows. */
   end(id: Uuid, print: string): Promise<void>;
+  /** Records an import that wrote nothing, because the database already had its rows. */
+  endUnchanged?(imported: ImportedFile): Promise<void>;
   undo(id: Uuid): Promise<UndoAnswer>;
 }
 
@@ -48,13 +50,13 @@ export const replicaTarget = (replica: Replica): ImportTarget => ({
   end: async (id, print) => {
     await withNotes(replica, (notes) => notes.noteRun({ id, isComplete: true, print }));
   },
+  endUnchanged: (imported) => noteUnchangedImport(replica, imported),
   undo: (id) => undoImport(replica, id),
 });
 
-const schemaOf = (replica: Replica): Schema =>
-  Object.fromEntries(
-    new EntryRules(replica)
-      .all()
-      .toReversed()
-      .flatMap(([schema]) => Object.keys(schema).map((name) => [name, { merge: String(mergeKindOf(schema, name)) }])),
-  );
+const schemaOf = (replica: Replica): Schema => {
+  const convert = (schema: Replica["schema"]): Schema =>
+    mapMembers(schema, ({ type, format }, name) => ({ merge: String(mergeKindOf(schema, name)), type, format }));
+  const kinds = declaredKinds(replica).map(({ name, schema }) => [name, convert(schema)]);
+  return rulesOfAll({ attributes: convert(replica.schema), kinds: Object.fromEntries(kinds.reverse()) });
+};

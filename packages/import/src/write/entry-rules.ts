@@ -2,6 +2,7 @@ import type { Json, JsonObject } from "@concordat/json";
 import { valueFromJson } from "@concordat/json";
 import { type DeclaredKind, declaredKinds, type Entry, type Replica, type Schema, type Uuid } from "@concordat/replica";
 import { expectComplete } from "@concordat/replica/internal";
+import { acceptsText, declaredTypeOf } from "../cell/declared-type.js";
 
 /**
  * The maximum number of values per query. The limit is needed because a query looks up all of its values again after
@@ -33,6 +34,12 @@ export class EntryRules {
   /** Returns whether an attribute's settings apply to all entries, rather than to one kind. */
   isGlobal(name: string): boolean {
     return Object.hasOwn(this.replica.schema, name);
+  }
+
+  /** Returns the `declaredIn` of a `ColumnMisfit`, for the attribute `name` of an entry. */
+  findDeclaration(attributes: JsonObject, name: string): string | undefined {
+    if (acceptsText(declaredTypeOf(this.of(attributes)[name]))) return undefined;
+    return this.isGlobal(name) ? "" : this.kindOf(attributes)?.name;
   }
 
   /** Returns each schema with its kind. The global schema has no kind. */

@@ -1,5 +1,7 @@
 import { attributesToJson, type Json } from "@concordat/json";
 import type { Replica, Uuid } from "@concordat/replica";
+import { COMPACT_DATE, ISO_DATE, isBareNumber, LOCAL_DATE } from "../cell/date-cell.js";
+import { declaredTypeOf } from "../cell/declared-type.js";
 import { EntryRules } from "./entry-rules.js";
 import type { ColumnMisfit, ImportRow } from "./import-request.js";
 import { PROBED_UUIDS_MAX, uuidIn } from "./import-warnings.js";
@@ -37,6 +39,7 @@ export class KnownColumns {
    */
   async misfitsOf(rows: readonly ImportRow[], texts: readonly string[] = []): Promise<readonly ColumnMisfit[]> {
     const misfits = new Map<string, ColumnMisfit>();
+    const rules = new EntryRules(this.replica);
     const byKind = new Map<Json | undefined, AttributeTypes>();
     for (const { attributes, isPart, base } of rows) {
       const kind = typeof attributes.kind === "string" ? attributes.kind : undefined;
@@ -51,7 +54,8 @@ export class KnownColumns {
         // Skip the type check for an exported row, because its types are checked when the row is compared with its
         // entry.
         const [type = ""] = types?.size === 1 && base === undefined && !texts.includes(column) ? types : [];
-        if (changesType(type, value)) misfits.set(column, { column, type, value });
+        if (changesType(type, value))
+          misfits.set(column, { column, type, value, declaredIn: rules.findDeclaration(attributes, column) });
       }
     }
     return [...misfits.values()];
@@ -82,30 +86,29 @@ export class KnownColumns {
   async #attributesOf(kind: string | undefined): Promise<AttributeTypes> {
     this.#sampled ??= sample(this.replica);
     const known = new Map((await this.#sampled).get(kind)?.types);
-    for (const [name, { type, format }] of Object.entries(new EntryRules(this.replica).of({ kind: kind ?? null })))
-      if (format === "day") known.set(name, new Set(["date"]));
-      else if (typeof type === "string") known.set(name, new Set([type === "integer" ? "number" : type]));
+    for (const [name, rules] of Object.entries(new EntryRules(this.replica).of({ kind: kind ?? null }))) {
+      const type = declaredTypeOf(rules);
+      if (type) known.set(name, new Set([type]));
       else if (!known.has(name)) known.set(name, new Set());
+    }
     return known;
   }
 }
 
-const ISO_DATE = /^\d{4}-\d\d-\d\d(?:[ T]\d|$)/;
-
-/** Matches the dates that `--date` can convert, such as 03/04/2026, 2026.04.03 and 20260403. */
-const OTHER_DATE = /^(?:\d\d?[-./]\d\d?[-./]\d{4}|\d{4}[./]\d\d?[./]\d\d?|\d{8})(?:[ T]\d|$)/;
-
-/** Returns the `typeof` result for a stored value, or `date` for a string that starts with an ISO date. */
-export const typeOfValue = (value: Json | undefined): string =>
-  typeof value === "string" && ISO_DATE.test(value) ? "date" : typeof value;
+/** Returns the `typeof` result for a stored value. An ISO date is a `date`, and any other date is a `local date`. */
+export const typeOfValue = (value: Json | undefined): string => {
+  if (typeof value !== "string") return typeof value;
+  return ISO_DATE.test(value) ? "date" : LOCAL_DATE.test(value) ? "local date" : "string";
+};
 
 /**
- * Returns whether a cell would replace a number or a boolean with a plain value of another type, or an ISO date with a
- * date in another format.
+ * Returns whether a cell would replace a number or a boolean with a plain value of another type, a date with a number,
+ * or an ISO date with a date in another format.
  */
 export const changesType = (type: string, value: Json | undefined): boolean => {
   if (value === undefined || typeof value === "object") return false;
-  if (type === "date") return OTHER_DATE.test(String(value));
+  if (type === "local date") return isBareNumber(value);
+  if (type === "date") return isBareNumber(value) || LOCAL_DATE.test(String(value)) || COMPACT_DATE.test(String(value));
   return (type === "number" || type === "boolean") && typeof value !== type;
 };
 

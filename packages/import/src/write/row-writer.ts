@@ -73,7 +73,7 @@ export class RowWriter {
     });
     if (compared.isUnlike) answer.unlike += 1;
     answer.isEdited ||= compared.isEdited;
-    if (isPlan && row.isPart && !replaces) this.#noteChangedTypes(compared.taken);
+    if (isPlan && row.isPart && !replaces) this.#noteChangedTypes(notes, life, compared.taken);
     for (const { name, here } of isPlan ? compared.taken : [])
       if (mayBeRawKey(request, row, name)) report.warnings.observeValue(name, here, row.attributes[name]);
     // A discarded state is merged, so its values do not replace the entry's values.
@@ -109,8 +109,8 @@ export class RowWriter {
 
   /** Records the import, with the entries that were written since the last call. */
   noteRun(notes: ImportNotes): void {
-    const { id, file, line } = this.request;
-    if (this.#written.length > 0) notes.noteRun({ id, file, line, wroteAt: notes.now }, this.#written.splice(0));
+    const { id, file, kind, line } = this.request;
+    if (this.#written.length > 0) notes.noteRun({ id, file, kind, line, wroteAt: notes.now }, this.#written.splice(0));
   }
 
   /** Writes the whole entry. */
@@ -175,14 +175,17 @@ export class RowWriter {
     return "changed";
   }
 
-  #noteChangedTypes(cells: readonly Cell[]): void {
+  #noteChangedTypes({ rules }: ImportNotes, life: EntryLife, cells: readonly Cell[]): void {
     const { misfits } = this.report.answer;
     for (const cell of cells) {
       const { name, here, file = null } = cell;
       const type = typeOfValue(here);
       if (!changesType(type, file) || this.request.texts?.includes(name)) continue;
       const column = nameOfCell(cell).replaceAll(WITHIN, ".");
-      if (!misfits.some((one) => one.column === column)) misfits.push({ column, type, value: file });
+      const declaredIn = rules.findDeclaration(life.attributes, name);
+      // A row without a kind reveals its schema only here, once it has been matched with an entry.
+      if (!misfits.some((one) => one.column === column && "type" in one && one.declaredIn === declaredIn))
+        misfits.push({ column, type, value: file, declaredIn });
     }
   }
 

@@ -17,6 +17,10 @@ export interface ImportSummary {
   readonly isReverted?: true | undefined;
   /** A fingerprint of the imported rows. */
   readonly print?: string | undefined;
+  /** The kind that the import gave to all of its rows. */
+  readonly kind?: string | undefined;
+  /** The following imports that wrote nothing, and so have no record of their own. The oldest comes first. */
+  readonly unchanged?: readonly Pick<ImportSummary, "file" | "kind">[] | undefined;
 }
 
 /** The state of an import's transaction in the history, as the notes of its entries reflect it. */

@@ -5,6 +5,8 @@ import { importedWritesIn } from "./entry-life.js";
 import { followReverts } from "./follow-reverts.js";
 import { importActor, notesUndoActor, undoActor } from "./import-actor.js";
 import { type ImportNotes, withNotes } from "./import-notes.js";
+import { listImports } from "./import-runs.js";
+import { findLaterFiles } from "./later-imports.js";
 import { undoFromNotes } from "./undo-from-notes.js";
 
 /** The result of undoing an import. */
@@ -20,6 +22,11 @@ export interface UndoAnswer {
   readonly left: number;
   /** The first few entries that were not fully reverted. */
   readonly examples: readonly Uuid[];
+  /**
+   * The files of later imports that may have the same rows, oldest first. Import them again, because the undo also
+   * removes the values that they only repeated. The field is absent if there are none.
+   */
+  readonly laterFiles?: readonly string[];
 }
 
 const EXAMPLES_MAX = 10;
@@ -33,7 +40,7 @@ const EXAMPLES_MAX = 10;
  * import's notes undo only the rest.
  */
 export const undoImport = async (replica: Replica, id: Uuid): Promise<UndoAnswer> => {
-  await followReverts(replica);
+  const laterFiles = findLaterFiles(await listImports(replica), id);
   const { recorded, unrecorded, hasOtherUndone } = await withNotes(replica, async (notes) => {
     notes.noteUndoing(id);
     const hasOtherUndone = [...notes.runs.keys()].some((run) => run !== id && notes.isUndone(run));
@@ -62,6 +69,7 @@ export const undoImport = async (replica: Replica, id: Uuid): Promise<UndoAnswer
     restored: Math.max(0, outcome.changed + outcome.returned - repeated) + noted.restored.size,
     left: left.length,
     examples: left.slice(0, EXAMPLES_MAX),
+    ...(laterFiles.length > 0 && { laterFiles }),
   };
 };
 

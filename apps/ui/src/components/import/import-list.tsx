@@ -1,6 +1,6 @@
 import type { ImportSummary } from "@concordat/import/write";
 import { Undo2 } from "lucide-preact";
-import { listImports, undoImport } from "../../daemon/import-api.js";
+import { type ListedImport, listImports, undoImport } from "../../daemon/import-api.js";
 import { useReading } from "../../daemon/use-reading.js";
 import { fileName } from "../../model/data/transaction-text.js";
 import { formatCount, formatEntries, formatTime } from "../../model/quantity.js";
@@ -29,7 +29,7 @@ export const ImportList = ({ onUndone }: { readonly onUndone: (text: string) => 
     onUndone(`Undid the import of ${fileName(file)}: ${counts}.${rest}`);
     feed.tell(undefined);
   };
-  const columns: readonly Column<ImportSummary>[] = [
+  const columns: readonly Column<ListedImport>[] = [
     { label: "File", cell: ({ file }) => <bdi title={file}>{fileName(file)}</bdi> },
     { label: "When", cell: ({ startedAt }) => <time dateTime={startedAt}>{formatTime(startedAt)}</time> },
     { label: "State", cell: stateOf },
@@ -54,6 +54,13 @@ export const ImportList = ({ onUndone }: { readonly onUndone: (text: string) => 
               This deletes the entries that the import created, and restores the previous values of the other entries.
               Changes that were made after the import are kept.
             </p>
+            {one.laterFiles !== undefined && one.laterFiles.length > 0 && (
+              <p>
+                The undo also removes the rows and values that later imports only repeated. To restore them, import
+                these files again afterwards, in this order:{" "}
+                <bdi>{one.laterFiles.map((file) => fileName(file)).join(", ")}</bdi>.
+              </p>
+            )}
           </ActionButton>
         ),
     },
