@@ -36,6 +36,7 @@ const PARTS = {
   renewals: { times: 300, run: (seeds) => testRetention("renewals.property", "SEEDS", seeds) },
   archive: { times: 100, run: (kills) => testRetention("archive-kills", "KILLS", kills) },
   spark: { run: () => testRetention("archive-kills", "SPARK", true) },
+  bridge: { times: 50, run: (seeds) => testBridge(seeds) },
   failover: { run: () => testFailover() },
   conditions: { run: () => testSiteConditions() },
   fleet: { times: 1_000, run: (sites) => testFleet(String(sites)) },
@@ -77,6 +78,12 @@ const testSiteConditions = () => {
   process.env.CONCORDAT_SITE_CONDITIONS = "all";
   pnpm("--filter", "@concordat/node", "exec", "vitest", "run", "test/remedies/site-remedies.test.ts");
   delete process.env.CONCORDAT_SITE_CONDITIONS;
+};
+
+const testBridge = (seeds) => {
+  process.env.CONCORDAT_BRIDGE_SEEDS = `1-${seeds}`;
+  pnpm("--filter", "@concordat/node", "exec", "vitest", "run", "test/postgres/postgres-bridge.test.ts");
+  delete process.env.CONCORDAT_BRIDGE_SEEDS;
 };
 
 /** Runs the PostgreSQL failover tests with Patroni's default timeouts, so that each failover takes real time. */

@@ -329,11 +329,13 @@ describe.skipIf(!server)("an existing database", () => {
   });
 
   it("keeps an outbox table of its own", async () => {
-    const { sql } = await start();
-    const install = sql(
-      `set local search_path = sales; create table outbox (id bigint, uuid uuid); ${POSTGRES_BRIDGE_SQL}`,
-    );
-    await expect(install).rejects.toMatchObject({ code: "42P07" });
+    const { db, pools, sql, through } = await start();
+    const [{ name } = {}] = await sql("select current_database() as name");
+    await sql(`set search_path = sales, bridge; alter role owner in database ${name} set search_path from current;
+      create table outbox as select 1 as id, gen_random_uuid() as uuid`);
+    await expect(through(pools.owner).catchUp(db)).rejects.toMatchObject({ code: "invalid_argument" });
+    await expect(sql(`set search_path = sales; ${POSTGRES_BRIDGE_SQL}`)).rejects.toMatchObject({ code: "42P07" });
+    expect(await sql("select from sales.outbox")).toHaveLength(1);
   });
 });
 

@@ -41,7 +41,7 @@ export const takeTurn = (
     if (!(await isOwner(db, stored))) return "standby";
     if (stored.owner !== serverUuid) await becomeOwner(db, sql);
     const progress = { ...stored };
-    if (stored.checkpoint !== null && (await isReset(db, stored.checkpoint))) progress.position = null;
+    if (stored.checkpoint === null || (await isReset(db, stored.checkpoint))) progress.position = null;
     const hasMore = await work({ ...options, db, sql, progress });
     if (db.serverUuid !== serverUuid) {
       // The database was replaced during the turn, so a lost entry may have looked like a deleted entry.
@@ -60,11 +60,18 @@ export const takeTurn = (
   });
 
 export const readProgress = async (sql: Sql): Promise<Progress> => {
-  const [progress] = await sql<Progress>("select owner, position, checkpoint, comparison from bridge_position");
-  if (progress) return progress;
+  const [progress] = await sql<Progress & { hasOwnOutbox: boolean }>(
+    `select owner, position, checkpoint, comparison, (
+       select count(distinct relnamespace) = 1 from pg_class where oid in ('outbox'::regclass, bridge_position.tableoid)
+     ) as "hasOwnOutbox"
+     from bridge_position`,
+  );
+  if (progress?.hasOwnOutbox) return progress;
   throw new ReplicaError(
     "invalid_argument",
-    "The table bridge_position is empty. Run: insert into bridge_position default values",
+    progress
+      ? "The search path finds an unrelated table named outbox. Put the bridge's schema first in the search path."
+      : "The table bridge_position is empty. Run: insert into bridge_position default values",
   );
 };
 
