@@ -37,10 +37,7 @@ export const cellFault = (column: Column, cell: string, { type }: Cell): CellFau
   const found = type === "text" || type === "number" || type === "boolean" ? type : undefined;
   column.type ??= found;
   if (column.hasDates && type !== "empty" && isBareNumber(cell))
-    return [
-      `has the number ${quoted(cell)} among dates`,
-      `${BARE_NUMBER_REMEDY} Otherwise, ${asNull(column, cell)}${orAsText(column)}.`,
-    ];
+    return [`has the number ${quoted(cell)} among dates`, `${BARE_NUMBER_REMEDY}\n${cellRemedy(column, cell)}`];
   if (column.currency && type === "text" && parsePrice(cell))
     return [
       `has ${quoted(cell)}, but earlier lines have the currency ${column.currency}`,
@@ -75,7 +72,9 @@ const orAsText = (column: Column): string =>
   acceptsText(column.declaredType) ? `, or import the column as strings with ${asText(column)}` : "";
 
 const cellRemedy = (column: Column, cell: string): string =>
-  `Correct the cell, ${acceptsText(column.declaredType) ? "" : "or "}${asNull(column, cell)}${orAsText(column)}.`;
+  acceptsText(column.declaredType)
+    ? `Correct the cell, ${asNull(column, cell)}${orAsText(column)}.`
+    : `Either ${asNull(column, cell)}, or correct the cell.`;
 
 /**
  * Detects the decimal separator from the unambiguous numbers in `cells`. Returns `undefined` if the cells are
