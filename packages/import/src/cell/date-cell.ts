@@ -7,6 +7,10 @@ export const LOCAL_DATE = /^(?:\d\d?[-./]\d\d?[-./]\d{4}|\d{4}[./]\d\d?[./]\d\d?
 /** Matches the dates without separators that `--date` can convert, such as 20260403. */
 export const COMPACT_DATE = /^\d{8}(?:[ T]\d|$)/;
 
+/** Matches the dates that `--date` cannot convert, because they have a month's name or a year with two digits. */
+export const DISPLAY_DATE =
+  /^(?:\d\d?[-./]\d\d?[-./]\d\d|(?:\d\d?[-. ]+\p{L}{3,10}|\p{L}{3,10}\.? \d\d?)[-., ]+(?:\d\d){1,2})(?:,? \d|$)/u;
+
 /** Returns whether a value is a number that no date pattern fits, such as 45658 or 45,658.25. */
 export const isBareNumber = (value: unknown): boolean =>
   BARE_NUMBER.test(String(value)) && !COMPACT_DATE.test(String(value));

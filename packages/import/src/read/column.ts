@@ -16,6 +16,8 @@ export interface Column extends CellRules {
   type?: CellType | undefined;
   /** The type that the schema declares for the kinds of the rows. */
   readonly declaredType?: string | undefined;
+  /** Whether the schema rejects an entry without a value. */
+  readonly isRequired?: boolean | undefined;
   /** Whether the first rows show that the column holds dates. */
   readonly hasDates?: boolean | undefined;
   /** The currency of the first cell that has one, in a column of declared numbers. */
@@ -71,10 +73,13 @@ const asNull = ({ name }: Column, cell: string): string => `read it as empty wit
 const orAsText = (column: Column): string =>
   acceptsText(column.declaredType) ? `, or import the column as strings with ${asText(column)}` : "";
 
-const cellRemedy = (column: Column, cell: string): string =>
-  acceptsText(column.declaredType)
+/** Advises only the options whose results the schema accepts. */
+const cellRemedy = (column: Column, cell: string): string => {
+  if (column.isRequired) return `Correct the cell${orAsText(column)}.`;
+  return acceptsText(column.declaredType)
     ? `Correct the cell, ${asNull(column, cell)}${orAsText(column)}.`
     : `Either ${asNull(column, cell)}, or correct the cell.`;
+};
 
 /**
  * Detects the decimal separator from the unambiguous numbers in `cells`. Returns `undefined` if the cells are

@@ -98,3 +98,17 @@ test.for([
   expect(flagsIn(await failureOf(load(fileOf(...cells), ITEMS)))).toEqual(flags);
   expect(await load(fileOf(...cells), { ...ITEMS, ...options })).toMatchObject({ created: cells.length });
 });
+
+test("no flag is advised for a word in a column of required numbers", async () => {
+  const { load } = await openImporting({ item: { value: { type: "number", required: true } } });
+  expect(flagsIn(await failureOf(load(fileOf("1", "n/a"), ITEMS)))).toEqual([]);
+});
+
+test.for(["13 Jan 2025", "13-Jan-25", "January 13, 2025", "1/13/25"])(
+  "%s does not replace an ISO date",
+  async (date) => {
+    const { load } = await openImporting();
+    await load(fileOf("2025-01-13"), ITEMS);
+    expect(flagsIn(await failureOf(load(fileOf(date), ITEMS)))).toEqual(["--text"]);
+  },
+);

@@ -1,5 +1,4 @@
 import { mapMembers } from "@concordat/json";
-import { declaredTypeOf } from "../cell/declared-type.js";
 import type { DecimalSign } from "../cell/local-number.js";
 
 /** The user-supplied options that describe a file's format. */
@@ -40,8 +39,9 @@ export type Schema = Readonly<
       readonly unique?: boolean | undefined;
       readonly type?: unknown;
       readonly format?: unknown;
-      /** The attribute's type in each kind that declares one. It is absent if `type` applies to all kinds. */
-      readonly typesByKind?: ReadonlyMap<string, string | undefined>;
+      readonly required?: boolean | undefined;
+      /** The attribute's settings in each kind. The empty name has the settings that apply to all kinds. */
+      readonly byKind?: ReadonlyMap<string, Schema[string] | undefined>;
     }
   >
 >;
@@ -59,9 +59,8 @@ export interface NodeSchema {
  */
 export const rulesOfAll = ({ attributes, kinds = {} }: NodeSchema): Schema =>
   mapMembers(Object.assign({}, ...Object.values(kinds), attributes) as Schema, (rules, name) => {
-    if (declaredTypeOf(attributes[name])) return rules;
-    const types = Object.entries(kinds).map(([kind, own]) => [kind, declaredTypeOf(own[name])] as const);
-    return { ...rules, typesByKind: new Map(types) };
+    const byKind = Object.entries({ ...kinds, "": attributes }).map(([kind, own]) => [kind, own[name]] as const);
+    return { ...rules, byKind: new Map(byKind) };
   });
 
 /**

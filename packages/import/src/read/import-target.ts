@@ -56,7 +56,12 @@ export const replicaTarget = (replica: Replica): ImportTarget => ({
 
 const schemaOf = (replica: Replica): Schema => {
   const convert = (schema: Replica["schema"]): Schema =>
-    mapMembers(schema, ({ type, format }, name) => ({ merge: String(mergeKindOf(schema, name)), type, format }));
+    mapMembers(schema, ({ type, format, required }, name) => ({
+      merge: String(mergeKindOf(schema, name)),
+      type,
+      format,
+      required,
+    }));
   const kinds = declaredKinds(replica).map(({ name, schema }) => [name, convert(schema)]);
   return rulesOfAll({ attributes: convert(replica.schema), kinds: Object.fromEntries(kinds.reverse()) });
 };

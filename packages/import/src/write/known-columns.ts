@@ -1,6 +1,6 @@
 import { attributesToJson, type Json } from "@concordat/json";
 import type { Replica, Uuid } from "@concordat/replica";
-import { COMPACT_DATE, ISO_DATE, isBareNumber, LOCAL_DATE } from "../cell/date-cell.js";
+import { COMPACT_DATE, DISPLAY_DATE, ISO_DATE, isBareNumber, LOCAL_DATE } from "../cell/date-cell.js";
 import { declaredTypeOf } from "../cell/declared-type.js";
 import { EntryRules } from "./entry-rules.js";
 import type { ColumnMisfit, ImportRow } from "./import-request.js";
@@ -108,7 +108,8 @@ export const typeOfValue = (value: Json | undefined): string => {
 export const changesType = (type: string, value: Json | undefined): boolean => {
   if (value === undefined || typeof value === "object") return false;
   if (type === "local date") return isBareNumber(value);
-  if (type === "date") return isBareNumber(value) || LOCAL_DATE.test(String(value)) || COMPACT_DATE.test(String(value));
+  if (type === "date")
+    return isBareNumber(value) || [LOCAL_DATE, COMPACT_DATE, DISPLAY_DATE].some((form) => form.test(String(value)));
   return (type === "number" || type === "boolean") && typeof value !== type;
 };
 
