@@ -35,10 +35,19 @@ export const giveToOwner = async (directory: string, known?: Owner): Promise<voi
   // The root of a volume may have other files of root, so only the files of this command are given away there.
   const isOwnDirectory = (await stat(directory).catch(() => undefined))?.uid === owner.uid;
   const sinceMs = isOwnDirectory ? 0 : performance.timeOrigin - TIME_TOLERANCE_MS;
-  for (const name of await readdir(directory, { recursive: true }).catch(() => [])) {
+  for await (const name of namesBelow(directory)) {
     const path = join(directory, name);
     const { ctimeMs = 0, uid } = (await lstat(path).catch(() => undefined)) ?? {};
     if (uid !== 0 || ctimeMs < sinceMs || name.startsWith("lost+found")) continue;
     await lchown(path, owner.uid, owner.gid).catch(() => undefined);
   }
 };
+
+/** Lists a tree without following symbolic links, which a recursive `readdir` would follow. */
+async function* namesBelow(directory: string, folder = ""): AsyncGenerator<string> {
+  for (const entry of await readdir(join(directory, folder), { withFileTypes: true }).catch(() => [])) {
+    const name = join(folder, entry.name);
+    if (entry.isDirectory()) yield* namesBelow(directory, name);
+    yield name;
+  }
+}
