@@ -10,15 +10,16 @@ import { parseArgs } from "node:util";
 import { install, node } from "./lib/build.mjs";
 import { pnpm } from "./lib/pnpm.mjs";
 import { packConcordat } from "./lib/staged-package.mjs";
-import { withDependencies, workspacePackages } from "./lib/workspace.mjs";
+import { publicPackages, tarballName, withDependencies } from "./lib/workspace.mjs";
 
 const { values, positionals } = parseArgs({
   options: { built: { type: "boolean" }, "only-concordat": { type: "boolean" } },
   allowPositionals: true,
 });
-const requested = positionals.filter((word) => word.startsWith("@"));
-const directory = resolve(positionals.find((word) => !word.startsWith("@")) ?? "tarballs");
-const packages = new Map([...workspacePackages("packages", "apps")].filter(([, { manifest }]) => !manifest.private));
+const packages = publicPackages();
+const isPackageName = (word) => word.startsWith("@") || packages.has(word);
+const requested = positionals.filter(isPackageName);
+const directory = resolve(positionals.find((word) => !isPackageName(word)) ?? "tarballs");
 
 for (const name of requested.filter((one) => !packages.has(one))) {
   process.stderr.write(`Unknown package "${name}". Choose from: ${[...packages.keys()].join(", ")}\n`);
@@ -33,7 +34,7 @@ if (values["only-concordat"] && requested.length > 0) {
 const names = [...(requested.length > 0 ? withDependencies(packages, requested) : packages.keys())];
 const filters = names.map((name) => `--filter=${name}`);
 
-const tarballOf = (name) => `${name.replace("@", "").replace("/", "-")}-${packages.get(name).manifest.version}.tgz`;
+const tarballOf = (name) => tarballName(packages.get(name).manifest);
 
 const build = () => {
   if (values["only-concordat"]) {

@@ -1,34 +1,47 @@
 // Versions, builds and publishes every package that has changed, including `concordat`.
 //
-//     npm run release [-- --registry URL] [--trust OWNER/REPOSITORY] [--no-publish]
+//     npm run release [-- --registry URL] [--trust OWNER/REPOSITORY] [--no-publish] [--built]
 //
 // With `--no-publish`, the script ends once it has committed and tagged the new versions.
 // With `--trust`, the workflow of that GitHub repository is allowed to publish the packages that this release creates.
+// With `--built`, the script publishes the existing build, and skips installing and building.
 // The script is safe to rerun after a failure, because it publishes only the versions that the registry lacks.
 import { execFileSync } from "node:child_process";
-import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 import { install } from "./lib/build.mjs";
-import { npm } from "./lib/npm.mjs";
+import { npm, selectRegistry } from "./lib/npm.mjs";
 import { pnpm } from "./lib/pnpm.mjs";
-import { stagePackage } from "./lib/staged-package.mjs";
+import { findTarballFaults, packRelease } from "./lib/release-tarballs.mjs";
 import { isPublished, newPackages, planTrust, trustWorkflow } from "./lib/trusted-publishing.mjs";
-import { addBundleToChangesets, copyBundleVersion, pendingChangesets, useRegistryInReadmes } from "./lib/versions.mjs";
+import {
+  addBundleToChangesets,
+  copyBundleVersion,
+  pendingChangesets,
+  setRepository,
+  useRegistryInReadmes,
+} from "./lib/versions.mjs";
 import { workspacePackages } from "./lib/workspace.mjs";
 
 const root = fileURLToPath(new URL("..", import.meta.url));
 const { values: options } = parseArgs({
-  options: { registry: { type: "string" }, trust: { type: "string" }, "no-publish": { type: "boolean" } },
+  options: {
+    registry: { type: "string" },
+    trust: { type: "string" },
+    "no-publish": { type: "boolean" },
+    built: { type: "boolean" },
+  },
 });
-const { registry, trust } = options;
+const { built: isBuilt, registry, trust } = options;
 
 const { GITHUB_ACTIONS: inWorkflow, GITHUB_SERVER_URL: server, GITHUB_REPOSITORY: repositoryName } = process.env;
 
 const git = (...args) => execFileSync("git", args, { cwd: root, encoding: "utf8" }).trim();
 const build = (...args) => pnpm("exec", "turbo", "run", "build", "--output-logs=errors-only", ...args);
-const rootVersion = () => JSON.parse(readFileSync(join(root, "package.json"), "utf8")).version;
+const rootManifest = () => JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
+const rootVersion = () => rootManifest().version;
 
 const fail = (message) => {
   process.stderr.write(`${message}\n`);
@@ -47,57 +60,43 @@ const commitVersions = () => {
   git("commit", "--quiet", "--message", `release: version the packages (concordat ${rootVersion()})`);
 };
 
-/** Tags the last commit with the version of `concordat`, unless that version already has a tag. */
-const tagRelease = () => {
-  const tag = `concordat@${rootVersion()}`;
-  if (git("tag", "--list", tag) === "") git("tag", "--annotate", "--message", tag, tag);
+/** Tags the last commit with a release such as `concordat@1.2.3`, unless that tag already exists. */
+const tagRelease = (release) => {
+  if (git("tag", "--list", release) === "") git("tag", "--annotate", "--message", release, release);
 };
 
-/**
- * Updates and commits the READMEs, so that they explain how to install the packages from the registry. It does nothing
- * after the first publication.
- */
-const commitReadmes = () => {
+/** Returns the URL of the source. Provenance requires the repository that the workflow runs in, even in a fork. */
+const findRepository = () => {
+  if (server && repositoryName) return `git+${server}/${repositoryName}.git`;
+  return trust ? `git+https://github.com/${trust}.git` : rootManifest().repository?.url;
+};
+
+/** Commits what a package needs for its first publication: its repository, and a README that installs it from npm. */
+const commitFirstPublication = () => {
+  const repository = findRepository();
+  if (repository) setRepository(repository);
+  else if (!registry)
+    fail("The packages do not name their repository yet. Run: npm run release -- --trust OWNER/REPOSITORY");
   useRegistryInReadmes();
   if (git("status", "--porcelain") === "") return;
-  git("commit", "--all", "--quiet", "--message", "release: install the packages from the registry");
+  git("commit", "--all", "--quiet", "--message", "release: prepare the manifests and READMEs for the registry");
 };
 
 const manifestFiles = () =>
   [...workspacePackages("packages", "apps").values()].map(({ folder }) => `${folder}/package.json`);
 
-/**
- * Provenance requires each manifest to name the repository that the workflow runs in. This sets that field from the
- * environment of GitHub Actions until the script exits, so that forks and mirrors need no edits.
- */
-const nameRepository = () => {
-  if (!server || !repositoryName) return;
-  for (const file of ["package.json", ...manifestFiles()]) {
-    const path = join(root, file);
-    const text = readFileSync(path, "utf8");
-    const directory = file.replace(/\/?package\.json$/, "") || undefined;
-    const repository = { type: "git", url: `git+${server}/${repositoryName}.git`, directory };
-    process.on("exit", () => writeFileSync(path, text));
-    writeFileSync(path, `${JSON.stringify({ ...JSON.parse(text), repository }, undefined, 2)}\n`);
+/** Publishes a tarball unless the registry has its version, and tags that version. */
+const publish = ({ path, manifest: { name, version } }) => {
+  const release = `${name}@${version}`;
+  if (isPublished(release)) process.stdout.write(`${release} is already published.\n`);
+  else {
+    if (trust && !isPublished(name)) planTrust([name]);
+    // npm requires an explicit `--access` option to publish a new package with provenance, even if the package is
+    // unscoped.
+    if (npm(["publish", path, "--access=public", "--ignore-scripts", "--loglevel=warn"], "inherit").status !== 0)
+      fail(`Publishing ${release} failed. Fix the error above, and run this command again.`);
   }
-};
-
-/** Removes the commands' V8 code caches, which load only on the exact Node.js version that built them. */
-const removeCodeCaches = () => {
-  for (const dist of ["packages/concordat/dist", "apps/node/dist"])
-    for (const name of readdirSync(join(root, dist))) if (name.includes(".cjs.v")) rmSync(join(root, dist, name));
-};
-
-/** Publishes the repository's root, which Changesets leaves out because it is not a workspace package. */
-const publishConcordat = () => {
-  const release = `concordat@${rootVersion()}`;
-  if (isPublished(release)) return process.stdout.write(`${release} is already published.\n`);
-  // npm requires an explicit `--access` option to publish a new package with provenance, even if the package is
-  // unscoped.
-  if (
-    npm(["publish", stagePackage(), "--access=public", "--ignore-scripts", "--loglevel=warn"], "inherit").status !== 0
-  )
-    fail(`Publishing ${release} failed. Fix the error above, and run npm run release again.`);
+  tagRelease(release);
 };
 
 /**
@@ -120,23 +119,29 @@ if (git("rev-parse", "--is-shallow-repository") === "true")
   fail("This clone is shallow, but a release needs the whole history. Run git fetch --unshallow first.");
 if (trust !== undefined && !/^[\w.-]+\/[\w.-]+$/.test(trust))
   fail(`--trust must name a GitHub repository as OWNER/REPOSITORY, but got "${trust}".`);
+if (isBuilt && pendingChangesets().length > 0)
+  fail("The pending changesets need a new build. Run this command without --built.");
 
-install();
-if (registry) process.env.npm_config_registry = registry;
+if (!isBuilt) install();
+if (registry) selectRegistry(registry);
 if (inWorkflow === "true") expectNoNewPackages();
-if (!options["no-publish"]) commitReadmes();
+if (!options["no-publish"]) commitFirstPublication();
 if (pendingChangesets().length > 0) commitVersions();
-tagRelease();
-if (options["no-publish"]) process.exit(0);
-build("--filter=./packages/*");
-// The bundle embeds the commit hash, which the build cache does not track.
-build("--filter=@concordat/concordat", "--filter=@concordat/node", "--only", "--force");
-removeCodeCaches();
+if (options["no-publish"]) {
+  tagRelease(`concordat@${rootVersion()}`);
+  process.exit(0);
+}
+if (!isBuilt) {
+  build("--filter=./packages/*");
+  // The bundle embeds the commit hash, which the build cache does not track.
+  build("--filter=@concordat/concordat", "--filter=@concordat/node", "--only", "--force");
+}
 
-if (trust) planTrust(newPackages());
-nameRepository();
-pnpm("exec", "changeset", "publish");
-publishConcordat();
+const tarballs = packRelease();
+const faults = findTarballFaults(tarballs);
+if (faults.length > 0)
+  fail(`${faults.join("\n")}\nNothing was published. Fix these packages, and run this command again.`);
+for (const tarball of tarballs) publish(tarball);
 const untrusted = trust && (await trustWorkflow(trust));
 if (untrusted)
   fail(

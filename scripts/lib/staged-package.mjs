@@ -15,10 +15,11 @@ const DEVELOPMENT_FIELDS = ["scripts", "devDependencies", "packageManager"];
  *
  * @type {() => string}
  */
-export const stagePackage = () => {
+const stagePackage = () => {
   const folder = mkdtempSync(join(tmpdir(), "concordat-package-"));
   process.on("exit", () => rmSync(folder, { recursive: true, force: true }));
-  const [{ files }] = JSON.parse(npmPack("--dry-run", "--json"));
+  // npm 12 prints an object with one property per package, and earlier versions print an array.
+  const [{ files }] = Object.values(JSON.parse(npmPack("--dry-run", "--json")));
   for (const { path } of files) cpSync(join(root, path), join(folder, path));
   const manifest = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
   for (const field of DEVELOPMENT_FIELDS) delete manifest[field];

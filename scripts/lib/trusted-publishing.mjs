@@ -3,7 +3,7 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { npm } from "./npm.mjs";
-import { workspacePackages } from "./workspace.mjs";
+import { publicPackages } from "./workspace.mjs";
 
 const WORKFLOW_FILE = "ci.yml";
 
@@ -24,10 +24,7 @@ export const isPublished = (spec) => {
 };
 
 /** Returns the names of the public packages that have never been published to the registry. */
-export const newPackages = () => {
-  const layers = [...workspacePackages("packages", "apps")].filter(([, { manifest }]) => !manifest.private);
-  return ["concordat", ...layers.map(([name]) => name)].filter((name) => !isPublished(name));
-};
+export const newPackages = () => ["concordat", ...publicPackages().keys()].filter((name) => !isPublished(name));
 
 /** Remembers that these packages need a trusted publisher once they are published. */
 export const planTrust = (names) => writePending([...new Set([...readPending(), ...names])]);

@@ -3,7 +3,7 @@
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { withDependencies, workspacePackages } from "./workspace.mjs";
+import { publicPackages, withDependencies, workspacePackages } from "./workspace.mjs";
 
 const root = fileURLToPath(new URL("../..", import.meta.url));
 const BUNDLE = "@concordat/concordat";
@@ -64,10 +64,22 @@ export const copyBundleVersion = () => {
 
 /** Replaces the READMEs' instructions for installing from a clone, which apply only until the first release. */
 export const useRegistryInReadmes = () => {
-  for (const { folder, manifest } of workspacePackages("packages", "apps").values()) {
-    if (manifest.private) continue;
+  for (const { folder } of publicPackages().values()) {
     edit(`${folder}/README.md`, (text) =>
       text.replace(/This package is not on npm yet\.[^#]*?```sh\nnpm run pack -- /, "```sh\nnpm install "),
     );
   }
+};
+
+/**
+ * Sets `repository` in the manifest of every published package. npm links to it, and provenance requires it.
+ *
+ * @type {(url: string) => void}
+ */
+export const setRepository = (url) => {
+  for (const directory of [undefined, ...[...publicPackages().values()].map(({ folder }) => folder)])
+    edit(join(directory ?? "", "package.json"), (text) => {
+      const repository = { type: "git", url, directory };
+      return `${JSON.stringify({ ...JSON.parse(text), repository }, undefined, 2)}\n`;
+    });
 };

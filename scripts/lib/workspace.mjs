@@ -20,3 +20,10 @@ export const withDependencies = (packages, names) => {
       if (packages.has(dependency)) found.add(dependency);
   return found;
 };
+
+/** Returns the workspace packages that are published. `concordat` itself is published from the repository's root. */
+export const publicPackages = () =>
+  new Map([...workspacePackages("packages", "apps")].filter(([, { manifest }]) => !manifest.private));
+
+/** Returns the file name under which npm and pnpm pack a package. */
+export const tarballName = ({ name, version }) => `${name.replace("@", "").replace("/", "-")}-${version}.tgz`;

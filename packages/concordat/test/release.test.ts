@@ -1,0 +1,172 @@
+// Rehearses the first publication. The release script runs three times in a copy of the built repository, each time with
+// another version of npm: with a faulty package, with an interruption, and to the end. The tests depend on that order.
+//
+// Nothing can be published elsewhere. The commands inherit no settings or credentials, their only token is for the
+// test's registry, and their proxy for all other hosts is a second local server that forwards nothing.
+import { execFile, execFileSync } from "node:child_process";
+import * as fs from "node:fs";
+import { tmpdir } from "node:os";
+import { delimiter, dirname, join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
+import { LoopbackRegistry } from "./testing/loopback-registry.js";
+import { publishedPackages } from "./testing/published-package.js";
+
+const ROOT = fileURLToPath(new URL("../../..", import.meta.url));
+const { packageManager, version } = JSON.parse(fs.readFileSync(join(ROOT, "package.json"), "utf8"));
+const NPM_VERSIONS = [10, 11, 12] as const;
+type NpmVersion = (typeof NPM_VERSIONS)[number];
+
+const [registry, elsewhere] = [new LoopbackRegistry(), new LoopbackRegistry()];
+const base = fs.mkdtempSync(join(tmpdir(), "concordat-rehearsal-"));
+const clone = join(base, "clone");
+const project = join(base, "project");
+
+const isolatedEnvironment = (npm: NpmVersion): NodeJS.ProcessEnv => ({
+  PATH: [join(base, `npm${npm}`), join(base, "tools/node_modules/.bin"), process.env.PATH].join(delimiter),
+  HOME: base,
+  CONCORDAT_TEST_MARKERS: base,
+  npm_config_userconfig: join(base, ".npmrc"),
+  npm_config_globalconfig: join(base, "no-global-settings"),
+});
+
+const run = (npm: NpmVersion, cwd: string, program: string, ...args: string[]) =>
+  new Promise<{ readonly hasFailed: boolean; readonly stdout: string; readonly stderr: string }>((resolve) => {
+    execFile(program, args, { cwd, env: isolatedEnvironment(npm) }, (error, stdout, stderr) =>
+      resolve({ hasFailed: error !== null, stdout, stderr }),
+    ).stdin?.end();
+  });
+
+/** Returns the output of a command that must succeed. */
+const expectSuccess = async (running: ReturnType<typeof run>): Promise<string> => {
+  const { hasFailed, stdout, stderr } = await running;
+  expect(hasFailed, stderr).toBe(false);
+  return stdout.trim();
+};
+
+const git = (...args: string[]) => expectSuccess(run(12, clone, "git", ...args));
+
+const release = (npm: NpmVersion, ...args: string[]) =>
+  run(npm, clone, "npm", "run", "release", "--", "--built", "--registry", registry.url, ...args);
+
+const configureNpm = (defaultRegistry: LoopbackRegistry): void => {
+  const settings = [
+    `registry=${defaultRegistry.url}`,
+    `@concordat:registry=${defaultRegistry.url}`,
+    `${registry.url.replace("http:", "")}:_authToken=rehearsal`,
+    `proxy=${elsewhere.url}`,
+    `https-proxy=${elsewhere.url}`,
+    "noproxy=127.0.0.1",
+    "fetch-retries=0",
+    "audit=false",
+    "update-notifier=false",
+  ];
+  fs.writeFileSync(join(base, ".npmrc"), settings.join("\n"));
+};
+
+/** Downloads the package managers. This is the only step that uses the machine's own registry. */
+const installTools = (): void => {
+  const packages = [packageManager, ...NPM_VERSIONS.map((major) => `npm${major}@npm:npm@${major}`)];
+  const options = ["--prefer-offline", "--ignore-scripts", "--no-audit", "--loglevel=error"];
+  execFileSync("npm", ["install", "--prefix", join(base, "tools"), ...options, ...packages], { cwd: base });
+  for (const major of NPM_VERSIONS) {
+    fs.mkdirSync(join(base, `npm${major}`));
+    const script = join(base, `tools/node_modules/npm${major}/bin/npm-cli.js`);
+    fs.chmodSync(script, 0o755);
+    fs.symlinkSync(script, join(base, `npm${major}/npm`));
+  }
+};
+
+/** Copies the files and builds that a release needs, as if all changesets had been applied. */
+const copyRepository = async (): Promise<void> => {
+  const omitted = [":!apps/*/test/*", ":!*.test.ts", ":!.changeset/*.md", ":!*.npmrc"];
+  const listed = execFileSync("git", ["ls-files", "-z", "-co", "--exclude-standard", ...omitted], { cwd: ROOT });
+  const files = String(listed).split("\0").filter(Boolean);
+  const folders = files.filter((file) => /^(packages\/[^/]+|apps\/node)\/package\.json$/.test(file)).map(dirname);
+  for (const path of [...files, ...folders.map((folder) => join(folder, "dist"))])
+    if (fs.existsSync(join(ROOT, path))) fs.cpSync(join(ROOT, path), join(clone, path), { recursive: true });
+  for (const folder of folders) fs.symlinkSync(join(ROOT, folder, "node_modules"), join(clone, folder, "node_modules"));
+  fs.writeFileSync(join(base, ".gitconfig"), "[user]\nname = Rehearsal\nemail = rehearsal@localhost\n");
+  await git("init");
+  await git("add", "--all");
+  await git("commit", "--quiet", "--message", "Copy the repository");
+};
+
+describe("the first release", { timeout: 600_000 }, () => {
+  beforeAll(async () => {
+    await Promise.all([registry.listen(), elsewhere.listen()]);
+    configureNpm(elsewhere);
+    installTools();
+    await copyRepository();
+  }, 600_000);
+  afterEach(() => expect(elsewhere.requests).toEqual([]));
+  afterAll(() => {
+    for (const server of [registry, elsewhere]) server.close();
+    fs.rmSync(base, { recursive: true, force: true });
+  }, 600_000);
+
+  it("has no credentials for any other registry", async () => {
+    fs.mkdirSync(project);
+    fs.writeFileSync(join(project, "package.json"), JSON.stringify({ name: "project", version: "1.0.0" }));
+    expect((await run(12, project, "npm", "publish", "--registry", elsewhere.url)).stderr).toContain("ENEEDAUTH");
+  });
+
+  it("publishes nothing if any package is faulty (npm 11)", async () => {
+    const entryPoint = join(clone, "packages/cli/dist/index.js");
+    fs.renameSync(entryPoint, `${entryPoint}.cjs.v20`);
+    const { hasFailed, stderr } = await release(11);
+    fs.renameSync(`${entryPoint}.cjs.v20`, entryPoint);
+    expect(stderr).toMatch(/@concordat\/cli lacks dist\/index\.js.*\n@concordat\/cli contains the code cache/);
+    expect([hasFailed, registry.published.size, await git("tag")]).toEqual([true, 0, ""]);
+  });
+
+  it("stops when the registry reports a failure (npm 10)", async () => {
+    for (const dist of ["packages/concordat/dist", "apps/node/dist"])
+      fs.writeFileSync(join(clone, dist, "command.cjs.v20.19.0-x64"), "");
+    registry.failsAt = 2;
+    const { hasFailed, stderr } = await release(10, "--trust", "owner/repository");
+    expect([hasFailed, registry.published.size], stderr).toEqual([true, 2]);
+  });
+
+  it("publishes and tags the remaining packages when it is repeated (npm 12)", async () => {
+    await expectSuccess(release(12));
+    const expected = publishedPackages()
+      .map(({ manifest }) => `${manifest.name}@${manifest.version}`)
+      .sort();
+    const found = [...registry.published.values()].map(({ manifest }) => `${manifest.name}@${manifest.version}`);
+    expect(found.sort()).toEqual(expected);
+    expect((await git("tag")).split("\n").sort()).toEqual(expected);
+    expect(await git("status", "--porcelain")).toBe("");
+  });
+
+  it("publishes each package after its dependencies, with its repository and without code caches", () => {
+    const later = new Set(registry.published.keys());
+    for (const [name, { manifest, tarball }] of registry.published) {
+      later.delete(name);
+      expect(Object.keys(manifest.dependencies ?? {}).filter((dependency) => later.has(dependency))).toEqual([]);
+      expect(manifest, name).toHaveProperty("repository.url", "git+https://github.com/owner/repository.git");
+      expect(manifest, name).toHaveProperty("readme", expect.stringMatching(/^# /m));
+      expect(String(execFileSync("tar", ["-tzf", "-"], { input: tarball })), name).not.toContain(".cjs.v");
+    }
+  });
+
+  it("lets a project install and use concordat and a separate package", async () => {
+    configureNpm(registry);
+    await expectSuccess(run(12, project, "npm", "install", "concordat", "@concordat/storage-lmdb"));
+    const program = `
+      import { lmdbStorage } from "@concordat/storage-lmdb";
+      import { openReplica } from "concordat";
+      const replica = await openReplica({ storage: lmdbStorage("./data") });
+      await replica.create({ title: "published" });
+      await replica.close();`;
+    await expectSuccess(run(12, project, process.execPath, "--input-type=module", "--eval", program));
+    const exported = await expectSuccess(run(12, project, "node_modules/.bin/concordat", "export", "-c", "data"));
+    expect(exported).toContain("published");
+  });
+
+  it("lets a user run npm create concordat", async () => {
+    await expectSuccess(run(12, base, "npm", "create", "--yes", "concordat", "--", "my-shop", "--no-install"));
+    const { dependencies } = JSON.parse(fs.readFileSync(join(base, "my-shop/package.json"), "utf8"));
+    expect(dependencies.concordat).toBe(`^${version}`);
+  });
+});
