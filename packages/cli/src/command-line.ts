@@ -15,6 +15,9 @@ export const runCommandLine = async (options: CommandLineOptions): Promise<void>
   // Only the owner may access files that this process creates.
   process.umask(0o077);
 
+  if (args[0] === "--root-writer" && process.send !== undefined)
+    return (await import("./commands/root-writer-process.js")).runRootWriter(args[1] ?? "");
+
   ownStandardOutput();
   await runCommand(args, options);
 };

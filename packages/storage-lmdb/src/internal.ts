@@ -1,3 +1,4 @@
 // Exports for sibling packages. They may change in any release.
 
 export { checkBuildOutput, resolveLinks } from "./build-output.js";
+export { sharedLmdb } from "./shared-lmdb.js";

@@ -1,3 +1,13 @@
 // Exports for sibling packages. They may change in any release.
 
+export {
+  holdInput,
+  isHeldInput,
+  provideInput,
+  readInput,
+  releaseReadableInputs,
+  statInput,
+  streamInput,
+} from "./files/input-files.js";
+export { reservePort, takeReservedPort } from "./sockets/reserved-ports.js";
 export { socketAddress } from "./sockets/socket-address.js";

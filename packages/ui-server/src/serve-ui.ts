@@ -2,7 +2,7 @@ import { randomBytes } from "node:crypto";
 import { listenHttp } from "@concordat/http-api/server";
 import { startAwakeClock } from "./awake-clock.js";
 import { createUiApp, type UiAppOptions } from "./ui-app.js";
-import { readUiFiles } from "./ui-files.js";
+import { readUiFiles, type UiFiles } from "./ui-files.js";
 import { keepPlace, readPlace, type UiPlace, urlOf } from "./ui-place.js";
 import { UiSessions } from "./ui-session.js";
 
@@ -13,6 +13,12 @@ export interface ServeUiOptions extends Pick<UiAppOptions, "source" | "onEntry">
   readonly placeFile?: string | undefined;
   /** The directory of the built web UI. */
   readonly directory: string;
+  /**
+   * The content of `directory`, if it has already been read.
+   *
+   * @internal
+   */
+  readonly files?: UiFiles | undefined;
 }
 
 /**
@@ -32,7 +38,7 @@ export const serveUi = async (options: ServeUiOptions): Promise<ServedUi> => {
   const kept = port === undefined && placeFile !== undefined ? await readPlace(placeFile) : undefined;
   const place = { port: port ?? 0, folder: randomSecret(), key: randomSecret() };
   const session = new UiSessions(randomSecret);
-  const files = await readUiFiles(directory);
+  const files = options.files ?? (await readUiFiles(directory));
   const awake = startAwakeClock();
   const serveAt = async ({ port: at, folder, key }: UiPlace) => {
     const app = createUiApp({ folder, key, session, files, source, nowMs: Date.now, awakeMs: awake.nowMs, onEntry });

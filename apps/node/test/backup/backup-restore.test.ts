@@ -1,4 +1,4 @@
-import { chown, readdir, readFile, stat, writeFile } from "node:fs/promises";
+import { chmod, chown, readdir, readFile, stat, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, it } from "vitest";
@@ -45,6 +45,7 @@ describe("concordat restore", () => {
     const data = join(node.directory, "data");
     const files = async () => (await readdir(data, { recursive: true })).map((name) => join(data, name));
     for (const path of [data, ...(await files())]) await chown(path, 65_534, 65_534);
+    await chmod(node.directory, 0o755);
     await chown(node.configFile, 65_534, 65_534);
     expect(await node.run("restore", backup, "--discard-local-changes")).toMatchObject({ exitCode: 0 });
     expect(await node.run("members", "rename", node.origin, "repl://localhost:1")).toMatchObject({ exitCode: 0 });

@@ -18,6 +18,7 @@ const onVolume = async (mode: number) => {
   for (const name of await readdir(data, { recursive: true })) await chown(join(data, name), USER, USER);
   await mkdir(join(data, "lost+found"), { mode: 0o700 });
   await writeFile(join(data, "lost+found", "#12"), "");
+  await chmod(node.directory, 0o755);
   await chown(data, 0, USER);
   await chmod(data, mode);
   const filesOfRoot = async (): Promise<string[]> => {

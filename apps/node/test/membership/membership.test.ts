@@ -283,6 +283,7 @@ it.runIf(process.getuid?.() === 0)("a node can join even if its user cannot writ
     await chown(path, somebody.uid, somebody.gid);
   const command = [CLI, "join", await invite(a), "-c", b.configFile];
   await promisify(execFile)(process.execPath, command, somebody);
+  b.isProcess = true;
   await b.start();
   await haveEachOther([a, b]);
   const renaming = await b.run("members", "rename", b.origin, `repl://127.0.0.1:${b.port}`);

@@ -282,6 +282,8 @@ export const FILE_SITUATIONS: Readonly<Record<FileCode, Plants>> = {
       return stopped(async (node) => {
         await chown(dataOf(node), 65_534, 65_534);
         await chown(node.directory, 65_534, 65_534);
+        await chown(node.configFile, 65_534, 65_534);
+        node.isProcess = true;
       });
     },
   ],

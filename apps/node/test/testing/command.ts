@@ -1,6 +1,7 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { dirname, join } from "node:path";
+import { existsSync, statSync } from "node:fs";
+import { dirname, join, resolve as resolvePath } from "node:path";
 import { Readable } from "node:stream";
 import { fileURLToPath } from "node:url";
 import { runCommand as runInProcess } from "@concordat/cli/testing";
@@ -31,7 +32,8 @@ export interface CommandOptions {
  */
 export const runCommand = async (args: readonly string[], options: CommandOptions): Promise<CommandResult> => {
   const isElsewhere = (options.program ?? CLI) !== CLI || (options.machine ?? []).length > 0;
-  if (isRunningHere || args[0] === "server" || isElsewhere) return runProcess(args, options);
+  if (isRunningHere || args[0] === "server" || isElsewhere || mayChangeUser(args, options))
+    return runProcess(args, options);
   isRunningHere = true;
   try {
     return await runHere(args, options);
@@ -41,6 +43,16 @@ export const runCommand = async (args: readonly string[], options: CommandOption
 };
 
 let isRunningHere = false;
+
+/** Detects a node of another user. A command would permanently turn the test's process into that user. */
+const mayChangeUser = (args: readonly string[], { cwd }: CommandOptions): boolean => {
+  if (process.getuid?.() !== 0) return false;
+  const file = resolvePath(cwd, args.find((_, at) => args[at - 1] === "-c") ?? "server.toml");
+  return [".", "data", "data/identity.pem"].some((name) => {
+    const path = join(dirname(file), name);
+    return existsSync(path) && statSync(path).uid !== 0;
+  });
+};
 
 const runHere = async (
   args: readonly string[],

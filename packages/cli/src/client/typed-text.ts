@@ -1,13 +1,13 @@
-import { readFile } from "node:fs/promises";
 import { buffer } from "node:stream/consumers";
 import { isDamagedText, strictText, TextError } from "@concordat/config";
 import { CommandError, EXIT_CODE } from "@concordat/system";
+import { readInput } from "@concordat/system/internal";
 
 /**
  * Reads a text file, or stdin if `file` is `-`. Throws a `CommandError` if the content cannot be decoded without loss.
  */
 export const readText = async (file: string): Promise<string> => {
-  const bytes = file === "-" ? await buffer(process.stdin) : await readFile(file);
+  const bytes = file === "-" ? await buffer(process.stdin) : await readInput(file);
   try {
     return strictText(bytes);
   } catch (cause) {

@@ -1,4 +1,3 @@
-import { readFile } from "node:fs/promises";
 import { isDeepStrictEqual } from "node:util";
 import { isAgeRecipient, strictText } from "@concordat/config";
 import { describeRecipient } from "@concordat/config/internal";
@@ -6,6 +5,7 @@ import type { BackupsAnswer } from "@concordat/daemon";
 import { readConfigFile, readRunningConfig } from "@concordat/daemon/files";
 import { hasEncryptedSchedule } from "@concordat/daemon/internal";
 import { CommandError, EXIT_CODE } from "@concordat/system";
+import { readInput } from "@concordat/system/internal";
 import { usageError } from "../terminal/usage-error.js";
 import { type CommandContext, isNotRunning } from "./command-context.js";
 
@@ -50,7 +50,7 @@ const configuredRecipients = async (context: CommandContext): Promise<Recipients
 
 /** Searches the text of a file that cannot be parsed, because the faulty edit may be one that changes the recipients. */
 const mentionsExactly = async (file: string, recipients: Recipients): Promise<boolean> => {
-  const text = strictText(await readFile(file)).replace(/(^|\s)#.*/g, "");
+  const text = strictText(await readInput(file)).replace(/(^|\s)#.*/g, "");
   const keys = new Set(text.match(/\b(?:age1|AGE-SECRET-KEY-)[\w-]{20,}/gi));
   return isDeepStrictEqual(keys, new Set(recipients)) && (keys.size > 0 || !/\brecipients\s*=\s*["'[]/.test(text));
 };

@@ -1,13 +1,20 @@
-import { dirname, resolve } from "node:path";
 import type { Command } from "@commander-js/extra-typings";
-import { writeEncrypted, writeEncryptedFile, writeWholeFile } from "@concordat/daemon/files";
+import { writeEncrypted } from "@concordat/daemon/files";
 import type { BackupOptions, BackupSummary } from "@concordat/replica";
 import { CommandError, formatBytes, formatEntries } from "@concordat/system";
+import { changeFile } from "../root/file-changes.js";
+import type { Append } from "../root/root-writer.js";
 import { interruptible } from "../terminal/interruptible.js";
 import { reportProgress } from "../terminal/progress.js";
 import type { Terminal } from "../terminal/terminal.js";
 import { backupRecipients } from "./backup-recipients.js";
-import { type CommandContext, defineCommand, withDaemonOr, withStoppedReplica } from "./command-context.js";
+import {
+  type CommandContext,
+  declareRootNeeds,
+  defineCommand,
+  withDaemonOr,
+  withStoppedReplica,
+} from "./command-context.js";
 
 const KEEP_PRIVATE = "This backup contains the private key of this node. Keep it as private as the key file.";
 
@@ -28,24 +35,25 @@ export const addBackup = (program: Command): void => {
       "Include the private keys, membership and API tokens, so that another machine can replace this node.",
     );
   const example = "concordat backup /var/backups/node-a.concordat";
+  declareRootNeeds(command, (_, file) => ({ output: file }));
   defineCommand(
     command,
     example,
     async (context, { encrypt, force = false, recipient, withIdentity = false }, file) => {
       const recipients = await backupRecipients(context, recipient, encrypt);
-      const summary = await interruptible((signal) => {
+      const summary = await interruptible(async (signal) => {
         const write = (append: Append) => backUp(context, append, withIdentity, signal);
         const print: Append = (bytes) => context.terminal.write(bytes);
         if (file === "-") return recipients ? writeEncrypted(recipients, print, write) : write(print);
-        return recipients
-          ? writeEncryptedFile(file, { force, recipients }, write)
-          : writeWholeFile(file, { force }, write);
+        const target = { file, privileges: context.privileges };
+        let written!: BackupSummary;
+        await changeFile(target, "writeBackup", { force, recipients }, async (append) => {
+          written = await write(append);
+        });
+        await changeFile(target, "removeUnfinishedBackups", { domainUuid: written.domainUuid });
+        return written;
       });
-      const { createdAtMicros, domainUuid, totals, bytes, sha256 } = summary;
-      if (file !== "-") {
-        const { removeUnfinishedBackups } = await import("@concordat/daemon/stopped");
-        await removeUnfinishedBackups(dirname(resolve(file)), domainUuid);
-      }
+      const { createdAtMicros, totals, bytes, sha256 } = summary;
       await note(context, { createdAtMicros, entries: totals.liveEntries });
       const what = `${formatEntries(totals.liveEntries)} (${formatBytes(bytes)})`;
       return {
@@ -78,8 +86,6 @@ const note = async (
   const byHand = { atMs, entries: made.entries, everyMs: 0, keepCount: 0, directory: "" };
   await noteBackupByHand(dbPath, byHand).catch(() => undefined);
 };
-
-type Append = (bytes: Uint8Array) => Promise<void>;
 
 /** Writes the backup and verifies it at the same time, so that an incomplete backup is reported as an error. */
 const backUp = async (

@@ -1,19 +1,12 @@
-import { stat } from "node:fs/promises";
 import type { Command, CommandUnknownOpts, OptionValues } from "@commander-js/extra-typings";
 import type { Config } from "@concordat/config";
-import {
-  findOwner,
-  giveToOwner,
-  loadConfig,
-  namedFile,
-  readConfigFile,
-  readRunningConfig,
-} from "@concordat/daemon/files";
+import { loadConfig, namedFile, readRunningConfig } from "@concordat/daemon/files";
 import type { Replica } from "@concordat/replica";
 import { CommandError, describeFailure, EXIT_CODE, type ExitCode, type Failure } from "@concordat/system";
 import { type DaemonClient, withDaemon } from "../client/daemon-client.js";
 import { directoryConfig, isDataDirectory } from "../client/data-directory.js";
 import { expectWholeArguments } from "../client/typed-text.js";
+import { explainDenial, leaveRoot, type Privileges, type RootNeeds } from "../root/leave-root.js";
 import { type Answer, tell } from "../terminal/answer.js";
 import { errorPageOf } from "../terminal/error-page.js";
 import { printable } from "../terminal/printable.js";
@@ -27,6 +20,7 @@ export interface CommandContext {
   readonly file: string;
   /** Whether `file` is the data directory of an application instead. */
   readonly isApplication: boolean;
+  readonly privileges: Privileges;
   /**
    * Loads the configuration file. If the file has errors, returns the configuration that the running node loaded
    * earlier. If no node is running either, throws a `CommandError` that lists the errors.
@@ -41,9 +35,20 @@ export interface CommonOptions {
   readonly json?: boolean;
 }
 
+const needsByCommand = new WeakMap<object, () => RootNeeds>();
+
+/** Declares what a command needs from root. Without a declaration, root opens only the configuration file. */
+export const declareRootNeeds = <Values extends unknown[], Options extends OptionValues>(
+  command: Command<Values, Options>,
+  findNeeds: NoInfer<(options: Options & CommonOptions, ...values: Values) => RootNeeds>,
+): void =>
+  void needsByCommand.set(command, () =>
+    findNeeds(command.optsWithGlobals() as OptionValues as Options & CommonOptions, ...command.processedArgs),
+  );
+
 /**
  * Adds the common options, a usage example and the action to `command`. Errors thrown by `work` are printed without a
- * stack trace.
+ * stack trace. A command that starts as root becomes the node's user before `work` is called.
  */
 export const defineCommand = <Values extends unknown[], Options extends OptionValues>(
   command: Command<Values, Options>,
@@ -69,7 +74,8 @@ export const defineCommand = <Values extends unknown[], Options extends OptionVa
       const options = (parameters.at(-1) as Command).optsWithGlobals() as Options & CommonOptions;
       const values = parameters.slice(0, -2) as Values;
       const typed = [...values, ...Object.values(options)].flat().filter((one) => typeof one === "string");
-      process.exitCode = await perform(options, typed, (context) => {
+      const needs = needsByCommand.get(command)?.() ?? {};
+      process.exitCode = await perform(options, typed, needs, (context) => {
         if (context.isApplication) expectApplicationCommand(typedName(command), context.file);
         return work(context, options, ...values);
       });
@@ -83,6 +89,7 @@ const typedName = (command: CommandUnknownOpts): string =>
 const perform = async (
   { config: file, json = false }: CommonOptions,
   typed: readonly string[],
+  needs: RootNeeds,
   work: (context: CommandContext) => Promise<Answer | ExitCode>,
 ): Promise<ExitCode> => {
   const terminal = createTerminal(json, namedFile(file));
@@ -92,7 +99,7 @@ const perform = async (
     loaded ??= isApplication ? Promise.resolve(directoryConfig(file)) : configOf(file, terminal);
     return loaded;
   };
-  const context: CommandContext = {
+  const context: Omit<CommandContext, "privileges"> = {
     terminal,
     file,
     isApplication,
@@ -108,33 +115,23 @@ const perform = async (
       }
     },
   };
-  // Commands are often run as root, but the node must be able to read the resulting files as its own user.
-  const findDirectory = async (): Promise<string | undefined> => {
-    if (process.getuid?.() !== 0) return undefined;
-    return isApplication ? file : readDbPath(file);
-  };
-  const known = await findDirectory();
-  const owner = known === undefined ? undefined : await findOwner(known);
+  let privileges: Privileges = {};
   try {
     expectWholeArguments(typed);
-    const answer = await work(context);
+    if (process.getuid?.() === 0) {
+      const dataDirectory = needs.dataDirectory ?? (isApplication ? file : undefined);
+      privileges = await leaveRoot(file, { ...needs, dataDirectory });
+      if (privileges.warning && !needs.logsWarning && !json) terminal.say(`warning: ${printable(privileges.warning)}`);
+    }
+    const answer = await work({ ...context, privileges });
     return typeof answer === "number" ? answer : await tell(terminal, answer);
   } catch (error) {
     const failure = describeFailure(isApplication ? await explainForApplication(error, file) : error);
-    printFailure(terminal, failure);
+    printFailure(terminal, privileges.user ? explainDenial(failure, privileges.user) : failure);
     return failure.exitCode;
   } finally {
-    // The command may have created the configuration file.
-    const directory = known ?? (await findDirectory());
-    if (directory !== undefined) await giveToOwner(directory, owner);
+    await privileges.writer?.close();
   }
-};
-
-const readDbPath = async (file: string): Promise<string | undefined> => {
-  // A pipe can be read only once, and the command needs its content.
-  if ((await stat(file).catch(() => undefined))?.isFile() !== true) return undefined;
-  const read = await readConfigFile(file).catch(() => undefined);
-  return read?.ok ? read.config.dbPath : undefined;
 };
 
 const configOf = async (file: string, terminal: Terminal): Promise<Config> => {

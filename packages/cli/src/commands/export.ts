@@ -1,4 +1,3 @@
-import { existsSync } from "node:fs";
 import type { Command } from "@commander-js/extra-typings";
 import { filterCondition } from "@concordat/http-api/filter";
 import type { StatusJson } from "@concordat/http-api/json";
@@ -6,12 +5,19 @@ import { entryLines, filterParameter } from "@concordat/http-api/json";
 import { tableOf } from "@concordat/import";
 import { untypedAttributes } from "@concordat/import/internal";
 import type { Replica } from "@concordat/replica";
-import { CommandError, EXIT_CODE } from "@concordat/system";
+import { CommandError, codeOf, EXIT_CODE } from "@concordat/system";
+import { statInput } from "@concordat/system/internal";
 import { interruptible } from "../terminal/interruptible.js";
 import { reportProgress } from "../terminal/progress.js";
 import type { Terminal } from "../terminal/terminal.js";
 import { usageError } from "../terminal/usage-error.js";
-import { type CommandContext, defineCommand, withDaemonOr, withStoppedReplica } from "./command-context.js";
+import {
+  type CommandContext,
+  declareRootNeeds,
+  defineCommand,
+  withDaemonOr,
+  withStoppedReplica,
+} from "./command-context.js";
 import { watchRepeatedOptions } from "./repeated-options.js";
 import { fetchUntypedAttributes, untypedLines } from "./untyped-lines.js";
 
@@ -41,13 +47,14 @@ export const addExport = (program: Command): void => {
     );
   const example = `concordat export > entries.ndjson\nconcordat export --csv > entries.csv\nconcordat export --parquet order > orders.parquet`;
   const warnIfRepeated = watchRepeatedOptions(command);
+  declareRootNeeds(command, ({ merge }) => ({ inputs: merge }));
   defineCommand(command, example, async (context, { filter, csv, decimal, merge, parquet, salvage, unsent }) => {
     warnIfRepeated(context.terminal);
     if (merge && !salvage) throw usageError("--merge requires --salvage.");
     if (unsent && (salvage || parquet !== undefined))
       throw usageError("--unsent cannot be combined with --salvage or --parquet.");
-    const absent = merge?.find((file) => !existsSync(file));
-    if (absent !== undefined) throw usageError(`The backup ${absent} does not exist.`);
+    for (const file of merge ?? [])
+      if ((await statInput(file).catch(codeOf)) === "ENOENT") throw usageError(`The backup ${file} does not exist.`);
     if (parquet !== undefined && csv) throw usageError("--parquet and --csv cannot be combined. Choose one format.");
     if (parquet !== undefined && process.stdout.isTTY)
       throw usageError("Parquet is a binary format. Redirect the output to a file.");

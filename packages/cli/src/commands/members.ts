@@ -3,12 +3,13 @@ import { parseNodeName } from "@concordat/config";
 import type { MembersAnswer } from "@concordat/daemon";
 import { CommandError, codeOf, EXIT_CODE } from "@concordat/system";
 import type { DaemonClient } from "../client/daemon-client.js";
+import { changeFile } from "../root/file-changes.js";
 import { type Answer, tell } from "../terminal/answer.js";
 import { confirm } from "../terminal/confirm.js";
 import { CLEAR_SCREEN, everySecond } from "../terminal/every-second.js";
 import { isTerminal, writeOutput } from "../terminal/standard-output.js";
 import { typedOrigin } from "../terminal/usage-error.js";
-import { type CommandContext, defineCommand } from "./command-context.js";
+import { type CommandContext, declareRootNeeds, defineCommand } from "./command-context.js";
 import { memberLines, partnerTables } from "./member-lines.js";
 import { addMemberShow } from "./member-show.js";
 import { addSiteMembers } from "./site-members.js";
@@ -125,6 +126,7 @@ const addRename = (members: Command): void => {
     .argument("<old>", "The node's origin, or its ID as shown by `concordat members`.")
     .argument("<new>", "The new origin (repl://host:port).");
   const example = "concordat members rename repl://b.example:8444 repl://b2.example:8444";
+  declareRootNeeds(command, ({ config }) => ({ output: config }));
   defineCommand(command, example, async (context, _, from, to) => {
     const { replication } = await context.loadConfig();
     const origin = typedOrigin(to).text;
@@ -137,8 +139,7 @@ const addRename = (members: Command): void => {
     } catch (error) {
       // A stopped node can rename only itself. The other members learn the new origin when the node starts.
       if (codeOf(error) !== "daemon_not_running" || replication?.origin.text !== from) throw error;
-      const { renameOrigin } = await import("@concordat/daemon/setup");
-      await renameOrigin(context.file, from, origin);
+      await changeFile(context, "renameOrigin", { from, to: origin });
       return {
         json: [{ origin }],
         says: [`Wrote ${origin} to ${context.file}. Check bindaddress in that file, and restart the server.`],

@@ -1,5 +1,5 @@
-import { createReadStream } from "node:fs";
 import { CommandError, type ExitCode } from "@concordat/system";
+import { streamInput } from "@concordat/system/internal";
 import type { Answer } from "../terminal/answer.js";
 import { type CommandContext, withDaemonOr } from "./command-context.js";
 
@@ -20,7 +20,7 @@ export const restoreWithIdentity = async (
   const { readBackupHeader } = await import("@concordat/replica");
   const { identityToRestore, writeIdentityFiles } = await import("@concordat/daemon/stopped");
   const config = await context.loadConfig();
-  const { origin, ...header } = await readBackupHeader(createReadStream(file));
+  const { origin, ...header } = await readBackupHeader(streamInput(file));
   // The origin of an application is in its code, so it cannot be compared with the origin in the backup.
   const identity = await identityToRestore(
     config,

@@ -5,7 +5,7 @@ import { commandText, parseJson, run } from "@concordat/http-api/json";
 import { CommandError, EXIT_CODE, systemReason } from "@concordat/system";
 import { readText } from "../client/typed-text.js";
 import { formatTable } from "../terminal/table.js";
-import { type CommandContext, defineCommand } from "./command-context.js";
+import { type CommandContext, declareRootNeeds, defineCommand } from "./command-context.js";
 import { readServerNames } from "./server-names.js";
 
 /** Adds `concordat schema`. */
@@ -57,6 +57,7 @@ const addApply = (rules: Command): void => {
       "Drop the constraints and cascades of the attributes that the file omits from its kinds. Their types and merge types stay.",
     )
     .option("--dry-run", "Only list the changes, and count the entries that would violate them.");
+  declareRootNeeds(command, (_, file) => ({ inputs: [file] }));
   defineCommand(command, "concordat schema apply kinds.json", async (context, { dryRun = false, prune }, file) => {
     const body = parseKinds(await readText(file), file);
     const path = `/v1/admin/kinds?dry-run=${dryRun}${prune ? "&prune=true" : ""}`;

@@ -4,7 +4,7 @@ import { loadConfig } from "@concordat/daemon/files";
 import type { StorageError } from "@concordat/storage";
 import { EXIT_CODE, type ExitCode } from "@concordat/system";
 import { outliveReaders } from "../terminal/standard-output.js";
-import { defineCommand } from "./command-context.js";
+import { declareRootNeeds, defineCommand } from "./command-context.js";
 import { limitHeapGrowth } from "./heap-growth.js";
 import { serverSignals } from "./server-signals.js";
 
@@ -14,11 +14,16 @@ export const addServer = (program: Command): void => {
     .description(
       "Run the node until stopped by `concordat stop`, SIGTERM or SIGINT. SIGHUP reloads the configuration.",
     );
-  defineCommand(command, "concordat server -c server.toml", async ({ terminal, file }) => {
+  let isConfigured = false;
+  command.hook("preAction", () => {
+    // Reading the configuration can block. Nothing is open yet, so a stop signal ends the process immediately.
+    void serverSignals().stopped.then(() => isConfigured || process.exit(EXIT_CODE.ok));
+  });
+  declareRootNeeds(command, () => ({ isServing: true, logsWarning: true }));
+  defineCommand(command, "concordat server -c server.toml", async ({ terminal, file, privileges }) => {
     const signals = serverSignals();
-    // If a stop signal arrives now, nothing is open yet, so the process can exit immediately.
-    const config = await Promise.race([loadConfig(file), signals.stopped.then(() => undefined)]);
-    if (config === undefined) return process.exit(EXIT_CODE.ok);
+    const config = await loadConfig(file);
+    isConfigured = true;
     const { createLogger, logConsoleOutput, startDaemon, tellReady, tellStopping } = await import("@concordat/daemon");
     const logger = createLogger(config.logLevel);
     outliveReaders();
@@ -29,6 +34,7 @@ export const addServer = (program: Command): void => {
       process.exit(EXIT_CODE.failed);
     };
     const daemon = await startDaemon({ config, file, logger });
+    if (privileges.warning) logger.warn({ event: "config_caution", about: "root" }, privileges.warning);
     signals.onReload(
       () =>
         void daemon

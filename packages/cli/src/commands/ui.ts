@@ -6,12 +6,13 @@ import { EXIT_CODE, type ExitCode } from "@concordat/system";
 import { isDaemonListening } from "@concordat/system/sockets";
 import type { ServedUi, UiSource } from "@concordat/ui-server";
 import { linkOfRunning, placeFileOf, replicaSource, serveUi } from "@concordat/ui-server";
+import { readUiFiles, type UiFiles } from "@concordat/ui-server/internal";
 import { type DaemonClient, withDaemon } from "../client/daemon-client.js";
 import { directoryConfig } from "../client/data-directory.js";
 import type { Terminal } from "../terminal/terminal.js";
 import { usageError } from "../terminal/usage-error.js";
 import { openBrowser } from "../ui/open-browser.js";
-import { defineCommand } from "./command-context.js";
+import { declareRootNeeds, defineCommand } from "./command-context.js";
 
 export const addUi = (program: Command, { uiDirectory }: { readonly uiDirectory: string }): void => {
   const command = program
@@ -22,8 +23,18 @@ export const addUi = (program: Command, { uiDirectory }: { readonly uiDirectory:
     .option("--read-only", "Disable all changes in the web UI.")
     .option("--no-open", "Print the link without opening a browser.");
   const example = "concordat ui --port 8446 --no-open\nconcordat ui ./data";
+  let files: UiFiles | undefined;
+  declareRootNeeds(command, ({ port }, folder) => ({
+    dataDirectory: folder,
+    address: { host: "127.0.0.1", port: Number.parseInt(port ?? "0", 10) },
+    preload: async () => {
+      files = await readUiFiles(uiDirectory);
+    },
+  }));
   defineCommand(command, example, async (context, options, folder) => {
     const port = options.port === undefined ? undefined : portOf(options.port);
+    // The node's user must not choose a browser that runs with root's environment.
+    const opens = options.open && context.privileges.user === undefined;
     const isReadOnly = options.readOnly === true;
     // A read-only UI uses a separate address, so that its link can never lead to a UI that allows writes.
     const placeOf = (directory: string): string | undefined => (isReadOnly ? undefined : placeFileOf(directory));
@@ -33,16 +44,17 @@ export const addUi = (program: Command, { uiDirectory }: { readonly uiDirectory:
         context.terminal.say(
           "Another `concordat ui` process is already serving this web UI. The link works until that process exits.",
         );
-        await serveUntilInterrupted(context.terminal, options.open, { url: running, close: async () => undefined });
+        await serveUntilInterrupted(context.terminal, opens, { url: running, close: async () => undefined });
         return EXIT_CODE.ok;
       }
       await serveUntilInterrupted(
         context.terminal,
-        options.open,
+        opens,
         await serveUi({
           port,
           placeFile,
           directory: uiDirectory,
+          files,
           source,
           onEntry: (entry) => context.terminal.say(ENTRIES[entry]),
         }),

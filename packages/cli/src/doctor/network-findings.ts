@@ -1,8 +1,9 @@
 import { lookup } from "node:dns/promises";
-import { createServer } from "node:net";
+import { createServer, type Server } from "node:net";
 import { isCaller, type ReplicationConfig } from "@concordat/config";
 import { doing, oneWay } from "@concordat/http-api/json";
 import { codeOf, formatAddress, forShell } from "@concordat/system";
+import { takeReservedPort } from "@concordat/system/internal";
 import { type Found, found, RESTART } from "./finding.js";
 
 export const originFindings = async ({ origin }: ReplicationConfig): Promise<Found[]> => {
@@ -50,8 +51,10 @@ export const listenFindings = async (
 };
 
 const listenError = (address: { readonly host: string; readonly port: number }): Promise<string | undefined> =>
-  new Promise((resolve) => {
-    const server = createServer();
-    server.once("error", (error) => resolve(codeOf(error) ?? "unknown"));
-    server.listen(address, () => server.close(() => resolve(undefined)));
-  });
+  new Promise<undefined>((resolve, reject) => {
+    const close = (server: Server): void => void server.close(() => resolve(undefined));
+    const reserved = takeReservedPort(address);
+    if (reserved) return close(reserved);
+    const server = createServer().once("error", reject);
+    server.listen(address, () => close(server));
+  }).catch((error: unknown) => codeOf(error) ?? "unknown");

@@ -1,9 +1,9 @@
-import { readFile } from "node:fs/promises";
 import { dirname } from "node:path";
 import type { Replica } from "@concordat/replica";
 import { internalsOf } from "@concordat/replica/internal";
 import { ensureDirectory, replaceFile } from "@concordat/storage/durable-files";
 import { codeOf } from "@concordat/system";
+import { readInput } from "@concordat/system/internal";
 
 /*
  * The member file says that a node has replicated, so that a missing database is never taken for a first start. It lies
@@ -22,7 +22,7 @@ export interface MemberRecord {
 
 /** Returns `undefined` if the file does not exist, or was copied from a node with another origin. */
 export const readMemberFile = async (file: string, origin: string | undefined): Promise<MemberRecord | undefined> => {
-  const text = await readFile(file, "utf8").catch((error: unknown) =>
+  const text = await readInput(file).then(String, (error: unknown) =>
     ["ENOENT", "ENOTDIR"].includes(codeOf(error) ?? "") ? undefined : "",
   );
   if (text === undefined) return undefined;
@@ -80,7 +80,7 @@ export class MemberFileKeeper {
     if ((isRetry && !this.#hasFailed) || !database.hasReplicated) return;
     this.#attempted = text;
     try {
-      if ((await readFile(file, "utf8").catch(() => "")) !== text) {
+      if ((await readInput(file).then(String, () => "")) !== text) {
         await ensureDirectory(dirname(file));
         await replaceFile(file, text);
       }

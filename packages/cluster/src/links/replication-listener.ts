@@ -4,6 +4,7 @@ import { type Channel, DEFAULT_LIMITS } from "@concordat/protocol";
 import { listenTls, type Meeting, type TlsListener } from "@concordat/protocol/tls";
 import { isError } from "@concordat/storage/internal";
 import { CommandError, cannotListen, EXIT_CODE, formatAddress } from "@concordat/system";
+import { takeReservedPort } from "@concordat/system/internal";
 import { tlsIdentity } from "../certificates/tls-identity.js";
 import type { Logger } from "../log/logger.js";
 import type { NodeCertificates } from "../renewal/node-certificates.js";
@@ -41,6 +42,7 @@ export const listenForPartners = ({
   listenTls({
     host: bindAddress.host,
     port,
+    takeBound: takeReservedPort,
     identity: tlsIdentity(certificates.identity),
     partners: certificates.partners.listenerPins(),
     limits: DEFAULT_LIMITS,

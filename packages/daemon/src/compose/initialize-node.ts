@@ -1,11 +1,7 @@
-import { mkdir, rm, stat, writeFile } from "node:fs/promises";
-import { dirname, resolve } from "node:path";
 import { nodeIdentity } from "@concordat/cluster/certificates";
-import { type Config, ConfigError, parseConfig, type RenderConfigOptions, renderConfig } from "@concordat/config";
+import type { Config, RenderConfigOptions } from "@concordat/config";
 import type { Identity } from "@concordat/identity";
-import { CommandError, codeOf, EXIT_CODE } from "@concordat/system";
-import { machineOptions } from "../files/config-file.js";
-import { memberFileOf } from "../files/member-file-path.js";
+import { planNewConfig, writeNewConfig } from "../files/new-config.js";
 
 /**
  * Creates a new node. Writes its configuration to `file`, readable only by the owner, and creates its identity in the
@@ -17,42 +13,8 @@ export const initializeNode = async (
   file: string,
   options: RenderConfigOptions,
 ): Promise<{ readonly config: Config; readonly identity: Identity }> => {
-  const text = render(options);
-  await refuseExisting(file);
-  const directory = dirname(resolve(file));
-  const parsed = parseConfig(text, { file, directory, ...machineOptions(directory) });
-  if (!parsed.ok) {
-    throw new CommandError(`Cannot create a node here: ${parsed.errors.map(({ message }) => message).join(" ")}`, {
-      remedy:
-        "Use a shorter path. --config sets the path of the file, and --db-path sets the directory for the database and its socket.",
-    });
-  }
-  await mkdir(directory, { recursive: true });
-  const identity = await nodeIdentity(parsed.config);
-  await writeFile(file, text, { flag: "wx", mode: 0o600 }).catch((error: unknown) => {
-    throw codeOf(error) === "EEXIST" ? existing(file) : error;
-  });
-  // A member file without a configuration was left by a node that no longer exists.
-  await rm(memberFileOf(file), { force: true });
-  return { config: parsed.config, identity };
+  const { config, text } = await planNewConfig(file, options);
+  const identity = await nodeIdentity(config);
+  await writeNewConfig(file, text);
+  return { config, identity };
 };
-
-const render = (options: RenderConfigOptions): string => {
-  try {
-    return renderConfig(options);
-  } catch (error) {
-    if (!(error instanceof ConfigError)) throw error;
-    throw new CommandError(error.message, { exitCode: EXIT_CODE.usage, relayedCode: error.code, cause: error });
-  }
-};
-
-const refuseExisting = async (file: string): Promise<void> => {
-  const found = await stat(file).catch(() => undefined);
-  if (found !== undefined) throw existing(file);
-};
-
-const existing = (file: string): CommandError =>
-  new CommandError(`${file} already exists. Nothing was changed.`, {
-    code: "config_exists",
-    remedy: "Edit the existing file, or choose another one with --config.",
-  });

@@ -1,7 +1,8 @@
-import { createReadStream, existsSync } from "node:fs";
+import { existsSync } from "node:fs";
 import type { Config } from "@concordat/config";
 import { openUnmaintained, type Replica, salvagedCopy } from "@concordat/replica";
 import { CommandError } from "@concordat/system";
+import { streamInput } from "@concordat/system/internal";
 import { copyOfDatabase, isReadOnly } from "./database-copy.js";
 import { nodeStorage } from "./node-storage.js";
 
@@ -36,5 +37,5 @@ export const openSalvagedReplica = async (
 
 /** Opens the file only when it is read, because a cluster can have more sites than a process has file descriptors. */
 async function* readLazily(file: string): AsyncGenerator<Uint8Array> {
-  yield* createReadStream(file);
+  yield* streamInput(file);
 }

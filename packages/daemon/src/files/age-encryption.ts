@@ -1,9 +1,9 @@
 import { createHash } from "node:crypto";
 import { createReadStream } from "node:fs";
-import { readFile } from "node:fs/promises";
 import { shownEncoding } from "@concordat/config";
 import { CommandError, EXIT_CODE, systemReason } from "@concordat/system";
 import { writeWholeFile } from "@concordat/system/files";
+import { readInput } from "@concordat/system/internal";
 
 type Append = (bytes: Uint8Array) => Promise<void>;
 type Bytes = AsyncIterable<Uint8Array>;
@@ -74,7 +74,7 @@ export const writeEncryptedFile = <T>(
  * @internal
  */
 export const decryptionWith = async (keyFile: string): Promise<(encrypted: Bytes) => Bytes> => {
-  const bytes = await readFile(keyFile).catch((cause: unknown) => {
+  const bytes = await readInput(keyFile).catch((cause: unknown) => {
     throw new CommandError(`Cannot read ${keyFile}: ${systemReason(cause)}.`, { ...BAD_KEY_FILE, cause });
   });
   // Windows PowerShell writes redirected output in UTF-16.

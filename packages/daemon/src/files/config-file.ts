@@ -1,5 +1,4 @@
 import { existsSync } from "node:fs";
-import { readFile } from "node:fs/promises";
 import { homedir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import {
@@ -11,6 +10,7 @@ import {
 } from "@concordat/config";
 import { systemAbilities, systemShell } from "@concordat/storage/operating-system";
 import { CommandError, codeOf, EXIT_CODE, systemReason } from "@concordat/system";
+import { readInput } from "@concordat/system/internal";
 
 /** Reads and parses a configuration file. Throws a `CommandError` if the file cannot be read. */
 export const readConfigFile = async (file: string): Promise<ParseConfigResult> =>
@@ -18,7 +18,7 @@ export const readConfigFile = async (file: string): Promise<ParseConfigResult> =
 
 /** Reads a configuration file without parsing it. Throws a `CommandError` if the file cannot be read. */
 export const readConfigBytes = (file: string): Promise<Uint8Array> =>
-  readFile(file).catch((cause: unknown) => {
+  readInput(file).catch((cause: unknown) => {
     throw unreadable(file, cause);
   });
 

@@ -2,6 +2,7 @@ import { readFile, rm } from "node:fs/promises";
 import { basename, dirname, join, resolve } from "node:path";
 import type { Config } from "@concordat/config";
 import { writeWholeFile } from "@concordat/system/files";
+import { readInput } from "@concordat/system/internal";
 import { isDaemonListening } from "@concordat/system/sockets";
 import { configAfterReload } from "./config-after-reload.js";
 import { parseConfigFile } from "./config-file.js";
@@ -23,7 +24,7 @@ export const keepRunningConfig = async (
   dbPath: string,
   started: Uint8Array,
 ): Promise<RunningConfig | undefined> => {
-  for (const path of [besideFile(file), inDatabase(file, dbPath)]) {
+  for (const path of [runningCopyBeside(file), inDatabase(file, dbPath)]) {
     const remove = async (): Promise<void> => {
       for (const copy of [path, reloadedCopy(path)]) await rm(copy, { force: true }).catch(() => undefined);
     };
@@ -44,7 +45,8 @@ export const readRunningConfig = async (file: string): Promise<Config | undefine
     const bytes = await readFile(path).catch(() => undefined);
     return bytes && parseConfigFile(file, bytes);
   };
-  for (const path of [besideFile(file), inDatabase(file, await databaseNamedIn(file))]) {
+  const text = await readInput(file).then(String, () => "");
+  for (const path of [runningCopyBeside(file), inDatabase(file, databaseNamedIn(file, text))]) {
     const started = await readCopy(path);
     // Check the socket, because a node that was killed leaves its copies behind.
     if (!started?.ok || !(await isDaemonListening(started.config.adminBindPath).catch(() => false))) continue;
@@ -62,14 +64,14 @@ const writeCopy = (path: string, bytes: Uint8Array): Promise<boolean> =>
 
 const reloadedCopy = (path: string): string => `${path}.reloaded`;
 
-const besideFile = (file: string): string => join(dirname(resolve(file)), `.${basename(file)}.running`);
+/** Returns the usual location of the copy, next to the configuration file. */
+export const runningCopyBeside = (file: string): string => join(dirname(resolve(file)), `.${basename(file)}.running`);
 
 /** The fallback location, for a configuration file in a directory that the node cannot write to, such as /etc. */
 const inDatabase = (file: string, dbPath: string): string => join(dbPath, `.${basename(file)}.running`);
 
 /** Extracts `db_path` with a regular expression, because the file may no longer be valid TOML. */
-const databaseNamedIn = async (file: string): Promise<string> => {
-  const text = await readFile(file, "utf8").catch(() => "");
+export const databaseNamedIn = (file: string, text: string): string => {
   const [, , named = "data"] = /^\s*db_path\s*=\s*(["'])(.+?)\1/m.exec(text) ?? [];
   return resolve(dirname(resolve(file)), process.env.CONCORDAT_DB_PATH || named);
 };

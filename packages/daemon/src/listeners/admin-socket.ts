@@ -12,7 +12,7 @@ import {
   readPipeFile,
   writePipeFile,
 } from "@concordat/system/sockets";
-import { findOwner } from "../files/give-to-owner.js";
+import { findOwner } from "../files/find-owner.js";
 
 /**
  * Prepares `path` for listening by creating its directory with mode 0700 and removing a stale socket.

@@ -4,6 +4,7 @@ import type { AddressInfo } from "node:net";
 import type { TlsOptions } from "node:tls";
 import { Problem, problemOfError, problemResponse } from "@concordat/json";
 import { cannotListen, formatAddress } from "@concordat/system";
+import { takeReservedPort } from "@concordat/system/internal";
 import { getRequestListener, RequestError } from "@hono/node-server";
 import { type Fetch, RunningRequests } from "./running-requests.js";
 import { answerUnreadRequest, HEADER_BYTES_MAX } from "./unread-request.js";
@@ -153,10 +154,13 @@ const serverOf = (
     : createServer(options, listener);
 
 const listen = (server: Server | TlsServer, at: ListenAddress, key: string): Promise<void> =>
-  new Promise((resolve, reject) => {
-    server.once("error", (cause) => reject(cannotListen("path" in at ? at.path : formatAddress(at), key, cause)));
+  new Promise<void>((resolve, reject) => {
+    server.once("error", reject);
     // Without `exclusive`, a worker of node:cluster would leave the socket to the primary process.
-    server.listen("path" in at ? { path: at.path, exclusive: true } : { host: at.host, port: at.port }, resolve);
+    if ("path" in at) server.listen({ path: at.path, exclusive: true }, resolve);
+    else server.listen(takeReservedPort(at) ?? { host: at.host, port: at.port }, resolve);
+  }).catch((cause: unknown) => {
+    throw cannotListen("path" in at ? at.path : formatAddress(at), key, cause);
   });
 
 const describeAddress = (server: Server | TlsServer, at: ListenAddress): string => {

@@ -1,9 +1,10 @@
 import { randomUUID } from "node:crypto";
-import { createReadStream, createWriteStream } from "node:fs";
+import { createWriteStream } from "node:fs";
 import { mkdir, rm } from "node:fs/promises";
 import { resolve } from "node:path";
 import { buffer } from "node:stream/consumers";
 import { pipeline } from "node:stream/promises";
+import { streamInput } from "@concordat/system/internal";
 import { expectBackup, expectEncrypted } from "./foreign-format.js";
 import { headOf, isGzip, openBytes, sizeOf, unpacked } from "./open-bytes.js";
 
@@ -25,6 +26,7 @@ const HEAD_BYTES = 4096;
  * Opens the backup in `file`, or stdin for `-`. Data from a pipe, a gzip file or an encrypted file is first copied to
  * `directory`, which must be readable by the daemon and large enough for a database.
  *
+ * @param mustCopy whether to copy a plain file too, because the daemon cannot read it
  * @throws CommandError if the file is unreadable or is not a backup
  * @internal
  */
@@ -33,9 +35,10 @@ export const backupSource = async (
   directory: () => Promise<string>,
   signal: AbortSignal,
   decrypt?: (encrypted: AsyncIterable<Uint8Array>) => AsyncIterable<Uint8Array>,
+  mustCopy = false,
 ): Promise<BackupSource> => {
-  const head = (await sizeOf(file)) !== undefined && (await buffer(createReadStream(file, { end: HEAD_BYTES - 1 })));
-  if (head && !isGzip(head) && !decrypt) {
+  const head = (await sizeOf(file)) !== undefined && (await buffer(streamInput(file, { end: HEAD_BYTES - 1 })));
+  if (head && !isGzip(head) && !decrypt && !mustCopy) {
     expectBackup(head);
     return { path: resolve(file), dispose: async () => undefined };
   }

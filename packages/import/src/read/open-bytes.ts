@@ -1,13 +1,13 @@
-import { createReadStream, type ReadStream } from "node:fs";
-import { access, constants, stat } from "node:fs/promises";
+import type { ReadStream } from "node:fs";
 import { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { createGunzip } from "node:zlib";
 import { CommandError, codeOf, EXIT_CODE, systemReason } from "@concordat/system";
+import { statInput, streamInput } from "@concordat/system/internal";
 
 /** Opens a file as a byte stream, or returns stdin for `-`. */
 export const openBytes = (file: string): ReadStream | typeof process.stdin =>
-  file === "-" ? process.stdin : createReadStream(file);
+  file === "-" ? process.stdin : streamInput(file);
 
 /**
  * Returns the size of a file, or `undefined` for a pipe, which can be read only once.
@@ -17,7 +17,7 @@ export const openBytes = (file: string): ReadStream | typeof process.stdin =>
 export const sizeOf = async (file: string): Promise<number | undefined> => {
   if (file === "-") return undefined;
   const options = { exitCode: EXIT_CODE.usage, code: "unreadable" } as const;
-  const [found] = await Promise.all([stat(file), access(file, constants.R_OK)]).catch((cause: unknown) => {
+  const found = await statInput(file).catch((cause: unknown) => {
     throw new CommandError(`Cannot read ${file}: ${systemReason(cause)}.`, { ...options, cause });
   });
   if (!found.isDirectory()) return found.isFile() ? found.size : undefined;

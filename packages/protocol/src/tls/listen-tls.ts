@@ -32,6 +32,12 @@ export interface ListenTlsOptions {
   readonly host: string;
   /** The port to listen on, or 0 to select a free port. */
   readonly port: number;
+  /**
+   * Returns a `net.Server` that is already bound to the address, if there is one. The listener then adopts its socket.
+   *
+   * @internal
+   */
+  readonly takeBound?: (address: { readonly host: string; readonly port: number }) => object | undefined;
   readonly identity: TlsIdentity;
   /**
    * The DER certificates of each partner, keyed by origin. A partner normally has one certificate, or two during a
@@ -166,10 +172,10 @@ class Listener implements TlsListener {
   }
 
   open(): Promise<void> {
-    const { host, port } = this.#options;
+    const { host, port, takeBound } = this.#options;
     return new Promise((resolve, reject) => {
       this.#server.once("error", reject);
-      this.#server.listen({ host, port, backlog: BACKLOG }, () => {
+      this.#server.listen(takeBound?.({ host, port }) ?? { host, port }, BACKLOG, () => {
         this.#server.off("error", reject);
         this.#server.on("error", (error) => this.#onAcceptError(error));
         resolve();

@@ -1,5 +1,5 @@
 import { createHash, randomBytes } from "node:crypto";
-import { open, readdir, rm, stat, unlink } from "node:fs/promises";
+import { lstat, open, readdir, rm, stat, unlink } from "node:fs/promises";
 import { hostname } from "node:os";
 import { basename, dirname, join } from "node:path";
 
@@ -62,8 +62,11 @@ export const leftoversIn = async (directory: string, name?: string): Promise<str
 
 /** Removes the temporary files for `path` that killed processes have left behind. */
 export const removeLeftoversOf = async (path: string): Promise<void> => {
-  for (const left of await leftoversIn(dirname(path), basename(path)))
-    await rm(left, { recursive: true, force: true }).catch(() => undefined);
+  for (const left of await leftoversIn(dirname(path), basename(path))) {
+    // In a directory such as /tmp, another user could replace a folder with a link while root is deleting its content.
+    const recursive = process.getuid?.() !== 0 || (await lstat(left).catch(() => undefined))?.uid === 0;
+    await rm(left, { recursive, force: true }).catch(() => undefined);
+  }
 };
 
 const isRunning = (pid: number): boolean => {

@@ -1,32 +1,17 @@
-import type { Stats } from "node:fs";
 import { lchown, lstat, readdir, stat } from "node:fs/promises";
 import { join } from "node:path";
-
-type Owner = Pick<Stats, "gid" | "uid">;
-
-/** The files that identify the node's user. A node that uses PostgreSQL has only the last one. */
-const OWNED_FILES = ["LOCK", "CURRENT", "identity.pem"];
+import { findOwner, type Owner } from "../files/find-owner.js";
 
 /** Some file systems round the time of a change down. */
 const TIME_TOLERANCE_MS = 1_000;
-
-/**
- * Returns the user that the node in `directory` runs as, or `undefined` if only root owns anything there. The owner of
- * the database counts first, because the root of a mounted volume often belongs to root.
- *
- * @internal
- */
-export const findOwner = async (directory: string): Promise<Owner | undefined> => {
-  const candidates = [...OWNED_FILES.map((name) => lstat(join(directory, name))), stat(directory)];
-  const found = await Promise.all(candidates.map((one) => one.catch(() => undefined)));
-  return found.find((one) => one !== undefined && one.uid !== 0);
-};
 
 /**
  * Gives root's files in `directory` to the node's user, who has to open them. Does nothing unless this process runs as
  * root.
  *
  * @param known the result of `findOwner` from before the command, which may have replaced the user's files.
+ * @deprecated Write the files as the node's user instead. This function is unsafe while that user can run a process,
+ * because the process can replace a folder with a link during the call. Concordat itself never calls it.
  */
 export const giveToOwner = async (directory: string, known?: Owner): Promise<void> => {
   if (process.getuid?.() !== 0) return;
