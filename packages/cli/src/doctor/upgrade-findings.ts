@@ -29,7 +29,7 @@ const versionFindings = ({ version }: RunningNode): Found[] => {
   return [found("database-newer", "version", message, oneWay(doing("replace-program", "install a newer version")))];
 };
 
-const isNewer = (one: string, other: string): boolean => {
+export const isNewer = (one: string, other: string): boolean => {
   const [ours, theirs] = [one, other].map((text) => (text.match(/\d+/g) ?? []).slice(0, 3).map(Number));
   const at = (ours ?? []).findIndex((part, index) => part !== theirs?.[index]);
   return at >= 0 && (ours?.[at] ?? 0) > (theirs?.[at] ?? 0);
