@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { findOwner } from "@concordat/daemon/files";
 import { doing, oneWay, runProgram } from "@concordat/http-api/json";
 import { codeOf } from "@concordat/system";
+import { HAS_STARTED_AS_ROOT } from "../root/account.js";
 import { type Found, found } from "./finding.js";
 
 /** Returns whether the error is caused by the current user's permissions rather than by a problem with the files. */
@@ -27,7 +28,7 @@ export const deniedFiles = async (dbPath: string): Promise<Found | undefined> =>
   const foreign = files.find(({ is }) => is && is.uid !== owner.uid);
   if (foreign) {
     const message = `${foreign.path} is owned by user ${foreign.is?.uid}, but the node's data belongs to user ${owner.uid}, so the node cannot open it.`;
-    const root = process.getuid?.() === 0 ? [] : [doing("change-user", "become root")];
+    const root = HAS_STARTED_AS_ROOT ? [] : [doing("change-user", "become root")];
     const change = runProgram("chown", "-R", `${owner.uid}:${owner.gid}`, dbPath);
     return found("database-denied", dbPath, message, oneWay(...root, change));
   }

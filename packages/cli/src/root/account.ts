@@ -16,6 +16,9 @@ export interface Account {
 /** These functions exist on every system that has a root user. */
 const posix = process as Required<NodeJS.Process> & { initgroups(user: string, group: number): void };
 
+/** Whether root started this process, which may have become the node's user since. */
+export const HAS_STARTED_AS_ROOT = process.getuid?.() === 0;
+
 const NO_GROUP = 65_534;
 
 /** Returns the account that owns a file. Only root can call this function. */
