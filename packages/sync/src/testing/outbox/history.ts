@@ -64,8 +64,10 @@ const VERDICTS: readonly ((write: {
   () => false,
   ({ kind, values }) => kind !== "line" && values?.status !== "paid" && !values?.photo && values?.seats !== 3,
   ({ values }) => values !== undefined && values.status !== "open" && values.status !== "taken",
-  ({ values = {} }) =>
-    !values.photo && ["stock", "left", "crates", "shelf"].every((name) => !(Number(values[name]) > 100)),
+  ({ kind, values = {} }) =>
+    kind !== "sale" &&
+    !values.photo &&
+    ["stock", "left", "crates", "shelf"].every((name) => !(Number(values[name]) > 100)),
 ];
 
 class Run {
