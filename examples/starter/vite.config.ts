@@ -4,7 +4,13 @@ import { defineConfig } from "vitest/config";
 export default defineConfig({
   root: "till",
   envDir: "..",
-  build: { outDir: "../dist", emptyOutDir: true, chunkSizeWarningLimit: 700 },
+  build: {
+    outDir: "../dist",
+    emptyOutDir: true,
+    chunkSizeWarningLimit: 700,
+    // The icons have "use client" directives, which matter only for server rendering.
+    rolldownOptions: { checks: { moduleLevelDirective: false } },
+  },
   plugins: [
     // The service worker answers from its cache without asking the network, so the page opens whatever the node does.
     VitePWA({
