@@ -2,17 +2,9 @@ import { randomBytes } from "node:crypto";
 import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import type { Chain } from "./chain.js";
+import type { Backup, Chain } from "./chain.js";
 import { ChainNode, parseExport } from "./chain-node.js";
 import { expectRows, indexRows, type Row } from "./ledger.js";
-
-/** A backup that was made under load, with its node's entries from just before and just after. */
-export interface Backup {
-  readonly name: string;
-  readonly node: ChainNode;
-  readonly before: readonly Row[];
-  readonly after: readonly Row[];
-}
 
 export const makeBackup = async ({ backups, timeline }: Chain, node: ChainNode): Promise<void> => {
   const name = `backup_${randomBytes(4).toString("hex")}`;

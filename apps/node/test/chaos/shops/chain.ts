@@ -1,15 +1,22 @@
 import { Mutex } from "@concordat/replica/portable";
 import type { PostgresServer } from "@concordat/storage-postgres/testing";
 import type { ApiWriter } from "./api-writer.js";
-import type { Backup } from "./backups.js";
 import type { ChainNode } from "./chain-node.js";
 import type { Installation } from "./installation.js";
 import type { Issuer } from "./issuer.js";
-import { Ledger } from "./ledger.js";
+import { Ledger, type Row } from "./ledger.js";
 import { Network } from "./network.js";
 import type { Seller } from "./seller.js";
 import type { Tablet } from "./tablet.js";
 import type { Timeline } from "./timeline.js";
+
+/** A backup that was made under load, with its node's entries from just before and just after. */
+export interface Backup {
+  readonly name: string;
+  readonly node: ChainNode;
+  readonly before: readonly Row[];
+  readonly after: readonly Row[];
+}
 
 export const LMDB_HUB = "hub-lmdb";
 export const POSTGRES_HUB = "hub-postgres";

@@ -6,6 +6,7 @@ import { freePort } from "../../testing/free-port.js";
 import { ApiWriter } from "./api-writer.js";
 import { type Chain, DAEMON_SHOP, EMBEDDED_SHOP, LMDB_HUB, POSTGRES_HUB, SHOPS } from "./chain.js";
 import { ChainNode, type NodeSettings, wifi } from "./chain-node.js";
+import { formatToml } from "./format-toml.js";
 import { APPLICATION, type Installation, installReleased } from "./installation.js";
 import { AUDIENCE } from "./issuer.js";
 import { type Attributes, expectRows, KINDS } from "./ledger.js";
@@ -173,8 +174,3 @@ const addSellers = async ({ chain, installation, plan }: Setup, hub: ChainNode):
     chain.writers.push(new ApiWriter(settings, await create({ kind: "product", area: productArea })));
   }
 };
-
-export const formatToml = (values: object): string =>
-  Object.entries(values)
-    .map(([key, value]) => `${key} = ${JSON.stringify(value)}\n`)
-    .join("");

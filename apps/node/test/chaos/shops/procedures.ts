@@ -5,9 +5,9 @@ import { expect } from "vitest";
 import { makeBackup } from "./backups.js";
 import { type Chain, HUBS, LMDB_HUB, POSTGRES_HUB, SHOPS } from "./chain.js";
 import { type ChainNode, wifi } from "./chain-node.js";
+import { formatToml } from "./format-toml.js";
 import { findReceiptAreas } from "./ledger.js";
 import { ManualSection } from "./manual-section.js";
-import { formatToml } from "./open-chain.js";
 
 const UPGRADE = new ManualSection("guides/upgrades.md", "Upgrade a cluster");
 const RETENTION = new ManualSection("guides/retention.md", "Confirm a rule");
