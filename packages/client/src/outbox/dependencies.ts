@@ -8,12 +8,13 @@ import { mayHaveBeenApplied } from "./states.js";
  *
  * 1. It uses an entry that the base creates.
  * 2. It expects a value that the base wrote.
- * 3. It assigns a number to a counter that the base changed.
+ * 3. It assigns a number to a counter that the base changed. An assignment is sent as a difference.
  * 4. It does nothing but overwrite the base's registers or map keys (a further edit).
  * 5. It overwrites a value of the base or deletes one of its entries, and moves one of its counters back (a reversal).
+ *    Any amount in the opposite direction counts, and so does a counter of another rejected transaction.
  *
  * Increments, reads and other overwrites create no dependency. Otherwise, one rejected bill would take along all later
- * guests of the same table. `upload-order.ts` defines which transactions depend on an upload.
+ * guests of a restaurant table. `upload-order.ts` defines which transactions depend on an upload.
  */
 
 /**
