@@ -3,6 +3,7 @@ import { useLiveQuery } from "concordat/client/react";
 import { useEffect, useState } from "react";
 import type { Entry, Kinds } from "../../shared/kinds.ts";
 import { cancelOrder, type Line, payOrder, refundOrder } from "../../shared/orders.ts";
+import { netTakings, ordersSince } from "../../shared/takings.ts";
 import { formatLines, formatMoney, formatTime } from "../format.ts";
 import { Action, Actions } from "../parts/actions.tsx";
 import { Dialog } from "../parts/dialog.tsx";
@@ -45,11 +46,11 @@ export const Sales = () => {
 
 /** Shows today's payments minus today's refunds, for all tills in the shop. */
 const Takings = () => {
-  const today = { gte: useMidnight() };
-  const cash = useCents({ paidAt: today, method: "cash" });
-  const card = useCents({ paidAt: today, method: "card" });
-  const refunds = useCents({ changedAt: today, status: "refunded" });
-  const figures = { "Today's takings": cash + card - refunds, Cash: cash, Card: card, Refunds: refunds };
+  const today = ordersSince(useMidnight());
+  const cash = useCents(today.cash);
+  const card = useCents(today.card);
+  const refunds = useCents(today.refunds);
+  const figures = { "Today's takings": netTakings({ cash, card, refunds }), Cash: cash, Card: card, Refunds: refunds };
 
   return (
     <dl className="takings">
