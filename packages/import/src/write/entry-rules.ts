@@ -36,12 +36,6 @@ export class EntryRules {
     return Object.hasOwn(this.replica.schema, name);
   }
 
-  /** Returns the `declaredIn` of a `ColumnMisfit`, for the attribute `name` of an entry. */
-  findDeclaration(attributes: JsonObject, name: string): string | undefined {
-    if (acceptsText(declaredTypeOf(this.of(attributes)[name]))) return undefined;
-    return this.isGlobal(name) ? "" : this.kindOf(attributes)?.name;
-  }
-
   /** Returns each schema with its kind. The global schema has no kind. */
   all(): readonly (readonly [Schema, DeclaredKind?])[] {
     return [[this.replica.schema], ...[...this.#schemas.keys()].map((kind) => [kind.schema, kind] as const)];
@@ -63,6 +57,12 @@ export class EntryRules {
     return [...found.values()];
   }
 }
+
+/** Returns the `declaredIn` of a `ColumnMisfit`, for the attribute `name` of an entry. */
+export const findDeclaration = (rules: EntryRules, attributes: JsonObject, name: string): string | undefined => {
+  if (acceptsText(declaredTypeOf(rules.of(attributes)[name]))) return undefined;
+  return rules.isGlobal(name) ? "" : rules.kindOf(attributes)?.name;
+};
 
 /** Returns the attributes of each composite key (`uniqueWith`) in a schema. */
 export const compositeKeysOf = (schema: Schema): readonly (readonly string[])[] =>

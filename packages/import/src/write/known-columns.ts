@@ -2,7 +2,7 @@ import { attributesToJson, type Json } from "@concordat/json";
 import type { Replica, Uuid } from "@concordat/replica";
 import { COMPACT_DATE, DISPLAY_DATE, ISO_DATE, isBareNumber, LOCAL_DATE } from "../cell/date-cell.js";
 import { declaredTypeOf } from "../cell/declared-type.js";
-import { EntryRules } from "./entry-rules.js";
+import { EntryRules, findDeclaration } from "./entry-rules.js";
 import type { ColumnMisfit, ImportRow } from "./import-request.js";
 import { PROBED_UUIDS_MAX, uuidIn } from "./import-warnings.js";
 
@@ -55,7 +55,7 @@ export class KnownColumns {
         // entry.
         const [type = ""] = types?.size === 1 && base === undefined && !texts.includes(column) ? types : [];
         if (changesType(type, value))
-          misfits.set(column, { column, type, value, declaredIn: rules.findDeclaration(attributes, column) });
+          misfits.set(column, { column, type, value, declaredIn: findDeclaration(rules, attributes, column) });
       }
     }
     return [...misfits.values()];

@@ -5,6 +5,7 @@ import { type Cell, filledColumns, nameOfCell, rowHashesOf } from "./cells.js";
 import { compareRow } from "./compare-row.js";
 import { counterEdits } from "./counter-edit.js";
 import { type EntryLife, hashOfAttribute, noteDifference } from "./entry-life.js";
+import { findDeclaration } from "./entry-rules.js";
 import type { ImportNotes } from "./import-notes.js";
 import type { DifferentValue, ImportedRows, ImportRequest, ImportRow, RowOutcome } from "./import-request.js";
 import { type ImportWarnings, mayBeRawKey } from "./import-warnings.js";
@@ -182,7 +183,7 @@ export class RowWriter {
       const type = typeOfValue(here);
       if (!changesType(type, file) || this.request.texts?.includes(name)) continue;
       const column = nameOfCell(cell).replaceAll(WITHIN, ".");
-      const declaredIn = rules.findDeclaration(life.attributes, name);
+      const declaredIn = findDeclaration(rules, life.attributes, name);
       // A row without a kind reveals its schema only here, once it has been matched with an entry.
       if (!misfits.some((one) => one.column === column && "type" in one && one.declaredIn === declaredIn))
         misfits.push({ column, type, value: file, declaredIn });
