@@ -142,6 +142,7 @@ const GENERIC = [
   "openClient",
   "openReplica",
   "sharedReplica",
+  "subscribeDraft",
   "useClient",
   "useDraft",
 ];

@@ -39,6 +39,7 @@ it.each([
   ["client-program.ts", "262a7a6"],
   ["draft-program.ts", "bc1cb67"],
   ["login-program.ts", "d8bd058"],
+  ["payment-program.ts", "b2a832b"],
 ])("%s compiles against both release %s and this version", (file, release) => {
   const program = readFileSync(new URL(`../released/${file}`, import.meta.url), "utf8");
   expect(compileProgram(program, releasedPackages(release))).toEqual([]);
