@@ -50,7 +50,10 @@ const traceNames = (absolutePath: string): PathStep[] => {
 
 const findEntry = (path: string): Stats | undefined => {
   try {
-    return lstatSync(path);
+    const entry = lstatSync(path);
+    // While its last stat is of a socket or a pipe, Node.js does not resolve links in the paths of imported modules.
+    if (entry.isSocket() || entry.isFIFO()) lstatSync("/");
+    return entry;
   } catch {
     return undefined;
   }
