@@ -1,3 +1,4 @@
+import { statSync } from "node:fs";
 import { afterAll, afterEach, beforeEach } from "vitest";
 import { TestNode } from "./node.js";
 
@@ -7,6 +8,9 @@ let created = ofFile;
 
 const destroy = async (nodes: TestNode[]): Promise<void> => {
   await Promise.all(nodes.splice(0).map((node) => node.destroy()));
+  // Removing a directory can end with a stat of the admin socket. Until its next stat, Node.js then resolves no links
+  // in the paths of imported modules, so that a package in pnpm's store cannot find its dependencies.
+  statSync("/");
 };
 
 /** Registers hooks that destroy each node after the test or the file that created it. */

@@ -50,10 +50,7 @@ const traceNames = (absolutePath: string): PathStep[] => {
 
 const findEntry = (path: string): Stats | undefined => {
   try {
-    const entry = lstatSync(path);
-    // While its last stat is of a socket or a pipe, Node.js does not resolve links in the paths of imported modules.
-    if (entry.isSocket() || entry.isFIFO()) lstatSync("/");
-    return entry;
+    return lstatSync(path);
   } catch {
     return undefined;
   }
