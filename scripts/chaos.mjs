@@ -43,5 +43,7 @@ for (const [name, value] of Object.entries(values)) {
 install(filtersForTiers(isShops ? ["postgres"] : []));
 const packages = ["--filter=@concordat/node", ...(isShops ? ["--filter=@concordat/concordat"] : [])];
 pnpm("exec", "turbo", "run", "build", ...packages, "--output-logs=errors-only");
+// Node.js 20 would parse these certificates in every process that a test starts.
+delete process.env.NODE_EXTRA_CA_CERTS;
 const files = isShops ? ["test/chaos/shops"] : ["test/chaos", "--exclude=test/chaos/shops/**"];
 pnpm("--filter", "@concordat/node", "exec", "vitest", "run", ...files);

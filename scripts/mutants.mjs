@@ -1,5 +1,6 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
+import { parseArgs } from "node:util";
 import { createVitest } from "vitest/node";
 import { buildMutatedCommand } from "./lib/mutated-command.mjs";
 
@@ -9,14 +10,18 @@ import { buildMutatedCommand } from "./lib/mutated-command.mjs";
  * Each file in `mutants/` lists some mutants. A mutant's `env` is passed to its test, for example to select a seed.
  * With `isInCommand`, the bug is built into a copy of the command, and the rest of the package must be built already.
  *
- *     npm run mutants              runs all mutants
- *     npm run mutants -- purge     runs those with this word in their guarantee, name, suite or test
- *     npm run mutants -- --stale   only checks that each mutant still matches its code and its test
+ *     npm run mutants                   runs all mutants
+ *     npm run mutants -- purge          runs those with this word in their guarantee, name, suite or test
+ *     npm run mutants -- --skip purge   runs the others
+ *     npm run mutants -- --stale        only checks that each mutant still matches its code and its test
  */
 const root = new URL("..", import.meta.url);
 const path = (relative) => fileURLToPath(new URL(relative, root));
 const packageOf = (file) => file.split("/").slice(0, 2).join("/");
 const say = (line) => process.stdout.write(`${line}\n`);
+
+// Node.js 20 would parse these certificates in every process that a test starts.
+delete process.env.NODE_EXTRA_CA_CERTS;
 
 const mutants = [];
 for (const list of readdirSync(path("scripts/mutants"))) mutants.push(...(await import(`./mutants/${list}`)).mutants);
@@ -30,6 +35,14 @@ const isStale = ({ name, file, find, suite, test }) => {
   if (places !== 1)
     say(`Stale mutant "${name}": its text occurs ${places} times in ${file}, but must occur exactly once.`);
   return places !== 1;
+};
+
+/** Returns a failure's assertion. For a property, it adds the `FC_PATH` with which a mutant can start at that case. */
+const summarize = (message) => {
+  // fast-check prints the assertion after the counterexample.
+  const assertion = /^\s*(?:Got )?(\w*Error: .*)$/m.exec(message)?.[1] ?? message.split("\n")[0];
+  const failedCase = /\bpath: "(\d+)/.exec(message)?.[1];
+  return failedCase === undefined ? assertion : `${assertion} (FC_PATH=${failedCase})`;
 };
 
 /** Returns the assertion that failed because of the mutant, or `undefined` if the test passed. */
@@ -63,25 +76,29 @@ const failureWith = async ({ suite, test, file, find, replace, env, isInCommand 
     const ran = results.filter(({ state }) => state !== "skipped");
     if (ran.length === 0) throw new Error(`${suite} failed to load, or has no test named "${test}".`);
     const error = ran.find(({ state }) => state === "failed")?.errors[0];
-    // fast-check prints the assertion after the counterexample.
-    return error && (/^\s*(?:Got )?(\w*Error: .*)$/m.exec(error.message)?.[1] ?? error.message.split("\n")[0]);
+    return error && summarize(error.message);
   } finally {
     await vitest.close();
   }
 };
 
-const words = process.argv.slice(2).filter((argument) => argument !== "--stale");
-const asked = mutants.filter(({ promise, name, suite, test }) =>
-  words.every((word) => `${promise} ${name} ${suite} ${test}`.includes(word)),
-);
+const { values: options, positionals: words } = parseArgs({
+  options: { skip: { type: "string", multiple: true, default: [] }, stale: { type: "boolean" } },
+  allowPositionals: true,
+});
+const asked = mutants.filter(({ promise, name, suite, test }) => {
+  const matches = (word) => `${promise} ${name} ${suite} ${test}`.includes(word);
+  return words.every(matches) && !options.skip.some(matches);
+});
 if (asked.length === 0 || asked.filter(isStale).length > 0) process.exitCode = 1;
-else if (!process.argv.includes("--stale")) {
+else if (!options.stale) {
   let survivors = 0;
   for (const mutant of asked) {
     const startedAt = performance.now();
     const why = await failureWith(mutant);
     const seconds = Math.round((performance.now() - startedAt) / 1_000);
-    const isKilled = why && (mutant.symptom?.test(why) ?? true);
+    // A timeout on a busy machine says nothing about the mutant.
+    const isKilled = why && (mutant.symptom?.test(why) ?? !why.startsWith("Test timed out"));
     say(`${isKilled ? "killed  " : "SURVIVED"}  ${mutant.promise}: ${mutant.name} (${seconds} s)`);
     if (why) say(`          ${why}`);
     if (!isKilled) survivors += 1;
