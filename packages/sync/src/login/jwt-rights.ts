@@ -32,7 +32,7 @@ export interface JwtRightsOptions<All> extends LoginSettings<string | readonly s
 
 /**
  * Creates a `rightsOf` for `createSync` that verifies the access tokens of an OpenID Connect provider, and derives each
- * user's rights from the token's claims. The issuer's keys are fetched in the background. This function is experimental.
+ * user's rights from the token's claims. The issuer's keys are fetched in the background.
  *
  * @throws ReplicaError `invalid_argument`.
  *
