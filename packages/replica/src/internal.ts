@@ -13,6 +13,7 @@ export { tokenOfRows } from "./read/ruv-token.js";
 export { undatedRow } from "./retention/archive-row.js";
 export { RELEASE } from "./runtime/release.js";
 export {
+  elementMicrosOf,
   holdsOwnChange,
   isOwnSiteChange,
   lastChangeOf,

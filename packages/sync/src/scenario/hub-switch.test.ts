@@ -54,6 +54,26 @@ test("the site neither repeats nor rejects the writes to entries that it still h
   expect((await db.kinds.task.get(id))?.attributes.votes).toBe(10);
 });
 
+test("a set element that is removed between the switch and the resend stays removed", async () => {
+  const { db, id, kept, lagging, moveAway, site, world } = await setUp();
+  await db.kinds.task.modify(id, { votes: { increment: 10 } });
+  await db.kinds.task.modify(kept, { tags: { add: ["raw"] } });
+  await moveAway();
+  await world.copy(site, lagging);
+  await site.db.kinds.task.modify(kept, { tags: { remove: ["raw"] } });
+  await syncWithin(db, 3);
+  expect((await db.kinds.task.get(kept))?.attributes.tags).toEqual([]);
+});
+
+test("successive changes of one set element are all repeated in an erased entry", async () => {
+  const { db, id, moveAway, switchHub } = await setUp();
+  await db.kinds.task.modify(id, { tags: { add: ["raw", "vegan"] } });
+  await db.kinds.task.modify(id, { tags: { remove: ["raw"] } });
+  await moveAway();
+  await switchHub();
+  expect((await db.kinds.task.get(id))?.attributes.tags).toEqual(["vegan"]);
+});
+
 test("a write to an entry that the new hub lacks is listed as possibly applied", async () => {
   const { db, hub, moveAway, site, switchHub, world } = await setUp();
   const unknown = await hub.db.kinds.task.create({ area: "north", title: "only on one hub" });

@@ -1,7 +1,8 @@
 import type { Operation, Write } from "@concordat/client/protocol";
-import type { ChangeId, Transaction, Uuid } from "@concordat/replica";
-import { holdsOwnChange, isOwnSiteChange } from "@concordat/replica/internal";
+import { type ChangeId, notesIn, type Transaction, type Uuid } from "@concordat/replica";
+import { elementMicrosOf, holdsOwnChange, isOwnSiteChange } from "@concordat/replica/internal";
 import { clientCountOf } from "@concordat/replica/sync";
+import { elementKeysOf } from "./attribute-change.js";
 import { firstStepOf } from "./running-total.js";
 
 /**
@@ -20,14 +21,38 @@ export const heldOperationsOf = async (
 ): Promise<ReadonlySet<Operation> | undefined> => {
   if (!isOwnSiteChange(transaction, receipt)) return undefined;
   const { operations = [] } = write;
-  const isHeld = async ({ changes, uuid }: Operation): Promise<boolean> => {
+  const isHeld = async (operation: Operation): Promise<boolean> => {
+    const { changes, uuid } = operation;
     for (const [stored, { merge }] of Object.entries(changes))
       if (merge === "counter" && (await clientCountOf(transaction, uuid, stored, by)).step < firstStepOf(write))
         return false;
-    return holdsOwnChange(transaction, uuid, receipt);
+    return (await holdsOwnChange(transaction, uuid, receipt)) || isOverwritten(transaction, operation, receipt);
   };
   const lost = new Set<Uuid>();
   for (const operation of operations)
     if (!operation.isCondition && !(await isHeld(operation))) lost.add(operation.uuid);
+  for (const { changes, uuid } of operations)
+    if (lost.has(uuid) && Object.values(changes).some(({ merge }) => merge === "set"))
+      notesIn(transaction).write(repetitionNoteOf(uuid), String(transaction.changeId.ts));
   return new Set(operations.filter(({ isCondition, uuid }) => isCondition || !lost.has(uuid)));
+};
+
+/** Names the local note that records when the site last repeated a change to one of an entry's sets. */
+const repetitionNoteOf = (uuid: Uuid): string => `repeated ${uuid}`;
+
+/**
+ * Returns whether an operation changes only set elements, all of which have been written again since. A set stores no
+ * causal context, so nothing else shows that the site has applied such an operation.
+ */
+const isOverwritten = async (transaction: Transaction, operation: Operation, receipt: ChangeId): Promise<boolean> => {
+  const { changes, op, uuid } = operation;
+  if (op !== "modify") return false;
+  for (const [stored, change] of Object.entries(changes)) {
+    if (change.merge !== "set") return false;
+    for (const key of elementKeysOf(change))
+      if ((await elementMicrosOf(transaction, uuid, stored, key)) < receipt.ts) return false;
+  }
+  // The repetition of an earlier transaction only looks like a later write.
+  const [repeatedMicros = 0] = await notesIn(transaction).read([repetitionNoteOf(uuid)]);
+  return Number(repeatedMicros) < receipt.ts;
 };
