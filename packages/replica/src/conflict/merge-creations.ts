@@ -10,7 +10,10 @@ import {
 } from "@concordat/crdt";
 import { withArea } from "../areas/area-writes.js";
 import { parentOf, parentRulesOf } from "../areas/parents.js";
+import { withoutReplacedValues } from "../areas/twins.js";
+import { isResent } from "../batch/resent-note.js";
 import { referrersOf } from "../constraint/dangling-references.js";
+import { isCopy } from "../database/line-note.js";
 import { withPlainValue } from "../merge-type/merge-type-writes.js";
 import { copyOfLines } from "../restored/line-copy.js";
 import type { EntryTransaction } from "../transaction/entry-transaction.js";
@@ -56,14 +59,28 @@ interface Destination {
   readonly parentFrom?: EntryState;
 }
 
+/** Lets the edits of a client's resent creation replace the initial values that its other creations still have. */
+const withEditsOfTwins = (
+  { changeId, database }: EntryTransaction,
+  creations: readonly EntryState[],
+  attribute: string,
+): readonly EntryState[] => {
+  if (!creations.some(isResent)) return creations;
+  const twins = creations.filter((one) => one.kind === "live" && !isCopy(one));
+  return creations.map((one) =>
+    twins.includes(one) ? withoutReplacedValues(one, twins, { database, attribute }, () => changeId) : one,
+  );
+};
+
 const mergeInto = async (
   transaction: EntryTransaction,
   uuid: Uuid,
   { attribute, area, parentFrom }: Destination,
 ): Promise<void> => {
   const { batch, changeId, constraints, database } = transaction;
-  const live = batch.creationsOf(uuid).filter(({ kind }) => kind === "live");
-  const lines = linesToRestore(batch.creationsOf(uuid), live);
+  const creations = withEditsOfTwins(transaction, batch.creationsOf(uuid), attribute);
+  const live = creations.filter(({ kind }) => kind === "live");
+  const lines = linesToRestore(creations, live);
   const { copy, copied } = copyOfLines(lines, { changeId, role: "merge", merges: constraints.merges });
   // The replaced creations move too, so that their sites hide them, and so that late writes to them reach the copy.
   for (const member of copied)

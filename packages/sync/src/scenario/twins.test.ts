@@ -16,6 +16,10 @@ const setUp = async (ofSecond: NodeOptions = {}, ofFirst: NodeOptions = {}) => {
   const world = new SyncWorld({ replica: { area: "area", chunk: { entriesMax: 1, bytesMax: 4_096 } } });
   onTestFinished(() => world.close());
   const [first, second] = [await world.addNode(ofFirst), await world.addNode(ofSecond)];
+  // This hub takes no part in meetings, so it never learns of the entry.
+  const lagging = await world.addNode();
+  world.nodes.pop();
+  onTestFinished(() => lagging.db.close());
   world.grant("ann", ["north"]);
   const device = new Device(world, "ann");
   const db = await device.openTab();
@@ -34,7 +38,7 @@ const setUp = async (ofSecond: NodeOptions = {}, ofFirst: NodeOptions = {}) => {
     await world.meet();
     return [await read(first), await read(second), (await conflicts()).map(({ kind }) => kind)];
   };
-  return { world, first, second, device, db, id, resend, read, conflicts, outcome };
+  return { world, first, second, lagging, device, db, id, resend, read, conflicts, outcome };
 };
 
 describe.for(["a full node", "a site", "a partner of version 0.9"])("a creation that is resent to %s", (name) => {
@@ -68,6 +72,18 @@ describe.for(["a full node", "a site", "a partner of version 0.9"])("a creation 
     await first.db.resolveConflict((await conflicts())[0]?.id as string, { action: "keep-loser" });
     expect(await outcome()).toEqual([edited, edited, []]);
   });
+});
+
+test("a resend does not bring back an entry that was restored and deleted again", async () => {
+  const { conflicts, first, id, outcome, resend, world } = await setUp();
+  const editor = await world.addNode();
+  await editor.db.kinds.task.modify(id, { votes: { increment: 1 } });
+  await first.db.delete(id);
+  await world.pull(first, editor);
+  await first.db.resolveConflict((await conflicts())[0]?.id as string, { action: "keep-loser" });
+  await first.db.delete(id);
+  await resend();
+  expect(await outcome()).toEqual([undefined, undefined, []]);
 });
 
 test("a UUID that was deleted and created again on purpose keeps its new values", async () => {
@@ -151,6 +167,37 @@ describe("a site's twin of an entry that has moved to another shop", () => {
     expect(await outcome()).toEqual([moved, undefined, ["waiting"]]);
     await first.db.resolveConflict((await conflicts())[0]?.id as string, { action: "keep-winner" });
     expect(await outcome()).toEqual([moved, undefined, []]);
+  });
+
+  test("keeps the edits of both twins when an operator merges them", async () => {
+    const { conflicts, first, id, outcome, resend, second, world } = await open();
+    await resend();
+    await second.db.kinds.task.modify(id, { notes: { remove: ["ice"] } });
+    await world.meet();
+    await first.db.resolveConflict((await conflicts())[0]?.id as string, { action: "merge" });
+    expect(await outcome()).toEqual([{ ...moved, notes: { seat: 2 } }, undefined, []]);
+  });
+
+  test("lists the other shop's edits if an operator accepts its deletion", async () => {
+    const { conflicts, first, id, outcome, resend, second, world } = await open();
+    await resend();
+    await second.db.delete(id);
+    await world.meet();
+    await first.db.resolveConflict((await conflicts())[0]?.id as string, { action: "keep-loser" });
+    expect(await outcome()).toEqual([undefined, undefined, ["deletion"]]);
+  });
+
+  test("has its deletion listed if that arrives through a hub that lacks the entry", async () => {
+    const { conflicts, first, id, lagging, read, resend, second, world } = await open();
+    await resend();
+    await second.db.delete(id);
+    lagging.admit(second);
+    await world.copy(second, lagging);
+    await world.pull(lagging, second);
+    await world.pull(first, lagging);
+    expect([await read(first), (await conflicts()).map(({ kind }) => kind)]).toEqual([moved, ["deletion"]]);
+    await first.db.resolveConflict((await conflicts())[0]?.id as string, { action: "keep-winner" });
+    expect(await read(first)).toBeUndefined();
   });
 
   const decisions = [false, true].flatMap((hasFollowed) =>
