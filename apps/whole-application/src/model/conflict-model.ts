@@ -35,3 +35,22 @@ export const predictsSplit = (ledger: Ledger, uuid: string): boolean => {
   const sites = [...createdOn].filter((name) => name.startsWith("site"));
   return hasRelayedMove || sites.some((name) => isSaved || modifiedOn.has(name));
 };
+
+/**
+ * Returns whether a site may reject a write to an entry in its own area. The site has created the entry again, and also
+ * reads the first creation in an area that it may not write. That lasts until an operator accepts the site's creation.
+ */
+export const predictsReadOnly = (ledger: Ledger, { name, rights }: WaitingWrite["site"], uuid: string): boolean => {
+  const { createdOn, creations } = ledger.entry(uuid);
+  const isReadOnly = (area: string): boolean => rights.reads.includes(area) && !rights.writes.includes(area);
+  return creations > 1 && createdOn.has(name) && ledger.areasOf(uuid).some(isReadOnly);
+};
+
+/**
+ * Returns whether an entry may outlive its deletion, which is then listed as a conflict. A site's deletion of one creation
+ * does not apply to another creation that is outside the site's areas.
+ */
+export const predictsSurvival = (ledger: Ledger, uuid: string): boolean => {
+  const { creations, hasMissedCreation } = ledger.entry(uuid);
+  return creations > 1 && hasMissedCreation && new Set(ledger.areasOf(uuid)).size > 1;
+};

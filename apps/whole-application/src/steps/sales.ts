@@ -35,7 +35,8 @@ export const sell = async (run: RunContext, tablet: Tablet, preferred?: string):
 /** Lets headquarters edit, move or delete an order, if the order has arrived there. */
 export const handleOrder = async (run: RunContext, hub: TestNode, uuid: string | undefined): Promise<void> => {
   const order = findRow(await hub.rows(), uuid);
-  if (order === undefined) return;
+  // An order that is listed as two entries has to be merged first.
+  if (order === undefined || run.splitUuids.has(order.uuid)) return;
   const otherArea = run.chance.pick(SHOPS.filter((area) => area !== order.fields.area));
   const change = run.chance.pick<Partial<Write>>([
     { fields: { note: run.nextMarker() } },

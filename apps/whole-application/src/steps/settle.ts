@@ -1,4 +1,5 @@
-import { predictsWaiting } from "../model/conflict-model.js";
+import { predictsSurvival, predictsWaiting } from "../model/conflict-model.js";
+import { findRow } from "../model/row.js";
 import { check } from "../model/violation.js";
 import { rowOf } from "../world/conversions.js";
 import { type Link, pull } from "../world/replication.js";
@@ -43,6 +44,7 @@ export const settle = async (world: World): Promise<void> => {
     await meet(world);
     await acceptWaitingWrites(world);
     await mergeSplitEntries(world);
+    if (run.isStrict) await confirmDeletions(world);
     isBusy = tablets.some(({ db }) => db.status().unsent > 0);
     const before = tokens();
     for (const tablet of tablets) await syncTablet(run, tablet);
@@ -82,6 +84,19 @@ const acceptWaitingWrites = async (world: World): Promise<void> => {
       await hub.reviewConflicts();
       await meet(world);
     }
+  }
+};
+
+/** Confirms each listed deletion that an entry has outlived as predicted. All checks then apply to the result. */
+const confirmDeletions = async (world: World): Promise<void> => {
+  const { hubs, run } = world;
+  const [hub] = hubs;
+  for (const { id, kind, uuid } of await hub.reviewConflicts()) {
+    if (kind !== "deletion" || !predictsSurvival(run.ledger, uuid) || !findRow(await hub.rows(), uuid)) continue;
+    run.log(() => `  ${hub.name} confirms the deletion of ${uuid}`);
+    run.events.add("predicted conflicts: deletion");
+    await hub.db.resolveConflict(id, { action: "keep-winner" });
+    await meet(world);
   }
 };
 

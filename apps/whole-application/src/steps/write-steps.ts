@@ -1,6 +1,7 @@
 // The steps in which users write, apart from ordinary transactions.
 
 import { reviewRejections } from "../checks/tablet-check.js";
+import { predictsReadOnly } from "../model/conflict-model.js";
 import { matchingRows } from "../model/query-model.js";
 import { CATALOGUE, mayWrite } from "../model/rights.js";
 import {
@@ -63,6 +64,8 @@ export const writeBatch = async ({ nodes, run }: World): Promise<void> => {
   const writes = matchingRows(before, kind, filter).map(
     ({ uuid }): Write => ({ ...NO_CHANGES, op, kind, uuid, fields }),
   );
+  // The model cannot tell at which batch such an entry would stop the call.
+  if (writes.some(({ uuid }) => predictsReadOnly(run.ledger, node, uuid))) return;
   run.log(() => `${node.name}, in batches: ${describeWrites(writes)}`);
   const [calls, where] = [node.kinds[kind], whereOf(filter)];
   const count = await (op === "delete" ? calls.deleteAll(where, options) : calls.modifyAll(where, fields, options));
@@ -107,6 +110,8 @@ export const pay = async ({ nodes, run, tablets }: World): Promise<void> => {
       await kinds.order.modify(uuid, changesOf(write, party.schemaVersion));
     })
     .then(() => undefined, codeOf);
+  if (code === "area_not_writable" && predictsReadOnly(ledger, party, uuid))
+    return checkRows(await party.rows(), before, "a payment has the wrong effect", party.name);
   const isOpen = order.fields.status === "open";
   checkEqual(code, isOpen ? undefined : "version_mismatch", "a condition has the wrong result", () => party.name);
   if (party instanceof Tablet) for (const marker of write.addedTags) party.payments.add(marker);

@@ -1,5 +1,6 @@
 import { declaredRows } from "../checks/inspect-party.js";
 import { checkQuestion } from "../checks/query-check.js";
+import { predictsReadOnly } from "../model/conflict-model.js";
 import { mayRead, mayWrite, SHOPS } from "../model/rights.js";
 import {
   areaOf,
@@ -129,7 +130,7 @@ export const writeTransaction = async (run: RunContext, party: Party): Promise<s
   // After a crash, the transaction may have been stored although it has failed.
   const hasEffect = differenceOf(after, before) !== undefined || countQueued() > queued;
   const isCommitted = failure === undefined || (hasCrashed && hasEffect);
-  if (!hasCrashed) checkOutcome(party, before, writes, { failure, isStored: tokenOf() !== token });
+  if (!hasCrashed) checkOutcome(run, party, before, writes, { failure, isStored: tokenOf() !== token });
   if (isCommitted) recordWrites(run, party, before, writes);
   checkRows(after, isCommitted ? expected : before, "a write has the wrong effect", party.name);
   const isUnsent = party.role !== "hub" && !hasCrashed && differenceOf(after, before) !== undefined;
@@ -201,6 +202,7 @@ const save = async (run: RunContext, party: Party, kinds: AllKindCalls, rows: Ro
  * Checks that a transaction has failed if and only if it had to. A client leaves rights and unique keys to the server.
  */
 const checkOutcome = (
+  { ledger }: RunContext,
   party: Party,
   before: Rows,
   writes: readonly Write[],
@@ -212,7 +214,8 @@ const checkOutcome = (
   const duplicate = party.role === "tablet" ? undefined : uniqueViolationOf(before, after, writes);
   if (failure !== undefined) {
     const code = codeOf(failure);
-    const hasCause = (code === "area_not_writable" && isForbidden) || (code === "unique_violation" && duplicate);
+    const mayBeForbidden = isForbidden || writes.some(({ uuid }) => predictsReadOnly(ledger, party, uuid));
+    const hasCause = (code === "area_not_writable" && mayBeForbidden) || (code === "unique_violation" && duplicate);
     check(hasCause, "a valid write is rejected", describe);
     return;
   }
