@@ -29,6 +29,7 @@ export const TEST_DEFAULTS = {
   testTimeout: HANG_TIMEOUT_MS,
   hookTimeout: HANG_TIMEOUT_MS,
   expect: { poll: { timeout: 100_000 } },
-  // Let Node.js load the built packages directly, because Vitest would transform them and evaluate them more slowly.
-  server: { deps: { external: [/\/packages\/[^/]+\/dist\//] } },
+  // Let Node.js load the built packages and the bundles of earlier releases directly. Vitest would take seconds to
+  // transform each bundle, and would evaluate it more slowly.
+  server: { deps: { external: [/\/packages\/[^/]+\/dist\//, /\/dist\/library\.mjs$/] } },
 };

@@ -59,7 +59,7 @@ const ofTwoKinds: Workload = async ({ writer, random }) => {
   });
 };
 
-// `npm run test:integration` also simulates the first 40 seeds with the same options.
+// CI also simulates the first 200 seeds with the same options.
 holds("all guarantees hold in a random cluster with random faults", () => ({}), 1);
 
 // Each of these seeds once failed. `npm run simulate -- --seed N` replays a seed.

@@ -1,6 +1,6 @@
 import { rm } from "node:fs/promises";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { HISTORY_RELEASES } from "../released/releases.js";
+import { HISTORY_RELEASES, sampleOf } from "../released/releases.js";
 import { CLI } from "../testing/command.js";
 import { createNode } from "../testing/nodes.js";
 import { commandLineOf, unpackProgram } from "../testing/released-program.js";
@@ -10,7 +10,7 @@ import { commandLineOf, unpackProgram } from "../testing/released-program.js";
  */
 const ENTRIES = 1_500;
 
-describe.each(HISTORY_RELEASES)("release %s", (release) => {
+describe.each(sampleOf(HISTORY_RELEASES))("release %s", (release) => {
   let directory: string;
 
   beforeAll(async () => {

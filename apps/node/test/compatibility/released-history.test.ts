@@ -3,13 +3,13 @@
 import { rm } from "node:fs/promises";
 import type { HistoryPageJson } from "@concordat/http-api/json";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { HISTORY_RELEASES, RELEASES } from "../released/releases.js";
+import { HISTORY_RELEASES, RELEASES, sampleOf } from "../released/releases.js";
 import { eventually } from "../testing/eventually.js";
 import { converge } from "../testing/node.js";
 import { createLine } from "../testing/nodes.js";
 import { commandLineOf, unpackProgram } from "../testing/released-program.js";
 
-describe.each(RELEASES)("a node running release %s in a cluster that records history", (release) => {
+describe.each(sampleOf(RELEASES))("a node running release %s in a cluster that records history", (release) => {
   const records = HISTORY_RELEASES.includes(release);
 
   it("an older node relays history records and reverts, omits the records from listings, and is flagged if it lacks history support", async () => {

@@ -75,19 +75,29 @@ const RAISED_LIMITS = [
 /** The declarations of one file, for comparison with another version. */
 export class ComparableDeclarations {
   readonly #source: Buffer;
-  readonly #tree: Node;
+  readonly #nodes: (readonly [node: Node, place: string])[] = [];
   /**
    * The position at which this file starts. swc's positions are byte offsets that continue from the previously parsed
    * file.
    */
   readonly #start: number;
 
-  constructor(text: string) {
+  static readonly #byText = new Map<string, ComparableDeclarations>();
+
+  /** Parses a file only once, because most files are the same in several packages and releases. */
+  static of(text: string): ComparableDeclarations {
+    const parsed = ComparableDeclarations.#byText.get(text) ?? new ComparableDeclarations(text);
+    ComparableDeclarations.#byText.set(text, parsed);
+    return parsed;
+  }
+
+  private constructor(text: string) {
     // Prepend a statement, because swc's starting position is the first token after any leading comment.
     const marked = `export {};\n${text}`;
     this.#source = Buffer.from(marked);
-    this.#tree = parseSync(marked, { syntax: "typescript" }) as unknown as Node;
-    this.#start = this.#tree.span.start;
+    const tree = parseSync(marked, { syntax: "typescript" }) as unknown as Node;
+    this.#start = tree.span.start;
+    this.#collect(tree, "");
   }
 
   unions(): KnownMembers {
@@ -113,7 +123,7 @@ export class ComparableDeclarations {
    * - The types in `COMPARED_BY_NAME` are compared by name.
    * - Private and protected members are removed, because they would make any two classes incompatible.
    */
-  text(released: KnownMembers): string {
+  text(released: Pick<KnownMembers, "get">): string {
     const edits: Edit[] = [];
     const formerNames = this.#formerNames();
     this.#visit((node, place) => {
@@ -186,13 +196,19 @@ export class ComparableDeclarations {
   }
 
   /** Calls `see` for each node, with a path made of the names of the enclosing declarations and members. */
-  #visit(see: (node: Node, place: string) => void, node: Node = this.#tree, outer = ""): void {
+  #visit(see: (node: Node, place: string) => void): void {
+    for (const [node, place] of this.#nodes) see(node, place);
+  }
+
+  #collect(node: Node, outer: string): void {
     const name = node.id?.value ?? node.key?.value;
     const place = name === undefined ? outer : `${outer}.${name}`;
-    see(node, place);
-    for (const [member, child] of Object.entries<unknown>({ ...node }))
-      for (const [at, one] of [child].flat().entries())
-        if (isNode(one)) this.#visit(see, one, member === "params" ? `${place}(${at})` : place);
+    this.#nodes.push([node, place]);
+    for (const [member, child] of Object.entries(node)) {
+      if (typeof child !== "object") continue;
+      for (const [at, one] of (Array.isArray(child) ? child : [child]).entries())
+        if (isNode(one)) this.#collect(one, member === "params" ? `${place}(${at})` : place);
+    }
   }
 
   #edited(edits: readonly Edit[]): string {

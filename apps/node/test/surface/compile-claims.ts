@@ -17,6 +17,8 @@ const OPTIONS = {
   exactOptionalPropertyTypes: true,
   skipLibCheck: true,
   noEmit: true,
+  // Each thread would resolve the same types again.
+  singleThreaded: true,
   types: ["node"],
   typeRoots: [realpathSync(join(INSTALLED, "@types"))],
 };
@@ -85,7 +87,7 @@ const writeComparable = (
     [current, "new"],
   ] as const) {
     const comparable = packages.map((one) => {
-      const declarations = [...one.files].map(([path, text]) => [path, new ComparableDeclarations(text)] as const);
+      const declarations = [...one.files].map(([path, text]) => [path, ComparableDeclarations.of(text)] as const);
       if (version === "old") {
         for (const [path, declaration] of declarations) knownByFile.set(`${one.name}/${path}`, declaration.unions());
         known.set(one.name, new Map(declarations.flatMap(([, declaration]) => [...declaration.unions()])));
@@ -93,8 +95,9 @@ const writeComparable = (
       // A package that is new since the release may contain code that was moved from any other package.
       const unions = known.get(one.name) ?? new Map([...known.values()].flatMap((members) => [...members]));
       // The bundle has several types with the same name, so the union in the same file takes precedence.
-      const unionsFor = (path: string): KnownMembers =>
-        new Map([...unions, ...(knownByFile.get(`${one.name}/${path}`) ?? [])]);
+      const unionsFor = (path: string): Pick<KnownMembers, "get"> => ({
+        get: (place) => knownByFile.get(`${one.name}/${path}`)?.get(place) ?? unions.get(place),
+      });
       return {
         ...one,
         files: new Map(declarations.map(([path, declaration]) => [path, declaration.text(unionsFor(path))])),
@@ -173,7 +176,7 @@ const exportsOf = (all: readonly PackageDeclarations[], one: PackageDeclarations
     const named = owner
       ? [...owner.files.values()]
       : [one.files.get(join(dirname(file), source.replace(/\.js$/, ".d.ts")))];
-    const declarations = [...named, text].join("\n");
+    const declarations = [...named, text];
     return item.specifiers.flatMap((specifier) => {
       if (specifier.type !== "ExportSpecifier") return [];
       const { value: name } = specifier.exported ?? specifier.orig;
@@ -189,12 +192,14 @@ const declaredNames = (declaration: Declaration, text: string): ExportedName[] =
       id.type === "Identifier" ? [{ name: id.value, isType: false, parameters: 0 }] : [],
     );
   if (declaration.type === "TsInterfaceDeclaration" || declaration.type === "TsTypeAliasDeclaration")
-    return [{ name: declaration.id.value, isType: true, parameters: parametersOf(text, declaration.id.value) }];
+    return [{ name: declaration.id.value, isType: true, parameters: parametersOf([text], declaration.id.value) }];
   return "identifier" in declaration ? [{ name: declaration.identifier.value, isType: false, parameters: 0 }] : [];
 };
 
-const parametersOf = (text: string, name: string): number => {
-  const start = new RegExp(`export (?:declare )?(?:interface|type|class) ${name}[< ]`).exec(text);
+const parametersOf = (texts: readonly (string | undefined)[], name: string): number => {
+  const pattern = new RegExp(`export (?:declare )?(?:interface|type|class) ${name}[< ]`);
+  const text = texts.find((one) => one && pattern.test(one)) ?? "";
+  const start = pattern.exec(text);
   if (!start?.[0].endsWith("<")) return 0;
   let depth = 1;
   let required = 1;
