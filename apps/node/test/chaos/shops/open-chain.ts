@@ -163,7 +163,7 @@ const addSellers = async ({ chain, installation, plan }: Setup, hub: ChainNode):
     const stock = stockByArea.get(area) ?? (await create({ kind: "stock", area, sold: 0, voided: 0 }));
     stockByArea.set(area, stock);
     const random = Random.ofCase(plan.seed, chain.sellers.length);
-    return { name, home: chain.node(home), area, stock, ledger, random, timeline };
+    return { name, home: chain.node(home), area, stock, pauseMsMax: plan.salePauseMsMax, ledger, random, timeline };
   };
   for (const { home, shop, user } of CLERKS) {
     const settings = await prepare(user, home, `shop-${shop}`);

@@ -19,6 +19,8 @@ export interface PlannedFault extends FaultChoices {
 export interface Plan {
   readonly seed: number;
   readonly switchAfterMs: number;
+  /** The longest pause between two transactions of one seller. */
+  readonly salePauseMsMax: number;
   readonly procedures: readonly { readonly name: ProcedureName; readonly target: string }[];
   readonly faults: Iterator<PlannedFault, never>;
 }
@@ -42,6 +44,9 @@ export const createPlan = (seed: number, { faults = "all", isSoak, procedures }:
     seed,
     // With the shorter time, an ordinary fault makes a shop switch to the other hub.
     switchAfterMs: random.oneIn(2) ? 6_000 : 600_000,
+    // A light load lets several runs share a machine. A soak run needs more, because V8's compiled code and its young
+    // generation grow throughout the first few thousand transactions.
+    salePauseMsMax: isSoak ? 3_000 : 12_000,
     procedures: chosen.map((name) => ({ name, target: random.pick(PROCEDURES[name].targets) })),
     faults: dealFaults(random, faultNames, isSoak ? 15_000 : 3_000),
   };

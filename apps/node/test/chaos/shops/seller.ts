@@ -5,15 +5,13 @@ import type { ChainNode } from "./chain-node.js";
 import type { Ledger } from "./ledger.js";
 import type { Timeline } from "./timeline.js";
 
-/** The workload is light, so that a run mostly waits, and several runs can share a machine. */
-const PAUSE_MS_MAX = 12_000;
-
 export interface SellerSettings {
   readonly name: string;
   readonly home: ChainNode;
   readonly area: string;
   /** The entry whose counters all sellers of the area increment. */
   readonly stock: Uuid;
+  readonly pauseMsMax: number;
   readonly ledger: Ledger;
   readonly random: Random;
   readonly timeline: Timeline;
@@ -29,9 +27,9 @@ export abstract class Seller {
 
   /** Sells until the run ends. */
   async run(): Promise<never> {
-    const { random, timeline } = this.settings;
+    const { pauseMsMax, random, timeline } = this.settings;
     for (;;) {
-      await timeline.pass(random.below(PAUSE_MS_MAX));
+      await timeline.pass(random.below(pauseMsMax));
       await this.transactUnlessPaused();
     }
   }
