@@ -12,6 +12,28 @@ const sites = [
   { skewMs: 0, release: "b2a832b" },
 ];
 
+test("reverting an increment does not complete an earlier revert that skipped the entry", async () => {
+  const world = new SyncWorld({ replica: { history: true } });
+  onTestFinished(() => world.close());
+  const [first, second] = [await world.addNode(), await world.addNode()];
+  const uuid = await first.db.kinds.task.create({ area: "north", title: "tea" });
+  const vote = async (increment: number) => {
+    const { transactionId } = await first.db.transact(async ({ kinds }) => {
+      await kinds.task.modify(uuid, { votes: { increment } });
+      await kinds.task.create({ area: "north", title: "ballot" });
+    });
+    return transactionId as Uuid;
+  };
+  const early = await vote(4);
+  const deletion = (await first.db.transact((one) => one.delete(uuid))).transactionId as Uuid;
+  await world.meet();
+  await first.db.revert({ transactions: [early] });
+  await second.db.revert({ transactions: [deletion] });
+  await world.meet();
+  await first.db.revert({ transactions: [await vote(64)] });
+  expect((await first.db.kinds.task.get(uuid))?.attributes.votes).toBe(4);
+});
+
 describe.for(sites)("with the site %j", ({ skewMs, release }) => {
   const setUp = async () => {
     const world = new SyncWorld({ replica: { area: "area", history: true } });

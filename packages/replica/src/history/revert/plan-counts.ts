@@ -44,6 +44,10 @@ export const plannedCounts = (
   const assignments = mergedRows(valuesIn(state.named?.get(ASSIGNED)));
   // Released versions do not record which increments an assignment has seen, so timestamp order is used instead.
   const saysWhatWasSeen = [...assignments.keys()].some(isSeenRow);
+  // Only an assignment, a creation or a deletion decides whether other transactions' increments count.
+  const affectsOthers =
+    entry.changes.some(({ action, isSelected }) => isSelected && action !== "changed") ||
+    own.some(({ changes, isAssignment }) => isAssignment && changes.some(({ isSelected }) => isSelected));
   const totals: ClientCount[] = [];
   let isSuperseded = false;
   for (const count of own) {
@@ -55,6 +59,7 @@ export const plannedCounts = (
       totals.push({ by: `${name} ${turn + 1}`, step: count.client ? micros : 0, total });
     const isInForce = count.changes.every(({ isUndone }) => !isUndone);
     const isSelected = count.changes.some((change) => change.isSelected);
+    if (!isSelected && !affectsOthers) continue;
     const lastSentMicros = sentMicros.get(`${name} ${turn}`);
     // The counter was later set to an absolute value (after a stocktake, for example), and that value already accounts
     // for the increment.
