@@ -55,7 +55,7 @@ const twinsOfRestored = (creations: readonly EntryState[], candidates: readonly 
   return [...deleted, ...candidates.filter(({ kind }) => kind === "live")].filter(isLatest);
 };
 
-/** Removes the initial values of `twin` that one of `twins` has replaced. Returns `twin` itself if there are none. */
+/** Removes the values of `twin` that one of `twins` has replaced. Returns `twin` itself if there are none. */
 export const withoutReplacedValues = (
   twin: EntryState,
   twins: readonly EntryState[],
@@ -74,9 +74,11 @@ export const withoutReplacedValues = (
       after = withPlainValue(after, undefined, nextChange());
     for (const key of state.map?.keys.keys() ?? [])
       if (isReplaced(({ map }) => map?.keys.get(key))) after = writeKey(after, key, undefined, nextChange());
-    const elements = [...(state.set?.elements.keys() ?? [])].filter((key) =>
-      isReplaced(({ set }) => set?.elements.get(key)),
-    );
+    const elements = [...(state.set?.elements ?? [])].flatMap(([key, element]) => {
+      const elementIn = ({ set }: AttributeState = {}): SetElement | undefined => set?.elements.get(key);
+      const isRemoved = twins.some((other) => removesLater(other, elementIn(other.attributes.get(name)), element));
+      return isRemoved || isReplaced(elementIn) ? [key] : [];
+    });
     if (elements.length > 0) after = withElements(after, elements, { changeId: nextChange(), present: false });
     attributes.set(name, after);
   }
@@ -112,6 +114,10 @@ const isEdit = (twin: EntryState, field: Field | undefined): boolean =>
   field !== undefined &&
   field.changeId.ts > twin.createdAt.ts &&
   (hasValue(field) || !isConfined(twin, field.changeId));
+
+/** As within one creation, the later removal of a set element wins over its addition. */
+const removesLater = (twin: EntryState, removal: SetElement | undefined, added: SetElement): boolean =>
+  added.present && removal?.present === false && removal.changeId.ts > added.changeId.ts && isEdit(twin, removal);
 
 /** Returns the attributes that decide where a creation is stored, and that it must therefore keep. */
 const placingAttributesOf = (creation: EntryState, { attribute, database }: TwinScope): string[] =>

@@ -55,6 +55,15 @@ describe.for(["a full node", "a site", "a partner of version 0.9"])("a creation 
     expect(await outcome()).toEqual([edited, edited, []]);
   });
 
+  test("loses a set element that both twins have added, and that one has removed later", async () => {
+    const { first, id, outcome, resend, second, world } = await open();
+    await resend();
+    for (const node of [first, second]) await node.db.kinds.task.modify(id, { tags: { add: ["hot"] } });
+    world.nowMs += 1_000;
+    await first.db.kinds.task.modify(id, { tags: { remove: ["hot"] } });
+    expect(await outcome()).toMatchObject([initial, initial, []]);
+  });
+
   test.for(["first", "second"] as const)("stays deleted after a deletion on the %s node", async (where) => {
     const { id, outcome, resend, ...nodes } = await open();
     await resend();
