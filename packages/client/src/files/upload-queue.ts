@@ -88,7 +88,10 @@ export class UploadQueue {
     const { loop, state } = this.context;
     // The sync reports a failure to read the store.
     await state.refresh().catch(() => undefined);
-    const waiting = () => [...state.outbox.uploads, ...state.outbox.pending(state.head.last)];
+    const waiting = () => [
+      ...state.outbox.uploads,
+      ...state.outbox.pending(Math.min(state.head.last, state.reached.last)),
+    ];
     const newestMicros = waiting().reduce((newest, { madeMicros }) => Math.max(newest, madeMicros), -1);
     await loop.sync();
     // A confirmed upload can return to the queue during these syncs.

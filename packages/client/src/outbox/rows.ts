@@ -32,6 +32,8 @@ export interface QueuedTransaction extends LocalTransaction, Pick<Write, "former
   /** The number of requests that may have delivered this transaction to a server and caused it to be applied. */
   readonly attempts: number;
   readonly confirmed?: Confirmation | undefined;
+  /** The identity under which the transaction was confirmed, if the client has changed its ID since. */
+  readonly confirmedAs?: Write["former"];
 }
 
 /** A transaction that writes or removes the descriptor of one file. The file's bytes are in a second store. */

@@ -117,7 +117,7 @@ export class Transitions {
       if (!isCause(one)) list(one, { waitedFor: followers?.waitedFor(one) });
       const isReported = !isCause(one) && !LOCAL_CODES.includes(reason.code);
       const withdrawn = isReported ? { code: reason.code, operations: one.operations } : undefined;
-      this.#put({ ...one, operations: [], confirmed: undefined, withdrawn });
+      this.#put({ ...one, operations: [], confirmed: undefined, confirmedAs: undefined, withdrawn });
     }
     return this;
   }
@@ -144,6 +144,23 @@ export class Transitions {
     for (let number = this.progress.next - 1; this.queued(number); number -= 1) this.forget([{ number }]);
     this.progress = { reflected: 0, confirmed: 0, next: 1 };
     return this.append(pending);
+  }
+
+  /**
+   * Renumbers all transactions for a new client ID. The confirmed ones stay confirmed, and remember their identity under
+   * the ID `client`. Returns by how much the numbers have decreased.
+   */
+  carryOver(client: string): number {
+    const { confirmed, reflected } = this.progress;
+    const kept: QueuedTransaction[] = [];
+    for (let one = this.queued(confirmed); one; one = this.queued(one.number - 1))
+      kept.push({ ...one, confirmedAs: one.confirmedAs ?? { client, number: one.number } });
+    // The node has refused the first pending transaction under its present identity.
+    const pending = this.pending().map((one, at) => (at === 0 ? { ...one, confirmedAs: undefined } : one));
+    const offset = confirmed - kept.length;
+    this.renumber([...kept.reverse(), ...pending]);
+    this.progress = { ...this.progress, confirmed: kept.length, reflected: Math.max(reflected - offset, 0) };
+    return offset;
   }
 
   /** Queues an upload, or updates a queued one. */

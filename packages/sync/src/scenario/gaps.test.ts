@@ -83,6 +83,28 @@ test("a second loss is reported, although the client has changed its ID after th
   expect(gapsOf(node)).toMatchObject([{ last: 1 }, { user: "ann", last: 0 }]);
 });
 
+test.for([false, true])("a transaction outlives a change of ID, and counts once (replicated: %s)", async (isShared) => {
+  const { world, node, db, id } = await oneDevice(1);
+  await world.addNode();
+  const restore = await node.backUp();
+  const vote = (increment: number) => db.kinds.task.modify(id, { votes: { increment } }).then(() => db.sync());
+  const read = async () => (await db.kinds.task.get(id))?.attributes.votes;
+  await db.sync();
+  await vote(1);
+  world.nowMs += OVER_SIX_DAYS_MS;
+  await vote(10);
+  if (isShared) await world.meet();
+  await restore();
+  await db.sync();
+  await vote(100);
+  await restore();
+  await db.sync();
+  expect(await read()).toBe(110);
+  await world.meet();
+  await db.sync();
+  expect([await read(), db.status().rejected]).toEqual([isShared ? 111 : 110, []]);
+});
+
 test.for([true, false])("a lost upload is reported after six days (synced since: %s)", async (hasSynced) => {
   const { world, node, db, comment, id } = await photoWorld();
   const restore = await node.backUp();
