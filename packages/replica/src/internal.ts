@@ -14,6 +14,7 @@ export { undatedRow } from "./retention/archive-row.js";
 export { RELEASE } from "./runtime/release.js";
 export {
   elementMicrosOf,
+  hasSuperseded,
   holdsOwnChange,
   isOwnSiteChange,
   lastChangeOf,

@@ -1,7 +1,7 @@
 import type { FileAnswer } from "@concordat/client/internal";
 import type { RejectionCode } from "@concordat/client/protocol";
 import { actingAs, type ChangeId, type Clock, type Entry } from "@concordat/replica";
-import { lastChangeOf } from "@concordat/replica/internal";
+import { hasSuperseded, lastChangeOf } from "@concordat/replica/internal";
 import {
   type AbortScope,
   acceptedOf,
@@ -105,16 +105,21 @@ const writeFile = async (context: FileContext, asked: FileRequest, rights: UserR
   const { replica, request } = context;
   // Somebody may have replaced or removed the file since this node received it.
   if (asked.confirmed && (await coversToken(context, asked.confirmed, 0))) return { token: asked.confirmed };
+  const { confirmed, entry: uuid, stored } = asked;
+  // After a switch of hubs, a site has uploads that its version vector does not cover.
+  const wasReceived =
+    confirmed && (await replica.transact((one) => hasSuperseded(one, uuid, stored, confirmed))).result;
   // The entry is not kept in a variable, because its file would stay in memory during the upload.
-  const isDue = await replica
-    .get(asked.entry)
-    .then((entry) => checkWrite(findFile(entry, asked, rights), asked, rights, request));
+  const isDue = await replica.get(uuid).then((entry) => {
+    const found = findFile(entry, asked, rights);
+    return !wasReceived && checkWrite(found, asked, rights, request);
+  });
   if (isDue && asked.isCheck) return asked.confirmed ? { isLost: true } : {};
   const committed =
     isDue && (await commitFile(context, asked, asked.written && (await receiveFile(context, asked.written))));
   if (context.waitForReplication) await expectReplicated(context);
   // A token for this change alone later shows whether another node has received the upload.
-  const change = committed || (await replica.transact((one) => lastChangeOf(one, asked.entry, asked.stored))).result;
+  const change = committed || (await replica.transact((one) => lastChangeOf(one, uuid, stored))).result;
   return { token: change ? tokenOfChange(change) : replica.token() };
 };
 

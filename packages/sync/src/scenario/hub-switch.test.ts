@@ -2,6 +2,7 @@
 // writes to that entry. The tablet must resend those writes, and the site must repeat nothing else.
 import { expect, test } from "vitest";
 import { oneDevice, syncWithin } from "../testing/one-device.js";
+import { jpeg, photoWorld } from "../testing/photo-world.js";
 
 const setUp = async () => {
   const { world, node: hub, ids, id, device, db } = await oneDevice(2, { replica: { area: "area" } });
@@ -22,7 +23,7 @@ const setUp = async () => {
     await world.copy(site, lagging);
     await syncWithin(db, 3);
   };
-  return { world, hub, lagging, site, id, kept: ids[1] ?? id, db, moveAway, switchHub };
+  return { world, hub, lagging, site, id, kept: ids[1] ?? id, device, db, moveAway, switchHub };
 };
 
 test("an increment builds on the erased increments of an earlier writer of the site", async () => {
@@ -74,6 +75,33 @@ test("successive changes of one set element are all repeated in an erased entry"
   expect((await db.kinds.task.get(id))?.attributes.tags).toEqual(["vegan"]);
 });
 
+test("a write that waits at the new hub is applied once that hub learns of the entry's move", async () => {
+  const { db, hub, id, lagging, moveAway, site, world } = await setUp();
+  const arrived = await hub.db.kinds.task.create({ area: "south", title: "new" });
+  await world.pull(lagging, hub);
+  await hub.db.kinds.task.modify(arrived, { area: "north" });
+  await db.kinds.task.modify(id, { votes: { increment: 1 } });
+  await moveAway();
+  await site.db.kinds.task.modify(arrived, { title: "served" });
+  await world.copy(site, lagging);
+  await world.pull(lagging, site);
+  expect((await lagging.db.conflicts()).conflicts).toMatchObject([{ kind: "waiting" }]);
+  await world.pull(lagging, hub);
+  await world.pull(lagging, site);
+  expect((await lagging.db.kinds.task.get(arrived))?.attributes.title).toBe("served");
+});
+
+test("the tablet shows an increment once while its resend is interrupted", async () => {
+  const { db, device, id, kept, lagging, moveAway, site, world } = await setUp();
+  for (const uuid of [id, kept]) await db.kinds.task.modify(uuid, { title: "short", votes: { increment: 10 } });
+  await moveAway();
+  await world.copy(site, lagging);
+  // The site answers one request by asking for the resend. All later responses are lost.
+  device.faultOf = ({ writes }) => (writes.some(({ token }) => token) ? "lose-response" : undefined);
+  await expect(db.sync()).rejects.toMatchObject({ code: "offline" });
+  expect((await db.kinds.task.get(kept))?.attributes.votes).toBe(10);
+});
+
 test("a write to an entry that the new hub lacks is listed as possibly applied", async () => {
   const { db, hub, moveAway, site, switchHub, world } = await setUp();
   const unknown = await hub.db.kinds.task.create({ area: "north", title: "only on one hub" });
@@ -85,4 +113,20 @@ test("a write to an entry that the new hub lacks is listed as possibly applied",
   world.nowMs += 600_000;
   await db.sync();
   expect(db.status().rejected).toMatchObject([{ code: "entry_not_found", mayHaveBeenApplied: true }]);
+});
+
+test("a file that is removed between the switch and the resend stays removed", async () => {
+  const { db, device, id, node: hub, onNode, world } = await photoWorld();
+  await hub.db.modify(id, { area: "north" });
+  const lagging = await world.addNode();
+  const site = await world.addNode({ site: { reads: ["north"], writes: ["north"] } });
+  lagging.admit(site);
+  device.node = site;
+  await db.kinds.comment.putFile(id, "photo", jpeg("tea"));
+  await db.sync();
+  await world.pull(hub, site);
+  for (const next of [hub, lagging]) await world.copy(site, next);
+  await site.db.modify(id, { image: undefined });
+  await syncWithin(db, 3);
+  expect([await onNode(id, site), db.status().rejected]).toEqual([undefined, []]);
 });

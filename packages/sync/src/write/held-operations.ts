@@ -1,7 +1,7 @@
 import type { Operation, Write } from "@concordat/client/protocol";
 import { type ChangeId, notesIn, type Transaction, type Uuid } from "@concordat/replica";
 import { elementMicrosOf, holdsOwnChange, isOwnSiteChange } from "@concordat/replica/internal";
-import { clientCountOf } from "@concordat/replica/sync";
+import { clientCountOf, deletedValuesOf } from "@concordat/replica/sync";
 import { elementKeysOf } from "./attribute-change.js";
 import { firstStepOf } from "./running-total.js";
 
@@ -23,7 +23,9 @@ export const heldOperationsOf = async (
   const { operations = [] } = write;
   const isHeld = async (operation: Operation): Promise<boolean> => {
     const { changes, uuid } = operation;
-    for (const [stored, { merge }] of Object.entries(changes))
+    // A deleted entry shows the totals of only one of its creations.
+    const isDeleted = (await deletedValuesOf(transaction, uuid)) !== undefined;
+    for (const [stored, { merge }] of isDeleted ? [] : Object.entries(changes))
       if (merge === "counter" && (await clientCountOf(transaction, uuid, stored, by)).step < firstStepOf(write))
         return false;
     return (await holdsOwnChange(transaction, uuid, receipt)) || isOverwritten(transaction, operation, receipt);
