@@ -60,13 +60,15 @@ export const reviewRejections = (run: RunContext, tablet: Tablet): void => {
 /** Excuses the transactions that the tablet's server reports as a gap, unless the tablet still had to keep them. */
 export const reviewGaps = ({ events, ledger }: RunContext, { clock, name, network, outbox, server }: Tablet): void => {
   const gaps = server.db.status().losses?.flatMap(({ gaps = [] }) => gaps.filter(({ user }) => user === name)) ?? [];
-  const isExcused = (number: number, confirmedAtMs: number): boolean =>
-    clock.nowMs - confirmedAtMs > RESEND_MS && gaps.some(({ first, last }) => first <= number && number <= last);
+  const isExcused = (id: string | number, number: number, confirmedAtMs: number): boolean => {
+    if (clock.nowMs - confirmedAtMs > RESEND_MS) outbox.expired.add(id);
+    return outbox.expired.has(id) && gaps.some(({ first, last }) => first <= number && number <= last);
+  };
   for (const [file, confirmedAtMs] of outbox.strayFiles)
-    if (isExcused(UNNUMBERED, confirmedAtMs)) ledger.mark([file], "isInGap");
+    if (isExcused(file, UNNUMBERED, confirmedAtMs)) ledger.mark([file], "isInGap");
   for (const [nonce, { clientId, confirmedAtMs, number, writes }] of outbox.strays) {
     const numbers = clientId === network.clientId ? [number] : [number, UNNUMBERED];
-    if (!numbers.some((one) => isExcused(one, confirmedAtMs))) continue;
+    if (!numbers.some((one) => isExcused(nonce, one, confirmedAtMs))) continue;
     events.add("lost transactions that a gap names");
     outbox.strays.delete(nonce);
     for (const fact of writes.flatMap((write) => ledger.factsOf(write))) fact.isInGap = true;

@@ -18,6 +18,8 @@ export class OutboxModel {
   readonly strays = new Map<number, Stray>();
   /** The names of the files to resend, each with the time of its confirmation by the tablet's clock. */
   readonly strayFiles = new Map<string, number>();
+  /** The nonces and names among those that have expired. They stay expired if the tablet's clock is set back. */
+  readonly expired = new Set<string | number>();
   readonly #made: Transaction[] = [];
   /** The writes whose own transaction has been rejected, rather than a transaction that they depend on. */
   #rejected: Write[] = [];

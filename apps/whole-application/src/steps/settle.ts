@@ -1,12 +1,14 @@
 import { predictsSurvival, predictsWaiting } from "../model/conflict-model.js";
 import { findRow } from "../model/row.js";
 import { check } from "../model/violation.js";
+import { NO_CHANGES } from "../model/write.js";
 import { rowOf } from "../world/conversions.js";
 import { type Link, pull } from "../world/replication.js";
-import { HOUR_MS } from "../world/test-clock.js";
+import { HOUR_MS, MINUTE_MS } from "../world/test-clock.js";
 import type { TestNode } from "../world/test-node.js";
 import type { World } from "../world/world.js";
 import { syncTablet } from "./sync-tablet.js";
+import { recordWrites } from "./write-transaction.js";
 
 /** Repairs and the moves of children need several rounds, but must end. */
 const ROUNDS_MAX = 8;
@@ -43,6 +45,7 @@ export const settle = async (world: World): Promise<void> => {
     check(round < ROUNDS_MAX, "the tablets do not settle", () => `after ${ROUNDS_MAX} rounds`);
     await meet(world);
     await acceptWaitingWrites(world);
+    if (run.isStrict) await offerWaitingWritesAgain(world);
     await mergeSplitEntries(world);
     if (run.isStrict) await confirmDeletions(world);
     isBusy = tablets.some(({ db }) => db.status().unsent > 0);
@@ -87,6 +90,14 @@ const acceptWaitingWrites = async (world: World): Promise<void> => {
   }
 };
 
+/** Lets the minute pass after which a hub asks for a waiting write again. The write may have become permitted. */
+const offerWaitingWritesAgain = async (world: World): Promise<void> => {
+  const conflicts = await Promise.all(world.hubs.map((hub) => hub.reviewConflicts()));
+  if (!conflicts.flat().some(({ kind }) => kind === "waiting")) return;
+  world.run.nowMs += MINUTE_MS;
+  await meet(world);
+};
+
 /** Confirms each listed deletion that an entry has outlived as predicted. All checks then apply to the result. */
 const confirmDeletions = async (world: World): Promise<void> => {
   const { hubs, run } = world;
@@ -112,5 +123,20 @@ export const mergeSplitEntries = async (world: World): Promise<void> => {
     await hubs[0].db.resolveConflict(id, { action: "merge" });
   }
   await meet(world);
+  for (const uuid of run.splitUuids) if (run.isStrict) await repeatDeletion(world, uuid);
   run.splitUuids.clear();
+};
+
+/** Deletes the remaining entry of a listed `creation` conflict, if somebody has deleted the other entry meanwhile. */
+const repeatDeletion = async (world: World, uuid: string): Promise<void> => {
+  const { hubs, run } = world;
+  const [hub] = hubs;
+  const before = await hub.rows();
+  const row = findRow(before, uuid);
+  if (row === undefined || run.ledger.entry(uuid).deletions === 0) return;
+  run.log(() => `  ${hub.name} deletes the other entry with the UUID ${uuid}`);
+  run.events.add("split entries that are deleted again");
+  await hub.kinds[row.kind].delete(uuid);
+  recordWrites(run, hub, before, [{ ...NO_CHANGES, op: "delete", kind: row.kind, uuid }]);
+  await meet(world);
 };
