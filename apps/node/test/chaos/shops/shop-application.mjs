@@ -1,9 +1,13 @@
 // A shop's own server, which embeds its replica. The test copies this file next to the installed package.
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import { createServer } from "node:http";
+import { setFlagsFromString } from "node:v8";
 import { getRequestListener } from "@hono/node-server";
 import { serve, sharedReplica } from "concordat";
 import { createSync, jwtRights } from "concordat/http";
+
+// The manual recommends this limit, which the daemon also sets. Uncollected garbage would look like a leak.
+setFlagsFromString("--heap-growing-percent=50");
 
 const { login, port, replica } = JSON.parse(readFileSync("settings.json", "utf8"));
 const directory = "./data";
