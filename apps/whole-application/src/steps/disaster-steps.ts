@@ -7,7 +7,7 @@ import type { World } from "../world/world.js";
 import { observeRelayedMoves, switchHub } from "./operator-steps.js";
 import { avoidReturningElements, OUTAGE_MS_MAX, saveLastCopies } from "./promise-limits.js";
 import { handleOrder, sell } from "./sales.js";
-import { settle } from "./settle.js";
+import { mergeSplitEntries, settle } from "./settle.js";
 
 /** How long it can take to get a spare computer. After the longest delay, the tablets no longer keep their sales. */
 const DELAYS_MS = [...Array<number>(7).fill(HOUR_MS), 2 * DAY_MS, RESEND_MS - 12 * HOUR_MS, RESEND_MS + 2 * HOUR_MS];
@@ -54,6 +54,7 @@ export const loseNode = async (world: World): Promise<void> => {
   run.events.add(`${node.role}s ${event}`);
   if (!isCutOff) await pull(link);
   for (const site of world.sites) if (site.hub === spare) await observeRelayedMoves(run, site, spare);
+  await mergeSplitEntries(world);
   await avoidReturningElements(world);
   if (tablet && chance.is(0.8)) await sell(run, tablet, order);
 };

@@ -29,7 +29,7 @@ export const runRetention = async (world: World): Promise<void> => {
     nowMs: hub.clock.nowMs,
     pulledAtMs: hub.pulledAtMs,
     createdAtMs: new Map(entries.map(({ createdAt, uuid }) => [uuid, createdAt.ts / 1_000])),
-    held: conflicts.filter(({ kind }) => kind === "overwrite").map(({ uuid }) => uuid),
+    held: conflicts.filter(({ kind }) => kind === "overwrite" || kind === "creation").map(({ uuid }) => uuid),
   };
   const due = expiringRows(rows, setting);
   hub.archive.length = 0;

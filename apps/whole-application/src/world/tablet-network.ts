@@ -1,4 +1,5 @@
 import type { SyncRequestInit } from "@concordat/client";
+import type { SyncRequest } from "@concordat/client/protocol";
 import { check } from "../model/violation.js";
 import { type ClientRequest, isWriting } from "./client-messages.js";
 import { turns } from "./test-clock.js";
@@ -113,7 +114,7 @@ export class TabletNetwork {
 
   #parse(url: string, init: Omit<SyncRequestInit, "signal">): ClientRequest {
     if (init.method !== "POST") return { ...init, url: new URL(url), sync: undefined };
-    const sent = JSON.parse(init.body);
+    const sent: SyncRequest = JSON.parse(init.body);
     this.clientId = sent.client;
     // A client shortens its polls after failures, but the steps recognize a node's poll by the length of its timer.
     const sync = { ...sent, pageBytes: this.pageBytes ?? sent.pageBytes, waitMs: sent.waitMs && LONG_POLL_MS };
