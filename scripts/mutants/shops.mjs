@@ -18,7 +18,7 @@ export const mutants = [
     file: "packages/daemon/src/database/retention-rules.ts",
     find: "condition: retentionFilter(rule)",
     replace: "condition: undefined",
-    symptom: /entries differ|was rejected|deleted|not found|not exist/,
+    symptom: /entries differ|was rejected|deleted|not found|not exist|no sale with/,
   },
   {
     ...inChain("wifi", "closing"),
