@@ -47,8 +47,13 @@ const followStep = async (step: number, node: TestNode, reference = node): Promi
   return exitCodes;
 };
 
-/** Makes `hub` pull `states` from the stolen shop, in a stream whose version vector covers `claim`. */
-const supply = async (hub: Replica, states: readonly EntryState[], { server, ts }: ChangeId): Promise<void> => {
+/** Makes `hub` pull `states` from the stolen shop, in a stream whose version vector covers `claims`. */
+const supply = async (
+  hub: Replica,
+  states: readonly EntryState[],
+  claims: readonly [ChangeId, ChangeId],
+): Promise<void> => {
+  const [{ server, ts }] = claims;
   const connect = (): Promise<never> => new Promise(() => undefined);
   hub.setPartners([
     { origin: "shop-7", type: "mutual-pull", automaticRefresh: false, calls: true, site: RIGHTS, connect },
@@ -60,9 +65,9 @@ const supply = async (hub: Replica, states: readonly EntryState[], { server, ts 
   const identity = { domainUuid, serverUuid: server, software: "stolen", features: ["site"] };
   await exchangeHello(shop, { type: "hello", minor: 0, clockMicros: ts, limits: DEFAULT_LIMITS, ...identity });
   await shop.receive();
-  const table = new ServerTable([server]);
+  const table = new ServerTable(claims.map((claim) => claim.server));
   const records = PackedRecords.of(states.map((state) => encodeEntry(state, table.indexOf)));
-  const rows = [{ server, seen: ts, purged: 0, lineage: { at: ts, hash: 1n } }];
+  const rows = claims.map((claim) => ({ server: claim.server, seen: ts, purged: 0, lineage: { at: ts, hash: 1n } }));
   const cursor = { server, sequence: 1, commit: new Uint8Array(8).fill(1) };
   const estimate = { entries: 1, bytes: 1 };
   await shop.send({ type: "begin", kind: "incremental", domainUuid, servers: table.slice(), rows, head: 1, estimate });
@@ -141,7 +146,8 @@ it.each(["differ silently", "stop replicating"])(
         deletedEntry(doomed, { ...forgedId(1), ts: doomed.createdAt.ts + 1 }),
         await priced(readOnly, 0, forgedId(3)),
       ];
-      await supply(replica, states, forgedId(1));
+      // If the vector omitted the waiting write, the hubs would adopt none of its rows, and would notice the forgery.
+      await supply(replica, states, [forgedId(1), forgedId(3)]);
       await replica.close();
     }
     for (const hub of [a, b]) await hub.start();
