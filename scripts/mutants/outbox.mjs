@@ -1,6 +1,6 @@
 /**
- * The mutants of the client's outbox, in the format of `promises.mjs`. Each removes or widens one clause of the rule for
- * dependencies, or one of the rules for retries and corrections. The outbox's model test must detect them all.
+ * The mutants of the client's outbox, in the format of `promises.mjs`. Each removes or widens one clause of the rule
+ * for dependencies, or one of the rules for retries and corrections. The outbox's model test must detect them all.
  * `history` is the first generated history that detects a mutant. The test starts there, and continues if it has to.
  */
 

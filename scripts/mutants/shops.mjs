@@ -1,6 +1,6 @@
 /**
- * The mutants that the chain of shops must detect. Each is built into the `concordat` command. A run has only the faults
- * and the procedures that its mutant needs, and counts only if its failure matches `symptom`.
+ * The mutants that the chain of shops must detect. Each is built into the `concordat` command. A run has only the
+ * faults and the procedures that its mutant needs, and counts only if its failure matches `symptom`.
  */
 
 const inChain = (faults, procedures) => ({

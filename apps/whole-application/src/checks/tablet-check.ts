@@ -95,8 +95,8 @@ const mayRejectUpload = (run: RunContext, tablet: Tablet, code: string, writes: 
 };
 
 /**
- * Checks that a user still sees their own writes that the client must keep, whether they are unsent or were confirmed by another
- * node. This covers the writes that nobody has removed, in entries that are still on the tablet.
+ * Checks that a user still sees their own writes that the client must keep, whether they are unsent or were confirmed
+ * by another node. This covers the writes that nobody has removed, in entries that are still on the tablet.
  */
 export const checkOwnWrites = async (run: RunContext, tablet: Tablet): Promise<void> => {
   const rows = await tablet.rows();

@@ -14,8 +14,8 @@ export interface WaitingWrite {
 }
 
 /**
- * Returns whether a site's write has to wait for an operator. That is the case if the site has given another parent to a
- * child that is no longer in its areas, or has created an entry again that has been outside them.
+ * Returns whether a site's write has to wait for an operator. That is the case if the site has given another parent to
+ * a child that is no longer in its areas, or has created an entry again that has been outside them.
  */
 export const predictsWaiting = (ledger: Ledger, { held, offered, site, uuid }: WaitingWrite): boolean => {
   const { createdOn, creations, reparentedOn } = ledger.entry(uuid);
@@ -26,8 +26,8 @@ export const predictsWaiting = (ledger: Ledger, { held, offered, site, uuid }: W
 };
 
 /**
- * Returns whether a hub may keep two entries for one UUID. The entry must have been created twice, and must have moved. A
- * site's creation that merely repeats a client's `create` is no reason, unless the hub cannot verify the move.
+ * Returns whether a hub may keep two entries for one UUID. The entry must have been created twice, and must have moved.
+ * A site's creation that merely repeats a client's `create` is no reason, unless the hub cannot verify the move.
  */
 export const predictsSplit = (ledger: Ledger, uuid: string): boolean => {
   const { createdOn, creations, hasRelayedMove, isSaved, modifiedOn, restoredOn } = ledger.entry(uuid);
@@ -47,8 +47,8 @@ export const predictsReadOnly = (ledger: Ledger, { name, rights }: WaitingWrite[
 };
 
 /**
- * Returns whether an entry may outlive its deletion, which is then listed as a conflict. A site's deletion of one creation
- * does not apply to another creation that is outside the site's areas.
+ * Returns whether an entry may outlive its deletion, which is then listed as a conflict. A site's deletion of one
+ * creation does not apply to another creation that is outside the site's areas.
  */
 export const predictsSurvival = (ledger: Ledger, uuid: string): boolean => {
   const { creations, hasMissedCreation } = ledger.entry(uuid);

@@ -48,7 +48,9 @@ export class OutboxModel {
     }
   }
 
-  /** Returns a write of a listed item that was not rejected itself, and that depends on no earlier write of the item. */
+  /**
+   * Returns a write of a listed item that was not rejected itself, and that depends on no earlier write of the item.
+   */
   findBystander(item: readonly Write[]): Write | undefined {
     return item.find((write, at) => {
       if (this.#rejected.some((one) => stemsFrom(write, one))) return false;

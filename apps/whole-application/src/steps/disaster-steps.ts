@@ -18,7 +18,9 @@ export const backUpNode = async ({ nodes, run }: World): Promise<void> => {
   await node.backUp();
 };
 
-/** Destroys a node after it has confirmed sales that no other node has. A spare takes over, with or without its partner. */
+/**
+ * Destroys a node after it has confirmed sales that no other node has. A spare takes over, with or without its partner.
+ */
 export const loseNode = async (world: World): Promise<void> => {
   const { hubs, nodes, run, tablets } = world;
   const { chance } = run;
@@ -78,7 +80,9 @@ export const switchAfterSale = async (world: World): Promise<void> => {
   await sell(run, tablet, order);
 };
 
-/** Returns the node's backup. Makes a new one if it has other areas, or would be older than the purge when it is needed. */
+/**
+ * Returns the node's backup. Makes a new one if it has other areas, or would be older than the purge when it is needed.
+ */
 const latestBackup = async (run: RunContext, node: TestNode, delayMs: number): Promise<Backup> => {
   const earlier = node.backup;
   if (earlier?.rights === node.rights && run.nowMs + delayMs - earlier.madeAtMs < OUTAGE_MS_MAX) return earlier;

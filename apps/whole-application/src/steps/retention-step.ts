@@ -34,7 +34,9 @@ export const runRetention = async (world: World): Promise<void> => {
   const due = expiringRows(rows, setting);
   hub.archive.length = 0;
   let before = rows;
-  /** The family that is edited while it is being archived, and those that it holds. They may stay until the next pass. */
+  /**
+   * The family that is edited while it is being archived, and those that it holds. They may stay until the next pass.
+   */
   let edited: Rows = [];
   const target = chance.is(0.3) ? chance.pickByUuid(due) : undefined;
   if (target)

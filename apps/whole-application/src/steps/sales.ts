@@ -12,7 +12,10 @@ import { randomValue } from "./random-value.js";
 import { expectEffect } from "./write-steps.js";
 import { writeTransaction } from "./write-transaction.js";
 
-/** Lets a tablet add to an order or open a new one, perhaps make another transaction, and sync. Returns the order's UUID. */
+/**
+ * Lets a tablet add to an order or open a new one, perhaps make another transaction, and sync. Returns the order's
+ * UUID.
+ */
 export const sell = async (run: RunContext, tablet: Tablet, preferred?: string): Promise<string> => {
   const { chance, ledger } = run;
   const orders = (await tablet.rows()).filter((row) => row.kind === "order" && mayWrite(tablet.rights, row));

@@ -62,8 +62,9 @@ export const settle = async (world: World): Promise<void> => {
 };
 
 /**
- * Accepts the waiting writes that the model predicts. An exemption also covers a site that restores, or gives a new parent
- * to, an entry that has been outside the site's writable areas, or that moves such an entry after it was restored.
+ * Accepts the waiting writes that the model predicts. An exemption also covers a site that restores, or gives a new
+ * parent to, an entry that has been outside the site's writable areas, or that moves such an entry after it was
+ * restored.
  */
 const acceptWaitingWrites = async (world: World): Promise<void> => {
   const { exemptions, ledger } = world.run;
@@ -111,7 +112,9 @@ const confirmDeletions = async (world: World): Promise<void> => {
   }
 };
 
-/** Merges the entries of each predicted `creation` conflict, as the manual advises. All checks then apply to the result. */
+/**
+ * Merges the entries of each predicted `creation` conflict, as the manual advises. All checks then apply to the result.
+ */
 export const mergeSplitEntries = async (world: World): Promise<void> => {
   const { hubs, run } = world;
   if (run.splitUuids.size === 0) return;
