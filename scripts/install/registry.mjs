@@ -113,8 +113,8 @@ export const testRegistry = async ({ follow, newProgram, env, repository }) => {
     deepEqual(codeCaches, []);
     for (const name of STANDALONE) await runExample(name);
 
-    // The workflow makes the later releases. After a fix in two packages, only those packages and the two bundles are
-    // released.
+    // The workflow makes the later releases. After a fix in two packages, only those packages, the two bundles and
+    // the starter are released.
     writeFileSync(join(clone, ".changeset/storage-fix.md"), STORAGE_FIX);
     await git("add", "--all");
     await git("commit", "--quiet", "--message", "Fix the storage");
@@ -128,6 +128,7 @@ export const testRegistry = async ({ follow, newProgram, env, repository }) => {
       "@concordat/storage",
       "@concordat/storage-lmdb",
       "concordat",
+      "create-concordat",
     ]);
     match(readFileSync(join(clone, "CHANGELOG.md"), "utf8").split(/^## /m)[1], /Fix the storage\./);
 
@@ -150,7 +151,12 @@ const startRegistry = async (directory, follow, env) => {
     web: { enable: false },
     log: { type: "stdout", format: "pretty", level: "error" },
     uplinks: { upstream: { url: (await follow(directory, "npm", "config", "get", "registry")).trim(), timeout: "5m" } },
-    packages: { concordat: own, "@concordat/*": own, "**": { access: "$all", proxy: "upstream" } },
+    packages: {
+      concordat: own,
+      "create-concordat": own,
+      "@concordat/*": own,
+      "**": { access: "$all", proxy: "upstream" },
+    },
   };
   // JSON is valid YAML.
   writeFileSync(join(directory, "config.yaml"), JSON.stringify(config));
