@@ -1,9 +1,9 @@
 // Tests how a node reports confirmed writes that it lacks, and that their device no longer keeps.
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { oneDevice, syncWithin } from "../testing/one-device.js";
 import { jpeg, photoWorld } from "../testing/photo-world.js";
 import { loadReleasedLibrary } from "../testing/released-library.js";
-import { DAY_MS, Device, type TestNode } from "../testing/sync-world.js";
+import { DAY_MS, Device, SyncWorld, type TestNode } from "../testing/sync-world.js";
 
 const TASK = { area: "north", title: "Buy tea" };
 const OVER_SIX_DAYS_MS = 6.5 * DAY_MS;
@@ -103,6 +103,33 @@ test.for([false, true])("a transaction outlives a change of ID, and counts once 
   await world.meet();
   await db.sync();
   expect([await read(), db.status().rejected]).toEqual([isShared ? 111 : 110, []]);
+});
+
+test("a 0.9.0 node skips the transactions of a former ID, and applies the later transactions once", async () => {
+  const world = new SyncWorld();
+  onTestFinished(() => world.close());
+  const node = await world.addNode({ library: await loadReleasedLibrary("b2a832b") });
+  const id = await node.db.kinds.task.create(TASK);
+  await world.addNode();
+  const restore = await node.backUp();
+  world.grant("ann", ["north"]);
+  const db = await new Device(world, "ann").openTab();
+  const vote = (increment: number) => db.kinds.task.modify(id, { votes: { increment } }).then(() => db.sync());
+  const read = async () => (await db.kinds.task.get(id))?.attributes.votes;
+  await db.sync();
+  await vote(1);
+  world.nowMs += OVER_SIX_DAYS_MS;
+  await vote(10);
+  await world.meet();
+  await restore();
+  await db.sync();
+  await vote(100);
+  await restore();
+  await db.sync();
+  expect(await read()).toBe(100);
+  await world.meet();
+  await db.sync();
+  expect([await read(), db.status().rejected]).toEqual([111, []]);
 });
 
 test.for([true, false])("a lost upload is reported after six days (synced since: %s)", async (hasSynced) => {
