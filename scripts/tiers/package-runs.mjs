@@ -1,11 +1,19 @@
 import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { newestNode } from "../lib/newest-node.mjs";
 
 const root = fileURLToPath(new URL("../..", import.meta.url));
 
 /** The slowest packages start first, so that the faster ones fill the remaining time. */
 const SLOWEST = ["apps/node", "packages/replica", "packages/concordat", "packages/simulator", "packages/storage-lmdb"];
+
+/** The slow tests of these packages are simulations in memory, which the newest Node.js runs fastest. */
+const SIMULATING = ["packages/crdt", "packages/replica", "packages/simulator", "packages/sync"];
+
+/** @type {(folder: string) => string} */
+const selectNode = (folder) =>
+  process.env.CONCORDAT_TEST_SIMULATIONS === "newest" && SIMULATING.includes(folder) ? newestNode() : process.execPath;
 
 /**
  * Returns the environment of a package's tests. Node.js 20 parses `NODE_EXTRA_CA_CERTS` at every start, which can take
@@ -33,7 +41,7 @@ export const packageRuns = (files) => {
       `--reporter=${join(root, "scripts/tiers/progress-reporter.mjs")}`,
       ...["--reporter=json", `--outputFile.json=${report}`, ...own],
     ];
-    const command = [process.execPath, args, { cwd, env: environmentOf(folder) }];
+    const command = [selectNode(folder), args, { cwd, env: environmentOf(folder) }];
     return [{ name: `the tests of ${folder}`, command, report }];
   });
 };
