@@ -36,14 +36,18 @@ const put = ({ socketPath }: TestNode, uuid: string, bytes = 40_000): Promise<Ht
 const get = ({ socketPath }: TestNode, uuid: string): Promise<HttpAnswer> =>
   fetchOnce({ socketPath, path: `/v1/entries/${uuid}` });
 
-/** Writes until the disk is full. */
+/**
+ * Writes until two writes in a row are rejected. The first rejection can switch the write-ahead log to its other file,
+ * whose space is already allocated, so more writes may fit afterwards.
+ */
 const fill = async (node: TestNode) => {
   const stored: string[] = [];
-  for (;;) {
+  for (let wasRejected = false; ; ) {
     const uuid = randomUUID();
     const answer = await put(node, uuid);
-    if (answer.status !== 201) return { stored, answer };
-    stored.push(uuid);
+    if (answer.status === 201) stored.push(uuid);
+    else if (wasRejected || answer.status !== 507) return { stored, answer };
+    wasRejected = answer.status === 507;
   }
 };
 
