@@ -1,41 +1,41 @@
-// Membership links a site to a second hub only while the site avoids its own hub. Removing that link aborts the copy.
+// A site links to a second hub only while its own hub is unusable. Removing that link would abort a running repair.
 
-import { channelPair } from "@concordat/protocol";
-import { type Log, memberLinksOf } from "@concordat/replica";
-import { expect, it } from "vitest";
-import { EmbeddedNode, meet, SHOP, until } from "./embedded-nodes.js";
+import { randomBytes } from "node:crypto";
+import { beforeEach, expect, it } from "vitest";
+import { hurry, watchMemberships } from "../remedies/site-situation.js";
+import { damageMetadata, dataOf } from "../testing/damaged-files.js";
+import { eventually } from "../testing/eventually.js";
+import { converge } from "../testing/node.js";
+import { behindPoorLink } from "../testing/poor-link.js";
+import { holdsItsPart, startHeadquarters, startShop } from "../testing/sites.js";
 
-it.each(["paused", "damaged"])("a damaged site avoids its %s hub throughout a slow repair", async (state) => {
-  const hub = await new EmbeddedNode("hub").open();
-  const other = await new EmbeddedNode("other").open();
-  let isCopying = false;
-  const observe: Log["info"] = (event, _message, fields) => {
-    if (event === "refresh_started" && fields?.origin === other.origin) isCopying = true;
+beforeEach(watchMemberships);
+
+it.each(["is paused", "comes back"])("a shop finishes a slow repair from another hub if its own %s", async (event) => {
+  const [own, other] = await startHeadquarters();
+  await other.stop();
+  const link = await behindPoorLink(other);
+  await other.start();
+  const pictures = Array.from({ length: 50 }, () => randomBytes(15_000).toString("base64"));
+  await Promise.all(pictures.map((picture) => own.put({ area: "all", picture })));
+  const shop = await startShop(own, "north");
+  await converge(own, other);
+  await shop.stop();
+  await (event === "is paused" ? own.json("pause", "--all") : own.stop());
+  damageMetadata(dataOf(shop));
+  link.bytesPerSecond = 200_000;
+  await shop.start();
+
+  const logged = (name: string) => {
+    hurry(shop);
+    return shop.daemon.log().filter((line) => line.event === name);
   };
-  const log = { debug: observe, info: observe, warn: observe, error: observe };
-  const shop = await new EmbeddedNode("shop", "current", { log }, SHOP).open();
-  await hub.fill("shared");
-  for (const node of [other, shop]) await meet(node, hub);
-  await shop.disable("shared-7.");
-  if (state === "damaged") await hub.disable("shared-7.");
-  for (const node of [hub, other]) node.link(shop);
-  if (state === "paused") await hub.db.pausePartner(shop.origin);
+  const copiesFromOther = () => logged("refresh_started").filter(({ origin }) => origin === other.origin).length;
+  await eventually(copiesFromOther, (count) => count > 0);
+  if (event === "comes back") await own.start();
+  await eventually(() => logged("refresh_done").length > 0 || copiesFromOther() > 1, Boolean);
 
-  const linkTo = (node: EmbeddedNode, whileCopying: () => unknown) => {
-    const connect = async () => {
-      if (isCopying) await whileCopying();
-      const [near, far] = channelPair({ partners: [node.origin, shop.origin] });
-      void node.db.accept(far);
-      return near;
-    };
-    shop.link(node, { connect });
-  };
-  // The copy lasts until the shop has tried its own hub three more times.
-  const avoided: unknown[] = [];
-  linkTo(hub, () => avoided.push(memberLinksOf(shop.db).avoidsHub?.(hub.origin)));
-  linkTo(other, () => until(() => avoided.length >= 3));
-
-  await until(() => shop.isRepaired);
-  expect(avoided.slice(0, 3)).toEqual([true, true, true]);
-  expect([shop.db.status().site?.follows, await shop.db.count()]).toEqual([other.origin, 20]);
+  expect(copiesFromOther()).toBe(1);
+  expect(logged("refresh_done")).toMatchObject([{ origin: other.origin, entries: 50 }]);
+  await holdsItsPart(shop, other);
 });

@@ -135,7 +135,10 @@ export class SupplierChoice {
     // recovers.
     const others = best ? [best] : candidates;
     const target = hubs.find(({ key }) => key === this.#targetKey);
-    return [...new Set([own, ...others, target])].filter((one) => one !== undefined);
+    // Removing a link aborts its copy, so an unstable hub could otherwise prevent a repair from ever finishing.
+    const repairSource = this.#host.repairSource?.();
+    const repairing = hubs.find(({ origin }) => origin !== undefined && origin === repairSource);
+    return [...new Set([own, ...others, target, repairing])].filter((one) => one !== undefined);
   }
 
   /** Returns whether replication between this site and a full node is stalled or is expected to stall. */

@@ -2,7 +2,7 @@ import { ProtocolError } from "@concordat/protocol";
 import type { PartnerOptions } from "../api/partner.js";
 import type { RefreshOptions, RefreshOutcome, RefusedCopy } from "../api/replacement.js";
 import type { RefreshProgress } from "../api/replica-status.js";
-import { damageStateOf } from "../database/damage-state.js";
+import { allows, damageStateOf } from "../database/damage-state.js";
 import { AbortScope } from "../runtime/abort-scope.js";
 import { entriesText } from "../runtime/entries-text.js";
 import { type RefreshContext, type RefreshHow, refresh } from "./refresh.js";
@@ -18,7 +18,7 @@ export const isBusy = (outcome: RefreshOutcome): boolean =>
 export class RefreshService {
   /** The progress of the running refresh. It stays `undefined` while an automatic refresh is likely to be rejected. */
   progress: RefreshProgress | undefined;
-  #attempt: { readonly scope: AbortScope; hasAsked: boolean } | undefined;
+  #attempt: { readonly origin: string; readonly scope: AbortScope; hasAsked: boolean } | undefined;
   /** How far the last refresh got, if it was rejected or failed for a reason other than the network. */
   #failed: { readonly origin: string; readonly entries: number } | undefined;
 
@@ -30,6 +30,11 @@ export class RefreshService {
    */
   get isIdle(): boolean {
     return this.#attempt?.hasAsked === false;
+  }
+
+  /** The origin of the partner that an automatic refresh is copying from, if damage has destroyed entries here. */
+  get repairSource(): string | undefined {
+    return this.#attempt && !allows(this.context.database(), "list") ? this.#attempt.origin : undefined;
   }
 
   /**
@@ -59,7 +64,7 @@ export class RefreshService {
     });
     const isRejoin = link?.rejoinPlan.method === "refresh";
     const scope = new AbortScope([signal]);
-    this.#attempt = { scope, hasAsked: false };
+    this.#attempt = { origin, scope, hasAsked: false };
     const outcome = await this.#begin({ from: origin, isAutomatic: true, isRejoin, signal: scope.signal })
       .catch((error: unknown) => {
         if (scope.signal.aborted && !signal.aborted) return undefined;

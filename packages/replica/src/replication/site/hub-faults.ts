@@ -15,8 +15,8 @@ export interface HubLink {
   readonly isOwnFailure: boolean;
   /** Whether an operator of the full node has paused replication with this site. */
   readonly isPausedThere: boolean;
-  /** Whether the full node failed to supply the last copy that this site requested. */
-  readonly hasCopyFailed: boolean;
+  /** Whether the full node had no usable copy for this site at the last attempt. */
+  readonly isCopyRefused: boolean;
 }
 
 /**
@@ -147,7 +147,7 @@ export class HubFaults {
   #faultOf(hub: string): HubFault | undefined {
     const link = this.context.linkTo(hub);
     if (link === undefined) return undefined;
-    if (link.hasCopyFailed && !allows(this.context.database(), "list")) return "silent";
+    if (link.isCopyRefused && !allows(this.context.database(), "list")) return "silent";
     // The link reports the skew until its next attempt, even if the site's clock has been corrected in the meantime.
     const isOwnFault = link.isOwnFailure || (link.state === "clock-skew" && this.#isSkewCorrected(hub));
     if (isOwnFault || WORKING.has(link.state)) return this.#cannotStore.has(hub) ? "failing" : undefined;
