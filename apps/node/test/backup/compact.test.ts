@@ -1,22 +1,15 @@
-import { readdir, readFile, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { eventually } from "../testing/eventually.js";
+import { filesContaining } from "../testing/find-files.js";
 import type { TestNode } from "../testing/node.js";
 import { createNode } from "../testing/nodes.js";
 
 const PEOPLE = 40;
 
 /** Returns the node's files that contain the given string. */
-const filesWith = async (node: TestNode, text: string): Promise<string[]> => {
-  const data = join(node.directory, "data");
-  const found: string[] = [];
-  for (const name of await readdir(data, { recursive: true })) {
-    const path = join(data, name);
-    if ((await stat(path)).isFile() && (await readFile(path, "latin1")).includes(text)) found.push(name);
-  }
-  return found;
-};
+const filesWith = (node: TestNode, text: string): Promise<string[]> =>
+  filesContaining(join(node.directory, "data"), text);
 
 const createPeople = async (node: TestNode, name: string): Promise<string[]> => {
   const uuids: string[] = [];

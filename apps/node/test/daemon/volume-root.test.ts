@@ -1,8 +1,10 @@
 // Tests data directories that are the root of a mounted volume, which belongs to root instead of the node's user.
+
 import { chmod, chown, mkdir, readdir, stat, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { dataOf } from "../testing/damaged-files.js";
+import { findFiles } from "../testing/find-files.js";
 import { createNode } from "../testing/nodes.js";
 
 const USER = 65_534;
@@ -21,11 +23,7 @@ const onVolume = async (mode: number) => {
   await chmod(node.directory, 0o755);
   await chown(data, 0, USER);
   await chmod(data, mode);
-  const filesOfRoot = async (): Promise<string[]> => {
-    const names = await readdir(data, { recursive: true });
-    const owners = await Promise.all(names.map((name) => stat(join(data, name))));
-    return names.filter((_, at) => owners[at]?.uid === 0).sort();
-  };
+  const filesOfRoot = (): Promise<string[]> => findFiles(data, async (path) => (await stat(path)).uid === 0);
   const commands = async (): Promise<string[]> => {
     const { findings } = JSON.parse((await node.run("doctor", "--json")).stdout);
     return findings.flatMap(({ command = "" }) => (/^ch(mod|own)/.test(command) ? [command] : []));

@@ -1,25 +1,19 @@
 import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
-import { cp, mkdir, readdir, readFile, rm, stat, writeFile } from "node:fs/promises";
+import { cp, mkdir, readdir, rm, writeFile } from "node:fs/promises";
 import { hostname } from "node:os";
 import { join } from "node:path";
 import type { PLACES_OF_FORMER_CONTENT } from "@concordat/daemon/testing";
 import { expect, it } from "vitest";
 import { eventually } from "../testing/eventually.js";
+import { filesContaining } from "../testing/find-files.js";
 import type { TestNode } from "../testing/node.js";
 import { createNode } from "../testing/nodes.js";
 
 const PERSON = "Erika Mustermann";
 
 /** Returns all files under `directory` that contain the person's name. */
-const filesWith = async (directory: string): Promise<string[]> => {
-  const found: string[] = [];
-  for (const name of await readdir(directory, { recursive: true })) {
-    const path = join(directory, name);
-    if ((await stat(path)).isFile() && (await readFile(path, "latin1")).includes(PERSON)) found.push(name);
-  }
-  return found;
-};
+const filesWith = (directory: string): Promise<string[]> => filesContaining(directory, PERSON);
 
 const { pid: gone } = spawnSync("true");
 const MARK = `${createHash("sha256").update(hostname()).digest("hex").slice(0, 4)}${gone.toString(16).padStart(6, "0")}00`;

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import type { AreasAnswer, MembersAnswer } from "@concordat/daemon";
 import { beforeAll, describe, expect, it } from "vitest";
 import { eventually } from "../testing/eventually.js";
+import { filesContaining } from "../testing/find-files.js";
 import { checkStatusShape, type TestNode } from "../testing/node.js";
 import { createCaller, createNode } from "../testing/nodes.js";
 import { holdsItsPart, startShop } from "../testing/sites.js";
@@ -21,15 +22,6 @@ const startHub = async () => {
   const hub = await createNode();
   await hub.start();
   return hub;
-};
-
-const filesContaining = async ({ directory }: TestNode, text: string) => {
-  const found = [];
-  for (const entry of await readdir(directory, { recursive: true, withFileTypes: true })) {
-    const path = join(entry.parentPath, entry.name);
-    if (entry.isFile() && (await readFile(path)).includes(text)) found.push(path);
-  }
-  return found;
 };
 
 describe("members areas", () => {
@@ -84,7 +76,7 @@ describe("members retire", () => {
     await hub.pause(shop);
     const order = await shop.put({ title: "a-secret-order" });
     await shop.stop();
-    expect(await filesContaining(shop, "a-secret")).not.toEqual([]);
+    expect(await filesContaining(shop.directory, "a-secret")).not.toEqual([]);
 
     await hub.restart();
     const retired = await hub.run("members", "retire", "shop-7");
@@ -101,7 +93,7 @@ describe("members retire", () => {
     expect((await hub.entry(order)).attributes).toEqual({ title: "a-secret-order", area: "shop-7" });
     await expect(shop.put({ title: "too late" })).rejects.toThrow(/read_only|area_not_writable/);
     await shop.stop();
-    expect(await filesContaining(shop, "a-secret")).toEqual([]);
+    expect(await filesContaining(shop.directory, "a-secret")).toEqual([]);
   });
 });
 
@@ -226,7 +218,7 @@ describe("a backup with the node's identity", () => {
       (names) => names.some((name) => name.endsWith(".backup")),
     );
     await hub.stop();
-    expect(await filesContaining(hub, "PRIVATE KEY")).toContainEqual(expect.stringContaining("backups"));
+    expect(await filesContaining(hub.directory, "PRIVATE KEY")).toContainEqual(expect.stringContaining("backups"));
   });
 
   it("restore --with-identity requires a backup with an identity, and a stopped non-member with the same origin", async () => {
