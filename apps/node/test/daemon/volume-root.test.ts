@@ -9,7 +9,9 @@ import { createNode } from "../testing/nodes.js";
 
 const USER = 65_534;
 
-/** Returns a stopped node whose files belong to `USER`, in a directory that belongs to root and to that user's group. */
+/**
+ * Returns a stopped node whose files belong to `USER`, in a directory that belongs to root and to that user's group.
+ */
 const onVolume = async (mode: number) => {
   const node = await createNode();
   await node.start();

@@ -8,9 +8,9 @@ import { createSync } from "@concordat/sync";
 import { type StoredOutbox, TILL_CLIENT_OPTIONS, TILL_KINDS, TILL_RIGHTS, TILL_SYNC_OPTIONS } from "./shown-outbox.js";
 
 /**
- * Creates the nodes `home` and `other` in `directory`. Both have created one UUID in the same area, and `other` has moved
- * its creation. Returns the storage of a client of `home`, with one listed payment and two queued payments. Each payment
- * has a condition.
+ * Creates the nodes `home` and `other` in `directory`. Both have created one UUID in the same area, and `other` has
+ * moved its creation. Returns the storage of a client of `home`, with one listed payment and two queued payments. Each
+ * payment has a condition.
  */
 export const makeOutbox = async (directory: string): Promise<StoredOutbox> => {
   const openNode = (name: string) =>

@@ -44,7 +44,9 @@ const checkNodeFiles = async ({ kinds, name }: Party, rows: Rows): Promise<void>
   }
 };
 
-/** A file that is not on the device comes from the server, which may have a newer file, or none that the user may read. */
+/**
+ * A file that is not on the device comes from the server, which may have a newer file, or none that the user may read.
+ */
 const checkTabletFiles = async ({ exemptions }: RunContext, tablet: Tablet, rows: Rows): Promise<void> => {
   const { kinds, name, rights, server } = tablet;
   for (const { fields, uuid } of rows.filter(({ kind }) => kind === "photo")) {

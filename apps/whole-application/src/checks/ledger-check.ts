@@ -49,7 +49,9 @@ export const checkLedger = (run: RunContext, rows: Rows, conflicts: readonly Con
     check(creations === 0 || deletions > 0 || findRow(rows, uuid), "an entry is lost", () => uuid);
 };
 
-/** Returns whether a deletion may have spared another creation. The creations from one resent transaction go together. */
+/**
+ * Returns whether a deletion may have spared another creation. The creations from one resent transaction go together.
+ */
 const mayMissCreation = (run: RunContext, uuid: string): boolean => {
   const { hasMissedCreation, isRejectedButApplied, isSaved, restoredOn } = run.ledger.entry(uuid);
   const hasMoved = new Set(run.ledger.areasOf(uuid)).size > 1;

@@ -45,8 +45,8 @@ export const FEATURES = {
 export type Feature = keyof typeof FEATURES;
 
 /**
- * The shares that differ in the strict profile. Every seed has all faults that the promise covers. Each device keeps its
- * home node, all versions are current, and operators neither revert writes nor choose between values.
+ * The shares that differ in the strict profile. Every seed has all faults that the promise covers. Each device keeps
+ * its home node, all versions are current, and operators neither revert writes nor choose between values.
  */
 const STRICT_SHARES: Partial<Record<Feature, number>> = {
   ...{ loss: 1, interrupt: 1, crash: 1, restart: 1, replace: 1, switch: 1, retry: 1 },

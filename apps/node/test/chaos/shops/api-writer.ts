@@ -4,7 +4,9 @@ import type { ChainNode } from "./chain-node.js";
 import { formatReceipt } from "./ledger.js";
 import { Seller, type SellerSettings } from "./seller.js";
 
-/** The responses to a repeated creation whose first attempt has taken effect. Retention may have deleted the sale since. */
+/**
+ * The responses to a repeated creation whose first attempt has taken effect. Retention may have deleted the sale since.
+ */
 const ALREADY_CREATED = /urn:concordat:error:entry_(exists|deleted)"/;
 
 /**
