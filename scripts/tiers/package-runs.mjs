@@ -11,6 +11,29 @@ const SLOWEST = ["apps/node", "packages/replica", "packages/concordat", "package
 /** The slow tests of these packages are simulations in memory, which the newest Node.js runs fastest. */
 const SIMULATING = ["packages/crdt", "packages/replica", "packages/simulator", "packages/sync"];
 
+/**
+ * These packages import the sources of `replica`, which each Vitest process needs about ten seconds to transform. Their
+ * quick tests therefore share one process. A package whose quick tests need their own settings cannot be listed here.
+ */
+const SHARING = [
+  "apps/whole-application",
+  "packages/archive",
+  "packages/cli",
+  "packages/client",
+  "packages/cluster",
+  "packages/daemon",
+  "packages/http-api",
+  "packages/import",
+  "packages/simulator",
+  "packages/sync",
+  "packages/ui-server",
+];
+
+/** @typedef {{ name: string, command: [string, string[], object], report: string }} Run */
+
+/** @type {(file: string) => string} */
+const folderOf = (file) => file.split("/", 2).join("/");
+
 /** @type {(folder: string) => string} */
 const selectNode = (folder) =>
   process.env.CONCORDAT_TEST_SIMULATIONS === "newest" && SIMULATING.includes(folder) ? newestNode() : process.execPath;
@@ -23,25 +46,49 @@ const environmentOf = (folder) =>
   folder === "packages/concordat" ? process.env : { ...process.env, NODE_EXTRA_CA_CERTS: undefined };
 
 /**
- * Returns one Vitest command for each package that has some of `files`, with the path of the report that the command
- * will write. Removes the reports of earlier runs.
+ * Returns a Vitest command that runs in `folder`, with the path of the report that the command will write. Removes the
+ * report of an earlier run.
+ *
+ * @type {(name: string, folder: string, options: string[], files: string[]) => Run}
  */
-export const packageRuns = (files) => {
-  const folders = new Set([...SLOWEST, ...files.map((file) => file.split("/", 2).join("/"))]);
-  return [...folders].flatMap((folder) => {
-    const own = files.filter((file) => file.startsWith(`${folder}/`)).map((file) => file.slice(folder.length + 1));
+const prepareRun = (name, folder, options, files) => {
+  const cwd = join(root, folder);
+  const report = join(cwd, "node_modules/.cache/test-report.json");
+  rmSync(report, { force: true });
+  const args = [
+    ...[join(root, "node_modules/vitest/vitest.mjs"), ...options],
+    `--reporter=${join(root, "scripts/tiers/progress-reporter.mjs")}`,
+    ...["--reporter=json", `--outputFile.json=${report}`, ...files],
+  ];
+  return { name, command: [selectNode(folder), args, { cwd, env: environmentOf(folder) }], report };
+};
+
+/**
+ * Returns one run for each package that has some of `files`.
+ *
+ * @type {(files: string[]) => Run[]}
+ */
+export const packageRuns = (files) =>
+  [...new Set([...SLOWEST, ...files.map(folderOf)])].flatMap((folder) => {
+    const own = files.filter((file) => folderOf(file) === folder).map((file) => file.slice(folder.length + 1));
     if (own.length === 0) return [];
-    const cwd = join(root, folder);
-    const report = join(cwd, "node_modules/.cache/test-report.json");
-    rmSync(report, { force: true });
     // Vitest is started directly with the options of the package's script, because pnpm takes a second to start.
-    const [, ...options] = JSON.parse(readFileSync(join(cwd, "package.json"), "utf8")).scripts.test.split(" ");
-    const args = [
-      ...[join(root, "node_modules/vitest/vitest.mjs"), ...options, "--passWithNoTests"],
-      `--reporter=${join(root, "scripts/tiers/progress-reporter.mjs")}`,
-      ...["--reporter=json", `--outputFile.json=${report}`, ...own],
-    ];
-    const command = [selectNode(folder), args, { cwd, env: environmentOf(folder) }];
-    return [{ name: `the tests of ${folder}`, command, report }];
+    const [, ...options] = JSON.parse(readFileSync(join(root, folder, "package.json"), "utf8")).scripts.test.split(" ");
+    return [prepareRun(`the tests of ${folder}`, folder, [...options, "--passWithNoTests"], own)];
   });
+
+/**
+ * Returns the runs for the files of the quick tier. The shared run is the longest, so it comes first.
+ *
+ * @type {(files: string[]) => Run[]}
+ */
+export const quickRuns = (files) => {
+  const shared = files.filter((file) => SHARING.includes(folderOf(file)));
+  // Without a list of files, Vitest would run every test of the repository.
+  if (shared.length === 0) return packageRuns(files);
+  const options = ["run", "--config=scripts/tiers/vitest.config.ts"];
+  return [
+    prepareRun("the tests of the packages that use replica", ".", options, shared),
+    ...packageRuns(files.filter((file) => !shared.includes(file))),
+  ];
 };
