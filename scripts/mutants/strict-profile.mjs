@@ -4,7 +4,7 @@
  */
 
 const CLIENT = "packages/client/src";
-const ROUTE = "packages/sync/src/write";
+const ROUTE = "packages/sync/src";
 const REPLICA = "packages/replica/src";
 
 /**
@@ -38,21 +38,21 @@ const faults = [
   {
     name: "the route does not report a gap",
     seed: 10,
-    file: `${ROUTE}/gaps.ts`,
+    file: `${ROUTE}/exactly-once/gaps.ts`,
     find: "first < floor",
     replace: "false",
   },
   {
     name: "the route forgets a client's earlier increments",
     seed: 8,
-    file: `${ROUTE}/running-total.ts`,
+    file: `${ROUTE}/write/running-total.ts`,
     find: "known.total + amountOf(operation)",
     replace: "amountOf(operation)",
   },
   {
     name: "the route does not mark a resent creation",
     seed: 12,
-    file: `${ROUTE}/apply-operations.ts`,
+    file: `${ROUTE}/write/apply-operations.ts`,
     find: 'op === "create" && context.write.isRetry',
     replace: "false",
   },

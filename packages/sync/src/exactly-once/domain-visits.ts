@@ -1,7 +1,7 @@
 import type { ServerUuid } from "@concordat/replica";
 import { tokenOfRows } from "@concordat/replica/internal";
 import { decodeToken } from "@concordat/replica/sync";
-import { hashedUuid } from "./hashed-uuid.js";
+import { hashedUuid } from "../write/hashed-uuid.js";
 
 /*
  * A client's token names the domain that has issued it, and the domains that the client has left. Each visit is a row
