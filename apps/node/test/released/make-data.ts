@@ -10,11 +10,13 @@ import { lmdbStorage } from "@concordat/storage-lmdb";
 import { readPackages, writePackages } from "../surface/package-declarations.js";
 import { packFolder } from "./folder-archive.js";
 import { makeArchive } from "./make-archive.js";
+import { makeBridge } from "./make-bridge.js";
 import { makeCluster } from "./make-cluster.js";
 import { concordat, runConcordat, startServer, stopServer } from "./make-commands.js";
 import type { MadeDatabase } from "./make-database.js";
 import { makeFiles } from "./make-files.js";
 import { makeHistory } from "./make-history.js";
+import { makeKeptSales } from "./make-kept.js";
 import { makeNodeFiles } from "./make-node-files.js";
 import { makeOutbox } from "./make-outbox.js";
 import { makeSync } from "./make-sync.js";
@@ -78,6 +80,12 @@ archive("files-nodes");
 
 write("outbox.json", await makeOutbox(folder("outbox-nodes")));
 archive("outbox-nodes");
+
+write("kept.json", await makeKeptSales(folder("kept-node")));
+archive("kept-node");
+
+await makeBridge(folder("bridge-node"), packages);
+archive("bridge-node");
 
 write("cluster.json", await makeCluster(folder("cluster")));
 archive("cluster");

@@ -99,6 +99,7 @@ await bundle(
 );
 mkdirSync(join(work, "node_modules"));
 symlinkSync(join(tree, "packages/storage-lmdb/node_modules/lmdb"), join(work, "node_modules/lmdb"));
+symlinkSync(join(tree, "packages/storage-postgres/node_modules/pg"), join(work, "node_modules/pg"));
 
 const target = join(HERE, commit);
 mkdirSync(target, { recursive: true });

@@ -9,6 +9,7 @@ export const RELEASES = [
   "bc1cb67",
   "d8bd058",
   "b2a832b",
+  "7339533",
 ] as const;
 
 /**
@@ -31,6 +32,9 @@ export const FILE_RELEASES = RELEASES.slice(RELEASES.indexOf("d8bd058"));
 
 /** The releases with conditions and origin notes. Each of them has a fixture with both, and with a listed rejection. */
 export const CONDITION_RELEASES = RELEASES.slice(RELEASES.indexOf("b2a832b"));
+
+/** The releases with kept transactions, gaps and the PostgreSQL bridge. Each of them has fixtures with all three. */
+export const BRIDGE_RELEASES = RELEASES.slice(RELEASES.indexOf("7339533"));
 
 /** The releases from before sites, outbound-only nodes and the shared schema. */
 export const EARLY_RELEASES = RELEASES.slice(0, RELEASES.indexOf("700e82c"));
