@@ -132,3 +132,22 @@ it("an import without --date does not add dates in another format to an attribut
     created: 2,
   });
 });
+
+it("a second price list needs no --area if the schema puts new entries into the area of the others", async () => {
+  const { replica, importing } = await openImporter({}, { product: { area: { type: "string", initial: "all" } } });
+  const options = { kind: "product", key: "name" };
+  await importing("prices.csv", "name,cents\nTea,290\n", options);
+  await importing("prices.csv", "name,cents\nTea,290\nCocoa,340\n", options);
+  expect((await replica.list()).entries.map(({ attributes }) => attributes.area)).toEqual(["all", "all"]);
+
+  await importing("north.csv", "name,cents\nJam,100\n", { ...options, area: "north" });
+  await expect(importing("north.csv", "name,cents\nJam,100\nHam,200\n", options)).rejects.toMatchObject({
+    remedy: expect.stringContaining("--area north"),
+  });
+});
+
+it("importFile warns about a total row", async () => {
+  const { importing } = await openImporter();
+  const { warnings } = await importing("sales.csv", "item,unit,cents\nTea,box,290\nJam,jar,100\nTotal,,390\n");
+  expect(warnings).toEqual([expect.stringContaining('"Total"')]);
+});
