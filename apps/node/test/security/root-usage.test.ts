@@ -7,6 +7,7 @@ import { describe, expect, it, onTestFinished } from "vitest";
 import { createKey } from "../testing/age-key.js";
 import { CLI, runProcess } from "../testing/command.js";
 import { dataOf } from "../testing/damaged-files.js";
+import { eventually } from "../testing/eventually.js";
 import { freePort, isFree } from "../testing/free-port.js";
 import type { TestNode } from "../testing/node.js";
 import { createCaller, createNode } from "../testing/nodes.js";
@@ -57,6 +58,25 @@ describe.runIf(process.getuid?.() === 0)("a command that starts as root", () => 
       expect((await node.run("export", "--salvage", "--merge", plain)).stdout).toContain("precious");
     expect(fs.readdirSync(vault.directory)).toEqual(["encrypted", "key", "plain"]);
     expect([listOwners(vault.directory), listOwners(node.directory)]).toEqual([[0], [SERVICE_USER]]);
+  });
+
+  it.for(["restore", "import"])("opens no debugger if `%s` is signalled after the change of user", async (name) => {
+    const [node, vault] = [await createServiceNode(), await createVault()];
+    await node.start();
+    const [key, backup] = [createKey(vault, "key"), join(vault.directory, "backup")];
+    await node.json("backup", backup, "--recipient", key.recipient);
+    const args = [name, "-", ...(name === "restore" ? ["--key-file", key.file] : [])];
+    const child = spawn(process.execPath, ["--inspect-port=127.0.0.1:0", CLI, ...args], { cwd: node.directory });
+    onTestFinished(() => void child.kill("SIGKILL"));
+    const [printed, closed] = [child.stderr.toArray(), once(child, "close")];
+    await eventually(
+      () => fs.readFileSync(`/proc/${child.pid}/status`, "utf8"),
+      (status) => status.includes(`Uid:\t${SERVICE_USER}`),
+    );
+    child.kill("SIGUSR1");
+    child.stdin.end(name === "restore" ? fs.readFileSync(backup) : '{"attributes": {"title": "new"}}');
+    expect((await printed).join("")).not.toContain("Debugger");
+    expect(await closed).toEqual([0, null]);
   });
 
   it("keeps the former backup, and leaves no unfinished file, if a backup fails", async () => {
