@@ -18,7 +18,7 @@ export const SEARCH_OPTIONS = {
   boost: { title: 4, titles: 2, text: 1 },
   /** Ranks the guides first, because someone who searches for a task usually wants instructions. */
   boostDocument: (id) => {
-    if (/\/(?:guides|getting-started|runbooks|sites)\//.test(id)) return 3;
+    if (/\/(?:guides|getting-started)\//.test(id)) return 3;
     return /\/(?:reference|errors)\//.test(id) ? 1 : 0.5;
   },
 };

@@ -3,7 +3,7 @@ import { INDEX_OPTIONS, SEARCH_OPTIONS } from "./search-options.mjs";
 import { SITE_PAGES } from "./site-pages.mjs";
 
 /** The sidebar groups that are expanded by default. */
-const OPEN_GROUPS = ["Getting started", "Building applications", "Running a cluster"];
+const OPEN_GROUPS = ["Start", "Build"];
 
 const API_PAGES = [
   { text: "concordat", link: "/api/concordat/" },

@@ -51,7 +51,7 @@ const readmesIn = (parent, group) =>
  * @type {readonly SitePage[]}
  */
 export const SITE_PAGES = [
-  { ...pageAt(join(ROOT, "README.md"), "Getting started"), title: "What is Concordat?" },
+  { ...pageAt(join(ROOT, "README.md"), "Start"), title: "What is Concordat?" },
   ...contentsOf("docs"),
   ...contentsOf("docs/internals"),
   pageAt(join(ROOT, "examples/README.md"), "Examples"),

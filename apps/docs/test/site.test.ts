@@ -91,7 +91,7 @@ describe("the search", () => {
   const TASKS = [
     ["undo an import", "import-and-export"],
     ["restore a backup", "backup-and-recovery"],
-    ["renew a certificate", "members"],
+    ["renew a certificate", "administration"],
     ["add a node behind NAT", "deployment"],
     ["sum by month", "queries"],
     ["resolve a conflict", "conflicts"],

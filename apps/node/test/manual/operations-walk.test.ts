@@ -9,22 +9,13 @@ import { converge, type TestNode } from "../testing/node.js";
 import { createNode, createNodes } from "../testing/nodes.js";
 import { textOfFile } from "../testing/repository-files.js";
 
-const GUIDES = [
-  "guides/monitoring",
-  "guides/backup-and-recovery",
-  "guides/administration",
-  "runbooks/members",
-  "runbooks/data",
-];
+const GUIDES = ["guides/monitoring", "guides/backup-and-recovery", "guides/administration"];
 
-/**
- * The commands in these guides. The package tests run the commands in shell sessions, and resolve the conflict of the
- * cluster tutorial, so those commands are excluded.
- */
+/** The commands in these guides, except those in shell sessions, which the package tests run. */
 const shown = GUIDES.flatMap((guide) => {
   const page = textOfFile(`docs/${guide}.md`).replace(/<!-- shell session -->.*<!-- end of shell session -->/s, "");
   const blocks = page.match(/^```sh\n.*?^```$/gms) ?? [];
-  return [...blocks.join("\n").matchAll(/^(concordat (?!conflicts ).*?)(?: +# .*)?$/gm)].map(([, line = ""]) => line);
+  return [...blocks.join("\n").matchAll(/^(concordat .*?)(?: +# .*)?$/gm)].map(([, line = ""]) => line);
 });
 
 const readiness = async ({ socketPath }: TestNode): Promise<number> =>

@@ -1,4 +1,4 @@
-// Checks every cell of the table of differences in docs/guides/without-kinds.md.
+// Checks every cell of the table of differences in docs/reference/typescript-api.md.
 import { connect, openReplica, type Replica, ReplicaError } from "@concordat/replica";
 import { memoryStorage } from "@concordat/storage";
 import { describe, expect, it, onTestFinished } from "vitest";
@@ -91,7 +91,8 @@ const SITUATIONS: Record<string, (open: Open) => Promise<string>> = {
   "`find` and `list`": having(["find", "list"]),
 };
 
-const rows = [...textOfFile("docs/guides/without-kinds.md").matchAll(/^\| (.*) \| (.*) \| (.*) \|$/gm)]
+const [, section = ""] = textOfFile("docs/reference/typescript-api.md").split("### Differences from kinds\n");
+const rows = [...section.matchAll(/^\| (.*) \| (.*) \| (.*) \|$/gm)]
   .slice(1)
   .map(([, situation = "", ...cells]) => ({ situation, cells }));
 

@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { access, readdir, readFile } from "node:fs/promises";
+import { access, readFile } from "node:fs/promises";
 import { allCommands, commandTree, createProgram, ERRORS_WITH_PAGE, FINDINGS } from "@concordat/cli/testing";
 import { knownKeys } from "@concordat/config";
 import { describe, expect, it } from "vitest";
@@ -9,18 +9,9 @@ import { REPOSITORY_FILES, textOfFile } from "../testing/repository-files.js";
 const docs = new URL("../../../../docs/", import.meta.url);
 const files = REPOSITORY_FILES.filter((file) => /^docs\/.*\.md$/.test(file)).map((file) => file.slice("docs/".length));
 /** The pages outside docs/, with paths relative to docs/. */
-const readmes = [
-  ...["README.md", "ARCHITECTURE.md", "CONTRIBUTING.md", "SECURITY.md", "examples/README.md"].map(
-    (name) => `../${name}`,
-  ),
-  ...(
-    await Promise.all(
-      ["packages", "apps", "examples"].map(async (folder) =>
-        (await readdir(new URL(`../${folder}/`, docs))).map((name) => `../${folder}/${name}/README.md`),
-      ),
-    )
-  ).flat(),
-].filter((name) => existsSync(new URL(name, docs)));
+const readmes = REPOSITORY_FILES.filter(
+  (file) => /(^|\/)(README|ARCHITECTURE|CONTRIBUTING|SECURITY)\.md$/.test(file) && !file.startsWith("docs/"),
+).map((file) => `../${file}`);
 const pages = await Promise.all(
   [...files, ...readmes].map(async (name) => ({ name, text: await readFile(new URL(name, docs), "utf8") })),
 );
@@ -66,6 +57,18 @@ it.each([
 ])("docs/%s still exists, because released versions refer to it", (link) => {
   const [page = "", anchor] = link.split("#");
   expect(anchorsIn(textOf(page))).toContain(`#${anchor}`);
+});
+
+it.each([
+  "getting-started/kanidm.md",
+  "guides/containers.md",
+  "guides/damaged-disks.md",
+  "guides/remote-clients.md",
+  "guides/sharing.md",
+  "protocol-membership.md",
+  "protocol.md",
+])("docs/%s still exists, because released versions name the page", (page) => {
+  expect(files).toContain(page);
 });
 
 describe("errors/README.md", () => {

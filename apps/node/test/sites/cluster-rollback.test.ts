@@ -9,7 +9,7 @@ import { converge, type TestNode } from "../testing/node.js";
 import { createNode } from "../testing/nodes.js";
 import { holdsItsPart, joinShop, startHeadquarters, startShop } from "../testing/sites.js";
 
-const GUIDE = await readFile(new URL("../../../../docs/runbooks/recovery.md", import.meta.url), "utf8");
+const GUIDE = await readFile(new URL("../../../../docs/guides/disaster-recovery.md", import.meta.url), "utf8");
 
 /** Runs a command from the guide. `names` replaces the example names in the command. */
 const follow = async (node: TestNode, line: string, names: Readonly<Record<string, string>> = {}) => {

@@ -16,7 +16,7 @@ export const restoreWarnings = ({ replication }: Config, ageMs: number): string[
     ...(sites === 0
       ? []
       : [
-          `Warning: this cluster has ${subject} will send back the changes that were made after the backup. A restore alone does not undo a mistake. To undo one, use \`concordat revert\`, or see "Roll back the whole cluster" in docs/guides/backup-and-recovery.md.`,
+          `Warning: this cluster has ${subject} will send back the changes that were made after the backup. A restore alone does not undo a mistake. To undo one, use \`concordat revert\`, or see "Roll back the whole cluster" in docs/guides/disaster-recovery.md.`,
         ]),
     ...(ageMs <= changelogMaxAgeMs
       ? []

@@ -478,7 +478,7 @@ describe("a disk that was rolled back", () => {
   test("a rolled-back node with a slow clock does not reuse the IDs of lost changes", async () => {
     const leaping = (fraction: number) => ({ random: { ...seededRandom(nextSeed()), fraction: () => fraction } });
     // Use the smaller clock jump first, because new change IDs that are lower than the lost IDs are a known limitation
-    // (see docs/internals/guarantees.md).
+    // (see docs/internals/limitations.md).
     await restart(a, leaping(0.1));
     pass(-60_000);
     const forgotten = await createEntries(a, 3, "forgotten");
