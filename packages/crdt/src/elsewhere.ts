@@ -5,8 +5,8 @@ import type { ServerUuid } from "./uuid.js";
 
 /**
  * The placeholder server UUID for local deletions. A site (a partial replica) uses such a deletion to hide an entry
- * that has moved out of its areas. No real server has this UUID, and these deletions are never replicated. See section
- * 10 of the data model.
+ * that has moved out of its areas. No real server has this UUID, and these deletions are never replicated. See
+ * docs/internals/sites.md.
  */
 export const ELSEWHERE = "00000000-0000-0000-0000-000000000000" as ServerUuid;
 

@@ -6,7 +6,7 @@ import type { Uuid } from "./uuid.js";
 
 /**
  * A conflict caused by a change that lost during a merge. The conflict is reported until a later write resolves it. See
- * section 3 of the data model.
+ * docs/internals/merging.md.
  */
 export type EntryConflict = CreationConflict | DeletionConflict | OverwriteConflict;
 

@@ -10,7 +10,7 @@ import { isUnseen, type Seen } from "./ruv.js";
 /**
  * Returns the attributes with lost updates: values, elements or increments that were concurrent with all of the entry's
  * deletions. Returns `undefined` if there are none, or if a site has hidden the entry. Removals are never treated as
- * lost updates. See section 3 of the data model.
+ * lost updates. See docs/internals/merging.md.
  */
 export const lostUpdates = (tombstone: Tombstone): ReadonlyMap<string, AttributeState> | undefined => {
   if (isElsewhere(tombstone)) return undefined;

@@ -3,8 +3,8 @@ import type { Lineage } from "./lineage.js";
 import type { ServerUuid } from "./uuid.js";
 
 /**
- * One row of a version vector. It records which of one server's changes a replica has received and purged. See section
- * 4 of the data model.
+ * One row of a version vector. It records which of one server's changes a replica has received and purged. See
+ * docs/internals/pulls.md.
  */
 export interface RuvRow {
   /**

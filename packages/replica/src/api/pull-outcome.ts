@@ -17,8 +17,8 @@ export type PullOutcome =
   | { readonly kind: "superseded" };
 
 /**
- * Evidence that this replica's history has forked, so that one server UUID has two histories. See section 6 of the data
- * model.
+ * Evidence that this replica's history has forked, so that one server UUID has two histories. See
+ * docs/internals/recovery.md.
  */
 export interface ForkEvidence {
   /**

@@ -14,7 +14,7 @@ export const NO_MASK: Mask = new Map();
 
 /**
  * Computes the hidden values of each state: unique values that another entry holds, and references without a target.
- * This takes two reads in total, or none if the schema hides nothing. See section 3 of the data model.
+ * This takes two reads in total, or none if the schema hides nothing. See docs/internals/merging.md.
  */
 export const masksOf = async (
   database: Database,

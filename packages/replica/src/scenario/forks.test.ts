@@ -5,7 +5,7 @@
  *
  * When A connects to a partner that has the other history, A finds the fork point, and moves its later changes to a new
  * server UUID. The tests differ in which changes each node has pulled or purged by then. In the end, all nodes must be
- * equal. See section 6 of the data model.
+ * equal. See docs/internals/recovery.md.
  */
 
 import type { ServerUuid, Uuid } from "@concordat/crdt";

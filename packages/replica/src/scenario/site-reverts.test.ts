@@ -1,5 +1,4 @@
-// These tests cover the history on sites, and reverting the writes that sites have made. See section 11 of the data
-// model.
+// These tests cover the history on sites, and reverting the writes that sites have made. See docs/internals/history.md.
 
 import type { Uuid } from "@concordat/crdt";
 import { encodeValue } from "@concordat/protocol";

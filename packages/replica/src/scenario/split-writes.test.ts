@@ -1,6 +1,6 @@
 /*
  * Two nodes create the same entry. One node then changes it, while a third node, which has only the first creation,
- * deletes it. See section 3 of the data model.
+ * deletes it. See docs/internals/merging.md.
  */
 
 import type { Uuid } from "@concordat/crdt";

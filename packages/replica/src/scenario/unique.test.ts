@@ -1,7 +1,7 @@
 /*
  * Disconnected nodes assign the same unique value to two entries. After they sync, the entry that claimed the value
  * first keeps it on every node. In the other entry, the value is hidden and listed as a conflict until a write resolves
- * the conflict. On a single node, the second claim is rejected immediately. See section 3 of the data model.
+ * the conflict. On a single node, the second claim is rejected immediately. See docs/internals/merging.md.
  */
 
 import type { Uuid } from "@concordat/crdt";

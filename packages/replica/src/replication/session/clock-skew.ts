@@ -20,7 +20,7 @@ export class FutureChange extends ProtocolError {
 
 /**
  * Rejects a stream whose version vector is too far in the future. If this node adopted that vector, this node's
- * partners would reject the vector in turn. See section 1 of the data model.
+ * partners would reject the vector in turn. See docs/internals/time.md.
  *
  * @param partnerMicros the partner's clock, for the error message.
  * @throws ProtocolError `clock_skew`.

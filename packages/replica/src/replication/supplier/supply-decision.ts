@@ -18,8 +18,8 @@ import type { Database } from "../../database/database.js";
 const LAGS_MAX = 100_000;
 
 /**
- * Chooses the reply to an `Incremental` request. Returns `undefined` if the reply should be a stream. See section 4 of
- * the data model.
+ * Chooses the reply to an `Incremental` request. Returns `undefined` if the reply should be a stream. See
+ * docs/internals/pulls.md.
  *
  * @param isOwedStream whether the consumer must get this node's version vector even if there are no changes.
  * @param held for a site, a version vector up to which the site has every change in its areas. Purging those

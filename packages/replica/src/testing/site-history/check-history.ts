@@ -7,8 +7,8 @@ import { FIXED_UUID, FULL_NODES, NODES, SITES, SiteWorld } from "./site-world.js
 type Shown = Awaited<ReturnType<typeof shownAt>>;
 
 /**
- * Runs a sequence of steps, reconnects all nodes, accepts all waiting writes, and checks the guarantees in section 10
- * of the data model.
+ * Runs a sequence of steps, reconnects all nodes, accepts all waiting writes, and checks the guarantees in
+ * docs/internals/sites.md.
  *
  * @param history steps of `SiteWorld`, separated by semicolons.
  * @param gives the areas to which the sites may move entries.
