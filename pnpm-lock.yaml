@@ -138,9 +138,6 @@ importers:
 
   apps/bench:
     dependencies:
-      '@automerge/automerge':
-        specifier: 3.5.0
-        version: 3.5.0
       '@concordat/archive':
         specifier: workspace:*
         version: link:../../packages/archive
@@ -153,9 +150,6 @@ importers:
       '@concordat/crdt':
         specifier: workspace:*
         version: link:../../packages/crdt
-      '@concordat/http-api':
-        specifier: workspace:*
-        version: link:../../packages/http-api
       '@concordat/identity':
         specifier: workspace:*
         version: link:../../packages/identity
@@ -1143,9 +1137,6 @@ packages:
 
   '@ark/util@0.56.8':
     resolution: {integrity: sha512-XLiQyGfpJcws1zCtp2Cva8s1oheCdFn1Rt6JSyC4NnkDrpwCJnlaiawuuOc1Z97vMH+jEzW5vyyf0xOju5wUQA==}
-
-  '@automerge/automerge@3.5.0':
-    resolution: {integrity: sha512-ejbqJWfXWM2QbTcUK/5ugYiQiyOP7LYVAp/RuSvthCc07oek0FClMxEuouuhjrLjVPDSI34RP1ftGc45PF7WRA==}
 
   '@babel/helper-string-parser@7.29.20':
     resolution: {integrity: sha512-sPRQqeKNPZPktD7DhGmytVyH0Ay2SSAMww5db18ElaHSYjeQAJU6sDteBQSNRK9lJyOMPReVD5AzsFDAE2vhew==}
@@ -5041,8 +5032,6 @@ snapshots:
       '@ark/util': 0.56.8
 
   '@ark/util@0.56.8': {}
-
-  '@automerge/automerge@3.5.0': {}
 
   '@babel/helper-string-parser@7.29.20': {}
 

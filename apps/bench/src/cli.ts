@@ -51,7 +51,7 @@ bench
   .command("run", { isDefault: true })
   .description("Compare Concordat with other libraries and with raw LMDB and TLS, on the same data.")
   .option("--quick", "Run only the workloads that users wait for.", false)
-  .option("--no-peers", "Skip the other libraries (PouchDB, Yjs, Loro and Automerge).")
+  .option("--no-peers", "Skip the other libraries (PouchDB, Yjs and Loro).")
   .addOption(new Option("--only <id...>", "Run only the given workloads.").choices(WORKLOADS.map(({ id }) => id)))
   .option("--entries <number>", "Override the default number of entries.", Number)
   .option("--json <file>", "Also write the results to a JSON file.")
@@ -67,31 +67,11 @@ bench
 // These commands load their modules on demand to keep this process small. A larger process takes longer to spawn a
 // child, which would inflate the measured time of the spawned commands.
 bench
-  .command("growth")
-  .description("Measure how each command, route and library call scales to ten times as many entries.")
-  .option("--entries <number>", "The number of entries in the smaller database.", Number, 3_000)
-  .option("--only <text>", "Run only the jobs whose names contain this text.", "")
-  .action(async ({ entries, only }: { readonly entries: number; readonly only: string }) => {
-    const { measureGrowth } = await import("./growth/measure-growth.js");
-    process.stdout.write(`${await measureGrowth(entries, only)}\n`);
-  });
-
-bench
   .command("storages")
   .description("Compare LMDB and PostgreSQL storage. Starts a temporary PostgreSQL server.")
   .action(async () => {
     const { compareStorages } = await import("./storage/compare-storages.js");
     process.stdout.write(`${await compareStorages()}\n`);
-  });
-
-bench
-  .command("lookup")
-  .description("Compare lookups over HTTP with a bare Hono handler, in databases of different sizes.")
-  .option("--sizes <numbers>", "The numbers of entries.", "1000,1000000")
-  .option("--requests <number>", "The number of requests per round. Ten rounds are warm-up.", Number, 1_000)
-  .action(async ({ requests, sizes }: { readonly requests: number; readonly sizes: string }) => {
-    const { measureLookup } = await import("./lookup/measure-lookup.js");
-    process.stdout.write(`${await measureLookup(sizes.split(",").map(Number), requests)}\n`);
   });
 
 bench
@@ -133,15 +113,6 @@ bench
     const { installedSqlite } = await import("./sqlite/installed-packages.js");
     const { measureSearch } = await import("./sqlite/measure-search.js");
     process.stdout.write(`${await measureSearch(installedSqlite(), entries)}\n`);
-  });
-
-bench
-  .command("sites")
-  .description("Measure the CPU time of joining as a site, and of writes with twenty connected sites.")
-  .option("--entries <number>", "The total number of entries across all sites.", Number, 100_000)
-  .action(async ({ entries }: { readonly entries: number }) => {
-    const { compareSites } = await import("./sites/compare-sites.js");
-    process.stdout.write(`${await compareSites(entries)}\n`);
   });
 
 bench

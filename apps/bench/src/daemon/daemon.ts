@@ -2,8 +2,8 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { appendFileSync, mkdirSync } from "node:fs";
 import { createRequire } from "node:module";
-import { createServer } from "node:net";
 import { dirname, join } from "node:path";
+import { freePort } from "../../../node/test/testing/free-port.js";
 
 const CLI = join(dirname(createRequire(import.meta.url).resolve("@concordat/node/package.json")), "dist", "cli.cjs");
 
@@ -101,13 +101,3 @@ export class Daemon {
     return join(this.#directory, "server.toml");
   }
 }
-
-const freePort = async (): Promise<number> => {
-  const server = createServer();
-  server.listen(0, "127.0.0.1");
-  await once(server, "listening");
-  const address = server.address();
-  server.close();
-  await once(server, "close");
-  return typeof address === "object" && address ? address.port : 0;
-};

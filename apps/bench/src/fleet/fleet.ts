@@ -1,9 +1,8 @@
-import { once } from "node:events";
-import { type AddressInfo, createServer } from "node:net";
 import { join } from "node:path";
 import { setTimeout as wait } from "node:timers/promises";
 import { enrolSites } from "@concordat/cluster/testing";
 import type { Uuid } from "@concordat/crdt";
+import { freePort } from "../../../node/test/testing/free-port.js";
 import { type Remote, startSubject } from "../subject/start-subject.js";
 import type { Subjects } from "../subject/subject-process.js";
 import { temporaryDirectory } from "../subject/temporary-directory.js";
@@ -131,11 +130,3 @@ export class Fleet {
     return join(this.#directory, name);
   }
 }
-
-export const freePort = async (): Promise<number> => {
-  const server = createServer().listen(0, "127.0.0.1");
-  await once(server, "listening");
-  const { port } = server.address() as AddressInfo;
-  await once(server.close(), "close");
-  return port;
-};

@@ -2,8 +2,8 @@ import { existsSync } from "node:fs";
 import { cp, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { Uuid } from "@concordat/crdt";
+import { freePort } from "../../../node/test/testing/free-port.js";
 import { endSubjects } from "../subject/start-subject.js";
-import { freePort } from "./fleet.js";
 import { costOf, numberText, type Print, startHub } from "./hub-process.js";
 
 interface LoadedHub {

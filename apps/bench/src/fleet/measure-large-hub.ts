@@ -1,8 +1,8 @@
 import { join } from "node:path";
 import { enrolSites } from "@concordat/cluster/testing";
+import { freePort } from "../../../node/test/testing/free-port.js";
 import { endSubjects, startSubject } from "../subject/start-subject.js";
 import { temporaryDirectory } from "../subject/temporary-directory.js";
-import { freePort } from "./fleet.js";
 import { costOf, numberText, type Print, startHub } from "./hub-process.js";
 import { loadHub } from "./load-hub.js";
 

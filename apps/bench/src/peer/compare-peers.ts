@@ -28,7 +28,6 @@ const PEERS: readonly PeerProfile[] = [
   { name: "PouchDB", terms: "over HTTP, not durable, not encrypted", refreshed: 1_000, entries: 500, changes: 250 },
   { name: "Yjs", terms: IN_MEMORY, refreshed: 3_000, entries: 1_500, changes: 1_500, mergedChanges: 6_000 },
   { name: "Loro", terms: IN_MEMORY, refreshed: 3_000, entries: 1_500, changes: 1_500, mergedChanges: 6_000 },
-  { name: "Automerge", terms: IN_MEMORY, refreshed: 500, entries: 500, changes: 250, mergedChanges: 500 },
 ];
 
 /**

@@ -8,7 +8,6 @@ const PEERS = {
   PouchDB: async (): Promise<Peer> => (await import("./pouchdb.js")).openPouchdb(),
   Yjs: async (): Promise<Peer> => new (await import("./yjs.js")).YjsPeer(),
   Loro: async (): Promise<Peer> => new (await import("./loro.js")).LoroPeer(),
-  Automerge: async (): Promise<Peer> => new (await import("./automerge.js")).AutomergePeer(),
 };
 
 export type PeerName = keyof typeof PEERS;

@@ -1,13 +1,11 @@
 import { expect, it } from "vitest";
 import { sampleAttributes, sampleUuid } from "../sample/sample-entries.js";
-import { AutomergePeer } from "./automerge.js";
 import { LoroPeer } from "./loro.js";
 import type { Peer } from "./peer.js";
 import { openPouchdb } from "./pouchdb.js";
 import { YjsPeer } from "./yjs.js";
 
 const PEERS: Readonly<Record<string, () => Promise<Peer>>> = {
-  Automerge: async () => new AutomergePeer() as Peer,
   Loro: async () => new LoroPeer() as Peer,
   Yjs: async () => new YjsPeer() as Peer,
   PouchDB: async () => (await openPouchdb()) as Peer,

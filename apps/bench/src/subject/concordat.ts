@@ -1,4 +1,3 @@
-export { measureLibrary } from "../growth/measure-library.js";
 export { address, declareKinds, digest, empty, open, setPartners } from "./node.js";
 export { readHistories, turnHistoryOn, writeEntries } from "./node-history.js";
 export { readFirstOfKind, readOneByOne } from "./node-reads.js";

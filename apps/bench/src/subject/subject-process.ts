@@ -18,7 +18,6 @@ const SUBJECTS = {
   concordat: () => import("./concordat.js"),
   hub: () => import("../fleet/hub.js"),
   "large-hub": () => import("../fleet/large-hub.js"),
-  lookup: () => import("../lookup/lookup-server.js"),
   "merge-alone": () => import("./merge-alone.js"),
   orders: () => import("../sqlite/measure-orders.js"),
   peer: () => import("../peer/peer-replica.js"),
