@@ -1,0 +1,40 @@
+import { readFileSync } from "node:fs";
+import { rm } from "node:fs/promises";
+import { memoryClientStorage, openClient } from "@concordat/client";
+import { openReplica } from "@concordat/replica";
+import { lmdbStorage } from "@concordat/storage-lmdb";
+import { createSync } from "@concordat/sync";
+import { expect, it, onTestFinished, vi } from "vitest";
+import type { StoredKeptSales } from "../released/make-kept.js";
+import { BRIDGE_RELEASES } from "../released/releases.js";
+import { TILL_CLIENT_OPTIONS, TILL_KINDS, TILL_SYNC_OPTIONS } from "../released/shown-outbox.js";
+import { unpackReleased } from "../testing/released-node.js";
+
+it.for(BRIDGE_RELEASES)("resends the sales that release %s has kept, and still reports its gap", async (release) => {
+  const file = new URL(`../released/${release}/kept.json`, import.meta.url);
+  const { rows, shownAt, storeName }: StoredKeptSales = JSON.parse(readFileSync(file, "utf8"));
+  vi.useFakeTimers({ toFake: ["Date"], now: new Date(shownAt), shouldAdvanceTime: true });
+  const directory = await unpackReleased(release, "kept-node");
+  const db = await openReplica({ storage: lmdbStorage(directory), kinds: TILL_KINDS, area: "area" });
+  onTestFinished(async () => {
+    await db.close();
+    vi.useRealTimers();
+    await rm(directory, { recursive: true });
+  });
+  const sales = async () => (await db.kinds.order.query()).entries.map(({ attributes }) => attributes.paidCents).sort();
+  expect(await sales()).toEqual([1, 3]);
+
+  const handle = createSync(db, { ...TILL_SYNC_OPTIONS, replicationTimeoutMs: 0 });
+  const storage = memoryClientStorage();
+  await (await storage.open(storeName)).write(new Map(Object.entries(rows)), { key: "", value: undefined });
+  const till = await openClient({
+    ...TILL_CLIENT_OPTIONS,
+    storage,
+    fetch: (url, init) => handle(new Request(url, init)),
+  });
+  onTestFinished(() => till.close());
+  await till.sync();
+
+  expect(await sales()).toEqual([1, 3, 4, 5]);
+  expect(db.status().losses?.flatMap(({ gaps = [] }) => gaps)).toMatchObject([{ user: "ann", first: 2, last: 2 }]);
+});
