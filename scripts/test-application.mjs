@@ -7,7 +7,8 @@ import { importedBuiltins } from "./bundle/imported-builtins.mjs";
 import { root, workspaceSources } from "./bundle/workspace-sources.mjs";
 import { newestNode } from "./lib/newest-node.mjs";
 
-const outfile = join(root, "apps/whole-application/dist/cli.mjs");
+// `released-bundle.ts` finds the fixtures only from a folder of this depth.
+const outfile = join(root, "apps/whole-application/dist/bundle/cli.mjs");
 await build({
   entryPoints: [join(root, "apps/whole-application/src/cli.ts")],
   outfile,

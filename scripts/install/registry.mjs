@@ -3,9 +3,9 @@ import { deepEqual, equal, match, rejects } from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { createServer } from "node:net";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { freePort } from "../../apps/node/test/testing/free-port.js";
 import { readmeExample } from "../lib/readme-example.mjs";
 
 const VERDACCIO = "verdaccio@6.3.2";
@@ -178,12 +178,4 @@ const startRegistry = async (directory, follow, env) => {
     return exited;
   };
   return { url, stop };
-};
-
-const freePort = async () => {
-  const server = createServer().listen(0, "127.0.0.1");
-  await once(server, "listening");
-  const { port } = server.address();
-  await once(server.close(), "close");
-  return port;
 };

@@ -6,7 +6,7 @@ import { request } from "node:http";
 import { join } from "node:path";
 import { faultyStorage, type Storage } from "@concordat/storage";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { freePort } from "./testing/free-port.js";
+import { freePort } from "../../../apps/node/test/testing/free-port.js";
 import { DIST, loadCopy } from "./testing/package-copy.js";
 import { temporaryFolder } from "./testing/temporary-folder.js";
 

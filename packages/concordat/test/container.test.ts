@@ -6,8 +6,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
+import { freePort } from "../../../apps/node/test/testing/free-port.js";
 import { buildImage, type ContainerImage } from "./testing/container-image.js";
-import { freePort } from "./testing/free-port.js";
 import { TARBALLS } from "./testing/pack.js";
 
 /** A command prefix that runs the command in its own PID namespace, as in a container. */

@@ -5,7 +5,7 @@ import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { freePort } from "./testing/free-port.js";
+import { freePort } from "../../../apps/node/test/testing/free-port.js";
 import { installInto } from "./testing/install.js";
 import { NODE_VERSIONS } from "./testing/node-versions.js";
 import { installCommand, outputPattern, PAGES_WITH_EXAMPLES, programsOf, shellSessionOf } from "./testing/page.js";

@@ -8,7 +8,7 @@ import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { chromium, type Page } from "playwright-core";
 import { expect, it, onTestFinished } from "vitest";
-import { freePort } from "./testing/free-port.js";
+import { freePort } from "../../../apps/node/test/testing/free-port.js";
 import { TARBALLS } from "./testing/pack.js";
 import { installCommand } from "./testing/page.js";
 import { temporaryFolder } from "./testing/temporary-folder.js";

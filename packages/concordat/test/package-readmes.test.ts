@@ -8,7 +8,7 @@ import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { startPostgres } from "@concordat/storage-postgres/testing";
 import { expect, it, onTestFinished } from "vitest";
-import { freePort } from "./testing/free-port.js";
+import { freePort } from "../../../apps/node/test/testing/free-port.js";
 
 interface Example {
   readonly packages: readonly string[];

@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { existsSync, readdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { freePort } from "./testing/free-port.js";
+import { freePort } from "../../../apps/node/test/testing/free-port.js";
 import { DIST, loadCopy } from "./testing/package-copy.js";
 import { temporaryFolder } from "./testing/temporary-folder.js";
 

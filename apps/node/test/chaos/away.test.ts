@@ -6,7 +6,7 @@ import { Random } from "../fuzz/random.js";
 import { eventually } from "../testing/eventually.js";
 import { converge, type TestNode, useProcesses } from "../testing/node.js";
 import { createLine } from "../testing/nodes.js";
-import { TcpProxy } from "./tcp-proxy.js";
+import { TcpProxy } from "../testing/tcp-proxy.js";
 import { WriteLoad } from "./write-load.js";
 
 useProcesses();

@@ -6,7 +6,7 @@ import { eventually } from "../testing/eventually.js";
 import { converge, type TestNode, useProcesses } from "../testing/node.js";
 import { createPair } from "../testing/nodes.js";
 import { residentMiB } from "../testing/resident-memory.js";
-import { type NetworkFault, TcpProxy } from "./tcp-proxy.js";
+import { type NetworkFault, TcpProxy } from "../testing/tcp-proxy.js";
 import { WriteLoad } from "./write-load.js";
 
 useProcesses();

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { TcpProxy } from "./tcp-proxy.js";
+import { TcpProxy } from "../testing/tcp-proxy.js";
 
 /**
  * A script that runs inside the network namespace and forwards each local port to the router's Unix socket for that

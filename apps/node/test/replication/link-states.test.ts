@@ -13,7 +13,7 @@ import { expectLinks, ofPartners, readMetrics, readReadiness } from "../testing/
 import { checkStatusShape, converge, type TestNode } from "../testing/node.js";
 import { createNode, createNodes } from "../testing/nodes.js";
 import { openPage } from "../testing/page.js";
-import { throttleTo } from "../testing/throttle.js";
+import { startPoorLink } from "../testing/poor-link.js";
 
 beforeAll(checkStatusShape);
 
@@ -59,7 +59,7 @@ it("reports each link state in status --json, /readyz, /metrics, the web UI and 
     TestNode,
   ];
   await saveIdentity(join(expired.directory, "data"), identityOf(expired.origin, Date.now() - FIVE_YEARS_MS));
-  const throttle = await throttleTo(synced.port);
+  const throttle = await startPoorLink(0, synced.port);
   const throttled = { origin: `repl://localhost:${throttle.port}` };
   const silent = await silentOrigin();
   const nowhere = "repl://concordat.invalid:8444";

@@ -1,7 +1,7 @@
-import { mkdirSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
-import { unpackReleased } from "./released-node.js";
+import { importLibraries } from "../released/released-bundle.js";
+
+export { unpackProgram } from "../released/released-bundle.js";
 
 export interface ReleasedLibrary {
   readonly protocol: typeof import("@concordat/protocol");
@@ -16,22 +16,8 @@ export interface ReleasedSyncLibrary extends ReleasedLibrary {
   readonly sync: typeof import("@concordat/sync");
 }
 
-/** The dependencies that are not bundled, and the workspace packages from which they are linked. */
-const INSTALLED = { lmdb: "storage-lmdb", pg: "storage-postgres" };
-
-export const unpackProgram = async (release: string): Promise<string> => {
-  const directory = await unpackReleased(release, "program");
-  mkdirSync(join(directory, "node_modules"));
-  for (const [name, owner] of Object.entries(INSTALLED)) {
-    const installed = new URL(`../../../../packages/${owner}/node_modules/${name}`, import.meta.url);
-    symlinkSync(fileURLToPath(installed), join(directory, "node_modules", name));
-  }
-  return directory;
-};
-
 export const commandLineOf = (program: string): string => join(program, "dist/cli.mjs");
 
-export const syncLibraryOf = (program: string): Promise<ReleasedSyncLibrary> =>
-  libraryOf(program) as Promise<ReleasedSyncLibrary>;
+export const syncLibraryOf = importLibraries<ReleasedSyncLibrary>;
 
-export const libraryOf = (program: string): Promise<ReleasedLibrary> => import(join(program, "dist/library.mjs"));
+export const libraryOf = importLibraries<ReleasedLibrary>;

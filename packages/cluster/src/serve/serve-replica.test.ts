@@ -1,13 +1,13 @@
 import { randomBytes } from "node:crypto";
 import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { syncBuiltinESMExports } from "node:module";
-import { createServer } from "node:net";
 import os, { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describeMember, type MembershipState, type Statement, withStatements } from "@concordat/membership";
 import { openReplica, type Replica, SILENT_LOG } from "@concordat/replica";
 import { memoryStorage } from "@concordat/storage";
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from "vitest";
+import { freePort } from "../../../../apps/node/test/testing/free-port.js";
 import { readMembership, writeMembership } from "../membership/membership-file.js";
 import { type ServedReplica, serve } from "./serve-replica.js";
 
@@ -23,14 +23,6 @@ afterEach(async () => {
   await Promise.all(replicas.map((replica) => replica.close()));
   rmSync(folder, { recursive: true });
 });
-
-const freePort = async (): Promise<number> => {
-  const server = createServer().listen(0, "127.0.0.1");
-  await new Promise((resolve) => server.once("listening", resolve));
-  const { port } = server.address() as { port: number };
-  await new Promise((resolve) => server.close(resolve));
-  return port;
-};
 
 const node = async (name: string): Promise<{ replica: Replica; served: ServedReplica; origin: string }> => {
   const replica = await openReplica({ storage: memoryStorage() });

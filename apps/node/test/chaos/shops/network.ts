@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { readdirSync, readFileSync, readlinkSync } from "node:fs";
 import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
-import { TcpProxy } from "../tcp-proxy.js";
+import { TcpProxy } from "../../testing/tcp-proxy.js";
 
 export const OUTAGE_KINDS = ["refusing", "black-hole", "half-open"] as const;
 export type OutageKind = (typeof OUTAGE_KINDS)[number];

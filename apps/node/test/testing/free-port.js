@@ -1,3 +1,4 @@
+// This file is JavaScript, because the installation tests import it without a compiler.
 import { createServer } from "node:net";
 
 /** The test ports are below the system's ephemeral range. Each vitest worker has its own block. */
@@ -9,7 +10,7 @@ const worker = Number(process.env.VITEST_POOL_ID ?? 0) % WORKERS;
 let next = Math.floor(Math.random() * PORTS_PER_WORKER);
 
 /** Returns a free loopback port. The port is not handed out again for a while, so the test has time to bind it. */
-export const freePort = async (): Promise<number> => {
+export const freePort = async () => {
   for (let tried = 0; tried < PORTS_PER_WORKER; tried += 1) {
     next = (next + 1) % PORTS_PER_WORKER;
     const port = FIRST_PORT + worker * PORTS_PER_WORKER + next;
@@ -18,7 +19,7 @@ export const freePort = async (): Promise<number> => {
   throw new Error("No free port is available.");
 };
 
-export const isFree = (port: number): Promise<boolean> =>
+export const isFree = (port) =>
   new Promise((resolve) => {
     const server = createServer();
     server.once("error", () => resolve(false));

@@ -14,11 +14,21 @@ export type NetworkFault =
   | { readonly kind: "half-open" }
   | { readonly kind: "slow"; readonly delayMs: number; readonly bytesPerSecond: number };
 
+type Side = "client" | "server";
+
+const PACKET_BYTES = 1_400;
+
 /** A local TCP proxy that simulates a faulty network. */
 export class TcpProxy {
   fault: NetworkFault = { kind: "none" };
   connections = 0;
-  bytes = 0;
+  carriedBytes = 0;
+  /** The rate that all connections share, in each direction. */
+  bytesPerSecond = Number.POSITIVE_INFINITY;
+  /** A connection ends once it has carried this many bytes in one direction. This also applies to open connections. */
+  breaksAfterBytes = Number.POSITIVE_INFINITY;
+  #allowedBytes = Number.POSITIVE_INFINITY;
+  readonly #freeAtMs: Record<Side, number> = { client: 0, server: 0 };
   readonly #server: Server;
   readonly #open = new Set<Socket>();
   readonly #forgotten = new WeakSet<Socket>();
@@ -30,12 +40,12 @@ export class TcpProxy {
   }
 
   /**
-   * Starts a proxy to `targetPort`. If `path` is given, the proxy listens on that Unix socket, which other network
-   * namespaces can reach.
+   * Starts a proxy to `targetPort`. It listens on `address`, which is a port or the path of a Unix socket. Other
+   * network namespaces can reach such a socket.
    */
-  static async to(targetPort: number, path?: string): Promise<TcpProxy> {
+  static async to(targetPort: number, address: number | string = 0): Promise<TcpProxy> {
     const proxy = new TcpProxy(targetPort);
-    const place = path === undefined ? { port: 0, host: "127.0.0.1" } : { path };
+    const place = typeof address === "number" ? { port: address, host: "127.0.0.1" } : { path: address };
     await new Promise<void>((resolve) => proxy.#server.listen(place, resolve));
     return proxy;
   }
@@ -49,6 +59,12 @@ export class TcpProxy {
     this.fault = fault;
     for (const wake of this.#wakers) wake();
     this.#wakers.clear();
+  }
+
+  /** Forwards this many bytes from the server across all connections, and then pauses until the next call. */
+  allow(bytes: number): void {
+    this.#allowedBytes = bytes;
+    this.change(this.fault);
   }
 
   cut(): void {
@@ -87,20 +103,18 @@ export class TcpProxy {
     void this.#forward(server, client, budget, end, "server");
   }
 
-  async #forward(
-    from: Socket,
-    to: Socket,
-    budget: { left: number },
-    end: () => void,
-    side: "client" | "server",
-  ): Promise<void> {
+  async #forward(from: Socket, to: Socket, budget: { left: number }, end: () => void, side: Side): Promise<void> {
+    let carriedBytes = 0;
     try {
       for await (const piece of from as AsyncIterable<Buffer>) {
         await this.#pass(side, from);
-        const passing = piece.subarray(0, Math.max(0, budget.left));
+        const passing = piece.subarray(0, Math.max(0, Math.min(budget.left, this.breaksAfterBytes - carriedBytes)));
+        carriedBytes += passing.length;
+        if (side === "server") this.#allowedBytes -= passing.length;
         budget.left -= passing.length;
-        await this.#write(to, passing);
+        await this.#write(side, to, passing);
         if (budget.left <= 0) return end();
+        if (passing.length < piece.length) break;
       }
       to.end();
     } catch {
@@ -109,23 +123,25 @@ export class TcpProxy {
   }
 
   /** Waits until the current fault lets data through. */
-  async #pass(side: "client" | "server", from: Socket): Promise<void> {
+  async #pass(side: Side, from: Socket): Promise<void> {
     const isHeld = (): boolean =>
       this.#forgotten.has(from) ||
       this.fault.kind === "black-hole" ||
-      (this.fault.kind === "half-open" && side === "server");
+      (side === "server" && (this.fault.kind === "half-open" || this.#allowedBytes <= 0));
     while (isHeld()) await new Promise<void>((resolve) => this.#wakers.add(resolve));
   }
 
-  async #write(to: Socket, bytes: Buffer): Promise<void> {
-    const { fault } = this;
-    const step = fault.kind === "slow" ? Math.max(1, Math.round(fault.bytesPerSecond / 20)) : bytes.length;
-    if (fault.kind === "slow") await sleep(fault.delayMs);
-    for (let at = 0; at < bytes.length; at += step) {
-      const part = bytes.subarray(at, at + step);
-      this.bytes += part.length;
-      if (!to.write(part)) await new Promise((resolve) => to.once("drain", resolve).once("close", resolve));
-      if (fault.kind === "slow") await sleep(50);
+  async #write(side: Side, to: Socket, bytes: Buffer): Promise<void> {
+    if (this.fault.kind === "slow") await sleep(this.fault.delayMs);
+    for (let at = 0; at < bytes.length && !to.destroyed; ) {
+      const { bytesPerSecond } = this.fault.kind === "slow" ? this.fault : this;
+      const packet = bytes.subarray(at, Number.isFinite(bytesPerSecond) ? at + PACKET_BYTES : undefined);
+      const nowMs = performance.now();
+      this.#freeAtMs[side] = Math.max(this.#freeAtMs[side], nowMs) + (1_000 * packet.length) / bytesPerSecond;
+      if (this.#freeAtMs[side] > nowMs) await sleep(this.#freeAtMs[side] - nowMs);
+      at += packet.length;
+      this.carriedBytes += packet.length;
+      await new Promise((resolve) => to.write(packet, resolve));
     }
   }
 

@@ -1,0 +1,45 @@
+import { rmSync } from "node:fs";
+import { mkdir, mkdtemp, symlink } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { fileURLToPath, pathToFileURL } from "node:url";
+import { unpackFolder } from "./folder-archive.js";
+
+/** A bundle that contains this module must be as deep in the repository as this file. */
+const ROOT = fileURLToPath(new URL("../../../../", import.meta.url));
+
+/** The dependencies that are not bundled, and the workspace packages from which they are linked. */
+const INSTALLED = { lmdb: "storage-lmdb", pg: "storage-postgres" };
+
+/** Unpacks the command and the libraries of a release into a temporary directory, which the caller must remove. */
+export const unpackProgram = async (release: string): Promise<string> => {
+  const directory = await mkdtemp(join(tmpdir(), "concordat-test-"));
+  unpackFolder(join(ROOT, "apps/node/test/released", release, "program.br"), directory);
+  await mkdir(join(directory, "node_modules"));
+  for (const [name, owner] of Object.entries(INSTALLED))
+    await symlink(
+      join(ROOT, "packages", owner, "node_modules", name),
+      join(directory, "node_modules", name),
+      "junction",
+    );
+  return directory;
+};
+
+/** Imports the libraries from the result of `unpackProgram`. */
+export const importLibraries = <Libraries>(program: string): Promise<Libraries> =>
+  import(pathToFileURL(join(program, "dist/library.mjs")).href);
+
+const programsByRelease = new Map<string, Promise<string>>();
+
+/** Loads the libraries of a release, once for each process. */
+export const loadRelease = async <Libraries>(release: string): Promise<Libraries> => {
+  const program = programsByRelease.get(release) ?? unpackUntilExit(release);
+  programsByRelease.set(release, program);
+  return importLibraries(await program);
+};
+
+const unpackUntilExit = async (release: string): Promise<string> => {
+  const directory = await unpackProgram(release);
+  process.on("exit", () => rmSync(directory, { recursive: true, force: true }));
+  return directory;
+};
