@@ -51,4 +51,4 @@ const rulesToJson = ({ merge = "register", type, ...rules }: AttributeSchema): A
   ...(rules.initial !== undefined && { initial: rules.initial }),
 });
 
-const RULES = ["unique", "reference", "index", "ordered", "required"] as const;
+const RULES = ["unique", "reference", "index", "ordered", "required", "fixed"] as const;

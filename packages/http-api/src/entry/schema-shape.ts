@@ -26,6 +26,9 @@ const attributeRulesShape = shape({
       v.description("Whether the entry always stays in the same area as the entry that it references."),
     ),
   ),
+  fixed: v.exactOptional(
+    v.pipe(v.boolean(), v.description("Whether an entry stays in the first area that it is given.")),
+  ),
   history: v.exactOptional(v.pipe(v.boolean(), v.description("False if the history does not record the attribute."))),
   initial: v.exactOptional(v.pipe(v.string(), v.description("The value stored if a new entry lacks the attribute."))),
   default: v.exactOptional(

@@ -71,7 +71,7 @@ export const omittedReferrers = (list: RuleList, given: Kinds): RuleList => {
 };
 
 /** The rules that can reject a write that does not name the attribute, or that can move or delete an entry. */
-const CONSTRAINTS = ["required", "unique", "uniqueWith", "belongs"];
+const CONSTRAINTS = ["required", "unique", "uniqueWith", "belongs", "fixed"];
 
 /** `checkKinds` leaves the types of these settings to the compiler. */
 const SETTING_TYPES = {
