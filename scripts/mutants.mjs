@@ -24,7 +24,8 @@ const say = (line) => process.stdout.write(`${line}\n`);
 delete process.env.NODE_EXTRA_CA_CERTS;
 
 const mutants = [];
-for (const list of readdirSync(path("scripts/mutants"))) mutants.push(...(await import(`./mutants/${list}`)).mutants);
+for (const list of readdirSync(path("scripts/mutants")).filter((name) => name.endsWith(".mjs")))
+  mutants.push(...(await import(`./mutants/${list}`)).mutants);
 
 const isStale = ({ name, file, find, suite, test }) => {
   if (!readFileSync(path(suite), "utf8").includes(test)) {
