@@ -8,7 +8,7 @@ const LATE_COMPILATION = process.versions.node.startsWith("20.") ? ["--interrupt
 
 /**
  * Timeouts exist only to detect hung tests. A busy machine can take ten times as long as an idle one, and some tests of
- * the slower tiers need a minute.
+ * the slower suites need a minute.
  */
 export const HANG_TIMEOUT_MS = process.env.CONCORDAT_TEST_BUILT === "true" ? 600_000 : 300_000;
 
@@ -22,7 +22,7 @@ export const campaignTimeoutMs = (size: string | undefined): number =>
 /** The test settings that all packages share. Paths are relative to the package's folder. */
 export const TEST_DEFAULTS = {
   setupFiles: ["../../scripts/testing/property-seed.mjs", "../../scripts/testing/wait-timeout.mjs"],
-  // Sibling packages are imported from source, so a change can be tested without a build. The slower tiers build every
+  // Sibling packages are imported from source, so a change can be tested without a build. The slower suites build every
   // package anyway. They import those builds, which run faster and are what users install.
   alias: process.env.CONCORDAT_TEST_BUILT === "true" ? [] : sourceAliases,
   execArgv: LATE_COMPILATION,

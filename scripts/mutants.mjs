@@ -13,6 +13,7 @@ import { buildMutatedCommand } from "./lib/mutated-command.mjs";
  *     npm run mutants                   runs all mutants
  *     npm run mutants -- purge          runs those with this word in their guarantee, name, suite or test
  *     npm run mutants -- --skip purge   runs the others
+ *     npm run mutants -- --list         only prints the names
  *     npm run mutants -- --stale        only checks that each mutant still matches its code and its test
  */
 const root = new URL("..", import.meta.url);
@@ -84,14 +85,19 @@ const failureWith = async ({ suite, test, file, find, replace, env, isInCommand 
 };
 
 const { values: options, positionals: words } = parseArgs({
-  options: { skip: { type: "string", multiple: true, default: [] }, stale: { type: "boolean" } },
+  options: {
+    skip: { type: "string", multiple: true, default: [] },
+    list: { type: "boolean" },
+    stale: { type: "boolean" },
+  },
   allowPositionals: true,
 });
 const asked = mutants.filter(({ promise, name, suite, test }) => {
   const matches = (word) => `${promise} ${name} ${suite} ${test}`.includes(word);
   return words.every(matches) && !options.skip.some(matches);
 });
-if (asked.length === 0 || asked.filter(isStale).length > 0) process.exitCode = 1;
+if (options.list) for (const { name } of asked) say(name);
+else if (asked.length === 0 || asked.filter(isStale).length > 0) process.exitCode = 1;
 else if (!options.stale) {
   let survivors = 0;
   for (const mutant of asked) {

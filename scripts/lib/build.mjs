@@ -4,28 +4,22 @@ import { pnpm } from "./pnpm.mjs";
 
 const root = new URL("../..", import.meta.url);
 
-/** The packages with large dependencies, and the test tiers that need them. */
-const OPTIONAL_PACKAGES = {
-  "@concordat/example-web-till": ["browser", "postgres"],
-  "@concordat/duckdb": ["integration", "postgres"],
-  "@concordat/node-versions": ["long"],
-};
-
-/** Returns the pnpm filters that leave out the optional packages, unless one of `tiers` needs them. */
-export const filtersForTiers = (tiers) =>
-  Object.entries(OPTIONAL_PACKAGES).flatMap(([name, needing]) =>
-    needing.some((tier) => tiers.includes(tier)) ? [] : `!${name}`,
-  );
+/** These packages have large dependencies, which only the slower suites and the campaigns need. */
+const OPTIONAL_PACKAGES = ["@concordat/example-web-till", "@concordat/duckdb", "@concordat/node-versions"];
 
 /** Installs the dependencies of the packages that match the pnpm `filters`. By default, it omits the optional packages. */
-export const install = (filters = filtersForTiers([])) =>
+export const install = (filters = OPTIONAL_PACKAGES.map((name) => `!${name}`)) =>
   pnpm(
     ...["install", "--frozen-lockfile", "--reporter=append-only", "--loglevel=warn"],
     ...filters.map((filter) => `--filter=${filter}`),
   );
 
+/** Builds the named packages and their dependencies. */
+export const buildPackages = (names) =>
+  pnpm("exec", "turbo", "run", "build", "--output-logs=errors-only", ...names.map((name) => `--filter=${name}`));
+
 /** Builds every package. */
-export const buildAll = () => pnpm("exec", "turbo", "run", "build", "--output-logs=errors-only");
+export const buildAll = () => buildPackages([]);
 
 /** Runs a script in the root of the repository. Exits this process if the script fails. */
 export const node = (...args) => {

@@ -14,7 +14,7 @@ import type { Target } from "./file-damage.js";
 import { NodeProcess } from "./node-process.js";
 
 const TRIALS = Number(process.env.CONCORDAT_DAMAGE_TRIALS ?? 24);
-const SEED = Number(process.env.CONCORDAT_DAMAGE_SEED ?? 1);
+const SEED = 1;
 const FIRST = Number(process.env.CONCORDAT_DAMAGE_FIRST ?? 0);
 const IS_RELEASED = process.env.CONCORDAT_DAMAGE_RELEASED === "true";
 const IS_VERBOSE = process.env.CONCORDAT_DAMAGE_VERBOSE === "true";
@@ -84,6 +84,5 @@ it("contains random damage to a node's files", { timeout: Math.max(600_000, 10_0
   new Console(process.stdout).table(counts);
   process.stdout.write(`${describeRestarts(restarts)}\n`);
   // Without checksums, some damage is expected to go unnoticed.
-  if (!IS_RELEASED)
-    expect(failed, `Repeat trial N with: npm run damage -- --seed ${SEED} --first N --trials 1`).toEqual([]);
+  if (!IS_RELEASED) expect(failed, "Repeat trial N with: npm run campaign damage -- --seed N").toEqual([]);
 });

@@ -14,9 +14,8 @@ const environment = process.env;
 /** The default number of cases, which is enough for every parser to both accept and reject some inputs. */
 const CASES = 20_000;
 const cases = Number(environment.CONCORDAT_FUZZ_CASES ?? CASES);
-/** Without an explicit number of cases, the seed is fixed, so that CI always runs the same cases. */
-const chosen = environment.CONCORDAT_FUZZ_CASES === undefined ? 1 : Math.floor(Math.random() * 2 ** 31);
-const seed = Number(environment.CONCORDAT_FUZZ_SEED ?? chosen);
+/** Each case derives its input from this seed and its own number, so a campaign selects new cases by their numbers. */
+const seed = 1;
 const first = Number(environment.CONCORDAT_FUZZ_FIRST ?? 0);
 
 const say = (line: string): void => void process.stdout.write(`${line}\n`);

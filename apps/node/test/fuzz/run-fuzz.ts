@@ -55,7 +55,7 @@ export const runFuzz = async (
       if (index % MEMORY_EVERY_CASES === 0) checkMemory();
     } catch (error) {
       throw new Error(
-        `${target.name}, case ${index} of seed ${seed}: ${String(error)} Replay it with: ${replay(seed, index)}`,
+        `${target.name}, case ${index} of seed ${seed}: ${String(error)} Replay it with: ${replay(index)}`,
         {
           cause: error,
         },
@@ -66,7 +66,7 @@ export const runFuzz = async (
   return figures;
 };
 
-const replay = (seed: number, index: number): string => `npm run fuzz -- --seed ${seed} --first ${index} --cases 1`;
+const replay = (index: number): string => `npm run campaign fuzz -- --seed ${index}`;
 
 const runCase = async (target: FuzzTarget, seed: number, index: number) => {
   const { accepted, tookMs } = await runOnce(target, seed, index);

@@ -1,8 +1,9 @@
 import { expect, it } from "vitest";
 import { codeOf, expectEachOther, ServiceNetwork, type ServiceNode } from "../testing/service-network.js";
 
-/** The number of seeds. `npm run test:long` uses 50. */
+/** The number of seeds. `npm run campaign membership` uses 50. */
 const ROUNDS = Number(process.env.CONCORDAT_STRESS_ROUNDS ?? 5);
+const FIRST_SEED = Number(process.env.CONCORDAT_STRESS_SEED ?? 1);
 const ACTS = 40;
 const NODES = ["a", "b", "c", "d", "e", "f"];
 
@@ -75,7 +76,7 @@ class Operators {
   }
 }
 
-it.each(Array.from({ length: ROUNDS }, (_, index) => index + 1))(
+it.each(Array.from({ length: ROUNDS }, (_, index) => FIRST_SEED + index))(
   "six nodes that randomly create clusters, join, leave and crash can all join one cluster afterwards (seed %i)",
   async (seed) => {
     const operators = new Operators(seed);

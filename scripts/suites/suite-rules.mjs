@@ -1,16 +1,15 @@
 /**
- * Assigns each test file to one tier. The patterns omit the suffix `.test.ts` or `.test.js`, and the first matching
- * rule wins. The `quick` tier is `npm test`, and every other tier is `npm run test:NAME`.
+ * Assigns each test file to one suite. The patterns omit the suffix `.test.ts` or `.test.js`, and the first matching
+ * rule wins. The `quick` suite is `npm test`, and every other suite is `npm test -- NAME`.
  */
-export const TIER_RULES = [
-  ["long", ["examples/*/test/long/*"]],
+export const SUITE_RULES = [
   [
     "quick",
     [
       // The main job, on real daemons.
       "apps/node/test/replication/manual-replication",
       "apps/node/test/daemon/small-chain",
-      "apps/node/test/repository/tiers",
+      "apps/node/test/repository/suites",
       // A few seeds of a whole application, in one process.
       "apps/whole-application/src/first-seeds",
       // The guarantees of the merge and the pull.
@@ -23,25 +22,36 @@ export const TIER_RULES = [
       "packages/storage-postgres/src/{connection-parameters,libpq-environment,medium-error,server-address}",
     ],
   ],
-  ["browser", ["apps/node/test/{client,ui}/**", "packages/concordat/test/{nextjs,shared-list,starter}"]],
-  ["postgres", ["apps/node/test/{postgres,chaos/shops}/**", "packages/storage-postgres/src/**"]],
+  ["repository", ["apps/node/test/repository/**", "apps/bench/src/**"]],
+  ["compatibility", ["apps/node/test/{compatibility,surface}/**"]],
+  ["server", ["apps/node/test/{commands,daemon,data,deployment,fuzz,manual,monitoring,remedies,security}/**"]],
+  ["shops", ["apps/node/test/chaos/shops/**", "apps/whole-application/src/**", "packages/concordat/test/starter*"]],
+  ["cluster", ["apps/node/test/{chaos,membership,replication,sites}/**"]],
   [
-    "system",
+    "damage",
     [
-      "apps/node/test/{chaos,deployment,monitoring}/**",
-      "apps/node/test/daemon/neglected-node",
-      "apps/node/test/import/import-spreadsheet",
-      "packages/concordat/test/container",
-      "packages/storage-lmdb/src/directory-lock.property",
-      "packages/storage-lmdb/src/{copy-on-write,lock-file-space}",
+      "apps/node/test/{backup,damage}/**",
+      "packages/storage-lmdb/src/{copy-on-write,directory-lock.property,lock-file-space}",
     ],
   ],
-  ["package", ["packages/concordat/test/**", "apps/docs/test/**"]],
   [
-    "integration",
+    "import",
     [
-      "apps/{bench,node,whole-application}/{src,test}/**",
-      "examples/*/test/**",
+      "apps/node/test/import/**",
+      "packages/import/src/**/*.property",
+      "packages/import/src/read/{composite-keys,references}",
+      "packages/import/src/write/import-notes",
+    ],
+  ],
+  ["retention", ["apps/node/test/retention/**"]],
+  ["ui", ["apps/node/test/ui/**"]],
+  ["browser", ["apps/node/test/{client,login}/**", "packages/concordat/test/nextjs"]],
+  ["postgres", ["apps/node/test/postgres/**", "packages/storage-postgres/src/**"]],
+  ["package", ["packages/concordat/test/**", "apps/docs/test/**"]],
+  ["examples", ["examples/*/test/**"]],
+  [
+    "libraries",
+    [
       "packages/*/src/**/*.property",
       "packages/*/src/scenario/**",
       // These files need the openssl command.
@@ -56,8 +66,6 @@ export const TIER_RULES = [
       "packages/cluster/src/links/dial-partner",
       "packages/cluster/src/serve/{outbound-only,serve-replica}",
       "packages/http-api/src/routes/{entries-routes,query-results}",
-      "packages/import/src/read/{composite-keys,references}",
-      "packages/import/src/write/import-notes",
       "packages/membership/src/service/{member-capacity,site-rounds,sites,stress}",
       "packages/membership/src/topology",
       "packages/replica/src/constraint/dangling-references",
@@ -70,3 +78,6 @@ export const TIER_RULES = [
   ],
   ["quick", ["packages/*/{src,test}/**", "apps/ui/{src,test}/**"]],
 ];
+
+/** The names of all suites. */
+export const SUITES = [...new Set(SUITE_RULES.map(([suite]) => suite))];

@@ -57,7 +57,7 @@ const prepareRun = (name, folder, options, files) => {
   rmSync(report, { force: true });
   const args = [
     ...[join(root, "node_modules/vitest/vitest.mjs"), ...options],
-    `--reporter=${join(root, "scripts/tiers/progress-reporter.mjs")}`,
+    `--reporter=${join(root, "scripts/suites/progress-reporter.mjs")}`,
     ...["--reporter=json", `--outputFile.json=${report}`, ...files],
   ];
   return { name, command: [selectNode(folder), args, { cwd, env: environmentOf(folder) }], report };
@@ -78,7 +78,7 @@ export const packageRuns = (files) =>
   });
 
 /**
- * Returns the runs for the files of the quick tier. The shared run is the longest, so it comes first.
+ * Returns the runs for the files of the quick suite. The shared run is the longest, so it comes first.
  *
  * @type {(files: string[]) => Run[]}
  */
@@ -86,7 +86,7 @@ export const quickRuns = (files) => {
   const shared = files.filter((file) => SHARING.includes(folderOf(file)));
   // Without a list of files, Vitest would run every test of the repository.
   if (shared.length === 0) return packageRuns(files);
-  const options = ["run", "--config=scripts/tiers/vitest.config.ts"];
+  const options = ["run", "--config=scripts/suites/vitest.config.ts"];
   return [
     prepareRun("the tests of the packages that use replica", ".", options, shared),
     ...packageRuns(files.filter((file) => !shared.includes(file))),

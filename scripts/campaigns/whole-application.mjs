@@ -1,11 +1,11 @@
-// `npm run test:application` runs seeds of the whole-application test. See docs/internals/testing.md.
+// Runs seeds of the whole-application test for `npm run campaign`.
 // It bundles the packages from their sources, so it needs no build.
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { build } from "esbuild";
-import { importedBuiltins } from "./bundle/imported-builtins.mjs";
-import { root, workspaceSources } from "./bundle/workspace-sources.mjs";
-import { newestNode } from "./lib/newest-node.mjs";
+import { importedBuiltins } from "../bundle/imported-builtins.mjs";
+import { root, workspaceSources } from "../bundle/workspace-sources.mjs";
+import { newestNode } from "../lib/newest-node.mjs";
 
 // `released-bundle.ts` finds the fixtures only from a folder of this depth.
 const outfile = join(root, "apps/whole-application/dist/bundle/cli.mjs");

@@ -1,0 +1,176 @@
+/**
+ * @typedef {{ first: number, count: number, isReplay: boolean }} Range
+ *
+ * @typedef {object} Campaign A campaign has either a `script` or `tests`.
+ * @property {string} about
+ * @property {number} [count] The default for `--count`. A campaign without it takes neither `--count` nor a seed.
+ * @property {boolean} [hasNoSeed] Whether the campaign takes only `--count`.
+ * @property {(range: Range) => string[]} [script] A script and its arguments. It also receives all further arguments.
+ * @property {string[]} [builds] The packages to build first. By default, every package is built.
+ * @property {string[]} [tests] A pnpm filter, followed by the arguments for Vitest.
+ * @property {(range: Range) => Record<string, string | number>} [env] The settings for those tests.
+ * @property {Record<string, { type: "string" | "boolean", variable: string }>} [options] Further settings.
+ */
+
+/** @type {(firstFlag: string, range: Range) => string[]} */
+const seedFlags = (firstFlag, { first, count, isReplay }) =>
+  isReplay ? ["--seed", `${first}`] : [firstFlag, `${first}`, "--seeds", `${count}`];
+
+/** @type {(...flags: string[]) => Partial<Campaign>} */
+const simulator = (...flags) => ({
+  builds: ["@concordat/simulator"],
+  script: (range) => ["packages/simulator/dist/cli.js", ...seedFlags("--from", range), ...flags],
+});
+
+/** @type {(...flags: string[]) => Partial<Campaign>} */
+const application = (...flags) => ({
+  builds: [],
+  script: (range) => ["scripts/campaigns/whole-application.mjs", ...seedFlags("--first", range), ...flags],
+});
+
+/** @type {(path: string, ...flags: string[]) => string[]} */
+const endToEnd = (path, ...flags) => ["@concordat/node", `test/${path}`, ...flags];
+
+const SHOP_OPTIONS = {
+  seconds: { type: "string", variable: "CONCORDAT_CHAOS_SECONDS" },
+  procedures: { type: "string", variable: "CONCORDAT_CHAOS_PROCEDURES" },
+  faults: { type: "string", variable: "CONCORDAT_CHAOS_FAULTS" },
+};
+
+/** @type {Record<string, Campaign>} */
+export const CAMPAIGNS = {
+  simulator: { about: "Seeds of the simulator", count: 300, ...simulator() },
+  sites: { about: "Seeds of the simulator, all with sites", count: 300, ...simulator("--sites") },
+  "faulty-site": {
+    about: "Seeds of the simulator in which a site forges changes",
+    count: 300,
+    ...simulator("--faulty-site", "--steps", "200"),
+  },
+  application: { about: "Ordinary seeds of the whole application", count: 300, ...application() },
+  strict: { about: "Strict seeds with fixed areas", count: 1_000, ...application("--with", "strict,fixed") },
+  "old-backups": {
+    about: "Strict seeds with fixed areas that restore old backups",
+    count: 100,
+    ...application("--with", "strict,fixed,stale"),
+  },
+  moves: { about: "Strict seeds that move entries between areas", count: 200, ...application("--with", "strict") },
+  mutants: {
+    about: "Deliberate bugs that the tests must detect. Further words select mutants.",
+    script: () => ["scripts/mutants.mjs"],
+  },
+  properties: {
+    about: "Cases of every property test",
+    count: 500,
+    tests: ["./packages/*", "--passWithNoTests", "--testTimeout=3600000", ".property.test."],
+    env: ({ first, count }) => ({ FC_SEED: first, CONCORDAT_PROPERTY_RUNS: count }),
+  },
+  outbox: {
+    about: "Histories of the client's outbox",
+    count: 2_000,
+    builds: [],
+    tests: ["@concordat/sync", "outbox-model.property"],
+    env: ({ first, count }) => ({ FC_SEED: first, CONCORDAT_PROPERTY_RUNS: count }),
+  },
+  membership: {
+    about: "Seeds in which six nodes join, leave and crash",
+    count: 50,
+    builds: [],
+    tests: ["@concordat/membership", "src/service/stress.test.ts"],
+    env: ({ first, count }) => ({ CONCORDAT_STRESS_SEED: first, CONCORDAT_STRESS_ROUNDS: count }),
+  },
+  chaos: {
+    about: "Kills and interrupted connections of real processes",
+    count: 200,
+    tests: endToEnd("chaos", "--exclude=test/chaos/shops/**"),
+    env: ({ first, count }) => ({
+      CONCORDAT_CHAOS_SEED: first,
+      CONCORDAT_CHAOS_CYCLES: count,
+      CONCORDAT_CHAOS_CUTS: count,
+    }),
+  },
+  shops: {
+    about: "Runs of the chain of shops",
+    count: 20,
+    tests: endToEnd("chaos/shops"),
+    env: ({ first, count }) => ({ CONCORDAT_CHAOS_SEED: first, CONCORDAT_CHAOS_RUNS: count }),
+    options: SHOP_OPTIONS,
+  },
+  soak: {
+    about: "Runs of the chain of shops for 20 minutes, in which memory must level off",
+    count: 1,
+    tests: endToEnd("chaos/shops"),
+    env: ({ first, count }) => ({
+      CONCORDAT_CHAOS_SEED: first,
+      CONCORDAT_CHAOS_RUNS: count,
+      CONCORDAT_CHAOS_SOAK: "true",
+    }),
+    options: SHOP_OPTIONS,
+  },
+  damage: {
+    about: "Trials that damage a node's files",
+    count: 1_000,
+    tests: endToEnd("damage/campaign"),
+    env: ({ first, count }) => ({ CONCORDAT_DAMAGE_FIRST: first, CONCORDAT_DAMAGE_TRIALS: count }),
+    options: {
+      released: { type: "boolean", variable: "CONCORDAT_DAMAGE_RELEASED" },
+      verbose: { type: "boolean", variable: "CONCORDAT_DAMAGE_VERBOSE" },
+    },
+  },
+  holes: {
+    about: "Histories with damaged entries, and a sixth as many next to version 0.7.0",
+    count: 300,
+    tests: endToEnd("damage/random-damage"),
+    env: ({ first, count }) => ({
+      CONCORDAT_HOLES_SEED: first,
+      CONCORDAT_HOLES_RUNS: count,
+      CONCORDAT_HOLES_RELEASED_RUNS: Math.ceil(count / 6),
+    }),
+  },
+  fuzz: {
+    about: "Mutated samples for the parsers of untrusted input",
+    count: 1_000_000,
+    tests: endToEnd("fuzz"),
+    env: ({ first, count }) => ({ CONCORDAT_FUZZ_FIRST: first, CONCORDAT_FUZZ_CASES: count }),
+  },
+  retention: {
+    about: "Histories with retention rules and renewed entries",
+    count: 300,
+    tests: endToEnd("retention/histories.property", "test/retention/renewals.property"),
+    env: ({ first, count }) => ({ CONCORDAT_RETENTION_SEED: first, CONCORDAT_RETENTION_SEEDS: count }),
+  },
+  archive: {
+    about: "Kills of an archiving node. The option --spark needs Java and PySpark.",
+    count: 100,
+    tests: endToEnd("retention/archive-kills"),
+    env: ({ first, count }) => ({ CONCORDAT_RETENTION_SEED: first, CONCORDAT_RETENTION_KILLS: count }),
+    options: { spark: { type: "boolean", variable: "CONCORDAT_RETENTION_SPARK" } },
+  },
+  bridge: {
+    about: "Seeds of the PostgreSQL bridge's ledger test",
+    count: 50,
+    tests: endToEnd("postgres/postgres-bridge"),
+    env: ({ first, count }) => ({ CONCORDAT_BRIDGE_SEEDS: `${first}-${first + count - 1}` }),
+  },
+  fleet: {
+    about: "Sites that write to two hubs, one of which is killed",
+    count: 1_000,
+    hasNoSeed: true,
+    tests: endToEnd("sites/hub-failover"),
+    env: ({ count }) => ({ CONCORDAT_FLEET_SITES: count }),
+  },
+  failover: {
+    about: "PostgreSQL failovers with Patroni's default timeouts",
+    tests: endToEnd("postgres/postgres-failover"),
+    env: () => ({ CONCORDAT_PATRONI_TIMEOUTS: "default" }),
+  },
+  conditions: {
+    about: "Every health condition of a site, with its remedy",
+    tests: endToEnd("remedies/site-remedies"),
+    env: () => ({ CONCORDAT_SITE_CONDITIONS: "all" }),
+  },
+  "node-versions": {
+    about: "The installed packages on every supported version of Node.js",
+    tests: ["@concordat/concordat"],
+    env: () => ({ CONCORDAT_NODE_VERSIONS: "all" }),
+  },
+};

@@ -1,0 +1,19 @@
+import { SUITES } from "./suite-rules.mjs";
+
+/**
+ * The parts of `npm run test:release`. Each part is a file in `scripts`, followed by its arguments.
+ *
+ * @type {Record<string, string[]>}
+ */
+export const RELEASE_PARTS = {
+  ...Object.fromEntries(SUITES.map((suite) => [suite, ["test.mjs", suite]])),
+  counts: ["counts.mjs"],
+  // A class of faults counts as tested if an eighth of the seeds trigger it.
+  "simulator-seeds": ["campaign.mjs", "simulator", "--count", "200", "--each-fault", "25"],
+  "application-seeds": ["campaign.mjs", "application", "--count", "100"],
+  "strict-seeds": ["campaign.mjs", "strict", "--count", "30"],
+  "moves-seeds": ["campaign.mjs", "moves", "--count", "30"],
+  mutants: ["campaign.mjs", "mutants"],
+  installations: ["test-install.mjs"],
+  platforms: ["test-platforms.mjs"],
+};
