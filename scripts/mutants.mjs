@@ -10,11 +10,11 @@ import { buildMutatedCommand } from "./lib/mutated-command.mjs";
  * Each file in `mutants/` lists some mutants. A mutant's `env` is passed to its test, for example to select a seed.
  * With `isInCommand`, the bug is built into a copy of the command, and the rest of the package must be built already.
  *
- *     npm run mutants                   runs all mutants
- *     npm run mutants -- purge          runs those with this word in their guarantee, name, suite or test
- *     npm run mutants -- --skip purge   runs the others
- *     npm run mutants -- --list         only prints the names
- *     npm run mutants -- --stale        only checks that each mutant still matches its code and its test
+ *     npm run campaign mutants                   runs all mutants
+ *     npm run campaign mutants -- purge          runs those with this word in their guarantee, name, suite or test
+ *     npm run campaign mutants -- --skip purge   runs the others
+ *     npm run campaign mutants -- --list         only prints the names
+ *     npm run campaign mutants -- --stale        only checks that each mutant still matches its code and its test
  */
 const root = new URL("..", import.meta.url);
 const path = (relative) => fileURLToPath(new URL(relative, root));

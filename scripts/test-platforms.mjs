@@ -1,8 +1,8 @@
 // Tests the packed tarball on other platforms, from a Linux x64 machine.
 //
-//     npm run test:platforms                          builds the package and runs `windows`, `bun` and `react-native`
-//     npm run test:platforms -- windows bun --built   runs selected parts with the existing build
-//     npm run test:platforms -- windows-unit          runs the unit tests under Wine
+//     npm run test:release -- platforms                          builds the package and runs `windows`, `bun` and `react-native`
+//     node scripts/test-platforms.mjs windows bun --built   runs selected parts with the existing build
+//     node scripts/test-platforms.mjs windows-unit          runs the unit tests under Wine
 //
 // `windows` needs the Debian packages wine and wine64, and `windows-unit` also needs binutils. The runtimes themselves
 // come from npm.

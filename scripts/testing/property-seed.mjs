@@ -6,7 +6,7 @@ import fc from "fast-check";
  * `path`.
  *
  * A property that does not set its own number of runs uses `CONCORDAT_PROPERTY_RUNS`, which defaults to 100. `npm run
- * test:long` uses more.
+ * campaign properties` uses more.
  */
 const { FC_SEED = "1", FC_PATH, CONCORDAT_PROPERTY_RUNS = "100", CONCORDAT_FIRST_FAILURE } = process.env;
 const seed = FC_SEED === "random" ? undefined : { seed: Number(FC_SEED) };

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { runSeed } from "./run-seed.js";
 
-// `npm run test:application -- --seed N` prints the shortest history in which a seed fails.
+// `npm run campaign application -- --seed N` prints the shortest history in which a seed fails.
 it.each([1, 4])("the application passes seed %i", async (seed) => {
   expect((await runSeed(seed)).failure).toBeUndefined();
 });

@@ -1,5 +1,5 @@
 // Damages the files of a node that has unsent writes, and checks what reaches its readers, its backups and its partner.
-// `npm run damage` sets the options. See README.md.
+// `npm run campaign damage` sets the options. See README.md.
 import { Console } from "node:console";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";

@@ -65,7 +65,7 @@ const expectAlarm = async ({ headquarters, shop }: Chain): Promise<void> => {
 const isAlarming = (code: string): boolean =>
   code !== "backup-missing" && REPORTED_KINDS[code as keyof typeof REPORTED_KINDS].degrades;
 
-/** `npm run test:integration` runs one case of each type, and `npm run test:long` runs them all. */
+/** The suite runs one case of each type, and `npm run campaign conditions` runs them all. */
 const SAMPLE = ["disk-full", "clock-skew", "certificate-not-pinned", "read-only"];
 
 const cases = Object.entries(SITE_SITUATIONS)

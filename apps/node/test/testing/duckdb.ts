@@ -2,7 +2,7 @@ import { readFile } from "node:fs/promises";
 import { createRequire } from "node:module";
 import { join } from "node:path";
 
-// DuckDB has a package of its own, which only the integration tier installs.
+// DuckDB has a package of its own, which only the slower suites install.
 const requireDuckDb = createRequire(new URL("../../../../scripts/duckdb/package.json", import.meta.url));
 
 /** Runs SQL in a new DuckDB database that has the views of an archive, and returns the rows of the last statement. */

@@ -23,7 +23,7 @@ const ETCD = "/usr/bin/etcd";
 export const HAS_PATRONI = POSTGRES_PROGRAMS !== undefined && existsSync(PATRONI) && existsSync(ETCD);
 
 /**
- * Whether Patroni runs with its default timeouts, as in `npm run test:long`. A failover then starts when the dead
+ * Whether Patroni runs with its default timeouts, as in the campaign `failover`. A failover then starts when the dead
  * primary's lease in etcd expires. Otherwise the timeouts are so long that a busy machine cannot cause a failover, and
  * `killPrimary` revokes the lease instead of waiting for it to expire.
  */

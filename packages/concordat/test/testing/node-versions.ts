@@ -17,7 +17,7 @@ const installed = (major: number): NodeVersion[] => {
 };
 
 /**
- * The Node.js versions to test: the current version and, in `npm run test:long`, the versions installed from npm for
+ * The Node.js versions to test: the current version and, in a campaign, the versions installed from npm for
  * this platform.
  */
 export const NODE_VERSIONS: readonly NodeVersion[] = [

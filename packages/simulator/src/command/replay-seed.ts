@@ -54,5 +54,5 @@ const sayFailure = (
     ...(faultySite ? ["--faulty-site"] : []),
     ...(scenario === undefined ? [] : [`--scenario ${scenario}`]),
   ];
-  say(`To replay: npm run simulate -- ${flags.join(" ")}`);
+  say(`To replay: npm run campaign simulator -- ${flags.join(" ")}`);
 };
