@@ -17,9 +17,9 @@ const faults = [
   {
     name: "the client keeps confirmed transactions for only five days",
     seed: 24,
-    file: `${CLIENT}/outbox/states.ts`,
-    find: "nowMicros - KEEP_MICROS",
-    replace: "nowMicros - (KEEP_MICROS * 5) / 6",
+    file: `${CLIENT}/outbox/expiry.ts`,
+    find: "KEEP_MICROS = 6 *",
+    replace: "KEEP_MICROS = 5 *",
   },
   {
     name: "the client reports an applied transaction as certainly rejected",

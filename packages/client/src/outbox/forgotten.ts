@@ -1,7 +1,7 @@
 import type { SyncRequest } from "../api/messages.js";
+import type { ResponseTime } from "./expiry.js";
 import type { Outbox } from "./outbox.js";
-import type { QueuedTransaction } from "./rows.js";
-import { takeExpired } from "./states.js";
+import type { QueuedTransaction, Upload } from "./rows.js";
 
 /** Tokens for the confirmed writes that a client no longer keeps. A node that does not cover one reports a gap. */
 export interface Forgotten {
@@ -18,18 +18,17 @@ interface Owner {
   readonly forgotten?: Forgotten | undefined;
 }
 
-/** Returns what the client has forgotten once the transactions up to `last`, and all expired uploads, are gone. */
+/** Returns what the client has forgotten once the transactions up to `last`, and the `uploads`, are gone. */
 export const forgottenAfter = (
-  outbox: Outbox,
   { client, forgotten }: Owner,
   last: QueuedTransaction | undefined,
-  nowMicros: number,
+  uploads: readonly Upload[],
 ): Forgotten => {
   const token = last?.confirmed?.changeToken ?? last?.confirmed?.token;
   return {
     ...forgotten,
     transaction: last && token ? { client, number: last.number, token } : forgotten?.transaction,
-    upload: takeExpired(outbox.uploaded, nowMicros).at(-1)?.confirmed?.token ?? forgotten?.upload,
+    upload: uploads.at(-1)?.confirmed?.token ?? forgotten?.upload,
   };
 };
 
@@ -37,10 +36,10 @@ export const forgottenAfter = (
 export const describeForgotten = (
   outbox: Outbox,
   owner: Owner,
-  nowMicros: number,
+  now: ResponseTime,
 ): Pick<SyncRequest, "floor" | "floorToken" | "forgottenTokens"> => {
-  const floor = outbox.floor(nowMicros);
-  const { formerId, transaction, upload } = forgottenAfter(outbox, owner, outbox.queued(floor - 1), nowMicros);
+  const floor = outbox.floor(now);
+  const { formerId, transaction, upload } = forgottenAfter(owner, outbox.queued(floor - 1), outbox.expiredUploads(now));
   // A tab of an older version removes transactions without recording them.
   const isCurrent = transaction?.client === owner.client && transaction.number === floor - 1;
   const others = [upload, formerId].filter((token) => token !== undefined);

@@ -71,28 +71,3 @@ export const isPlaceholder = ({ operations }: LocalTransaction): boolean => oper
 /** Returns whether a request may have delivered a write, either from this store or from a store that was cleared. */
 export const mayHaveBeenApplied = ({ attempts = 0, former }: Partial<QueuedTransaction>): boolean =>
   attempts > 0 || former !== undefined;
-
-/**
- * A confirmed transaction or upload is kept for six days, so that the client can resend it to a node that was restored
- * from a backup. By default, nodes purge the receipts that identify a repeated transaction after seven days.
- */
-const KEEP_MICROS = 6 * 86_400_000_000;
-
-type Kept = Pick<QueuedTransaction, "confirmed">;
-
-export const isExpired = ({ confirmed }: Kept, nowMicros: number): boolean =>
-  confirmed !== undefined && confirmed.micros < nowMicros - KEEP_MICROS;
-
-/**
- * Returns the kept writes that can be removed, given all of them from the oldest. The search ends at the first recent
- * confirmation. A confirmation from the future, which a corrected clock leaves behind, expires with the writes after
- * it.
- */
-export const takeExpired = <T extends Kept>(kept: Iterable<T>, nowMicros: number): T[] => {
-  const visited: T[] = [];
-  for (const one of kept) {
-    if (one.confirmed && one.confirmed.micros <= nowMicros && !isExpired(one, nowMicros)) break;
-    visited.push(one);
-  }
-  return visited.slice(0, visited.findLastIndex((one) => isExpired(one, nowMicros)) + 1);
-};

@@ -1,8 +1,9 @@
 import type { Uuid } from "@concordat/replica/portable";
 import { expect, test } from "vitest";
+import { takeExpired } from "./expiry.js";
 import { Outbox } from "./outbox.js";
 import type { LocalTransaction } from "./rows.js";
-import { type State, stateOf, TRANSITIONS, takeExpired } from "./states.js";
+import { type State, stateOf, TRANSITIONS } from "./states.js";
 import { Transitions } from "./transitions.js";
 
 const DAY_MICROS = 86_400_000_000;
@@ -12,6 +13,8 @@ const WRITE: LocalTransaction = {
   madeMicros: 0,
   operations: [{ op: "delete", kind: "task", uuid: "a" as Uuid, changes: {} }],
 };
+
+const onDay = (day: number) => ({ micros: day * DAY_MICROS, deviceMicros: day * DAY_MICROS });
 
 const createStore = () => {
   const rows = new Map<string, unknown>();
@@ -73,10 +76,10 @@ test("a request reads no more rows as the kept transactions grow, even while som
     const { commit, outbox, store } = createStore();
     commit((update) => update.append(Array(count).fill(WRITE)).confirm(2, CONFIRMATION));
     commit((update) => update.confirm(count, { ...CONFIRMATION, micros: 2 * DAY_MICROS }));
-    expect(outbox.floor(6 * DAY_MICROS)).toBe(1);
+    expect(outbox.floor(onDay(6))).toBe(1);
     store.reads = 0;
-    commit((update) => update.forget(takeExpired(outbox.kept(), 7 * DAY_MICROS)));
-    expect([outbox.queued(2), outbox.floor(7 * DAY_MICROS)]).toEqual([undefined, 3]);
+    commit((update) => update.forget(takeExpired(outbox.kept(), onDay(7))));
+    expect([outbox.queued(2), outbox.floor(onDay(7))]).toEqual([undefined, 3]);
     return store.reads;
   });
   expect(many).toBe(few);

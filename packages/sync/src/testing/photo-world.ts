@@ -33,8 +33,8 @@ class Camera extends Device {
     return this.openTab({ kinds, fetch, ...options }, library);
   }
 
-  openStore(prefix = "concordat files") {
-    return this.storage.open(`${prefix} ${JSON.stringify(["http://localhost/sync", this.user])}`);
+  override openStore(prefix = "concordat files") {
+    return super.openStore(prefix);
   }
 
   /** Returns the contents of the files on the device, sorted. */
