@@ -12,7 +12,7 @@ export const bytesOf = (items: readonly unknown[]): number => new TextEncoder().
 
 /**
  * Returns the operations of a transaction in a form that fits into a request. The overwritten values are replaced by
- * their digests only if necessary, because an older server rejects digests.
+ * their digests only if necessary, because an older server rejects digests. As a last resort, deletions omit `written`.
  *
  * @throws ClientError `transaction_too_large`.
  */
@@ -22,11 +22,13 @@ export const sendable = (operations: readonly Operation[]): readonly Operation[]
   if (fits(operations)) return operations;
   const digested = operations.map((one) => ({ ...one, changes: mapMembers(one.changes, withDigests) }));
   if (fits(digested)) return digested;
+  const bare = digested.map(({ written: _, ...one }) => one);
+  if (fits(bare)) return bare;
   const remedy =
     operations.length > 1 ? "Split it into smaller transactions." : 'Declare large values with type: "file".';
   throw new ClientError(
     "transaction_too_large",
-    `The transaction has ${operations.length} writes and ${bytesOf(digested)} bytes, but the limits are ${operationsMax} writes and ${writeBytesMax} bytes. ${remedy}`,
+    `The transaction has ${operations.length} writes and ${bytesOf(bare)} bytes, but the limits are ${operationsMax} writes and ${writeBytesMax} bytes. ${remedy}`,
   );
 };
 

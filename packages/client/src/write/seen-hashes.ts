@@ -1,7 +1,10 @@
+import { valueToJson } from "@concordat/json/portable";
 import { type EntryKinds, KIND, type Uuid } from "@concordat/replica/portable";
 import type { IndexedEntries } from "@concordat/replica/portable/internal";
 import { entryHashesOf } from "../api/entry-hashes.js";
+import type { Operation } from "../api/messages.js";
 import { fileChangeOf } from "../change/file-change.js";
+import { isSameValue, storedValueOf } from "../change/value-change.js";
 import type { Upload } from "../outbox/rows.js";
 
 interface DeletionContext {
@@ -34,4 +37,24 @@ export const seenHashesOf = (
     seen.set(name, [seen.get(name), ...entryHashesOf(uuid, attributes), ...replaced].join(""));
   }
   return Object.fromEntries(seen);
+};
+
+/** Returns the `written` of a deletion, which has the hashed values that differ from what the server has sent. */
+export const writtenValuesOf = (
+  { kinds, visible }: DeletionContext,
+  deleted: readonly Uuid[],
+): Operation["written"] => {
+  const written = deleted.flatMap((uuid) => {
+    const [{ attributes = {} } = {}, received] = [visible.get(uuid), visible.received?.get(uuid)];
+    const kind = kinds.byName.get(attributes[KIND] as string);
+    const values = Object.entries(attributes).flatMap(([stored, value]) => {
+      const rules = kind?.byStored.get(stored)?.rules;
+      const mayBeTransformed = rules && rules.merge !== "counter" && rules.type !== "file";
+      return mayBeTransformed && !isSameValue(storedValueOf(received, stored), value)
+        ? [[stored, valueToJson(value)]]
+        : [];
+    });
+    return values.length > 0 ? [[uuid, Object.fromEntries(values)]] : [];
+  });
+  return written.length > 0 ? Object.fromEntries(written) : undefined;
 };

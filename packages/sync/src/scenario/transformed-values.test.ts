@@ -6,7 +6,13 @@ import { oneDevice } from "../testing/one-device.js";
 
 const type = v.pipe(v.string(), v.trim());
 const task = { ...KINDS.task, title: { type }, tags: { type, merge: "set" }, notes: { type, merge: "map" } } as const;
-const options = { replica: { kinds: { ...KINDS, task } } };
+// This transform changes its own output again.
+const quoted = v.pipe(
+  v.string(),
+  v.transform((text) => `> ${text}`),
+);
+const comment = { ...KINDS.comment, text: { type: quoted } } as const;
+const options = { replica: { kinds: { ...KINDS, comment, task } } };
 
 test("a client can overwrite and expect its own untransformed values", async () => {
   const { node, id, db } = await oneDevice(1, options);
@@ -29,4 +35,40 @@ test("somebody else's change is still a conflict", async () => {
   await node.db.kinds.task.modify(id, { title: "theirs" });
   await db.sync();
   expect(db.status().rejected).toMatchObject([{ code: "version_mismatch" }]);
+});
+
+test.for(["created", "modified"])("a client can delete an entry that it has %s, with its children", async (how) => {
+  const { node, id, db } = await oneDevice(1, options);
+  await node.db.kinds.task.modify(id, { tags: ["blue"], notes: { week: "first" } });
+  await db.sync();
+  const uuid = how === "created" ? await db.kinds.task.create({ area: "north", title: " new " }) : id;
+  await db.kinds.task.modify(uuid, { tags: { add: [" red ", " blue "] }, notes: { set: { day: " Monday " } } });
+  await db.kinds.comment.create({ task: uuid, text: "Hello" });
+  await db.kinds.task.delete(uuid);
+  await db.sync();
+  expect([db.status().rejected, await node.db.get(uuid)]).toEqual([[], undefined]);
+});
+
+test.for([{ title: "theirs" }, { tags: { add: ["green"] } }, { notes: { set: { day: "Friday" } } }])(
+  "somebody else's change %j still rejects the deletion",
+  async (changes) => {
+    const { node, id, db, device } = await oneDevice(1, options);
+    await db.sync();
+    await db.kinds.task.modify(id, { title: " mine ", tags: [" red "] });
+    device.failNextWrite("lose-response");
+    await expect(db.sync()).rejects.toMatchObject({ code: "offline" });
+    await node.db.kinds.task.modify(id, changes);
+    await db.kinds.task.delete(id);
+    await db.sync();
+    expect(db.status().rejected).toMatchObject([{ code: "version_mismatch", writes: [{ op: "delete" }] }]);
+  },
+);
+
+test("a deletion is not too large because of the client's own values", async () => {
+  const { node, db } = await oneDevice(0, options);
+  await db.sync();
+  for (let count = 0; count < 6; count += 1) await db.kinds.task.create({ area: "north", title: "x".repeat(100_000) });
+  await db.kinds.task.deleteAll({ area: "north" });
+  await db.sync();
+  expect([db.status().rejected, await node.db.kinds.task.count()]).toEqual([[], 0]);
 });
