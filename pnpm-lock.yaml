@@ -609,6 +609,9 @@ importers:
       '@concordat/cluster':
         specifier: workspace:*
         version: link:../cluster
+      '@concordat/config':
+        specifier: workspace:*
+        version: link:../config
       '@concordat/crdt':
         specifier: workspace:*
         version: link:../crdt

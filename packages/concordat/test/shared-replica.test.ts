@@ -147,3 +147,37 @@ it.each([
   expect(await (await next).kinds.note.count()).toBe(host === "a listener" ? 2 : 1);
   expect(log.warn).not.toHaveBeenCalled();
 });
+
+it.each([
+  { directory: undefined },
+  { every: "1d" },
+  { everyMs: 1_000 },
+  { keep: 0 },
+  { withIdentity: "yes" },
+  { recipients: [] },
+  { recipients: [undefined] },
+  { recipients: ["AGE-SECRET-KEY-1PRIVATE"] },
+])("rejects the backup setting %j at once, without repeating a key", (wrong) => {
+  const backup = { directory: "backups", ...wrong } as never;
+  expect(() => first.sharedReplica({ directory: "data", backup })).toThrow(
+    expect.objectContaining({ ...INVALID, message: expect.not.stringContaining("1PRIVATE") }),
+  );
+});
+
+it("backups and metrics do not keep a script alive", async () => {
+  const code = `
+    import { readdirSync } from "node:fs";
+    import { setTimeout } from "node:timers/promises";
+    import { createMonitoring } from "./http.js";
+    import { sharedReplica } from "./index.js";
+    const [, directory, backups] = process.argv;
+    const getDb = sharedReplica({ directory, admin: false, backup: { directory: backups } });
+    const { ok } = await createMonitoring(getDb)(new Request("http://localhost/metrics"));
+    if (!ok) process.exit(1);
+    while (!readdirSync(backups).some((name) => name.endsWith(".backup"))) await setTimeout(50);
+  `;
+  const args = ["--input-type=module", "--eval", code, temporaryFolder(), temporaryFolder()];
+  const child = spawn(process.execPath, args, { cwd: DIST, stdio: "inherit" });
+  onTestFinished(() => void child.kill("SIGKILL"));
+  expect(await once(child, "exit")).toEqual([0, null]);
+});

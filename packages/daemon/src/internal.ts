@@ -3,7 +3,8 @@
 export type { KindsAnswer } from "./admin/rule-routes.js";
 export { hasEncryptedSchedule } from "./database/backup-record.js";
 export { rewordForApplication } from "./embedded/application-remedy.js";
-export { prepareAdmin } from "./embedded/embedded-admin.js";
+export { type EmbeddedNode, prepareNode } from "./embedded/embedded-node.js";
 export { checkAdminSocket } from "./listeners/admin-socket.js";
+export { type AccessList, readAccessList } from "./membership/access-list.js";
 export { refuseUnusableSync } from "./reload/config-refusals.js";
 export { windowCautions } from "./reload/window-cautions.js";

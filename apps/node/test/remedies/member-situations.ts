@@ -43,6 +43,21 @@ const lost = async (...names: string[]): Promise<Joined> => {
   return situation;
 };
 
+/** Restores the second node on an empty disk, and writes to it. */
+export const restoredWithoutIdentity = async (): Promise<Joined> => {
+  const {
+    node: first,
+    others: [node],
+    precious = [],
+  } = await joined();
+  await node.json("backup", "copy");
+  await node.stop();
+  await rm(join(node.directory, "data"), { recursive: true });
+  await node.json("restore", "copy");
+  await node.start();
+  return { node, others: [first], precious: [...precious, await node.put({ title: "meanwhile" })] };
+};
+
 /** Sets up a second node whose certificate expires after it has joined. */
 const expired = async (...inviting: string[]): Promise<Joined> => {
   const nowMs = Date.now();

@@ -42,8 +42,31 @@ export const kindsMissing = async (node: TestNode): Promise<Situation> => {
   return { node, words: { "kinds.json": file } };
 };
 
+const wrongAudience = async (node: TestNode): Promise<Situation> => {
+  const { outcomeOf } = await configureSync(node);
+  const correct = await node.config();
+  await node.writeConfig(correct.replace('audience = "till"', 'audience = "til"'));
+  await node.start();
+  await applyKinds(node);
+  await outcomeOf();
+  return { node, acts: { "edit-configuration": () => node.writeConfig(correct) } };
+};
+
+export const areaMissing = async (node: TestNode, hub: TestNode): Promise<Situation> => {
+  const { issuer, outcomeOf } = await configureSync(node);
+  await node.editConfig((text) => text.replace('reads = ["all"]', 'reads = ["all", "customers"]'));
+  await node.start();
+  await applyKinds(hub);
+  await eventually(
+    () => outcomeOf(issuer.token({ scope: "shop_1" })),
+    (outcome) => outcome === "wrong_site",
+  );
+  return { node };
+};
+
 export const SYNC_SITUATIONS = {
   "issuer-unreachable": [() => createNode().then(issuerDown)],
   "sync-clock-skew": [() => createNode().then(clockBehindIssuer)],
   "sync-kinds-missing": [() => createNode().then(kindsMissing)],
+  "sync-refused": [() => createNode().then(wrongAudience)],
 } as const;

@@ -6,7 +6,11 @@ const ofFile: TestNode[] = [];
 const ofTest: TestNode[] = [];
 let created = ofFile;
 
+/** The applications that run in the directories of nodes. They are closed before the directories are removed. */
+export const applications: { close(): Promise<void> }[] = [];
+
 const destroy = async (nodes: TestNode[]): Promise<void> => {
+  await Promise.all(applications.splice(0).map((application) => application.close()));
   await Promise.all(nodes.splice(0).map((node) => node.destroy()));
   // Removing a directory can end with a stat of the admin socket. Until its next stat, Node.js then resolves no links
   // in the paths of imported modules, so that a package in pnpm's store cannot find its dependencies.

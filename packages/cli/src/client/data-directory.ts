@@ -1,5 +1,5 @@
-import { readdirSync, statSync } from "node:fs";
-import { resolve } from "node:path";
+import { existsSync, readdirSync, statSync } from "node:fs";
+import { extname, resolve } from "node:path";
 import { type Config, formatIssue, parseConfig } from "@concordat/config";
 import { badConfiguration } from "@concordat/daemon/files";
 import { codeOf } from "@concordat/system";
@@ -25,6 +25,10 @@ export const isDataDirectory = (path: string): boolean => {
     return isDirectory && codeOf(error) === "EACCES";
   }
 };
+
+/** Returns whether `path` does not exist, and is written like a directory: without an extension, or with a slash. */
+export const isNewDirectory = (path: string): boolean =>
+  path !== "" && !existsSync(path) && (extname(path) === "" || /[\\/]$/.test(path));
 
 /** Returns the configuration that a data directory implies. */
 export const directoryConfig = (path: string): Config => {

@@ -1,12 +1,10 @@
+import type { AccessList } from "@concordat/daemon/internal";
+import { areasText } from "@concordat/http-api/json";
 import { CommandError, type ExitCode } from "@concordat/system";
 import { streamInput } from "@concordat/system/internal";
 import type { Answer } from "../terminal/answer.js";
+import { printable } from "../terminal/printable.js";
 import { type CommandContext, withDaemonOr } from "./command-context.js";
-
-const IDENTITY_RESTORED = [
-  "Restored the node's identity, membership and API tokens. Never start the machine that made this backup again.",
-  "Warning: members and tokens that were removed after the backup are valid again. Start the node, check `concordat members` and `concordat token list`, and remove them again.",
-];
 
 /**
  * Restores a backup together with the identity that it contains. The data is restored first, so that the node never
@@ -30,7 +28,30 @@ export const restoreWithIdentity = async (
   const answer = await restoreContent();
   if (typeof answer === "number") return answer;
   await writeIdentityFiles(config.dbPath, identity);
-  return { ...answer, says: [...(answer.says ?? []), ...IDENTITY_RESTORED] };
+  const access = await (await import("@concordat/daemon/internal")).readAccessList(config.dbPath);
+  return {
+    json: answer.json.map((outcome) => ({ ...Object(outcome), ...access })),
+    says: [
+      ...(answer.says ?? []),
+      "Restored the node's identity, membership and API tokens. Never start the machine that made this backup again.",
+      ...accessLines(access),
+    ],
+  };
+};
+
+const accessLines = ({ members, tokens }: AccessList): string[] => {
+  const lines = [
+    ...members.map(
+      ({ origin, role, site }) => `  ${site ? `site ${origin}: ${areasText(site)}` : `member ${origin}: ${role}`}`,
+    ),
+    ...tokens.map(({ name, scope }) => `  token ${name}: ${scope}`),
+  ];
+  if (lines.length === 0) return ["The backup has no other members and no tokens."];
+  return [
+    "Warning: these members, areas and tokens are valid again, even if they were revoked after the backup:",
+    ...lines.map((line) => printable(line)),
+    "Start the node, and repeat any later `concordat members remove`, `concordat members areas` and `concordat token revoke`.",
+  ];
 };
 
 const expectStopped = (context: CommandContext): Promise<void> =>

@@ -21,6 +21,8 @@ export interface RootNeeds {
   readonly output?: string;
   /** The data directory, if the command uses no configuration file. */
   readonly dataDirectory?: string | undefined;
+  /** Whether `--config` may name a data directory that does not exist yet. */
+  readonly createsDirectory?: boolean;
   readonly planConfig?: PlanConfig;
   /** Whether the command listens on the node's addresses. */
   readonly isServing?: boolean;

@@ -1,6 +1,7 @@
 import { statfs } from "node:fs/promises";
 import { isTransient, type ReportedCondition, type SiteHealth } from "@concordat/membership";
 import type { LinkState, Replica, ReplicaStatus } from "@concordat/replica";
+import { listRouteFaults } from "@concordat/replica/internal";
 import type { NodeFindings } from "./own-report.js";
 
 /**
@@ -41,7 +42,7 @@ export class OwnHealth {
       this.#countUnsent(replica).catch(() => undefined),
     ]);
     this.#current = {
-      conditions: this.#lasting(findings.conditions?.() ?? embeddedConditions(replica.status()), isInTouch),
+      conditions: this.#lasting(findings.conditions?.() ?? replicaConditions(replica), isInTouch),
       omittedConditions: 0,
       warnings: findings.warnings?.list() ?? [],
       diskFreeBytes: disk?.blocks ? Math.min(disk.bavail * disk.bsize, Number.MAX_SAFE_INTEGER) : undefined,
@@ -82,10 +83,11 @@ const WORKING: readonly LinkState[] = [
 ];
 
 /**
- * Returns the conditions for a site that is embedded in an application. Such a site reports only damage, lost writes
- * and problems with its links.
+ * Returns the conditions for a site that was opened with `openReplica`. Such a site reports only damage, lost writes,
+ * refused devices and problems with its links.
  */
-const embeddedConditions = (status: ReplicaStatus): readonly ReportedCondition[] => {
+const replicaConditions = (replica: Replica): readonly ReportedCondition[] => {
+  const status = replica.status();
   const { holes, losses = [], salvagedAtMicros, site } = status;
   const damage = status.damage ?? holes;
   const ofDamage: ReportedCondition[] = damage
@@ -103,7 +105,14 @@ const embeddedConditions = (status: ReplicaStatus): readonly ReportedCondition[]
       remedies: [{ steps: [{ act: "run", on: site?.follows, args: ["acknowledge-loss", id] }] }],
     }),
   );
-  return [...ofDamage, ...ofLosses, ...linkConditions(status)];
+  const ofRoutes = listRouteFaults(replica).map(({ remedy, ...fault }): ReportedCondition => {
+    const step =
+      typeof remedy === "string"
+        ? { act: "edit-configuration", words: remedy }
+        : { act: "run", on: site?.follows, args: remedy };
+    return { code: "sync-refused", ...fault, remedies: [{ steps: [step] }] };
+  });
+  return [...ofDamage, ...ofLosses, ...ofRoutes, ...linkConditions(status)];
 };
 
 const linkConditions = ({ partners }: ReplicaStatus): readonly ReportedCondition[] =>

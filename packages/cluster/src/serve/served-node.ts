@@ -1,7 +1,8 @@
-import type { Replica } from "@concordat/replica";
+import type { Log, Replica } from "@concordat/replica";
 import { internalsOf } from "@concordat/replica/internal";
 import { hiddenProperty } from "@concordat/storage/internal";
 import type { MemberFileKeeper } from "../files/member-file.js";
+import type { NodeFindings } from "../membership/own-report.js";
 import type { NodeNetwork } from "../network/node-network.js";
 
 /** The network that `serve` has opened for a replica. */
@@ -22,3 +23,16 @@ export const findServedNode = (replica: Replica): ServedNode | undefined => {
   const node = SERVED.get(internalsOf(replica));
   return node?.network.isClosed ? undefined : node;
 };
+
+/** What `sharedReplica` provides to `serve`, so that the node reports as much as a daemon. */
+export interface NodeHost {
+  readonly findings: NodeFindings;
+  readonly log: Log | undefined;
+  readonly onRefusal: (code: string) => void;
+}
+
+const HOST = hiddenProperty<object, NodeHost>("nodeHost");
+
+export const rememberNodeHost = (replica: Replica, host: NodeHost): void => HOST.set(internalsOf(replica), host);
+
+export const findNodeHost = (replica: Replica): NodeHost | undefined => HOST.get(internalsOf(replica));

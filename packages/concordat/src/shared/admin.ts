@@ -1,2 +1,2 @@
 // `sharedReplica` loads this file on demand. It keeps the daemon's other exports out of the library's bundle.
-export { prepareAdmin } from "@concordat/daemon/internal";
+export { type EmbeddedNode, prepareNode } from "@concordat/daemon/internal";

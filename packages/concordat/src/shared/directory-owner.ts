@@ -1,11 +1,12 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import { setTimeout as sleep } from "node:timers/promises";
-import { openReplica, type Replica, ReplicaError, SILENT_LOG } from "@concordat/replica";
+import { openReplica, type Replica, ReplicaError } from "@concordat/replica";
 import { internalsOf } from "@concordat/replica/internal";
 import { onAbort } from "@concordat/replica/portable";
 import { lmdbStorage } from "@concordat/storage-lmdb";
 import { checkBuildOutput } from "@concordat/storage-lmdb/internal";
-import type { SharedReplicaOptions } from "./shared-options.js";
+import type { EmbeddedNode } from "./admin.js";
+import { parseBackup, type SharedReplicaOptions } from "./shared-options.js";
 import { leaveNetwork, watchStopSignals } from "./shutdown.js";
 
 const LOCK_TIMEOUT_MS = 30_000;
@@ -19,6 +20,7 @@ export class DirectoryOwner {
   #ready: Promise<Replica> | undefined;
   /** The replica that was opened last. It may be closing or closed. */
   #latest: Replica | undefined;
+  #node: EmbeddedNode | undefined;
   /** The options whose schema the replica has, once `applied` has resolved. */
   #declared: { readonly options: SharedReplicaOptions; readonly applied?: Promise<void> } | undefined;
   /** Identifies the calls from inside `onOpen`, which would otherwise wait for themselves. */
@@ -47,6 +49,13 @@ export class DirectoryOwner {
   async close(): Promise<void> {
     if (!this.#insideOnOpen?.getStore()) await this.#ready?.catch(() => undefined);
     await this.#latest?.close();
+    await this.#node?.stopBackups();
+  }
+
+  /** Opens the replica if necessary, and passes a request to the daemon's routes. */
+  async fetch(request: Request): Promise<Response> {
+    await this.get();
+    return (this.#node as EmbeddedNode).fetch(request);
   }
 
   /** Applies the latest schema. Concurrent callers share one change, and a change that fails is tried again. */
@@ -73,8 +82,11 @@ export class DirectoryOwner {
       const replica = await this.#prepare();
       const { closing } = internalsOf(replica);
       closing.throwIfAborted();
-      // This fails only if the replica has been closed in the meantime, which also ends replication.
-      const forgetStop = onAbort(this.stopping, () => void leaveNetwork(replica).catch(() => undefined));
+      const forgetStop = onAbort(this.stopping, () => {
+        void this.#node?.stopBackups();
+        // This fails only if the replica has been closed in the meantime, which also ends replication.
+        leaveNetwork(replica).catch(() => undefined);
+      });
       onAbort(closing, () => {
         this.#ready = undefined;
         forgetStop();
@@ -93,19 +105,19 @@ export class DirectoryOwner {
     await this.#latest?.close().catch(() => undefined);
   }
 
-  /** Opens the replica, runs `onOpen`, and then admits commands. */
+  /** Opens the replica, runs `onOpen`, and then admits commands and starts the backups. */
   async #prepare(): Promise<Replica> {
     const { directory, options } = this;
-    const { admin: hasAdmin = true, directory: _, lockTimeoutMs, onOpen, storage = lmdbStorage, ...rest } = options;
-    const admin = hasAdmin
-      ? await (await import("./admin.js")).prepareAdmin(directory, rest.log ?? SILENT_LOG)
-      : undefined;
-    const onDiscard = rest.onDiscard ?? admin?.onDiscard;
+    const { admin = true, backup, directory: _, lockTimeoutMs, onOpen, storage = lmdbStorage, ...rest } = options;
+    const prepared = await (await import("./admin.js")).prepareNode(directory, rest.log);
+    const onDiscard = rest.onDiscard ?? (admin ? prepared.onDiscard : undefined);
     const replica = await this.#retryWhileLocked(
-      () => openReplica({ ...rest, onDiscard, storage: admin ? admin.watch(storage(directory)) : storage(directory) }),
+      () => openReplica({ ...rest, log: prepared.log, onDiscard, storage: prepared.watch(storage(directory)) }),
       lockTimeoutMs,
     );
     this.#latest = replica;
+    const node = await prepared.attach(replica, backup && parseBackup(backup));
+    this.#node = node;
     this.#declared = { options };
     this.#insideOnOpen = new AsyncLocalStorage();
     try {
@@ -115,7 +127,8 @@ export class DirectoryOwner {
       this.#insideOnOpen.disable();
       this.#insideOnOpen = undefined;
     }
-    await admin?.listen(replica);
+    if (admin) await node.listen();
+    if (backup) node.startBackups();
     return replica;
   }
 

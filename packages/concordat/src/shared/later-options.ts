@@ -11,6 +11,7 @@ export const withLaterOptions = (earlier: SharedReplicaOptions, later: SharedRep
   const unnamed = later.unnamed ?? earlier.unnamed;
   return {
     ...later,
+    backup: later.backup ?? earlier.backup,
     ...(earlier.kinds && { kinds: { ...earlier.kinds, ...later.kinds } }),
     ...(earlier.attributes && { attributes: { ...earlier.attributes, ...later.attributes } }),
     ...(unnamed !== undefined && { unnamed }),

@@ -1,4 +1,15 @@
+import { resolve } from "node:path";
+import type { BackupConfig } from "@concordat/config";
+import {
+  BACKUP_DEFAULTS,
+  describeRecipient,
+  EVERY_MS_MIN,
+  isAgeRecipient,
+  KEEP_MAX,
+  RECIPIENTS_MAX,
+} from "@concordat/config/internal";
 import { type Kinds, type OpenedReplica, ReplicaError, type ReplicaOptions, type Schema } from "@concordat/replica";
+import { expectOnlyOptions } from "@concordat/replica/portable";
 import type { Storage } from "@concordat/storage";
 
 /** Options for `sharedReplica`. They include the options of `openReplica`. */
@@ -12,6 +23,8 @@ export interface SharedReplicaOptions<S extends Schema = Schema, All extends Kin
   readonly lockTimeoutMs?: number | undefined;
   /** Whether the `concordat` command can reach the replica through a socket in `directory`. The default is true. */
   readonly admin?: boolean | undefined;
+  /** Makes scheduled backups, as `[backup]` does for a daemon. */
+  readonly backup?: BackupSchedule | undefined;
   /**
    * Runs after each opening, before any other caller receives the replica. Run migrations and call `serve` here. If it
    * throws, the replica is closed again.
@@ -19,9 +32,23 @@ export interface SharedReplicaOptions<S extends Schema = Schema, All extends Kin
   readonly onOpen?: ((replica: OpenedReplica<S, All>) => unknown) | undefined;
 }
 
+/** The `backup` option of `sharedReplica`. */
+export interface BackupSchedule {
+  /** The directory for the backups. It should be on another disk than the data. */
+  readonly directory: string;
+  /** The interval in milliseconds. The default is one day, and the minimum is one minute. */
+  readonly everyMs?: number | undefined;
+  /** The number of most recent backups to keep. The default is 7. */
+  readonly keep?: number | undefined;
+  /** Whether backups include the node's private keys and membership. The default is false. */
+  readonly withIdentity?: boolean | undefined;
+  /** The age public keys for which backups are encrypted. By default, backups are not encrypted. */
+  readonly recipients?: readonly string[] | undefined;
+}
+
 /** Validates the options that `openReplica` does not have. */
 export const expectSharedOptions = (options: SharedReplicaOptions | undefined): void => {
-  const { admin = true, directory, lockTimeoutMs = 0, onOpen, storage } = options ?? {};
+  const { admin = true, backup, directory, lockTimeoutMs = 0, onOpen, storage } = options ?? {};
   if (typeof directory !== "string" || directory === "") throw invalid("directory", "the path of a directory");
   if (storage !== undefined && typeof storage !== "function")
     throw invalid("storage", "a function, such as (directory) => lmdbStorage(directory)");
@@ -29,6 +56,32 @@ export const expectSharedOptions = (options: SharedReplicaOptions | undefined): 
     throw invalid("lockTimeoutMs", "a number that is not negative");
   if (typeof admin !== "boolean") throw invalid("admin", "true or false");
   if (onOpen !== undefined && typeof onOpen !== "function") throw invalid("onOpen", "a function");
+  if (backup !== undefined) parseBackup(backup);
+};
+
+export const parseBackup = (schedule: BackupSchedule): BackupConfig => {
+  if (typeof schedule?.directory !== "string" || schedule.directory === "")
+    throw invalid("backup.directory", "the path of a directory");
+  expectOnlyOptions(schedule, { directory: true, everyMs: true, keep: true, withIdentity: true, recipients: true });
+  const { everyMs = BACKUP_DEFAULTS.everyMs, keep = BACKUP_DEFAULTS.keepCount } = schedule;
+  const { directory, recipients, withIdentity = false } = schedule;
+  if (!Number.isSafeInteger(everyMs) || everyMs < EVERY_MS_MIN)
+    throw invalid("backup.everyMs", `an integer of at least ${EVERY_MS_MIN}, but got ${everyMs}`);
+  if (!Number.isInteger(keep) || keep < 1 || keep > KEEP_MAX)
+    throw invalid("backup.keep", `an integer from 1 to ${KEEP_MAX}, but got ${keep}`);
+  if (typeof withIdentity !== "boolean") throw invalid("backup.withIdentity", "true or false");
+  if (recipients !== undefined) expectRecipients(recipients);
+  const protection = { ...(withIdentity && { withIdentity }), ...(recipients && { recipients }) };
+  return { directory: resolve(directory), everyMs, keepCount: keep, ...protection };
+};
+
+const expectRecipients = (recipients: readonly unknown[]): void => {
+  if (!Array.isArray(recipients) || recipients.length === 0 || recipients.length > RECIPIENTS_MAX)
+    throw invalid("backup.recipients", `an array of 1 to ${RECIPIENTS_MAX} age public keys`);
+  const at = recipients.findIndex((recipient) => !isAgeRecipient(recipient));
+  if (at === -1) return;
+  const { instead, problem } = describeRecipient(recipients[at]);
+  throw invalid(`backup.recipients[${at}]`, `${instead}. It is ${problem}`);
 };
 
 const invalid = (option: string, expected: string): ReplicaError =>

@@ -3,6 +3,7 @@ import { type Kinds, type OpenedReplica, ReplicaError, type ReplicaSource, type 
 import { RELEASE } from "@concordat/replica/internal";
 import { processWide } from "@concordat/storage/internal";
 import { resolveLinks } from "@concordat/storage-lmdb/internal";
+import { NODE_ROUTES } from "./create-monitoring.js";
 import { DirectoryOwner } from "./directory-owner.js";
 import { withLaterOptions } from "./later-options.js";
 import { expectSharedOptions, type SharedReplicaOptions } from "./shared-options.js";
@@ -54,5 +55,6 @@ export const sharedReplica = <const S extends Schema = Schema, const All extends
     );
   if (owner.options !== untyped) owner.options = withLaterOptions(owner.options, untyped);
   const get = () => owner.get() as Promise<unknown> as Promise<OpenedReplica<S, All>>;
+  NODE_ROUTES.set(get, (request) => owner.fetch(request));
   return Object.assign(get, { stopping: owner.stopping, close: () => owner.close() });
 };

@@ -15,6 +15,8 @@ interface Kept {
   readonly newest?: NodeBackup | undefined;
   /** The server UUIDs under which this node has made backups. */
   readonly servers: readonly string[];
+  /** The public member key of the identity in the last scheduled backup. */
+  readonly memberKey?: string | undefined;
 }
 
 const SERVERS_MAX = 100;
@@ -63,12 +65,16 @@ export class BackupRecord {
     return (byHand?.atMs ?? 0) > (scheduled?.atMs ?? 0) ? byHand : scheduled;
   }
 
+  get memberKey(): string | undefined {
+    return this.#kept.memberKey;
+  }
+
   isOwnServer(server: string): boolean {
     return this.#kept.servers.includes(server);
   }
 
-  noteScheduled(scheduled: OwnBackup, server: ServerUuid): Promise<void> {
-    return this.#keep({ ...this.#kept, scheduled, servers: withServer(this.#kept.servers, server) });
+  noteScheduled(scheduled: OwnBackup, server: ServerUuid, memberKey?: string): Promise<void> {
+    return this.#keep({ ...this.#kept, scheduled, memberKey, servers: withServer(this.#kept.servers, server) });
   }
 
   noteByHand(byHand: OwnBackup): Promise<void> {
@@ -156,4 +162,5 @@ const KEPT = v.object({
   byHand: v.optional(v.object(OWN)),
   newest: v.optional(v.object({ ...OWN, origin: v.string() })),
   servers: v.array(v.string()),
+  memberKey: v.optional(v.string()),
 });

@@ -6,6 +6,10 @@ const APPLICATION_STEPS: Readonly<Record<string, Step>> = {
   "concordat stop": doing("replace-program", "stop the application"),
   "concordat reload": doing("restart", "restart the application"),
   "concordat join TOKEN": doing("edit-configuration", "call members.join(token) on the result of serve()"),
+  "concordat join TOKEN --keep-local-changes": doing(
+    "edit-configuration",
+    "call members.join(token, { keepLocalChanges: true }) on the result of serve()",
+  ),
   "concordat show-replication-certificate": doing(
     "pin-certificate",
     "print the `certificate` of the result of serve()",
@@ -32,5 +36,6 @@ const rewordStep = (step: Step): Step => {
   const neutral = rewordConfiguration(words);
   // Another node may well be a daemon.
   if (on !== undefined) return { ...step, words: neutral };
-  return { ...step, words: neutral.replace("the daemon", "the application").replace("db_path", "the data directory") };
+  const own = neutral.replace("the daemon", "the application").replace("db_path", "the data directory");
+  return { ...step, words: own.replace("[sync]", "jwtRights()").replace("edit concordat", "edit UNIT") };
 };

@@ -16,6 +16,7 @@ export const membershipConditions = (node: NodeFacts, { partners, site }: Replic
         ? [copied(original, node.administrator)]
         : []),
     ...(removal ? [ended(removal, origin, site)] : []),
+    ...(node.lacksIdentity ? [withoutIdentity(site)] : []),
     ...(succession ? [leaderless(succession.successor, site !== undefined)] : []),
   ];
 };
@@ -64,6 +65,24 @@ const ended = (
     : { when: "to keep running it as a standalone node", steps: [run("members", "remove", origin)] };
   const remedy = [{ when: "to rejoin the cluster", steps: joinAgain(member) }, otherwise];
   return conditionOf("node", "membership-ended", message, remedy, hasLeft ? "note" : "unready");
+};
+
+const withoutIdentity = (site: ReplicaStatus["site"]): Condition => {
+  const message = "This node was restored without its identity. It has no partner, so its writes reach no other node.";
+  const remedy = site
+    ? oneWay(
+        runOn(site.follows, "members", "remove", "ITS-FORMER-NAME"),
+        runOn(site.follows, "invite", "--name", "ITS-FORMER-NAME"),
+        run("join", "TOKEN"),
+      )
+    : [
+        {
+          when: "if another full node has survived",
+          steps: [runOn("an administrator", "invite"), run("join", "TOKEN", "--keep-local-changes")],
+        },
+        { when: "to found a new cluster, which any other nodes must join again", steps: [run("invite")] },
+      ];
+  return conditionOf("node", "identity-missing", message, remedy);
 };
 
 /** A site cannot become an administrator, but has to approve the node that does. */

@@ -2,7 +2,7 @@ import { type Condition, conditionOf, type Severity } from "./condition.js";
 import type { BackupFacts, NodeFacts, TokenFacts, TopologyBackupFacts } from "./health-facts.js";
 import { type Lifetime, type Stage, setClockOr, stageOf, timeText } from "./lifetime.js";
 import { doing, oneWay, type Remedy, run, runAsAdministrator, runOn, type Step } from "./remedy.js";
-import { syncConditions } from "./sync-conditions.js";
+import { routeConditions, syncConditions } from "./sync-conditions.js";
 
 const DAY_MS = 86_400_000;
 const NOTICE_MS = 14 * DAY_MS;
@@ -19,6 +19,7 @@ export const serviceConditions = (node: NodeFacts, hub?: string): readonly Condi
   ...tlsConditions("the data API", node.apiCertificate, node),
   ...tlsConditions("the sync listener", node.sync?.certificate, node),
   ...(node.sync ? syncConditions(node.sync, hub) : []),
+  ...routeConditions(node),
   ...backupConditions(node, hub),
   ...(node.tokens ?? []).flatMap((token) => tokenConditions(token, node)),
 ];

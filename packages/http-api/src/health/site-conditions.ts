@@ -25,7 +25,7 @@ export const siteConditions = ({
   status: { partners, site, waitingWrites },
   node,
 }: HealthFacts): readonly Condition[] => {
-  if (site && node && node.removal === undefined && partners.length === 0) {
+  if (site && node && node.removal === undefined && !node.lacksIdentity && partners.length === 0) {
     const remedy = oneWay(
       doing("make-reachable", "check that a full node is running, and that `concordat members` on it lists this site"),
     );

@@ -1,7 +1,7 @@
 import { durationText } from "@concordat/replica/text";
 import { type Condition, conditionOf } from "./condition.js";
-import type { SyncFacts } from "./health-facts.js";
-import { doing, oneWay, run, runOn } from "./remedy.js";
+import type { NodeFacts, SyncFacts } from "./health-facts.js";
+import { doing, oneWay, run, runAsAdministrator, runOn } from "./remedy.js";
 
 /**
  * Reports what keeps the sync listener from serving its users.
@@ -40,3 +40,13 @@ export function* syncConditions(facts: SyncFacts, hub: string | undefined): Gene
     yield conditionOf("schema", "sync-kinds-missing", message, oneWay(hub ? runOn(hub, ...apply) : run(...apply)));
   }
 }
+
+/** Reports the mistakes in this node's set-up that have recently made it refuse devices. */
+export const routeConditions = ({ administrator, routeFaults = [] }: NodeFacts): Condition[] =>
+  routeFaults.map(({ message, remedy, severity }) => {
+    const steps =
+      typeof remedy === "string"
+        ? [doing("edit-configuration", remedy), run("reload")]
+        : [runAsAdministrator(administrator, ...remedy)];
+    return conditionOf("sync", "sync-refused", message, [{ steps }], severity);
+  });

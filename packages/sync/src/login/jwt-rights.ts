@@ -2,6 +2,7 @@ import type { ClaimRule, LoginSettings } from "@concordat/config";
 import { loginFaults, ruleFaults } from "@concordat/config/internal";
 import { type Clock, ReplicaError, systemClock } from "@concordat/replica";
 import { expectMembers, expectOnlyOptions } from "@concordat/replica/portable";
+import { processWide } from "@concordat/storage/internal";
 import type { Rights } from "../request/sync-options.js";
 import { Login, type LoginRules } from "./login.js";
 
@@ -60,8 +61,15 @@ export const jwtRights = <All = any>(
   checkOptions(options);
   const { clock = systemClock, directory, onWarning = printWarning, signal, ...settings } = options;
   const login = new Login(settings as LoginRules, { clock, directory, onWarning, signal });
-  return (request) => login.rightsOf(request) as Promise<Rights<All>>;
+  return (request) => {
+    loginsByRequest().set(request, login);
+    return login.rightsOf(request) as Promise<Rights<All>>;
+  };
 };
+
+/** Lets a route report the state of its issuer, even if the application has wrapped the result of `jwtRights`. */
+export const loginsByRequest = (): WeakMap<Request, Pick<Login, "facts">> =>
+  processWide("logins by request", () => new WeakMap());
 
 // biome-ignore lint/suspicious/noConsole: this is the default for an application without a logger.
 const printWarning = (message: string): void => console.warn(message);

@@ -1,4 +1,5 @@
 import type { ClaimRule, LoginSettings } from "@concordat/config";
+import type { LoginFacts } from "@concordat/replica/internal";
 import { Mutex } from "@concordat/replica/portable";
 import type { Rights } from "../request/sync-options.js";
 import { isUserId } from "../request/user-rights.js";
@@ -34,6 +35,11 @@ export class Login {
     private readonly context: LoginContext,
   ) {
     this.#keys = new IssuerKeys(settings, context);
+  }
+
+  get facts(): LoginFacts {
+    const { issuer, offlineGraceMs } = this.settings;
+    return { issuer, offlineGraceMs, failure: this.failure, clockAheadMs: this.clockAheadMs };
   }
 
   /** Why the last attempt to get the issuer's keys has failed. */

@@ -1,0 +1,139 @@
+import type { Clock, Replica } from "@concordat/replica";
+import { awaitsSiteCopy, type RouteFault, type RouteReports, routeReportsOf } from "@concordat/replica/internal";
+import { siteAreasOf } from "@concordat/replica/sync";
+import { shellCommand } from "@concordat/storage/operating-system";
+import { loginsByRequest } from "./login/jwt-rights.js";
+import type { RefusalReason } from "./login/refusal.js";
+import { SyncProblem } from "./request/sync-problem.js";
+import type { UserRights } from "./request/user-rights.js";
+
+/** How long a fault is reported after its last refusal. Devices retry much more often. */
+const LASTS_MS = 600_000;
+
+/** Every user may have an area of their own, so the number of causes needs a limit. The oldest cause is forgotten. */
+const CAUSES_MAX = 32;
+
+const ACCESSES = ["reads", "writes"] as const;
+
+type Description = Omit<RouteFault, "severity">;
+
+const explain = (cause: string, remedy: Description["remedy"]): Description => ({
+  message: `This node refuses devices, because ${cause}.`,
+  remedy,
+});
+
+const FIX_RULES = "correct this node's rules for rights, or the user's claims at the issuer";
+
+/** The refusals that a wrong setting can cause. A request without a genuine token can cause only the last. */
+const SUSPECTED: Readonly<Partial<Record<RefusalReason | SyncProblem["code"], Description>>> = {
+  issuer: explain("their tokens name another issuer", "correct this node's issuer setting"),
+  audience: explain("their tokens are for another audience", "correct this node's audience setting"),
+  token_type: explain("their tokens are not access tokens", "make the page send its access token"),
+  no_user: explain("their tokens lack the claim that names the user", "correct this node's user claim"),
+  no_rule: explain("no rule gives their users any rights", FIX_RULES),
+  unreadable_claim: explain("a rule cannot read a claim of their tokens", FIX_RULES),
+  wrong_user: explain("it knows their users by other IDs", "make the page and this node use the same user ID"),
+  server_error: explain("the sync route fails", "correct the error that this node's log shows"),
+};
+
+/** Tells the operator when a route refuses devices because of the node's own set-up. It warns once for each cause. */
+export class RouteHealth {
+  readonly #reports: RouteReports;
+  /** The user who was last refused for each cause, until that user is admitted. */
+  readonly #usersByCause = new Map<string, string>();
+  #servedAtMs = Number.NEGATIVE_INFINITY;
+
+  constructor(
+    private readonly replica: Replica,
+    private readonly clock: Clock,
+    private readonly onWarning: (message: string) => void,
+  ) {
+    this.#reports = routeReportsOf(replica);
+  }
+
+  /** A site (a partial replica) would report any other area as empty, and would reject the queued writes to it. */
+  expectWithinSite(rights: UserRights): void {
+    if (awaitsSiteCopy(this.replica)) {
+      // The status has its own condition for this state.
+      this.#report(
+        "joining",
+        explain("it has not copied its areas", "let the join finish, or repeat it"),
+        () => undefined,
+      );
+      throw new SyncProblem("server_busy", "This site has not finished joining its cluster. Try again later.");
+    }
+    const lacking = this.#findLacking(rights);
+    if (lacking === undefined) {
+      for (const [cause, user] of this.#usersByCause) if (user === rights.user) this.#usersByCause.delete(cause);
+      return;
+    }
+    const { access, area } = lacking;
+    const cause = `a user ${access} the area ${JSON.stringify(area)}, but this site does not`;
+    this.#usersByCause.set(cause, rights.user);
+    this.#report(cause, explain(cause, this.#commandToGrant(rights)), () =>
+      this.#usersByCause.has(cause) && this.#findLacking(rights) ? "degraded" : undefined,
+    );
+    throw new SyncProblem(
+      "wrong_site",
+      `This user ${access} the area "${area}", but this site does not. Connect to a full node.`,
+    );
+  }
+
+  /** Records how a request has ended. */
+  observe(request: Request, problem?: SyncProblem & { readonly reason?: RefusalReason }): void {
+    this.#reports.login = loginsByRequest().get(request) ?? this.#reports.login;
+    const nowMs = this.clock.monotonicMs();
+    if (problem === undefined) {
+      this.#servedAtMs = nowMs;
+      return;
+    }
+    if (problem.reason) this.#reports.metrics?.observeSyncRefusal(problem.reason);
+    const cause = problem.reason ?? problem.code;
+    const description = SUSPECTED[cause];
+    // While other devices are being served, the mistake is more likely to be this user's.
+    if (description)
+      this.#report(cause, description, () => (this.#servedAtMs > nowMs - LASTS_MS ? "note" : "degraded"));
+  }
+
+  observeRejection(code: string): void {
+    this.#reports.metrics?.observeSyncRejection(code);
+  }
+
+  #findLacking(rights: UserRights): { readonly access: string; readonly area: string } | undefined {
+    const site = siteAreasOf(this.replica);
+    for (const access of ACCESSES) {
+      const area = site && rights.areas(access).find((one) => !site[access].includes(one));
+      if (area !== undefined) return { access, area };
+    }
+    return undefined;
+  }
+
+  #commandToGrant(rights: UserRights): readonly string[] {
+    const options = ACCESSES.flatMap((access) => {
+      const held = siteAreasOf(this.replica)?.[access] ?? [];
+      // A site must read every area that it writes.
+      const needed = new Set([...held, ...rights.areas(access), ...rights.areas("writes")]);
+      return needed.size > held.length ? [`--${access}`, [...needed].join()] : [];
+    });
+    return ["members", "areas", this.#reports.memberName ?? "SITE", ...options];
+  }
+
+  #report(cause: string, description: Description, judge: () => RouteFault["severity"] | undefined): void {
+    const { faultsByCause } = this.#reports;
+    const isNew = !faultsByCause.delete(cause);
+    const untilMs = this.clock.monotonicMs() + LASTS_MS;
+    faultsByCause.set(cause, () => {
+      const severity = this.clock.monotonicMs() < untilMs ? judge() : undefined;
+      return severity && { ...description, severity };
+    });
+    const [oldest = ""] = faultsByCause.keys();
+    if (faultsByCause.size > CAUSES_MAX) for (const map of [faultsByCause, this.#usersByCause]) map.delete(oldest);
+    // `onError` has already received a server error.
+    if (isNew && cause !== "server_error") this.onWarning(`createSync: ${formatWarning(description)}`);
+  }
+}
+
+const formatWarning = ({ message, remedy }: Description): string =>
+  typeof remedy === "string"
+    ? `${message} To serve them, ${remedy}.`
+    : `${message} To serve them, run this command on an administrator: ${shellCommand("concordat", ...remedy)}`;
