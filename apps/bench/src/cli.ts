@@ -106,6 +106,15 @@ bench
   });
 
 bench
+  .command("capacity")
+  .description("Measure the complete sales per second that one hub sustains, on LMDB and on PostgreSQL.")
+  .option("--sites <number>", "The number of live sites.", Number, 100)
+  .action(async ({ sites }: { readonly sites: number }) => {
+    const { measureCapacity } = await import("./fleet/measure-capacity.js");
+    process.stdout.write(`${await measureCapacity(sites)}\n`);
+  });
+
+bench
   .command("search")
   .description("Compare the text index with a scan, and with the FTS5 trigram index of better-sqlite3.")
   .option("--entries <number>", "The number of entries.", Number, 100_000)

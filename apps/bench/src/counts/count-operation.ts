@@ -5,7 +5,7 @@ import { lmdbStorage } from "@concordat/storage-lmdb";
 import { countedStorage } from "../fleet/counted-storage.js";
 import type { Counts } from "./grown-counts.js";
 import { Nodes } from "./nodes.js";
-import type { Operation } from "./operations.js";
+import type { Operation } from "./operation.js";
 
 /** The work of an operation, per item. */
 export interface CountedWork {
@@ -27,12 +27,18 @@ export const countOperation = async (operation: Operation, session: Session): Pr
   const add = (name: keyof typeof totals, amount: number): void => {
     totals[name] += amount;
   };
-  const nodes = new Nodes(ports, (directory) =>
-    countedStorage(
-      lmdbStorage(directory),
-      (rows) => add("rows read", rows),
-      (rows) => add("rows written", rows),
-    ),
+  const nodes = new Nodes(
+    ports,
+    (directory) =>
+      countedStorage(
+        lmdbStorage(directory),
+        (rows) => add("rows read", rows),
+        (rows) => {
+          add("rows written", rows);
+          add("commits", 1);
+        },
+      ),
+    () => add("messages", 1),
   );
   const { items, prepare, run } = await operation(nodes);
   await prepare?.();
@@ -60,7 +66,16 @@ export const countOperation = async (operation: Operation, session: Session): Pr
   return { counts: Object.fromEntries(perItem), callsByFunction };
 };
 
-const noWork = () => ({ calls: 0, blocks: 0, promises: 0, "rows read": 0, "rows written": 0, searches: 0 });
+const noWork = () => ({
+  calls: 0,
+  blocks: 0,
+  promises: 0,
+  "rows read": 0,
+  "rows written": 0,
+  searches: 0,
+  commits: 0,
+  messages: 0,
+});
 
 /** Short sleeps are pauses within a task, and end at once. Longer sleeps are timers, and never expire. */
 const PAUSE_MS_MAX = 50;

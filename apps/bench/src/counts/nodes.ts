@@ -15,6 +15,8 @@ import { temporaryDirectory } from "../subject/temporary-directory.js";
 /** A node whose replica is replaced at each restart. */
 export interface Node<Db = Replica> {
   readonly origin: string;
+  /** Called for each message on a connection that this node has opened, in either direction. */
+  readonly onMessage: () => void;
   db: Db;
 }
 
@@ -26,13 +28,14 @@ export class Nodes {
   constructor(
     readonly ports: { readonly clock: Clock; readonly random: Random },
     private readonly storageIn: (directory: string) => ReplicaOptions["storage"],
+    private readonly onMessage: () => void = () => undefined,
   ) {}
 
   async open<K extends Kinds>(kinds: K, options?: Pick<ReplicaOptions, "area">): Promise<Node<KindReplica<K>>> {
     const directory = temporaryDirectory("counts");
     const open = () =>
       openReplica({ ...this.ports, storage: this.storageIn(directory), ...options, kinds }) as Promise<KindReplica<K>>;
-    const node = { origin: `repl://node-${this.#opened.size}`, db: await open() };
+    const node = { origin: `repl://node-${this.#opened.size}`, onMessage: this.onMessage, db: await open() };
     this.#opened.set(node, open);
     return node;
   }
@@ -50,6 +53,13 @@ export class Nodes {
 
 export const openChannel = (from: Node, to: Node): Channel => {
   const [near, far] = channelPair({ partners: [to.origin, from.origin] });
+  for (const end of [near, far]) {
+    const send = end.send.bind(end);
+    end.send = (parts) => {
+      from.onMessage();
+      return send(parts);
+    };
+  }
   void to.db.accept(far);
   return near;
 };

@@ -17,18 +17,9 @@ import { ScriptedTill } from "../sample/scripted-till.js";
 import { CHAIN_KINDS, orderMaker } from "../sqlite/chain.js";
 import { ORDER_KINDS, orderAt, spread } from "../sqlite/orders.js";
 import { temporaryDirectory } from "../subject/temporary-directory.js";
+import { linkedOrder, linkedSale } from "./linked-site.js";
 import { type Node, type Nodes, partnerOptions, pullAll, refresh } from "./nodes.js";
-
-/** The measured part of an operation. Each `run` follows a call of `prepare`, which is not measured. */
-export interface Job {
-  /** The number of entries, writes or queries in one run. */
-  readonly items: number;
-  prepare?(): Promise<unknown>;
-  run(): Promise<unknown>;
-}
-
-/** Opens and fills the nodes of an operation. */
-export type Operation = (nodes: Nodes) => Promise<Job>;
+import type { Operation } from "./operation.js";
 
 const BATCH = 400;
 const CALLS = 100;
@@ -261,4 +252,6 @@ export const OPERATIONS: Readonly<Record<string, Operation>> = {
   "route-sale": salesThroughRoute(1),
   "route-backlog": salesThroughRoute(CALLS),
   "whole-sale": wholeSale,
+  "linked-order": linkedOrder,
+  "linked-sale": linkedSale,
 };

@@ -3,6 +3,7 @@ import { type ReplicaMembers, serve } from "@concordat/cluster";
 import type { Uuid } from "@concordat/crdt";
 import { openReplica, type Replica } from "@concordat/replica";
 import { memoryStorage } from "@concordat/storage";
+import { SHOP_KINDS, type Shop, writeSale } from "../sample/sample-shop.js";
 
 /*
  * The sites of the fleet benchmark. Up to a few hundred sites share one process. They keep their data in memory, but
@@ -13,10 +14,48 @@ const PATIENCE = { timeoutMs: 900_000 };
 
 const shops = new Map<string, Replica>();
 const memberships = new Map<string, ReplicaMembers>();
+/** For each retail shop, a function that makes one sale, and resolves when the hub has it. */
+const tills: (() => Promise<void>)[] = [];
 
 /** Starts a shop. If no token is given, the shop's directory must have been prepared by `enrolSites`. */
-export const startShop = async (name: string, directory: string, token?: string): Promise<void> => {
-  const replica = await openReplica({ storage: memoryStorage() });
+export const startShop = async (name: string, directory: string, token?: string): Promise<void> =>
+  connectShop(await openReplica({ storage: memoryStorage() }), name, directory, token);
+
+/** Starts a prepared shop with declared kinds and three products, for `trade`. */
+export const startRetailShop = async (name: string, directory: string): Promise<void> => {
+  const shop: Shop = await openReplica({ storage: memoryStorage(), kinds: SHOP_KINDS });
+  await connectShop(shop, name, directory);
+  const products = await Promise.all(
+    ["Tea", "Coffee", "Cake"].map((title) => shop.kinds.product.create({ sku: `${name} ${title}`, title, cents: 320 })),
+  );
+  let number = 0;
+  tills.push(async () => {
+    await shop.transact((transaction) => {
+      number += 1;
+      return writeSale(transaction, number, name, products);
+    });
+    const { kind } = await shop.waitUntilSent(PATIENCE);
+    if (kind !== "sent") throw new Error(`A sale of ${name} has not reached the hub.`);
+  });
+};
+
+/**
+ * Lets the retail shops sell in turn. Returns each sale's delay in milliseconds, from its scheduled time until the hub
+ * has acknowledged it.
+ */
+export const trade = (salesPerShopAndSecond: number, durationMs: number): Promise<number[]> => {
+  const intervalMs = 1_000 / (salesPerShopAndSecond * tills.length);
+  const startedAtMs = performance.now();
+  return Promise.all(
+    Array.from({ length: Math.round(durationMs / intervalMs) }, async (_, at) => {
+      await wait(at * intervalMs);
+      await tills[at % tills.length]?.();
+      return performance.now() - startedAtMs - at * intervalMs;
+    }),
+  );
+};
+
+const connectShop = async (replica: Replica, name: string, directory: string, token?: string): Promise<void> => {
   shops.set(name, replica);
   const { members } = await serve(replica, { directory });
   memberships.set(name, members);

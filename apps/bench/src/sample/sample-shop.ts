@@ -82,9 +82,11 @@ export const productsOfSale = (number: number): Uuid[] =>
 export const writeSale = async (
   { kinds }: KindTransaction<typeof SHOP_KINDS> | ClientTransaction<typeof SHOP_KINDS>,
   number: number,
+  area = "north",
+  products: readonly Uuid[] = productsOfSale(number),
 ): Promise<Uuid> => {
-  const order = await kinds.order.create({ area: "north", number, placedAt: new Date(number * 1_000), cents: 960 });
-  for (const product of productsOfSale(number)) {
+  const order = await kinds.order.create({ area, number, placedAt: new Date(number * 1_000), cents: 960 });
+  for (const product of products) {
     await kinds.line.create({ order, product, quantity: 1 });
     await kinds.product.modify(product, { stock: { increment: -1 } });
   }
