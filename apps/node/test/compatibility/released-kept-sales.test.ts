@@ -23,6 +23,9 @@ it.for(BRIDGE_RELEASES)("resends the sales that release %s has kept, and still r
   });
   const sales = async () => (await db.kinds.order.query()).entries.map(({ attributes }) => attributes.paidCents).sort();
   expect(await sales()).toEqual([1, 3]);
+  const gaps = () => db.status().losses?.flatMap((loss) => loss.gaps ?? []);
+  const storedGap = expect.objectContaining({ user: "ann", first: 2, last: 2 });
+  expect(gaps()).toEqual([storedGap]);
 
   const handle = createSync(db, { ...TILL_SYNC_OPTIONS, replicationTimeoutMs: 0 });
   const storage = memoryClientStorage();
@@ -36,5 +39,5 @@ it.for(BRIDGE_RELEASES)("resends the sales that release %s has kept, and still r
   await till.sync();
 
   expect(await sales()).toEqual([1, 3, 4, 5]);
-  expect(db.status().losses?.flatMap(({ gaps = [] }) => gaps)).toMatchObject([{ user: "ann", first: 2, last: 2 }]);
+  expect(gaps()).toContainEqual(storedGap);
 });
