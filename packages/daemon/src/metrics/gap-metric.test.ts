@@ -17,4 +17,8 @@ test("a client's gap is counted and names its user, and the node stays ready", a
   await internalsOf(replica).lossReports.observeGap({ gap, awaited: undefined });
   expect([read("concordat_sync_gaps"), read("concordat_ready")]).toEqual([1, 1]);
   expect(status().conditions).toMatchObject([{ code: "writes-lost", message: expect.stringContaining('"ann"') }]);
+
+  for (let at = 1; at < 40; at += 1)
+    await internalsOf(replica).lossReports.observeGap({ gap: { ...gap, device: `till ${at}` }, awaited: undefined });
+  expect(read("concordat_sync_gaps")).toBe(40);
 });

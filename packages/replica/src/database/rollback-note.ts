@@ -30,5 +30,9 @@ export const readRollbacks = async (database: Database): Promise<(server: Server
   return (server) => Math.max(note[server] ?? 0, note[ANY_WRITER] ?? 0);
 };
 
+/** Returns the time of the newest change that was rolled back, or 0. */
+export const readNewestRollback = async (database: Database): Promise<number> =>
+  Object.values(await readNote(database)).reduce((newest, micros) => Math.max(newest, micros), 0);
+
 const readNote = async ({ store }: Database): Promise<RollbackNote> =>
   JSON.parse((await readLocalNotes(store, [NAME]))[0] ?? "{}");

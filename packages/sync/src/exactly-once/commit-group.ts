@@ -19,8 +19,8 @@ export const commitGroupOf = (writes: readonly ReceivedWrite[], { hasAllows, lay
   const group: ReceivedWrite[] = [];
   let bytes = 0;
   for (const write of writes.slice(0, GROUP_WRITES_MAX)) {
-    // A resent or withdrawn transaction needs further steps before it can be queued.
-    if (write.operations === undefined || write.token !== undefined || write.withdrawn) break;
+    // A resent, withdrawn or malformed transaction needs further steps before it can be queued.
+    if (write.operations === undefined || write.token !== undefined || write.withdrawn || write.malformed) break;
     bytes += write.operations.length;
     if (bytes > GROUP_BYTES_MAX) break;
     group.push(write);

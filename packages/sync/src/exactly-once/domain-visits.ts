@@ -1,7 +1,7 @@
 import type { ServerUuid } from "@concordat/replica";
-import { tokenOfRows } from "@concordat/replica/internal";
-import { decodeToken } from "@concordat/replica/sync";
+import type { TokenContent } from "../request/client-token.js";
 import { hashedUuid } from "../write/hashed-uuid.js";
+import { formatMark } from "./token-marks.js";
 
 /*
  * A client's token names the domain that has issued it, and the domains that the client has left. Each visit is a row
@@ -39,9 +39,9 @@ export class DomainVisits {
 
   constructor(
     private readonly domainUuid: string,
-    token: string | undefined,
+    token: TokenContent | undefined,
   ) {
-    this.#marks = rowsOf(token).flatMap(({ seen, server }) => (seen === 0 ? [server] : []));
+    this.#marks = token?.marks ?? [];
     this.#visits = this.#marks.filter(isVisit).sort().map(decodeVisit);
     const domain = hashDomain(domainUuid);
     this.#own = this.#visits.find((visit) => visit.domain === domain);
@@ -68,14 +68,14 @@ export class DomainVisits {
     return this.#own?.client === hashClient(client) ? this.#own.declined : 0;
   }
 
-  /** Returns `token` with these visits, of which the visit to this domain is now the most recent. */
-  recordIn(token: string, client: string, declined: number): string {
-    const { domainUuid, issuer } = this;
+  /** Returns `marks` with these visits, of which the visit to this domain is now the most recent. */
+  recordIn(marks: readonly ServerUuid[], client: string, declined: number): ServerUuid[] {
+    const { domainUuid } = this;
     const own = { domain: hashDomain(domainUuid), client: hashClient(client), declined };
     const visits = [own, ...this.#visits.filter((visit) => visit !== this.#own)].slice(0, VISITS_MAX);
-    const marks = [domainUuid as ServerUuid, ...visits.map(encodeVisit)].map((server) => ({ server, seen: 0 }));
-    const rows = decodeToken(token).filter(({ seen, server }) => seen > 0 || !(isVisit(server) || server === issuer));
-    return tokenOfRows([...rows, ...marks]);
+    const issuer = marks.length > 0 ? this.issuer : undefined;
+    const others = marks.filter((mark) => !isVisit(mark) && mark !== issuer);
+    return [...others, domainUuid as ServerUuid, ...visits.map(encodeVisit)];
   }
 }
 
@@ -96,19 +96,10 @@ const isVisit = (mark: string): boolean => mark.startsWith(PREFIX);
 
 const encodeVisit = ({ client, declined, domain }: Visit, age: number): ServerUuid => {
   const digits = PREFIX + age + domain + client + Math.min(declined, DECLINED_MAX).toString(16).padStart(8, "0");
-  return digits.replace(/^(.{8})(.{4})(.{4})(.{4})/, "$1-$2-$3-$4-") as ServerUuid;
+  return formatMark(digits);
 };
 
 const decodeVisit = (mark: string): Visit => {
   const digits = mark.replaceAll("-", "");
   return { domain: digits.slice(8, 18), client: digits.slice(18, 24), declined: Number.parseInt(digits.slice(24), 16) };
-};
-
-/** A malformed token has no rows here, because `coversToken` reports it. */
-const rowsOf = (token: string | undefined): ReturnType<typeof decodeToken> => {
-  try {
-    return token === undefined ? [] : decodeToken(token);
-  } catch {
-    return [];
-  }
 };

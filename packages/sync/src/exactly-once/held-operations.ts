@@ -1,7 +1,8 @@
-import type { Operation, Write } from "@concordat/client/protocol";
+import type { Operation } from "@concordat/client/protocol";
 import { type ChangeId, notesIn, type Transaction, type Uuid } from "@concordat/replica";
 import { elementMicrosOf, holdsOwnChange, isOwnSiteChange } from "@concordat/replica/internal";
 import { clientCountOf, deletedValuesOf } from "@concordat/replica/sync";
+import type { UnpackedWrite } from "../request/received-request.js";
 import { elementKeysOf } from "../write/attribute-change.js";
 import { firstStepOf } from "../write/running-total.js";
 
@@ -15,12 +16,12 @@ import { firstStepOf } from "../write/running-total.js";
  */
 export const heldOperationsOf = async (
   transaction: Transaction,
-  write: Write,
+  write: UnpackedWrite,
   receipt: ChangeId,
   by: string,
 ): Promise<ReadonlySet<Operation> | undefined> => {
   if (!isOwnSiteChange(transaction, receipt)) return undefined;
-  const { operations = [] } = write;
+  const { operations } = write;
   const isHeld = async (operation: Operation): Promise<boolean> => {
     const { changes, uuid } = operation;
     // A deleted entry shows the totals of only one of its creations.

@@ -33,11 +33,9 @@ const numbered = (length: number) => Array.from({ length }, (_, at) => ({ number
 
 test("a malformed or oversized request is rejected", async () => {
   const { world, node } = await setUp();
-  const remove = { op: "delete", kind: "task", uuid: "00000000-0000-4000-8000-000000000000", changes: {} };
-  const operations = Array.from({ length: PROTOCOL_LIMITS.operationsMax + 1 }, () => remove);
   const invalid = [
     { writes: numbered(PROTOCOL_LIMITS.writesMax + 1) },
-    { writes: [{ number: 1, nonce: 0, operations }] },
+    { writes: [{ number: 1, nonce: 0.5, operations: [] }] },
     { writes: numbered(2).slice(1) },
     { tags: Array.from({ length: PROTOCOL_LIMITS.partsMax + 1 }, () => ["a", "b", "c"]) },
     { token: "?" },

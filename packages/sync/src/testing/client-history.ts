@@ -37,6 +37,7 @@ interface Member {
   readonly rejected: Map<Uuid, RejectedTransaction>;
   /** The transactions that may have been unsent when the device was replaced by its backup. */
   readonly abandoned: Set<Uuid>;
+  wasRestored?: boolean;
   backup?: { readonly storage: ClientStorage; readonly unsent: number };
   /**
    * A documented exception to exactly-once delivery: a restored device can repeat the transactions that were unsent in
@@ -283,7 +284,10 @@ export class ClientHistory {
     else expect(await b.db.digest()).toEqual(await a.db.digest());
     for (const { db } of world.nodes) expect((await db.verify()).problems).toEqual([]);
     // A lagging node reports a gap, which must end once the nodes have met.
-    expect(world.logged.filter((line) => !String(line).includes("This node may lack"))).toEqual([]);
+    const expected = ["This node may lack"];
+    for (const { device, wasRestored } of this.members)
+      if (wasRestored) expected.push(`"${device.user}" has used the number`);
+    expect(world.logged.filter((line) => !expected.some((words) => String(line).includes(words)))).toEqual([]);
     for (const { db } of world.nodes) expect(db.status().losses).toBeUndefined();
   }
 
@@ -343,6 +347,7 @@ export class ClientHistory {
       await this.world.deliverDelayed();
       await this.world.meet();
     } else member.mayHaveReusedNumbers = true;
+    member.wasRestored = true;
     member.repeatable += backup.unsent;
     device.storage = backup.storage;
     member.backup = { ...backup, storage: await device.backUp() };
