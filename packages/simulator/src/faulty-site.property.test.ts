@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { DETECTABLE } from "./run/faulty-site/forgeries.js";
+import { DETECTABLE_IF_FIXED } from "./run/faulty-site/forgeries.js";
 import { simulate } from "./simulate.js";
 
 test("hubs contain a faulty site, and a failover delivers while the old hub is down", {
@@ -12,6 +12,6 @@ test("hubs contain a faulty site, and a failover delivers while the old hub is d
     for (const fault of Object.keys(outcome.faults)) seen.add(fault);
   }
   expect([...seen]).toEqual(
-    expect.arrayContaining([...Object.keys(DETECTABLE), "failover-delivered", "waiting-discarded"]),
+    expect.arrayContaining([...Object.keys(DETECTABLE_IF_FIXED), "failover-delivered", "waiting-discarded"]),
   );
 });

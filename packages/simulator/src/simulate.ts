@@ -56,6 +56,8 @@ export interface SimulationOptions {
    * tenth seed has sites, unless other options specify what to run.
    */
   readonly sites?: boolean | undefined;
+  /** Whether the main kind of a run with sites has a fixed area. By default, it does in 40% of the seeds. */
+  readonly fixedAreas?: boolean | undefined;
   /**
    * Whether the run ends with a failover, and with an additional site that sends forged changes. This option implies
    * `sites`, and excludes `memorySnapshots`. The default is false.
@@ -184,7 +186,9 @@ const planOf = (options: SimulationOptions): Plan => {
   const isPlain = alsoFaults.length === 0 && (check ?? faults ?? kinds ?? nodes ?? schema ?? workload) === undefined;
   const drawn = drawPlan(options, SeededRandom.of(seed, 1));
   const hasSites = sites ?? (isPlain && seed % 10 === 9);
-  const plan = hasSites ? withSites(drawn, SeededRandom.of(seed, 16)) : withKinds(drawn, options, isPlain);
+  const plan = hasSites
+    ? withSites(drawn, SeededRandom.of(seed, 16), options.fixedAreas)
+    : withKinds(drawn, options, isPlain);
   const askedProbability = drawn.faults.reverted ?? 0;
   const raced = withDeletionRaces(plan, isPlain, drawn.faults["deletion-raced"] ?? 0, SeededRandom.of(seed, 24));
   return withHistory(raced, { history, isPlain, askedProbability }, SeededRandom.of(seed, 22));

@@ -14,16 +14,18 @@ export const NEXT_SITE_SCHEMA: Schema = {
 /**
  * Returns two versions of an application's kinds. A node switches to the other version at each start.
  *
- * An `item` moves between areas, and may have a parent. A `stock` entry stays in its area, and is written by its key.
+ * An `item` may have a parent, and moves between areas unless they are fixed. A `stock` entry stays in its area, and is
+ * written by its key.
  */
-export const siteKinds = ({ belongs, cascades }: SiteFeatures): readonly Kinds[] => {
+export const siteKinds = ({ belongs, cascades, fixesAreas }: SiteFeatures): readonly Kinds[] => {
   const child = { reference: "item", belongs: cascades ? "cascade" : true } as const;
   const plain = { reference: "item" } as const;
+  const area = fixesAreas ? { area: { fixed: true } } : undefined;
   const stock = { area: {}, sku: { uniqueWith: ["area"] }, label: {} };
   return [
-    { item: { parent: belongs === "all-versions" ? child : plain }, stock },
+    { item: { ...area, parent: belongs === "all-versions" ? child : plain }, stock },
     {
-      item: { parent: belongs === "none" ? plain : child, secret: { index: true } },
+      item: { ...area, parent: belongs === "none" ? plain : child, secret: { index: true } },
       stock: { ...stock, label: { ordered: true } },
     },
   ];

@@ -22,7 +22,7 @@ export class SiteWrites {
     readonly features: SiteFeatures,
   ) {
     this.rights = new SiteRights(sites, features.limitsMoves);
-    this.ledger = new SiteLedger(this.rights, features.cascades);
+    this.ledger = new SiteLedger(this.rights, features);
   }
 
   async write(context: WorkloadContext): Promise<void> {
@@ -32,9 +32,13 @@ export class SiteWrites {
     const items = await this.#writableItems(replica);
     const draw = random.fraction();
     if (draw < 0.06) return this.#save(replica, area, random.pick(SKUS), turn);
-    if (items.length === 0 || draw < 0.18) return this.#create(context, { area: area === NO_AREA ? undefined : area });
-    const { uuid } = random.pick(items);
+    // An item without an area could get different first areas on two nodes.
+    const isUnplaced = area === NO_AREA && !this.features.fixesAreas;
+    if (items.length === 0 || draw < 0.18) return this.#create(context, { area: isUnplaced ? undefined : area });
+    const { attributes, uuid } = random.pick(items);
     if (this.features.belongs === "none" || draw > 0.34) return this.#change(context, uuid);
+    if (draw < 0.29 && this.features.fixesAreas)
+      return this.#createFixedChild(context, uuid, attributes.area as string);
     if (draw < 0.29) return this.#create(context, { parent: uuid });
     const parent = random.pick(items).uuid;
     this.ledger.item(uuid)?.parents.add(parent);
@@ -100,10 +104,16 @@ export class SiteWrites {
     item.areas.add(area);
     if (parent) item.parents.add(parent);
     // If the schema does not declare `belongs`, the child is created in the area that the site currently writes to.
-    if (parent && this.rights.sites.includes(node))
+    if (parent && area === undefined && this.rights.sites.includes(node))
       for (const own of this.rights.of(node).was ?? []) item.areas.add(own);
     const attributes = { kind: "item", secret: turn, tags: [turn], ...(area && { area }), ...(parent && { parent }) };
     return this.ledger.tagged(item, turn, () => replica.create(attributes, { uuid }));
+  }
+
+  /** Sometimes chooses any item as the parent. If the node lacks that item, the child can end up in another area. */
+  #createFixedChild(context: WorkloadContext, parent: Uuid, area: string): Promise<void> {
+    const { random } = context;
+    return this.#create(context, { area, parent: random.chance(0.3) ? random.pick(this.ledger.uuids) : parent });
   }
 
   #change({ replica, random, turn }: WorkloadContext, uuid: Uuid): Promise<void> {
@@ -118,7 +128,7 @@ export class SiteWrites {
     }
     if (draw < 0.68) return this.ledger.tagged(item, turn, () => modify({ tags: { add: [turn] } }));
     const area = this.#drawArea(random);
-    item.areas.add(area);
+    if (!this.features.fixesAreas) item.areas.add(area);
     return modify({ area: area === NO_AREA ? undefined : area });
   }
 }

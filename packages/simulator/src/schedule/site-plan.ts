@@ -16,6 +16,9 @@ const SITE_ACTS: readonly FaultKind[] = ["written-while-away", "backup-restored"
  */
 const ACT_PROBABILITY = 0.02;
 
+/** The fraction of the seeds in which the items have a fixed area. */
+const FIXED_SHARE = 0.4;
+
 /** The fault classes that may lose changes. Half of the runs with sites exclude them, and must keep every write. */
 export const LOSING = ["restore", "refresh-discarding", "disk-rolled-back", "disk-cloned", "backup-restored"] as const;
 
@@ -23,7 +26,7 @@ export const LOSING = ["restore", "refresh-discarding", "disk-rolled-back", "dis
  * Returns `plan` with one to three full nodes in a mesh, and two or three sites that each connect to at most two of the
  * full nodes. If none of the run's faults can lose changes, the run ends with an incident (a final fault scenario).
  */
-export const withSites = (plan: Plan, random: SeededRandom): Plan => {
+export const withSites = (plan: Plan, random: SeededRandom, fixedAreas?: boolean): Plan => {
   const fullNodes = Array.from({ length: random.between(1, 3) }, (_, index) => index);
   const sites = Array.from({ length: random.between(2, 3) }, (_, index) => fullNodes.length + index);
   const edges = fullNodes.flatMap((from) => fullNodes.slice(from + 1).map((to): Edge => ({ from, to, pulls: "both" })));
@@ -47,13 +50,18 @@ export const withSites = (plan: Plan, random: SeededRandom): Plan => {
   };
   const incident = LOSING.every((kind) => !faults[kind]) ? drawIncident(fullNodes.length, random) : undefined;
   const incidentChangesRights = incident?.events.some((one) => one === "new-areas" || one === "retirement") === true;
+  const fixesAreas = fixedAreas ?? random.chance(FIXED_SHARE);
   return {
     ...others,
     nodes,
     edges,
     faults,
     sites,
-    siteFeatures: { ...siteFeatures, changesRights: siteFeatures.changesRights || incidentChangesRights },
+    siteFeatures: {
+      ...siteFeatures,
+      changesRights: siteFeatures.changesRights || incidentChangesRights,
+      ...(fixesAreas && { fixesAreas }),
+    },
     ...(incident && { incident }),
     callers: sites,
     automaticRefresh: Array.from({ length: nodes }, () => true),

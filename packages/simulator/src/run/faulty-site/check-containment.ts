@@ -8,7 +8,7 @@ import { members, replicaOf } from "../members.js";
 import { SETTINGS } from "../settings.js";
 import type { World } from "../world.js";
 import { FaultySite } from "./faulty-site.js";
-import { DETECTABLE, type Forgery, type Scene, UNDETECTABLE } from "./forgeries.js";
+import { DETECTABLE, DETECTABLE_IF_FIXED, type Forgery, type Scene, UNDETECTABLE } from "./forgeries.js";
 import { createTills, sell, type Till, tillProblem } from "./tills.js";
 
 const EVENTS = 32;
@@ -62,6 +62,7 @@ export const checkContainment = async (world: World): Promise<void> => {
 const misbehave = async (world: World, random: SeededRandom, scenes: readonly Scene[]): Promise<void> => {
   // A hub merges a site's waiting writes to one entry, so a second forgery would not be judged on its own.
   const unused = new Set(scenes);
+  const forgeries = world.plan.siteFeatures?.fixesAreas ? DETECTABLE_IF_FIXED : DETECTABLE;
   for (let event = 0; event < EVENTS && unused.size > 0; event += 1) {
     const [draw, node] = [random.fraction(), random.pick(world.nodes)];
     if (draw < 0.06) crash(node, random.between(100, 6_000));
@@ -72,7 +73,7 @@ const misbehave = async (world: World, random: SeededRandom, scenes: readonly Sc
       await sell(world, till.site ?? hub, till);
     } else {
       const scene = random.pick([...unused]);
-      if (await forge(scene, DETECTABLE)) unused.delete(scene);
+      if (await forge(scene, forgeries)) unused.delete(scene);
     }
     await world.pass(random.between(0, 400));
   }

@@ -9,7 +9,7 @@ import { members } from "../members.js";
 import { SETTINGS } from "../settings.js";
 import type { World } from "../world.js";
 import type { FaultySite } from "./faulty-site.js";
-import { sell, type Till } from "./tills.js";
+import { readTill, sell, type Till } from "./tills.js";
 
 /** The setting of one forgery: the running hub that receives it, and the till that it is about. */
 export interface Scene {
@@ -100,6 +100,25 @@ export const DETECTABLE: Readonly<Record<string, Forgery>> = {
       world.fail("history", `The faulty site displaced the record ${record.uuid} on node ${hub.index}.`);
     return true;
   },
+};
+
+/** Sends a forged write to a till, and checks that the till keeps its kind and its area. */
+const forgeFixed = async (scene: Scene, attribute: string, value: string): Promise<boolean> => {
+  const { faulty, hub, till, world } = scene;
+  const before = await readTill(world, hub, till);
+  if (before === undefined || before.attributes[attribute] === value) return false;
+  const id = ownChange(scene);
+  await faulty.send(hub, { states: [delta(till, { [attribute]: register(id, value) })], claims: [id] });
+  if (hub.replica && (await readTill(world, hub, till))?.attributes[attribute] !== before.attributes[attribute])
+    world.fail("content", `The faulty site changed the ${attribute} of ${till.uuid} on node ${hub.index}.`);
+  return true;
+};
+
+/** The forgeries that must have no effect if areas are fixed. The site may write to both areas of each move. */
+export const DETECTABLE_IF_FIXED: Readonly<Record<string, Forgery>> = {
+  ...DETECTABLE,
+  "forged-move": (scene) => forgeFixed(scene, "area", areaOfSite(scene.random.pick(scene.world.plan.sites ?? []))),
+  "forged-kind": (scene) => forgeFixed(scene, "kind", "stock"),
 };
 
 /** Sends each hub a stream that covers the change `id`. */
