@@ -68,7 +68,7 @@ export const SUITE_RULES = [
       "packages/http-api/src/routes/{entries-routes,query-results}",
       "packages/membership/src/service/{member-capacity,site-rounds,sites,stress}",
       "packages/membership/src/topology",
-      "packages/replica/src/constraint/dangling-references",
+      "packages/replica/src/conflict/doubtful-references",
       "packages/replica/src/replacement/compact",
       "packages/replica/src/replication/compare/compare",
       "packages/replica/src/replication/consumer/lying-partner",

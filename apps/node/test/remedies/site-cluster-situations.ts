@@ -2,6 +2,7 @@ import { rm } from "node:fs/promises";
 import type { Step } from "@concordat/http-api/json";
 import { expect, onTestFinished } from "vitest";
 import { CLI } from "../testing/command.js";
+import { eventually } from "../testing/eventually.js";
 import type { TestNode } from "../testing/node.js";
 import { commandLineOf, unpackProgram } from "../testing/released-program.js";
 import { advanceChainClock, type Chain, type SitePlant, type SiteSituation, startChain } from "./site-situation.js";
@@ -28,24 +29,39 @@ const withNewAdministrator = async (): Promise<SiteSituation> => {
   return { shop, hub: headquarters, headquarters };
 };
 
+/** Starts a chain in which `command` turns on a feature that the release of the shop's hub lacks. */
+const withOlderHub = async (commit: Parameters<typeof unpackProgram>[0], ...command: string[]) => {
+  const released = await unpackProgram(commit);
+  onTestFinished(() => rm(released, { recursive: true }));
+  const beforeHub = async (hub: TestNode): Promise<void> => {
+    hub.program = commandLineOf(released);
+  };
+  const chain = await startChain({ hasTwoHubs: true, beforeHub });
+  const { headquarters, hub, shop } = chain;
+  // Pause this link, because the shop would otherwise switch to the full node that runs the newer version.
+  await headquarters.pause(shop);
+  await headquarters.json(...command);
+  const upgrade = (): Promise<void> => {
+    hub.program = CLI;
+    return hub.restart();
+  };
+  return { ...chain, acts: { "replace-program": upgrade } };
+};
+
 /** The conditions that a shop reports but that are caused by the full nodes. */
 export const SITE_CLUSTER_SITUATIONS = {
-  "history-unsupported": async () => {
-    const released = await unpackProgram("700e82c");
-    onTestFinished(() => rm(released, { recursive: true }));
-    const beforeHub = async (hub: TestNode): Promise<void> => {
-      hub.program = commandLineOf(released);
-    };
-    const chain = await startChain({ hasTwoHubs: true, beforeHub });
-    const { headquarters, hub, shop } = chain;
-    // Pause this link, because the shop would otherwise switch to the full node that runs the newer version.
-    await headquarters.pause(shop);
-    await headquarters.json("history", "on");
-    const upgrade = (): Promise<void> => {
-      hub.program = CLI;
-      return hub.restart();
-    };
-    return { ...chain, acts: { "replace-program": upgrade } };
+  "history-unsupported": () => withOlderHub("700e82c", "history", "on"),
+  "fixed-areas-unsupported": () => withOlderHub("7339533", "schema", "set", "order.area", "fixed"),
+  "fixed-area-removed": async () => {
+    const chain = await startChain();
+    const { hub, shop } = chain;
+    await hub.json("schema", "set", "order.area", "fixed");
+    await eventually(
+      () => shop.run("schema"),
+      ({ stdout }) => stdout.includes("fixed"),
+    );
+    await hub.json("schema", "unset", "order.area");
+    return chain;
   },
   "administrator-missing": withNewAdministrator,
   "backup-missing": async () => {

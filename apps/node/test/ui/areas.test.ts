@@ -60,6 +60,21 @@ describe.runIf(hasChromium)("areas and sites in the data browser", () => {
     expect((await hq.get(assam))?.attributes.area).toBe("basel");
   });
 
+  it("does not offer to edit a fixed area, and says how to hand the entry over", async () => {
+    const kinds = { product: { name: { type: "string" }, area: { type: "string", fixed: true } } } as const;
+    const db = await openReplica({ storage: memoryStorage(), kinds });
+    onTestFinished(() => db.close());
+    const assam = await db.kinds.product.create({ name: "Assam", area: "all" });
+    const page = await open(db, "/data?kind=product");
+    const advice = page.getByText("The area “all” is fixed. To hand the entry over");
+    await cellOf(page, "Assam", "area").click();
+    await advice.waitFor();
+    await page.keyboard.press("Escape");
+    await visit(page, `/entry/${assam}`);
+    await page.getByRole("button", { name: "Edit", exact: true }).click();
+    await advice.waitFor();
+  });
+
   it("on a site, does not offer edits that the site would reject", async () => {
     const { shop, assam } = await openShop();
     await shop.create({ kind: "product", name: "House Blend", price: 5 });

@@ -73,6 +73,7 @@ const LABELS = new Map<string, (value: string) => string>([
   ["reference", (kind) => (kind === "true" ? "Reference" : `Refers to ${kind}`)],
   ["belongs", (how) => (how === "cascade" ? "Deleted with its parent" : "Follows its parent")],
   ["default", (value) => `Default: ${value}`],
+  ["fixed", () => "Fixed area"],
   ["history", () => "No history"],
   ["initial", (value) => `Initial: ${value}`],
   ["uniqueWith", (names) => `Unique with ${names.replaceAll(",", ", ")}`],

@@ -10,4 +10,4 @@ export const areasOrNone = (areas: readonly string[] | undefined): readonly stri
 
 /** The help text for `--gives`, which `invite` and `members areas` share. */
 export const GIVES_HELP =
-  "The other areas that the site may move entries to, or none. A trailing * matches any ending, as in 'shop-*'.";
+  "The other areas that the site may move entries to, or none. A trailing * matches any ending, as in 'shop-*'. Moves are experimental.";

@@ -101,10 +101,18 @@ export const addInvite = (program: Command): void => {
  * Returns warnings if the invitation grants more permissions than the operator may expect, or if the new node's name is
  * already taken.
  */
-const warningsOf = ({ id, name, site }: InviteAnswer, members: MembersAnswer["members"]): readonly string[] => [
+const warningsOf = (
+  { id, movableKinds, name, site }: InviteAnswer,
+  members: MembersAnswer["members"],
+): readonly string[] => [
+  ...(site !== undefined && movableKinds !== undefined
+    ? [
+        `Warning: the area of these kinds is not fixed: ${movableKinds.join(", ")}. Moving entries between areas is experimental, and can lose them. To rule moves out, run \`concordat schema set KIND.${site.attribute} fixed\`, or declare \`fixed: true\` in your application.`,
+      ]
+    : []),
   ...(site !== undefined && site.writes.length > 0 && site.gives === undefined
     ? [
-        `Warning: without --gives, this site can move its entries to any area, including those that every site reads. To prevent that, run \`concordat invite revoke ${id}\`, and invite it again with --gives none.`,
+        `Warning: without --gives, this site can move entries without a fixed area to any area, including those that every site reads. To prevent that, run \`concordat invite revoke ${id}\`, and invite it again with --gives none.`,
       ]
     : []),
   ...(name !== undefined && members.some(({ origin }) => origin === name)

@@ -2,6 +2,7 @@ import { type EntryKinds, KIND, type KindAttribute } from "../api/entry-kinds.js
 import { findFixedAttribute } from "../api/fixed-area.js";
 import { ReplicaError } from "../api/replica-error.js";
 import type { Database } from "../database/database.js";
+import { jsonRow } from "../database/meta.js";
 import type { Declared, RuleList } from "../database/rule-list.js";
 
 /**
@@ -9,6 +10,15 @@ import type { Declared, RuleList } from "../database/rule-list.js";
  * represents entries without a kind.
  */
 export type FixedKinds = ReadonlyMap<string | undefined, string>;
+
+/** A kind whose area the shared schema fixes, or has fixed until `removedAtMicros`. */
+export interface WatchedKind {
+  readonly kind: string;
+  readonly attribute: string;
+  readonly removedAtMicros?: number;
+}
+
+export const WATCHED_KINDS = jsonRow<readonly WatchedKind[]>("fixed-kinds");
 
 const CACHE = new WeakMap<RuleList, { readonly declared: EntryKinds; readonly fixed: FixedKinds }>();
 
@@ -53,6 +63,12 @@ export const readFixedKinds = (list: RuleList): Map<string | undefined, string> 
     if (kind === unnamed?.kind) fixed.set(undefined, attribute);
   }
   return fixed;
+};
+
+/** Returns the kinds whose area is fixed in `before`, but not in `after`. */
+export const listUnfixedKinds = (before: RuleList, after: RuleList): string[] => {
+  const kept = readFixedKinds(after);
+  return [...readFixedKinds(before).keys()].flatMap((kind) => (kind === undefined || kept.has(kind) ? [] : kind));
 };
 
 /** @throws ReplicaError `invalid_schema` if `declared` has the rule `fixed` on another attribute than `area`. */

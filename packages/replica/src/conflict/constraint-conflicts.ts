@@ -1,6 +1,7 @@
 import {
   type AttributeState,
   deletedAtOf,
+  type EntryState,
   newestChangeOfEntry,
   parseUuid,
   settleUnique,
@@ -9,12 +10,17 @@ import {
 } from "@concordat/crdt";
 import { readValue } from "@concordat/protocol";
 import type { Conflict, ConflictSide } from "../api/conflict.js";
+import { fixedAreaOf } from "../areas/fixed-areas.js";
+import { fixedAttributeOf } from "../areas/fixed-kinds.js";
+import { type Parent, parentOf } from "../areas/parents.js";
+import { findSeparations } from "../areas/separated-children.js";
 import { ruledAttribute } from "../constraint/constraints.js";
 import { readTargets, referencesOf, uniqueValuesOf, valueKeyOfBytes } from "../constraint/ruled-values.js";
 import { readUniqueRows } from "../constraint/unique-index.js";
 import { violationsOf, violationText } from "../constraint/violations.js";
+import { placementOf } from "../database/area.js";
 import { uuidAtEnd, uuidsOfReferenceKey } from "../database/key-space.js";
-import { readStates } from "../database/stored-state.js";
+import { creationsOf, readStates } from "../database/stored-state.js";
 import { standingsOf } from "../merge-type/visible-state.js";
 import { contentView } from "../view/entry-view.js";
 import { type ConflictsAt, conflictNames, deletedEntryOf } from "./entry-conflicts.js";
@@ -52,7 +58,36 @@ export const uniqueConflicts: ConflictsAt = async ({ database, visible }, rows) 
   });
 };
 
-export const referenceConflicts: ConflictsAt = async ({ database, stored, visible }, keys) => {
+export const referenceConflicts: ConflictsAt = async (reading, keys) => {
+  const conflicts = [...(await danglingReferences(reading, keys)), ...(await separatedChildren(reading, keys))];
+  return conflicts.sort((left, right) => (left.id < right.id ? -1 : 1));
+};
+
+const separatedChildren: ConflictsAt = async ({ database, stored, visible }, keys) => {
+  const conflicts: Conflict[] = [];
+  for (const child of (await findSeparations(database, visible, keys)).children.values()) {
+    const { uuid } = child;
+    const { attribute, changeId, uuid: parent } = parentOf(database, child) as Parent;
+    const area = fixedAreaOf(database, child);
+    const isInSameArea = (one: EntryState): boolean =>
+      one.kind === "live" && placementOf(one, fixedAttributeOf(database) as string).area === area;
+    // If the parent's UUID was created in several areas, the child belongs to the creation in its own area.
+    if ((await creationsOf(database, stored, parent)).some(isInSameArea)) continue;
+    conflicts.push({
+      ...conflictNames("reference", [parent, uuid, attribute], [parent]),
+      uuid,
+      attribute,
+      key: undefined,
+      message: `Entry ${uuid} has the fixed area ${JSON.stringify(area)}, but its parent, entry ${parent}, is not in that area. Give it a parent in its own area, or replace it with a new entry in the parent's area.`,
+      winner: undefined,
+      losers: [{ uuid, changeId, value: parent }],
+      resolutions: [],
+    });
+  }
+  return conflicts;
+};
+
+const danglingReferences: ConflictsAt = async ({ database, stored, visible }, keys) => {
   const { constraints } = database.index;
   const pairs = keys.map(uuidsOfReferenceKey);
   const targets = await readTargets(database, visible, new Set(pairs.map(({ target }) => target)));
@@ -67,26 +102,24 @@ export const referenceConflicts: ConflictsAt = async ({ database, stored, visibl
     deleted.set(missing[at], { target: { uuid: state.uuid, changeId: deletedAtOf(state), ...content } });
   }
   return dangling.flatMap(({ target, referrer }, at) =>
-    referencesOf(states[at], constraints)
-      .flatMap(({ attribute, bytes, changeId, target: named }): Conflict | [] => {
-        const { name, isHidden } = ruledAttribute(attribute, constraints);
-        if (named !== target || isAccepted(states[at]?.attributes.get(name), target)) return [];
-        const remedy = isHidden
-          ? "The reference is hidden until that entry exists."
-          : "Change the reference, or wait for that entry to arrive.";
-        return {
-          ...conflictNames("reference", [target, referrer, name], [target]),
-          uuid: referrer,
-          attribute: name,
-          key: undefined,
-          message: `${JSON.stringify(name)} of entry ${referrer} refers to ${target}, which was deleted or has not been replicated yet. ${remedy}`,
-          winner: undefined,
-          losers: [{ uuid: referrer, changeId, value: readValue(bytes) }],
-          ...deleted.get(target),
-          resolutions: ["keep-winner"],
-        };
-      })
-      .sort((left, right) => (left.id < right.id ? -1 : 1)),
+    referencesOf(states[at], constraints).flatMap(({ attribute, bytes, changeId, target: named }): Conflict | [] => {
+      const { name, isHidden } = ruledAttribute(attribute, constraints);
+      if (named !== target || isAccepted(states[at]?.attributes.get(name), target)) return [];
+      const remedy = isHidden
+        ? "The reference is hidden until that entry exists."
+        : "Change the reference, or wait for that entry to arrive.";
+      return {
+        ...conflictNames("reference", [target, referrer, name], [target]),
+        uuid: referrer,
+        attribute: name,
+        key: undefined,
+        message: `${JSON.stringify(name)} of entry ${referrer} refers to ${target}, which was deleted or has not been replicated yet. ${remedy}`,
+        winner: undefined,
+        losers: [{ uuid: referrer, changeId, value: readValue(bytes) }],
+        ...deleted.get(target),
+        resolutions: ["keep-winner"],
+      };
+    }),
   );
 };
 

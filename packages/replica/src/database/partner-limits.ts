@@ -12,11 +12,15 @@ export const LOWER_LIMITS = jsonRow<readonly (readonly [origin: string, serversM
 export const PARTNER_REPORTS =
   jsonRow<readonly (readonly [origin: string, report?: LimitingNode])[]>("partner-reports");
 
-/** The limit on the size of version vectors that a partner reported in its last hello message. */
+/** The full nodes among the partners that enforce fixed areas. */
+export const ENFORCING_PARTNERS = jsonRow<readonly string[]>("partners-with-fixed-areas");
+
+/** What a partner's version supports, according to its last hello message. */
 export interface PartnerLimit {
-  /** The partner's limit, if it is lower than this node's. */
+  /** The partner's limit on the size of version vectors, if it is lower than this node's. */
   readonly serversMax?: number | undefined;
   readonly report?: LimitingNode | undefined;
+  readonly enforcesFixedAreas?: true | undefined;
 }
 
 /**
@@ -35,7 +39,14 @@ export class PartnerLimits {
       limits.#byOrigin.set(origin, { report });
     for (const [origin, serversMax] of (await LOWER_LIMITS.read(snapshot)) ?? [])
       limits.#byOrigin.set(origin, { serversMax });
+    for (const origin of (await ENFORCING_PARTNERS.read(snapshot)) ?? [])
+      limits.#byOrigin.set(origin, { ...limits.#byOrigin.get(origin), enforcesFixedAreas: true });
     return limits;
+  }
+
+  /** The partners that this node has met, except for the full nodes that enforce fixed areas. */
+  get ignoringFixedAreas(): readonly string[] {
+    return [...this.#byOrigin.keys()].filter((origin) => !this.#byOrigin.get(origin)?.enforcesFixedAreas);
   }
 
   /**
@@ -72,13 +83,16 @@ export class PartnerLimits {
     this.#isStored = true;
     const lower: [string, number][] = [];
     const reports: [string, LimitingNode?][] = [];
-    for (const [origin, { report, serversMax }] of this.#byOrigin) {
+    const enforcing: string[] = [];
+    for (const [origin, { enforcesFixedAreas, report, serversMax }] of this.#byOrigin) {
+      if (enforcesFixedAreas) enforcing.push(origin);
       if (serversMax) lower.push([origin, serversMax]);
       else reports.push(report ? [origin, report] : [origin]);
     }
     return [
       LOWER_LIMITS.write(lower.length === 0 ? undefined : lower),
       PARTNER_REPORTS.write(reports.length === 0 ? undefined : reports),
+      ENFORCING_PARTNERS.write(enforcing.length === 0 ? undefined : enforcing),
     ];
   }
 }

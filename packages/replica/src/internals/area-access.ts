@@ -1,5 +1,7 @@
 import type { Replica } from "../api/replica.js";
 import { AREA } from "../api/site.js";
+import { readFixedKinds } from "../areas/fixed-kinds.js";
+import { schemaOfRules } from "../reindex/stated-rules.js";
 import { internalsOf } from "./internals-of.js";
 
 /**
@@ -18,7 +20,7 @@ export const countAreas = (replica: Replica, attribute = AREA): Promise<Map<stri
 export const holdsValues = (replica: Replica): Promise<boolean> => internalsOf(replica).holdsValues();
 
 /**
- * Returns the name of the attribute that stores an entry's area, or `undefined` if the cluster has no sites.
+ * Returns the name of the attribute that stores an entry's area, or `undefined` if the cluster uses no areas.
  *
  * @internal
  */
@@ -35,4 +37,11 @@ export const awaitsSiteCopy = (replica: Replica): boolean => {
   const { memberLinks, queries } = internalsOf(replica);
   const { hasReplicated, site } = queries.database;
   return memberLinks.awaitsFirstCopy() || (memberLinks.isJoiningAsSite && site === undefined && !hasReplicated);
+};
+
+/** Returns the names of the kinds in the cluster's schema whose area is not fixed, in alphabetical order. */
+export const listMovableKinds = (replica: Replica): string[] => {
+  const { rules } = internalsOf(replica).queries.database;
+  const fixed = readFixedKinds(rules);
+  return Object.keys(schemaOfRules(rules).kinds ?? {}).filter((kind) => !fixed.has(kind));
 };

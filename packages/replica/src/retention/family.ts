@@ -2,7 +2,7 @@ import { type LiveEntry, newestChangeOfEntry } from "@concordat/crdt";
 import type { RetentionReport } from "../api/retention.js";
 import { parentOf } from "../areas/parents.js";
 import { listConflicts } from "../conflict/conflicts.js";
-import { referrersOf } from "../constraint/dangling-references.js";
+import { referrersOf } from "../constraint/referrers.js";
 import type { RowSource } from "../database/combined-rows.js";
 import type { Database } from "../database/database.js";
 import { conflictKey } from "../database/key-space.js";

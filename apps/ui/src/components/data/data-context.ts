@@ -6,7 +6,7 @@ import type { DataApi } from "../../daemon/data-api.js";
 import type { Acts } from "../../daemon/use-acts.js";
 import type { Decisions } from "../../daemon/use-decisions.js";
 import type { CommandForm, EntryWriter } from "../../daemon/write-entries.js";
-import { type Areas, areaIn, mayWrite, parentAttribute } from "../../model/data/areas.js";
+import { type Areas, areaIn, fixedAreaLock, mayWrite, parentAttribute } from "../../model/data/areas.js";
 import { kindIn, schemaFor } from "../../model/data/columns.js";
 import type { ServerNames } from "../../model/server-names.js";
 
@@ -46,8 +46,9 @@ export const lockOf = (
   if (areas && !mayWrite(areas, attributes))
     return `This site has read-only access to the area “${areaIn(areas, attributes)}”.`;
   if (!canWrite) return "This web UI is read-only.";
-  const parent = name === areas?.attribute ? parentAttribute(schemaFor(schema, kindIn(attributes))) : undefined;
-  return parent && `The entry is always in the area of its ${parent}.`;
+  const own = schemaFor(schema, kindIn(attributes));
+  const parent = name === areas?.attribute ? parentAttribute(own) : undefined;
+  return parent ? `The entry is always in the area of its ${parent}.` : fixedAreaLock(own, attributes, name);
 };
 
 export const useData = (): DataContext => useContext(DataContext) as DataContext;

@@ -168,6 +168,14 @@ export const AttributeDialog = ({ rule, kinds, onClose }: AttributeDialogProps) 
             <TextField label="Indexed together with" hint="Other attributes, in index order." {...field("indexWith")} />
           )}
           {hasKind && <SelectField label="The reference is the parent" choices={PARENTS} {...field("belongs")} />}
+          {hasKind && (
+            <CheckField
+              label="Fixed area"
+              hint="Entries never leave their area. Only for the area attribute."
+              value={settings.fixed === "true"}
+              onValue={(isSet) => field("fixed").onValue(isSet ? "true" : "")}
+            />
+          )}
           {overview.status.history && (
             <CheckField
               label="No history"
@@ -179,6 +187,9 @@ export const AttributeDialog = ({ rule, kinds, onClose }: AttributeDialogProps) 
         </div>
       </details>
       <div class="outcome-lines" role="alert">
+        {before.fixed && !settings.fixed && (
+          <Callout tone="warning">Without a fixed area, entries can move between areas, which is experimental.</Callout>
+        )}
         {breaks > 0 && (
           <Callout tone="warning">
             {formatEntries(breaks)} {breaks === 1 ? "violates" : "violate"} these settings. Such entries are kept, and
@@ -190,7 +201,7 @@ export const AttributeDialog = ({ rule, kinds, onClose }: AttributeDialogProps) 
   );
 };
 
-const ADVANCED = ["uniqueWith", "indexWith", "initial", "belongs", "history"];
+const ADVANCED = ["uniqueWith", "indexWith", "initial", "belongs", "fixed", "history"];
 
 /**
  * Drops the settings that apply only within one kind. The form hides their fields if the attribute applies to all
@@ -201,5 +212,6 @@ const withoutKindSettings = (settings: Settings): Settings => ({
   default: "",
   indexWith: "",
   belongs: "",
+  fixed: "",
   reference: settings.reference === "true" ? "true" : "",
 });

@@ -67,6 +67,13 @@ export const mayCreate = (areas: Areas | undefined, schema: SchemaJson): boolean
 export const parentAttribute = ({ attributes }: SchemaJson): string | undefined =>
   Object.keys(attributes).find((name) => attributes[name]?.belongs);
 
+/** Returns why an entry's attribute `name` cannot be edited, if that attribute holds a fixed area. */
+export const fixedAreaLock = (schema: SchemaJson, attributes: JsonObject, name: string): string | undefined => {
+  const area = ownValue(attributes, name);
+  if (typeof area !== "string" || !rulesOf(schema, name)?.fixed) return undefined;
+  return `The area “${area}” is fixed. To hand the entry over, create a new entry in the other area.`;
+};
+
 /** The areas that the user can choose for an entry. */
 export interface AreaChoices {
   readonly known: readonly string[];

@@ -17,7 +17,7 @@ export const kindIn = (attributes: JsonObject): string | undefined => {
 
 /**
  * Returns the schema for entries of a kind. If `kind` is undefined, combines the schemas of all kinds, without
- * `ordered`, `required`, `initial`, `default` and `belongs`, which apply only within a kind.
+ * `ordered`, `required`, `initial`, `default`, `belongs` and `fixed`, which apply only within a kind.
  */
 export const schemaFor = ({ attributes, kinds = {} }: SchemaJson, kind: string | undefined): SchemaJson => {
   const ofKind = kind !== undefined && Object.hasOwn(kinds, kind) ? kinds[kind] : {};
@@ -31,6 +31,7 @@ export const schemaFor = ({ attributes, kinds = {} }: SchemaJson, kind: string |
         initial: _initial,
         default: _default,
         belongs: _belongs,
+        fixed: _fixed,
         ...rules
       } = all;
       return [name, rules] as const;

@@ -113,11 +113,12 @@ export const decisionText = (decision: Decision, entries: Entries): string => {
   const named = sentence(message.replace(UUID_IN_MESSAGE, (_, one: string) => nameIn(decision, one, entries)));
   switch (kind) {
     case "reference":
-      return referenceText(conflicts, entries);
+      // A child whose parent is in another area has no resolution, and its message says what to do.
+      return first.resolutions.length === 0 ? named : referenceText(conflicts, entries);
     case "deletion":
       return `${subject} ${isOne ? "was" : "were"} edited on one node and deleted on another. The deletion is in effect.`;
     case "waiting":
-      return `${senderOf(first)} made changes to ${subject} without permission, so the changes have not been applied.`;
+      return `${senderOf(first)} made changes to ${subject} without permission, so the changes have not been applied.${FIXED_AREA_NOTE.exec(message)?.[0] ?? ""}`;
     case "unique":
       return uniqueText(decision, entries);
     case "invalid": {
@@ -130,6 +131,9 @@ export const decisionText = (decision: Decision, entries: Entries): string => {
       return isOne ? named : `${count} conflicts have the same cause. ${named}`;
   }
 };
+
+/** Matches the sentence that says how a fixed area limits the decision on a waiting write. */
+const FIXED_AREA_NOTE = / The [^.]* fixed area ".*"[^.]*\./;
 
 const UUID_IN_MESSAGE = /\b[Ee]ntry ([0-9a-f-]{36})/g;
 

@@ -1,0 +1,30 @@
+import { writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { expect, it } from "vitest";
+import { createNode } from "../testing/nodes.js";
+
+it("the commands declare a fixed area, obey it, and name the kinds that lack or lose it", async () => {
+  const node = await createNode();
+  await node.start();
+  const run = (command: string) => node.run(...command.split(" "));
+  const importFile = async (text: string) => {
+    const file = join(node.directory, "orders.csv");
+    await writeFile(file, text);
+    return node.run("import", file, "--replace");
+  };
+  for (const name of ["order.note", "area"])
+    expect((await run(`schema set ${name} fixed`)).stderr).toContain("only be declared for the area attribute");
+  for (const settings of ["order.area fixed", "line.order reference=order belongs", "note.text type=string"])
+    expect(await run(`schema set ${settings}`)).toMatchObject({ exitCode: 0 });
+
+  const order = await node.put({ kind: "order", area: "north" });
+  await expect(node.patch(order, { area: "south" })).rejects.toThrow(/invalid_change/);
+  const imported = await importFile(`uuid,kind,area\n${order},order,south\n`);
+  expect(imported.exitCode).not.toBe(0);
+  expect(imported.stderr).toContain("create a new entry");
+  expect((await node.entry(order)).attributes.area).toBe("north");
+
+  expect((await run("invite --name north --reads north")).stderr).toContain("not fixed: note.");
+  expect(await node.json("schema", "unset", "order.area")).toMatchObject({ unfixedKinds: ["line", "order"] });
+  await node.patch(order, { area: "south" });
+});
