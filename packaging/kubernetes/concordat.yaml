@@ -10,7 +10,6 @@ data:
   server.toml: |
     db_path = "/data/db"
     bindaddress = "0.0.0.0:8443"
-    i_acknowledge_that_replication_is_in_development = true
 
     [api]
     tls_cert = "/tls/tls.crt"

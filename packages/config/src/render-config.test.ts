@@ -1,6 +1,7 @@
 import { resolve } from "node:path";
 import { expect, test } from "vitest";
 import { certificateA } from "../test/certificates.js";
+import { acknowledgementKey } from "./acknowledgement.js";
 import { ConfigError } from "./config-error.js";
 import { parseConfig } from "./parse-config.js";
 import { type RenderConfigOptions, renderConfig } from "./render-config.js";
@@ -25,6 +26,10 @@ test.each([
     logLevel: "info",
     replication: { origin: { text: origin }, bindAddress: { host, port: 8444 }, partners: [] },
   });
+});
+
+test("does not write the acknowledgement from Kanidm's guide", () => {
+  expect(renderConfig({ origin: "repl://localhost:8444" })).not.toContain(acknowledgementKey);
 });
 
 test("writes a name instead of origin and bindaddress for an outbound-only node", () => {

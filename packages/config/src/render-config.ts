@@ -1,4 +1,3 @@
-import { acknowledgementLine } from "./acknowledgement.js";
 import { addressesOverlap, type BindAddress, parseBindAddress } from "./bind-address.js";
 import type { LogLevel } from "./config.js";
 import { ConfigError } from "./config-error.js";
@@ -51,9 +50,6 @@ ${api}
 ${setting("log_level", options.logLevel ?? "info")}
 # Reject local writes. Replication continues.
 # read_only = true
-
-# Replication is a newly developed feature: take regular backups.
-${acknowledgementLine}
 
 [replication]
 ${replication}
