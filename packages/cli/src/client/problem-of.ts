@@ -16,8 +16,8 @@ export class DaemonProblem extends CommandError {
 export const problemOf = (status: number, text: string): DaemonProblem => {
   const { type, title, detail, operation } = parsed(text);
   const code = typeof type === "string" ? type.replace(/^.*:/, "") : "request_failed";
-  // For this error, the detail comes from the library and repeats the title, so the title is omitted.
-  const parts = code === "transaction_not_found" ? [detail] : [title, detail];
+  // For these errors, the detail comes from the library and repeats the title, so the title is omitted.
+  const parts = code === "transaction_not_found" || code === "read_only" ? [detail] : [title, detail];
   const message = parts.filter((part) => typeof part === "string").join(": ");
   return new DaemonProblem(
     status,
