@@ -77,7 +77,10 @@ describe("on a full node", () => {
 
   it("reports a site whose version does not support history, even if the site follows another hub", () => {
     const history = { enabled: true, bytesMax: 1, excludedKinds: [], records: 0, bytes: 0 };
-    const sites = [site("old", { version: "0.4.0" }), site("new", { version: "0.10.0" })];
+    const sites = [
+      site("old", { version: "0.4.0" }),
+      ...["0.10.0", "1.0.0", "10.0.0"].map((version) => site(version, { version })),
+    ];
     expect(reported(status([], { history }), { sites })).toMatchObject([
       { code: "history-unsupported", message: expect.stringMatching(/^old /) },
     ]);
