@@ -422,14 +422,6 @@ importers:
         specifier: 8.23.1
         version: 8.23.1
 
-  examples/shared-list: {}
-
-  examples/shops:
-    dependencies:
-      concordat:
-        specifier: workspace:@concordat/concordat@*
-        version: link:../../packages/concordat
-
   examples/task-board:
     dependencies:
       '@hono/node-server':

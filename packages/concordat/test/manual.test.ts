@@ -54,7 +54,7 @@ it("the installed package includes the code of every example", async () => {
   const code = stdout
     .split("\n")
     .filter((file) => /\.(m?jsx?|tsx?|html|css)$/.test(file) && !/\/test\/|\.config\./.test(file));
-  expect(code).toContain("examples/shops/shops.mjs");
+  expect(code).toContain("examples/web-till/page/session.js");
   expect(code.filter((file) => !existsSync(installed(file)))).toEqual([]);
 });
 
