@@ -458,19 +458,19 @@ importers:
   packages/archive:
     dependencies:
       '@concordat/crdt':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../crdt
       '@concordat/json':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../json
       '@concordat/replica':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../replica
       '@concordat/storage':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../storage
       '@concordat/system':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../system
       hyparquet:
         specifier: 1.31.5
@@ -485,46 +485,46 @@ importers:
         specifier: 14.0.0
         version: 14.0.0(commander@14.0.3)
       '@concordat/archive':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../archive
       '@concordat/config':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../config
       '@concordat/conformance':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../conformance
       '@concordat/crdt':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../crdt
       '@concordat/daemon':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../daemon
       '@concordat/http-api':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../http-api
       '@concordat/identity':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../identity
       '@concordat/import':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../import
       '@concordat/membership':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../membership
       '@concordat/protocol':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../protocol
       '@concordat/replica':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../replica
       '@concordat/storage':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../storage
       '@concordat/system':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../system
       '@concordat/ui-server':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../ui-server
       commander:
         specifier: 14.0.3
@@ -540,13 +540,13 @@ importers:
   packages/client:
     dependencies:
       '@concordat/json':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../json
       '@concordat/replica':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../replica
       '@concordat/storage':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../storage
     devDependencies:
       '@types/react':
@@ -559,25 +559,25 @@ importers:
   packages/cluster:
     dependencies:
       '@concordat/config':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../config
       '@concordat/identity':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../identity
       '@concordat/membership':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../membership
       '@concordat/protocol':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../protocol
       '@concordat/replica':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../replica
       '@concordat/storage':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../storage
       '@concordat/system':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../system
       valibot:
         specifier: 1.5.0
@@ -663,7 +663,7 @@ importers:
   packages/config:
     dependencies:
       '@concordat/identity':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../identity
       '@scure/base':
         specifier: 2.4.0
@@ -679,7 +679,7 @@ importers:
         version: 2.4.0
     devDependencies:
       '@concordat/protocol':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../protocol
 
   packages/crdt:
@@ -693,46 +693,46 @@ importers:
   packages/daemon:
     dependencies:
       '@concordat/archive':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../archive
       '@concordat/cluster':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../cluster
       '@concordat/config':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../config
       '@concordat/http-api':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../http-api
       '@concordat/identity':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../identity
       '@concordat/import':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../import
       '@concordat/membership':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../membership
       '@concordat/protocol':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../protocol
       '@concordat/replica':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../replica
       '@concordat/storage':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../storage
       '@concordat/storage-lmdb':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../storage-lmdb
       '@concordat/storage-postgres':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../storage-postgres
       '@concordat/sync':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../sync
       '@concordat/system':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../system
       age-encryption:
         specifier: 0.3.1
@@ -753,28 +753,28 @@ importers:
   packages/http-api:
     dependencies:
       '@concordat/config':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../config
       '@concordat/crdt':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../crdt
       '@concordat/import':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../import
       '@concordat/json':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../json
       '@concordat/protocol':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../protocol
       '@concordat/replica':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../replica
       '@concordat/storage':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../storage
       '@concordat/system':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../system
       '@hono/node-server':
         specifier: 2.1.8
@@ -795,7 +795,7 @@ importers:
   packages/identity:
     dependencies:
       '@concordat/storage':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../storage
       '@noble/ed25519':
         specifier: 3.2.0
@@ -810,41 +810,41 @@ importers:
   packages/import:
     dependencies:
       '@concordat/config':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../config
       '@concordat/crdt':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../crdt
       '@concordat/json':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../json
       '@concordat/replica':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../replica
       '@concordat/system':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../system
       csv-parse:
         specifier: 7.0.3
         version: 7.0.3
     devDependencies:
       '@concordat/storage':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../storage
 
   packages/json:
     dependencies:
       '@concordat/config':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../config
       '@concordat/crdt':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../crdt
       '@concordat/replica':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../replica
       '@concordat/storage':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../storage
       valibot:
         specifier: 1.5.0
@@ -853,28 +853,28 @@ importers:
   packages/membership:
     dependencies:
       '@concordat/crdt':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../crdt
       '@concordat/identity':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../identity
       '@concordat/protocol':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../protocol
       '@concordat/storage':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../storage
 
   packages/protocol:
     dependencies:
       '@concordat/crdt':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../crdt
       '@concordat/identity':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../identity
       '@concordat/storage':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../storage
       msgpackr:
         specifier: 2.1.3
@@ -883,13 +883,13 @@ importers:
   packages/replica:
     dependencies:
       '@concordat/crdt':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../crdt
       '@concordat/protocol':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../protocol
       '@concordat/storage':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../storage
     devDependencies:
       arktype:
@@ -905,22 +905,22 @@ importers:
   packages/simulator:
     dependencies:
       '@concordat/crdt':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../crdt
       '@concordat/import':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../import
       '@concordat/json':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../json
       '@concordat/protocol':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../protocol
       '@concordat/replica':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../replica
       '@concordat/storage':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../storage
       commander:
         specifier: 14.0.3
@@ -938,7 +938,7 @@ importers:
   packages/storage-lmdb:
     dependencies:
       '@concordat/storage':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../storage
       lmdb:
         specifier: 3.5.9
@@ -947,7 +947,7 @@ importers:
   packages/storage-postgres:
     dependencies:
       '@concordat/storage':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../storage
       pg:
         specifier: 8.23.1
@@ -960,22 +960,22 @@ importers:
   packages/sync:
     dependencies:
       '@concordat/client':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../client
       '@concordat/config':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../config
       '@concordat/json':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../json
       '@concordat/replica':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../replica
       '@concordat/storage':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../storage
       '@concordat/system':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../system
       jose:
         specifier: 6.3.1
@@ -985,16 +985,16 @@ importers:
         version: 1.5.0(typescript@7.0.2)
     devDependencies:
       '@concordat/protocol':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../protocol
 
   packages/system:
     dependencies:
       '@concordat/config':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../config
       '@concordat/storage':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../storage
       valibot:
         specifier: 1.5.0
@@ -1003,22 +1003,22 @@ importers:
   packages/ui-server:
     dependencies:
       '@concordat/http-api':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../http-api
       '@concordat/import':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../import
       '@concordat/json':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../json
       '@concordat/replica':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../replica
       '@concordat/storage':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../storage
       '@concordat/system':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../system
       hono:
         specifier: 4.13.19

@@ -54,8 +54,8 @@ function* problemsOf(arrows, name, { folder, manifest }) {
   for (const [target, range] of Object.entries(dependencies).filter(([one]) => packages.has(one))) {
     if (!allowed.has(target))
       yield `${name} depends on ${target}, but the diagram in ARCHITECTURE.md has no path between them.`;
-    if (!manifest.private && range !== "workspace:^")
-      yield `${name} depends on ${target} with "${range}". Use "workspace:^", so that it is published as a range.`;
+    if (!manifest.private && range !== "workspace:~")
+      yield `${name} depends on ${target} with "${range}". Use "workspace:~", because /internal can change in a minor version.`;
   }
   for (const target of importsOf(folder))
     if (!(target in dependencies))

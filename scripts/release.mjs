@@ -12,6 +12,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 import { install } from "./lib/build.mjs";
+import { findUnversionedInternals } from "./lib/internal-changes.mjs";
 import { npm, selectRegistry } from "./lib/npm.mjs";
 import { pnpm } from "./lib/pnpm.mjs";
 import { findTarballFaults, packRelease } from "./lib/release-tarballs.mjs";
@@ -121,6 +122,9 @@ if (trust !== undefined && !/^[\w.-]+\/[\w.-]+$/.test(trust))
   fail(`--trust must name a GitHub repository as OWNER/REPOSITORY, but got "${trust}".`);
 if (isBuilt && pendingChangesets().length > 0)
   fail("The pending changesets need a new build. Run this command without --built.");
+const unversioned = findUnversionedInternals(`concordat@${rootVersion()}`);
+if (unversioned.length > 0)
+  fail(`${unversioned.join("\n")}\nAdd a minor changeset for each of these packages, and run this command again.`);
 
 if (!isBuilt) install();
 if (registry) selectRegistry(registry);

@@ -56,7 +56,7 @@ const readTarball = (directory, file) => {
  * @type {(tarballs: Tarball[]) => string[]}
  */
 export const findTarballFaults = (tarballs) => {
-  const ranges = new Map(tarballs.map(({ manifest }) => [manifest.name, `^${manifest.version}`]));
+  const ranges = new Map(tarballs.map(({ manifest }) => [manifest.name, `~${manifest.version}`]));
   return tarballs.flatMap(({ manifest: { name, bin, dependencies = {}, exports, man, publishConfig }, files }) => [
     ...["LICENSE", "README.md", ...listPaths([bin, exports, man])]
       .filter((path) => !files.some((file) => matchesPath(file, path)))

@@ -20,16 +20,25 @@ export const pendingChangesets = () =>
     .map((name) => `.changeset/${name}`);
 
 /**
+ * Returns the packages that a changeset names, each with the type of its version bump.
+ *
+ * @type {(file: string) => { name: string, type: string }[]}
+ */
+export const readReleases = (file) => {
+  const [, header = ""] = read(file).split(/^---$/m);
+  return [...header.matchAll(/^["'](.+)["']: *(\w+)/gm)].map(([, name = "", type = ""]) => ({ name, type }));
+};
+
+/**
  * Adds the bundle to every changeset that names a bundled package, using the largest version bump among those packages.
  * This gives `concordat` the right version, and a changelog that describes the changes.
  */
 export const addBundleToChangesets = () => {
   const bundled = withDependencies(workspacePackages("packages", "apps"), [BUNDLE, "@concordat/node"]);
   for (const file of pendingChangesets()) {
-    const [, header = ""] = read(file).split(/^---$/m);
-    const releases = [...header.matchAll(/^["'](.+)["']: *(\w+)/gm)].filter(([, name]) => bundled.has(name));
-    const bump = BUMPS.find((candidate) => releases.some(([, , type]) => type === candidate));
-    if (bump && !releases.some(([, name]) => name === BUNDLE))
+    const releases = readReleases(file).filter(({ name }) => bundled.has(name));
+    const bump = BUMPS.find((candidate) => releases.some(({ type }) => type === candidate));
+    if (bump && !releases.some(({ name }) => name === BUNDLE))
       edit(file, (text) => text.replace("---\n", `---\n"${BUNDLE}": ${bump}\n`));
   }
 };

@@ -34,7 +34,7 @@ describe.each(packages)("$name", ({ manifest, files, tarball }) => {
     for (const [name, range] of Object.entries(manifest.dependencies ?? {})) {
       // Concordat packages use ranges, so that they can share one copy of a dependency. Other packages are pinned to
       // the versions that were tested.
-      const format = name.startsWith("@concordat/") ? /^\^\d+\.\d+\.\d+$/ : /^\d+\.\d+\.\d+$/;
+      const format = name.startsWith("@concordat/") ? /^~\d+\.\d+\.\d+$/ : /^\d+\.\d+\.\d+$/;
       expect([name, range]).toEqual([name, expect.stringMatching(format)]);
       // The package must not claim support for a Node.js version that a dependency excludes.
       const needed = enginesOf(manifest.name, name);
