@@ -50,6 +50,31 @@ it("replicates between applications that are configured as partners, and stops w
   expect(served.certificate).toBe(b.served.certificate);
 });
 
+it("disconnects a node without partners, and lets a third node resolve the resulting conflict", async () => {
+  const [a, b, c] = [await node("a"), await node("b"), await node("c")];
+  const uuid = await a.replica.create({ title: "bread" });
+  const toA = [{ origin: a.origin, certificate: a.served.certificate, automaticRefresh: true }];
+  await a.served.setPartners([b, c].map(({ origin, served }) => ({ origin, certificate: served.certificate })));
+  for (const { served } of [b, c]) await served.setPartners(toA);
+  const readTitles = () => Promise.all(replicas.map(async (replica) => (await replica.get(uuid))?.attributes.title));
+  await expect.poll(readTitles).toEqual(["bread", "bread", "bread"]);
+
+  await b.served.setPartners([]);
+  await b.replica.modify(uuid, { title: "rye" });
+  const writtenAtMs = Date.now();
+  await expect.poll(() => Date.now()).toBeGreaterThan(writtenAtMs);
+  await a.replica.modify(uuid, { title: "white" });
+  await expect.poll(readTitles).toEqual(["white", "rye", "white"]);
+
+  await b.served.setPartners(toA);
+  await expect.poll(readTitles).toEqual(["white", "white", "white"]);
+  await expect.poll(async () => (await c.replica.conflicts()).conflicts).toHaveLength(1);
+  for (const { id } of (await c.replica.conflicts()).conflicts)
+    await c.replica.resolveConflict(id, { action: "keep-loser" });
+  await expect.poll(readTitles).toEqual(["rye", "rye", "rye"]);
+  for (const replica of replicas) expect((await replica.conflicts()).conflicts).toEqual([]);
+});
+
 it("a served replica reconnects to its partners after the machine has been asleep", async () => {
   const a = await node("a");
   const replica = await openReplica({ storage: memoryStorage() });
