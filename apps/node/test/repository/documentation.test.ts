@@ -9,9 +9,10 @@ import { REPOSITORY_FILES, textOfFile } from "../testing/repository-files.js";
 const docs = new URL("../../../../docs/", import.meta.url);
 const files = REPOSITORY_FILES.filter((file) => /^docs\/.*\.md$/.test(file)).map((file) => file.slice("docs/".length));
 /** The pages outside docs/, with paths relative to docs/. */
-const readmes = REPOSITORY_FILES.filter(
-  (file) => /(^|\/)(README|ARCHITECTURE|CONTRIBUTING|SECURITY)\.md$/.test(file) && !file.startsWith("docs/"),
-).map((file) => `../${file}`);
+const readmes = [
+  ...["README.md", "ARCHITECTURE.md", "CHANGELOG.md", "CONTRIBUTING.md", "SECURITY.md"],
+  ...REPOSITORY_FILES.filter((file) => file.endsWith("/README.md") && !file.startsWith("docs/")),
+].map((file) => `../${file}`);
 const pages = await Promise.all(
   [...files, ...readmes].map(async (name) => ({ name, text: await readFile(new URL(name, docs), "utf8") })),
 );

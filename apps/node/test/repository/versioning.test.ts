@@ -27,7 +27,7 @@ const write = (file: string, text: string): void => {
   writeFileSync(join(clone, file), text);
 };
 const run = (program: string, ...args: string[]): string =>
-  execFileSync(program, args, { cwd: clone, encoding: "utf8" });
+  execFileSync(program, args, { cwd: clone, encoding: "utf8", stdio: "pipe" });
 
 const commit = (): void => {
   run("git", "add", "--all");
