@@ -1,14 +1,15 @@
 // The schema that all nodes share, and what a till does with it.
 import { defineKinds } from "concordat";
 
-const area = { type: "string", index: true };
+const area = { type: "string", index: true, fixed: true };
 const sku = { type: "string", required: true, index: true };
 const integer = { type: "integer", required: true };
 
 export const kinds = defineKinds({
   // PostgreSQL owns these two kinds.
   product: { area, sku, title: { type: "string" }, cents: integer },
-  delivery: { area, sku, quantity: integer },
+  // The office can redirect a delivery to another shop. Moving entries is experimental.
+  delivery: { area: { ...area, fixed: false }, sku, quantity: integer },
   // Each shop owns its entries of these kinds.
   order: { area, placedAt: { type: "date", required: true, ordered: true } },
   line: { order: { reference: "order", belongs: "cascade" }, sku, quantity: integer, cents: integer },

@@ -9,7 +9,9 @@ import type { Kinds, KnownKindRules } from "@concordat/replica/portable";
  * ```ts
  * import { defineKinds } from "@concordat/client";
  *
- * export const kinds = defineKinds({ task: { area: { type: "string", index: true }, votes: { merge: "counter" } } });
+ * export const kinds = defineKinds({
+ *   task: { area: { type: "string", index: true, fixed: true }, votes: { merge: "counter" } },
+ * });
  * ```
  */
 export const defineKinds = <const All extends Kinds>(kinds: All & KnownKindRules<All>): All => kinds;

@@ -32,7 +32,7 @@ export interface RejectedKindWrite<K> extends Omit<RejectedWrite, "changes"> {
  * ```ts
  * import { defineKinds, openClient, rejectedWrites } from "@concordat/client";
  *
- * const kinds = defineKinds({ task: { area: { type: "string" }, title: { type: "string" } } });
+ * const kinds = defineKinds({ task: { area: { type: "string", fixed: true }, title: { type: "string" } } });
  * const db = await openClient({ url: "/sync", user: "ann", kinds });
  *
  * for (const rejected of db.status().rejected)

@@ -43,7 +43,7 @@ export interface JwtRightsOptions<All> extends LoginSettings<string | readonly s
  * import { memoryStorage } from "@concordat/storage";
  * import { createSync, jwtRights } from "@concordat/sync";
  *
- * const kinds = defineKinds({ sale: { area: { type: "string", index: true } } });
+ * const kinds = defineKinds({ sale: { area: { type: "string", index: true, fixed: true } } });
  * const db = await openReplica({ storage: memoryStorage(), kinds });
  *
  * const rightsOf = jwtRights({
