@@ -24,7 +24,7 @@ const kinds = concordat.defineKinds({
     cents: integer,
     since: { type: "date" },
   },
-  delivery: { area: string, sku: string, quantity: integer },
+  delivery: { area: { ...string, fixed: true }, sku: string, quantity: integer },
   order: { area: string, placedAt: { type: "date", ordered: true } },
   line: {
     order: { reference: "order", belongs: "cascade" },
@@ -74,6 +74,16 @@ const withView = (attributes: string, from = "products join prices on product_id
    select uuid, 'product' as kind, jsonb_build_object('sku', sku, ${attributes}) as attributes from ${from}`;
 
 describe.skipIf(!server)("rejected rows", () => {
+  it("sets a row aside if it would move an entry whose area is fixed", async () => {
+    const { column, db, run, sql } = await start();
+    await sql("insert into deliveries (shop, sku, quantity) values ('north', 'tea', 1)");
+    await run();
+    await sql("update deliveries set shop = 'south'");
+    await run();
+    expect(await column("select error from bridge_rejected")).toEqual([expect.stringContaining("area is fixed")]);
+    expect((await db.kinds.delivery.query()).entries).toMatchObject([{ attributes: { area: "north" } }]);
+  });
+
   it("sets aside whatever PostgreSQL rejects, until it is corrected on either side or deleted", async () => {
     const { bridge, column, db, run, sell, sql } = await start({}, "LATIN1");
     await sql(`insert into recalls values ('jam');

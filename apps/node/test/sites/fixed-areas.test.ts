@@ -28,3 +28,20 @@ it("the commands declare a fixed area, obey it, and name the kinds that lack or 
   expect(await node.json("schema", "unset", "order.area")).toMatchObject({ unfixedKinds: ["line", "order"] });
   await node.patch(order, { area: "south" });
 });
+
+it.each([["--no-key"], ["--key", "number"]])(
+  "an import with %s can be undone, and repeated with the right area",
+  async (...key) => {
+    const node = await createNode();
+    await node.start();
+    await node.json("schema", "set", "order.area", "fixed");
+    const file = join(node.directory, "orders.csv");
+    await writeFile(file, "number,text\n1,Tea\n");
+    const into = (area: string): string[] => [file, "--kind", "order", "--area", area, ...key];
+    for (const options of [into("nroth"), ["--undo"], into("north")]) {
+      const { exitCode, stderr } = await node.run("import", ...options, "--yes");
+      expect(exitCode, stderr).toBe(0);
+    }
+    expect(JSON.parse(await node.export()).attributes).toMatchObject({ area: "north", text: "Tea" });
+  },
+);
