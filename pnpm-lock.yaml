@@ -487,6 +487,9 @@ importers:
       '@concordat/archive':
         specifier: workspace:~
         version: link:../archive
+      '@concordat/client':
+        specifier: workspace:~
+        version: link:../client
       '@concordat/config':
         specifier: workspace:~
         version: link:../config
@@ -520,6 +523,9 @@ importers:
       '@concordat/storage':
         specifier: workspace:~
         version: link:../storage
+      '@concordat/sync':
+        specifier: workspace:~
+        version: link:../sync
       '@concordat/system':
         specifier: workspace:~
         version: link:../system
@@ -532,6 +538,9 @@ importers:
       open:
         specifier: 11.0.4
         version: 11.0.4
+      valibot:
+        specifier: 1.5.0
+        version: 1.5.0(typescript@7.0.2)
     devDependencies:
       csv-parse:
         specifier: 7.0.3

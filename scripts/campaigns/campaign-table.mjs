@@ -71,6 +71,12 @@ export const CAMPAIGNS = {
     tests: ["@concordat/sync", "outbox-model.property"],
     env: ({ first, count }) => ({ FC_SEED: first, CONCORDAT_PROPERTY_RUNS: count }),
   },
+  clients: {
+    about: "Histories of `concordat test-client`, for the TypeScript client and the Python example",
+    count: 50,
+    tests: endToEnd("client/test-client", "--testNamePattern=passes"),
+    env: ({ first, count }) => ({ CONCORDAT_CLIENT_SEED: first, CONCORDAT_CLIENT_HISTORIES: count }),
+  },
   membership: {
     about: "Seeds in which six nodes join, leave and crash",
     count: 50,

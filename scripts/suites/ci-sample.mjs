@@ -8,7 +8,7 @@ export const CI_SAMPLE = [
   "apps/{bench,whole-application}/**",
   "apps/node/test/{repository,surface,security,backup,chaos/shops}/**",
   "apps/node/test/chaos/{kill,full-disk}",
-  "apps/node/test/client/browsers",
+  "apps/node/test/client/{browsers,test-client}",
   "apps/node/test/compatibility/**",
   "apps/node/test/daemon/{database-directory,missing-data}",
   "apps/node/test/damage/{holes,repair,tablet-replay}",
