@@ -1,5 +1,7 @@
 import { randomUUID } from "node:crypto";
 import { keyColumnsOf, keyFields } from "../write/import-request.js";
+import { findEarlierRows } from "./earlier-rows.js";
+import { describeReading } from "./file-reading.js";
 import type { ImportTarget } from "./import-target.js";
 import type { OpenedImport } from "./open-import.js";
 import { type SendOptions, sendRows } from "./send.js";
@@ -25,13 +27,36 @@ export const compareFile = async (
   opened: OpenedImport,
   { request, only }: Pick<SendOptions, "request" | "only">,
 ): Promise<ComparedFile> => {
-  const sending = { request, only, post: await target.sender(request) };
-  const sent = await sendRows(opened.rowsBefore(), { ...sending, request: { ...request, isPlan: true } });
-  const spellings = [...sent.misfits.values()].flatMap((one) => ("spelling" in one ? one.spelling : []));
-  if (opened.plan.kind !== "ldif" || opened.plan.spellings || spellings.length === 0) return { opened, sending, sent };
+  const compared = await compareOnce(target, opened, { request, only });
+  const spellings = [...compared.sent.misfits.values()].flatMap((one) => ("spelling" in one ? one.spelling : []));
+  if (opened.plan.kind !== "ldif" || opened.plan.spellings || spellings.length === 0)
+    return withEarlierRows(target, compared);
   const respell = (column: string): string =>
     spellings.find((name) => name.toLowerCase() === column.toLowerCase()) ?? column;
   const key = keyFields(keyColumnsOf(request).map(respell));
   const respelled = { ...opened, plan: { ...opened.plan, spellings } };
-  return compareFile(target, respelled, { request: { ...request, ...key, attempt: randomUUID() }, only });
+  const reading = JSON.stringify(describeReading(respelled.plan, opened.encoding));
+  return compareFile(target, respelled, { request: { ...request, ...key, reading, attempt: randomUUID() }, only });
+};
+
+const compareOnce = async (
+  target: Pick<ImportTarget, "sender">,
+  opened: OpenedImport,
+  options: Omit<SendOptions, "post">,
+): Promise<ComparedFile> => {
+  const sending = { ...options, post: await target.sender(options.request) };
+  const sent = await sendRows(opened.rowsBefore(), { ...sending, request: { ...options.request, isPlan: true } });
+  const { reading } = options.request;
+  if (reading && sent.readings) sent.hasNewReading = !sent.readings.includes(reading);
+  return { opened, sending, sent };
+};
+
+/** Repeats the comparison as a new attempt if some of the new rows have entries from an earlier reading. */
+const withEarlierRows = async (target: Pick<ImportTarget, "sender">, compared: ComparedFile): Promise<ComparedFile> => {
+  const { opened, sending, sent } = compared;
+  const { entries, uncertain } = await findEarlierRows(opened, sending, sent);
+  sent.uncertainRow = uncertain;
+  if (uncertain || entries.size === 0) return compared;
+  const request = { ...sending.request, attempt: randomUUID() };
+  return compareOnce(target, opened, { ...sending, request, earlierEntries: entries });
 };

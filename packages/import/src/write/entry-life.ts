@@ -50,9 +50,9 @@ export interface EntryNote {
   counted: Count[];
   /**
    * The imported rows that had no UUID and matched this entry. Each row is stored as hashes of its attributes and
-   * cells.
+   * cells. `isKeyless` is set if the row matched the existing entry without a key.
    */
-  listed: (OfChange & { readonly prints: Readonly<Record<string, string>> })[];
+  listed: (OfChange & { readonly prints: Readonly<Record<string, string>>; readonly isKeyless?: true })[];
   /** The counter values imported from edited exports, so that importing the same file again adds nothing. */
   edits?: (OfChange & { readonly cell: string; readonly to: number })[] | undefined;
   /** The lines from export files that were applied to the entry, keyed by import. */

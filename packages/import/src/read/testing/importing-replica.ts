@@ -15,7 +15,7 @@ export const openImporting = async (kinds?: Kinds, storage = memoryStorage()) =>
     await replica.close();
     await rm(directory, { recursive: true });
   });
-  const load = async (text: string, options: FileImportOptions, name = `${options.kind}.csv`) => {
+  const load = async (text: string | Uint8Array, options: FileImportOptions, name = `${options.kind}.csv`) => {
     const file = join(directory, name);
     await writeFile(file, text);
     return importFile(replica, file, options);
