@@ -60,13 +60,16 @@ do $$ begin
   end if;
 end $$;
 
--- The outbox names the entries to publish. NULL stands for all entries.
+-- The outbox names the entries to publish. NULL stands for all entries. Negative IDs belong to a comparison.
 alter table outbox alter uuid drop not null;
 
 alter table bridge_position
   add if not exists owner uuid,
   add if not exists checkpoint text,
-  add if not exists comparison jsonb;
+  add if not exists comparison jsonb,
+  add if not exists view_checks jsonb,
+  -- The table has no primary key, so a publication for all tables would otherwise forbid its updates.
+  replica identity full;
 
 -- The entries that the bridge has stored in the application's tables.
 create table if not exists bridge_rows (

@@ -50,10 +50,11 @@ for (; ; await sleep(1_000))
   try {
     await catchUp(hq, pool);
     const { rows } = await pool.query("select * from report order by shop, sku");
-    const { setAside, state } = await createBridge(pool).status(hq);
+    const { remedy, setAside, unwatched } = await createBridge(pool).status(hq);
     const report = [
       ...rows.map((row) => `${row.shop}: ${row.stock} ${row.sku} left, ${row.revenue} cents taken\n`),
-      state === "standby" ? "The bridge stands by, because another node's bridge owns this database.\n" : "",
+      remedy ? `The bridge stands by. ${remedy}\n` : "",
+      ...unwatched.map((table) => `${table.remedy}\n`),
       setAside > 0 ? `Rows set aside in bridge_example.bridge_rejected: ${setAside}\n` : "",
     ].join("");
     if (report !== lastReport) process.stdout.write(`${report}\n`);

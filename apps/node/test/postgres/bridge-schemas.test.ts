@@ -349,7 +349,134 @@ describe.skipIf(!server)("an existing database", () => {
   });
 });
 
+describe.skipIf(!server)("a migration", () => {
+  const withRate = (source: string): string => withView(`'cents', 100 * amount * (select max(rate) from ${source})`);
+  const RATES = "create table rates as select 1 as rate";
+  const WATCHED = `call bridge_watch('rates', null); ${withRate("rates")}`;
+
+  it.for([
+    ["a joined table", `${RATES}; ${withRate("rates")}`],
+    ["a nested view", `${RATES}; create view a as table rates; create view b as table a; ${withRate("b")}`],
+    [
+      "a function with a parsed body",
+      `${RATES}; create function rate() returns integer security definer return (table rates); ${withRate("rate()")}`,
+    ],
+    ["a disabled trigger", `${RATES}; ${WATCHED}; alter table rates disable trigger bridge_changed`],
+    ["a trigger that ignores replication", `${RATES}; ${WATCHED}; alter table rates enable trigger user`],
+    ["a dropped trigger", `${RATES}; ${WATCHED}; drop trigger bridge_truncated on rates`],
+    [
+      "a new partition",
+      `create table rates (rate integer) partition by list (rate); ${WATCHED};
+       create table rest partition of rates default; insert into rates values (1)`,
+    ],
+    [
+      "an inheriting table",
+      `create table parent (rate integer); call bridge_watch('parent', null); ${withRate("parent")};
+       create table rates () inherits (parent); insert into rates values (1)`,
+    ],
+    [
+      "the triggers of another bridge",
+      `${RATES}; ${WATCHED}; create schema other; set local search_path = other; ${POSTGRES_BRIDGE_SQL}
+       call other.bridge_watch('bridge.rates', null)`,
+    ],
+  ] as const)("that leaves %s is reported with a remedy, and both directions continue", async ([, migration]) => {
+    const { bridge, db, prices, run, sell, sql } = await start();
+    await sql(migration);
+    await sql("update prices set amount = 5");
+    await sell();
+    await run();
+    expect([await prices(), await sql("select from orders")]).toEqual([{ tea: 500, jam: 500 }, [{}]]);
+    const { unwatched } = await bridge.status(db);
+    expect(unwatched).toMatchObject([{ table: "bridge.rates" }]);
+    await sql(`update rates set rate = 2; ${/(?<=run: ).*/.exec(unwatched?.[0]?.remedy ?? "")}`);
+    await run();
+    expect([await prices(), (await bridge.status(db)).unwatched]).toEqual([{ tea: 1_000, jam: 1_000 }, []]);
+  });
+
+  it.for([
+    ["renamed", "sales.Old", `alter table prices rename to "Old"; create table sales.prices as table "Old"`],
+    ["unwatchable", "bridge.rates", `create materialized view rates as select 1 as rate; ${withRate("rates")}`],
+    ["missing-view", "published", "drop table prices cascade"],
+  ] as const)("can leave the problem %s", async ([problem, name, migration]) => {
+    const { bridge, db, run, sql } = await start();
+    await sql(migration);
+    await run();
+    expect((await bridge.status(db)).unwatched).toMatchObject([{ problem, table: name.replace("Old", '"Old"') }]);
+  });
+
+  it.for([
+    ["the current tables", "select"],
+    ["the tables of 0.10.0", "alter table bridge_position drop if exists view_checks"],
+  ] as const)("is followed by a comparison, at once or on schedule, with %s", async ([, installation]) => {
+    const { bridge, db, pools, prices, run, sql } = await start();
+    await sql(`${installation}; create table offers as select 100 as percent;
+      ${withView("'cents', amount * (table offers)")}`);
+    await run();
+    await sql(`alter table prices disable trigger bridge_changed; update prices set amount = 2;
+      alter table prices enable always trigger bridge_changed`);
+    await run();
+    const { lastComparison } = await bridge.status(db);
+    expect([await prices(), lastComparison?.differed]).toEqual([{ tea: 200, jam: 200 }, 1]);
+
+    await sql("update offers set percent = 50");
+    await run();
+    expect(await bridge.status(db)).toMatchObject({ lastComparison });
+    await postgresBridge({ ...MAPPING, pool: pools.bridge, compareEveryMs: 1 }).catchUp(db);
+    const later = (await bridge.status(db)).lastComparison;
+    expect([await prices(), later?.differed]).toEqual([{ tea: 100, jam: 100 }, 2]);
+    expect(Number(later?.startedAt)).toBeGreaterThan(Number(lastComparison?.startedAt));
+  });
+
+  it("may publish all tables, once an earlier installation has run the SQL again", async () => {
+    const { pools, prices, run, sell, sql } = await start();
+    await pools.concordat.query(`alter table bridge_position replica identity default;
+      create publication warehouse for all tables`);
+    await sql(`${POSTGRES_BRIDGE_SQL}; update prices set amount = 5`);
+    await sell();
+    await run();
+    expect([await prices(), await sql("select from orders")]).toEqual([{ tea: 500, jam: 500 }, [{}]]);
+  });
+});
+
 describe.skipIf(!server)("a running bridge", () => {
+  it("needs ten statements while it is idle", async () => {
+    const { db, pools, through } = await start();
+    let count = 0;
+    await through(intercept(pools.bridge, (statement) => statement().finally(() => count++))).catchUp(db);
+    expect(count).toBe(10);
+  });
+
+  it("publishes a price before the rest of a comparison of the view", async () => {
+    const { bridge, db, pools, prices, sql, through } = await start();
+    await sql(`insert into deliveries (shop, sku, quantity) select 'north', 'tea', generate_series(1, 1600);
+      delete from outbox; insert into outbox default values`);
+    let deliveriesBeforePrice = 0;
+    const pool = intercept(pools.bridge, async (statement, text) => {
+      if (text.startsWith("begin") && (await prices()).tea === 100) {
+        deliveriesBeforePrice = await db.kinds.delivery.count();
+        if (deliveriesBeforePrice > 0) await sql("update prices set amount = 5");
+      }
+      return statement();
+    });
+    await through(pool).catchUp(db);
+    expect(deliveriesBeforePrice).toBeLessThanOrEqual(500);
+    expect((await bridge.status(db)).lastComparison?.differed).toBe(1_600);
+  });
+
+  it("stays on its node if all nodes restore that node's backup, and tells the others how to take over", async () => {
+    const { bridge, db, run } = await start();
+    const events: string[] = [];
+    const ignore = (): void => undefined;
+    const log = { debug: ignore, info: ignore, error: ignore, warn: (event: string) => void events.push(event) };
+    const other = await concordat.openReplica({ storage: concordat.memoryStorage(), kinds, log });
+    onTestFinished(() => other.close());
+    const backup = await Readable.from(db.backup()).toArray();
+    for (const node of [other, db]) await node.restore({ backup: Readable.from(backup), discardLocalChanges: true });
+    expect([await bridge.catchUp(other), await run()]).toEqual(["standby", "active"]);
+    expect((await bridge.status(other)).remedy).toContain("takeOver");
+    expect(events).toEqual(["bridge_not_restored"]);
+  });
+
   it.for(["backlog", "full comparison"])("publishes a price in the middle of a %s", async (cause) => {
     const { db, pools, prices, sell, sql, through } = await start();
     await Promise.all(Array.from({ length: 600 }, () => sell()));
@@ -391,7 +518,12 @@ describe.skipIf(!server)("a running bridge", () => {
     const { db, pools, sell } = await start();
     await sell();
     const order = { name: "orders", toColumns: () => ({ placed_at: PLACED_AT }) };
-    for (const options of [{ published: ["prodcut"] }, { published: ["order"] }, { tables: { order } }]) {
+    for (const options of [
+      { published: ["prodcut"] },
+      { published: ["order"] },
+      { tables: { order } },
+      { compareEveryMs: 0 },
+    ]) {
       const run = async () => postgresBridge({ ...MAPPING, ...options, pool: pools.bridge }).catchUp(db);
       await expect(run()).rejects.toMatchObject({ code: "invalid_argument" });
     }

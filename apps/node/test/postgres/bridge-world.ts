@@ -8,6 +8,7 @@ import type { PostgresServer } from "@concordat/storage-postgres/testing";
 import { expect, onTestFinished } from "vitest";
 import { freePort } from "../testing/free-port.js";
 import {
+  CREATE_VIEW,
   concordat,
   createOrderDatabase,
   EXAMPLE,
@@ -24,6 +25,10 @@ export const SHOPS = ["north", "south"] as const;
 export const SKUS = ["tea", "cake", "jam"] as const;
 
 const DAY_MS = 86_400_000;
+
+const copyPrices = (source: string): string => `create table sales.prices (
+    like ${source} including all, foreign key (product_id) references products on delete cascade
+  ); insert into prices table ${source}; grant all on prices to office`;
 
 interface Step {
   readonly shop: string;
@@ -205,6 +210,65 @@ export class BridgeWorld {
     }
   }
 
+  /** Replaces the prices with a copy. The view keeps reading the original table. */
+  async swapTable(step: Step): Promise<void> {
+    const former = `prices_${randomUUID().slice(0, 8)}`;
+    await this.query(`alter table prices rename to ${former}; ${copyPrices(former)}`);
+    await this.setPrice(step);
+  }
+
+  /** Drops the prices, and creates the table and the view again without the triggers. */
+  async recreateTable(step: Step): Promise<void> {
+    await this.query(`alter table prices rename to dropped; ${copyPrices("dropped")};
+      drop table dropped cascade; ${CREATE_VIEW}`);
+    await this.setPrice(step);
+  }
+
+  async loadWithoutTriggers(step: Step): Promise<void> {
+    await this.query("alter table prices disable trigger user");
+    await this.setPrice(step);
+    if (step.shop === "north") await this.query("alter table prices enable trigger user");
+  }
+
+  /** Raises all prices by a cent without firing any trigger. */
+  async changeType({ amount }: Step): Promise<void> {
+    await this.query(`drop view published;
+      alter table prices alter amount type numeric(${12 + amount}, 4) using amount + 0.01; ${CREATE_VIEW}`);
+    for (const [sku, cents] of this.#prices) this.#prices.set(sku, cents + 1);
+  }
+
+  /** Repairs only what the status reports. */
+  async applyRemedies(): Promise<void> {
+    for (const { table } of await this.#readUnwatched())
+      await this.query(`${table === "sales.prices" ? "" : CREATE_VIEW}
+        call bridge_watch('prices', 'select uuid from sales.products where id = changed.product_id')`);
+  }
+
+  /** Lets the scheduled comparison run. The hub's prices must then be right, unless a swapped table is reported. */
+  async passSchedule(): Promise<void> {
+    await this.query(`update bridge_position set view_checks =
+      jsonb_set(jsonb_set(view_checks, '{last,startedAtMs}', '0'), '{running,startedAtMs}', '0')`);
+    await this.runBridge();
+    if ((await this.#readUnwatched()).some(({ table }) => table !== "sales.prices")) return;
+    // A shop may return an old price to a restored hub at any moment, which takes another turn to correct.
+    await this.#eventually(async () => {
+      await this.runBridge();
+      await this.#expectPrices(this.hub);
+    });
+  }
+
+  async #readUnwatched(): Promise<readonly { readonly table: string }[]> {
+    return (await postgresBridge({ ...MAPPING, pool: this.pools.bridge }).status(this.hub)).unwatched ?? [];
+  }
+
+  async #expectPrices(replica: any): Promise<void> {
+    const { entries } = await replica.kinds.product.query();
+    const priced = entries.filter(({ attributes }: any) => !this.#mispriced.has(attributes.sku));
+    expect(priced.map(({ attributes }: any) => [attributes.sku, attributes.cents]).sort()).toEqual(
+      [...this.#prices].sort(),
+    );
+  }
+
   /** Commits the open SQL transaction, and opens another, whose outbox row is then overtaken by later rows. */
   async commitLate(step: Step): Promise<void> {
     await this.#commitLate?.();
@@ -338,11 +402,7 @@ export class BridgeWorld {
           typos.reduce((left, { amount }) => left - amount, Number(stock)),
         ]);
       }
-      const { entries } = await replica.kinds.product.query();
-      const priced = entries.filter(({ attributes }: any) => !this.#mispriced.has(attributes.sku));
-      expect(priced.map(({ attributes }: any) => [attributes.sku, attributes.cents]).sort()).toEqual(
-        [...this.#prices].sort(),
-      );
+      await this.#expectPrices(replica);
     }
     expect(await this.hub.kinds.order.count({ placedAt: { lt: new Date(Date.now() - DAY_MS) } })).toBe(0);
   }

@@ -41,6 +41,12 @@ export const MAPPING: Omit<Postgres.PostgresBridgeOptions, "pool"> = {
   },
 };
 
+const SCHEMA = textOfFile("apps/node/test/postgres/order-database.sql");
+
+/** The statements that create the view `published` again after a migration. */
+export const CREATE_VIEW: string = `drop view if exists published; ${/create view bridge\.published[^;]*;/.exec(SCHEMA)}
+  grant select on published to bridge;`;
+
 export const startOrderServer = async (): Promise<PostgresServer | undefined> => {
   const server = await startPostgres({ fsync: false });
   await server?.query(`create role owner login; create role office login; create role bridge login;
@@ -69,7 +75,7 @@ export const createOrderDatabase = async (
     await server.query(`drop database ${database} with (force)`);
   });
   await pools.owner.query(`create schema bridge; create schema sales; ${POSTGRES_BRIDGE_SQL}
-    ${textOfFile("apps/node/test/postgres/order-database.sql")}`);
+    ${SCHEMA}`);
   return pools;
 };
 

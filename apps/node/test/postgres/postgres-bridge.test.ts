@@ -1,5 +1,6 @@
 // Runs the bridge with an order database, a hub and two sites. Seeded steps write valid and invalid rows on both sides,
-// kill the bridge, partition the shops and restore the hub. Afterwards, SQL and the shops must agree with a ledger.
+// kill the bridge, partition the shops, restore the hub and migrate the prices. Afterwards, SQL and the shops must agree
+// with a ledger.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtemp, rm } from "node:fs/promises";
@@ -42,6 +43,12 @@ const STEPS = {
   expire: 1,
   backUp: 2,
   restore: 2,
+  swapTable: 1,
+  recreateTable: 1,
+  loadWithoutTriggers: 1,
+  changeType: 1,
+  applyRemedies: 2,
+  passSchedule: 3,
 } as const;
 
 const anyStep = fc.record({
@@ -54,15 +61,20 @@ const anyStep = fc.record({
 });
 
 describe.skipIf(!server)("the PostgreSQL bridge", () => {
-  it.for(SEEDS)("agrees with the ledger after rejections, kills, partitions and restores: seed %i", async (seed) => {
-    const world = await BridgeWorld.start(server);
-    for (const step of fc.sample(fc.noBias(anyStep), { seed, numRuns: 100 })) await world[step.name](step);
-    const decision = seed % 2 === 0 ? "keep-winner" : "keep-loser";
-    await world.settle(decision);
-    await world.correctEverything();
-    await world.settle(decision);
-    await world.expectNoEcho();
-  });
+  it.for(SEEDS)(
+    "agrees with the ledger after rejections, kills, partitions, restores and migrations: seed %i",
+    async (seed) => {
+      const world = await BridgeWorld.start(server);
+      for (const step of fc.sample(fc.noBias(anyStep), { seed, numRuns: 100 })) await world[step.name](step);
+      await world.passSchedule();
+      await world.applyRemedies();
+      const decision = seed % 2 === 0 ? "keep-winner" : "keep-loser";
+      await world.settle(decision);
+      await world.correctEverything();
+      await world.settle(decision);
+      await world.expectNoEcho();
+    },
+  );
 
   it("counts a delivery once if the hub has lost it, and it has been moved to another shop since", async () => {
     const world = await BridgeWorld.start(server);

@@ -10,6 +10,9 @@ export type WrittenLocalNotes = ReadonlyMap<string, string | undefined>;
 /** The note of the retention job. Backups omit it, because it identifies one node as the owner of an archive. */
 export const RETENTION_NOTE = "retention job";
 
+/** The prefix of the notes that name the server UUIDs under which a node has owned the PostgreSQL bridge. */
+export const BRIDGE_NOTE = "bridge ";
+
 /** A row that exists if the database has ever had any notes. */
 const HAS_NOTES: Operation = { key: localNoteKey(""), value: NOTHING };
 
@@ -23,6 +26,14 @@ export const localNoteOperations = (notes: WrittenLocalNotes): Operation[] => [
 
 export const readLocalNotes = async (store: Store, names: readonly string[]): Promise<(string | undefined)[]> =>
   (await store.getMany(names.map(localNoteKey))).map((bytes) => bytes && decodeText(bytes, 0, bytes.length));
+
+/** Removes the bridge's notes from a restored database, because the backup may be another node's. Returns their names. */
+export const removeBridgeNotes = async (store: Store): Promise<readonly string[]> => {
+  const keys: Uint8Array[] = [];
+  for await (const rows of pagesIn(store, localNotesFrom(BRIDGE_NOTE))) keys.push(...rows.map(({ key }) => key));
+  if (keys.length > 0) await store.commit({ operations: keys.map((key) => ({ key, value: undefined })) });
+  return keys.map(nameOfLocalNoteKey);
+};
 
 /**
  * Returns the changes to the notes of purged entries. Each note is truncated to its first line, or removed if that line
