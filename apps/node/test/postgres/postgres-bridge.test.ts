@@ -1,6 +1,6 @@
 // Runs the bridge with an order database, a hub and two sites. Seeded steps write valid and invalid rows on both sides,
-// kill the bridge, partition the shops, restore the hub and migrate the prices. Afterwards, SQL and the shops must agree
-// with a ledger.
+// kill the bridge, partition the shops, restore the hub and migrate the prices. Afterwards, SQL and the shops must
+// agree with a ledger.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtemp, rm } from "node:fs/promises";

@@ -11,7 +11,7 @@ export interface UnwatchedTable {
 
 export interface ViewSources {
   readonly unwatched: readonly UnwatchedTable[];
-  /** A string for each table whose row trigger fires. It changes whenever the table's triggers are created or enabled. */
+  /** A string for each table whose row trigger fires. It changes when the table's triggers are created or enabled. */
   readonly triggerVersions: readonly string[];
 }
 

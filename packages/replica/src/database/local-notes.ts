@@ -27,7 +27,7 @@ export const localNoteOperations = (notes: WrittenLocalNotes): Operation[] => [
 export const readLocalNotes = async (store: Store, names: readonly string[]): Promise<(string | undefined)[]> =>
   (await store.getMany(names.map(localNoteKey))).map((bytes) => bytes && decodeText(bytes, 0, bytes.length));
 
-/** Removes the bridge's notes from a restored database, because the backup may be another node's. Returns their names. */
+/** Removes the bridge's notes from a restored database, which may be another node's. Returns their names. */
 export const removeBridgeNotes = async (store: Store): Promise<readonly string[]> => {
   const keys: Uint8Array[] = [];
   for await (const rows of pagesIn(store, localNotesFrom(BRIDGE_NOTE))) keys.push(...rows.map(({ key }) => key));
