@@ -21,6 +21,8 @@ export interface NodeSettings {
   readonly areas?: readonly string[];
   /** The script of the application that embeds this node, unless the node is a daemon. */
   readonly application?: string;
+  /** The exit code after a graceful stop, which is 143 in Next.js. The default is 0. */
+  readonly stopExitCode?: number;
   readonly usesPostgres?: boolean;
 }
 
@@ -86,7 +88,7 @@ export class ChainNode {
     const exited = running.stop(signal);
     // A process that hangs in its shutdown must not outlive the run.
     this.timeline.failure.catch(() => running.signal("SIGKILL"));
-    if ((await exited) !== 0 && signal === "SIGTERM")
+    if ((await exited) !== (this.settings.stopExitCode ?? 0) && signal === "SIGTERM")
       throw new Error(`${this.name} did not stop cleanly, ${running.lastWords}`);
   }
 

@@ -48,13 +48,13 @@ interface Setup {
 }
 
 /** Starts the hubs and the shops, and signs the tablets in. Nobody sells yet. */
-export const openChain = async (chain: Chain, plan: Plan): Promise<void> => {
+export const openChain = async (chain: Chain, plan: Plan, nextShop: string | undefined): Promise<void> => {
   const isUpgraded = plan.procedures.some(({ name }) => name === "upgrade");
   const setup = { chain, plan, installation: isUpgraded ? await installReleased(chain.directory) : chain.current };
   const first = await startLmdbHub(setup);
   await Promise.all([
     startDaemonShop(setup, first),
-    startPostgresHub(setup, first).then((second) => startEmbeddedShop(setup, second)),
+    startPostgresHub(setup, first).then((second) => startEmbeddedShop(setup, second, nextShop)),
   ]);
   await addSellers(setup, first);
   for (const node of chain.nodes)
@@ -90,11 +90,12 @@ const startDaemonShop = async (setup: Setup, hub: ChainNode): Promise<void> => {
   await startDaemon(setup, shop, { offline_grace: `${OFFLINE_GRACE_MS}ms` });
 };
 
-const startEmbeddedShop = async (setup: Setup, hub: ChainNode): Promise<void> => {
+const startEmbeddedShop = async (setup: Setup, hub: ChainNode, nextShop: string | undefined): Promise<void> => {
   const { chain, plan } = setup;
   const shop = await addNode({ ...setup, installation: chain.current }, EMBEDDED_SHOP, {
     areas: ["all", EMBEDDED_SHOP],
-    application: join(chain.directory, APPLICATION),
+    application: nextShop ?? join(chain.directory, APPLICATION),
+    stopExitCode: nextShop ? 143 : 0,
   });
   const rights = { clerk: { ...CLERK_RULE, readOnlyKinds: ["product"] } };
   const settings = {

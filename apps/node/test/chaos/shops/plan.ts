@@ -18,6 +18,8 @@ export interface PlannedFault extends FaultChoices {
 /** The choices that a seed makes. The timing of a run is not reproducible. */
 export interface Plan {
   readonly seed: number;
+  /** Whether the embedded shop runs in a production build of Next.js. */
+  readonly usesNext: boolean;
   readonly switchAfterMs: number;
   /** The longest pause between two transactions of one seller. */
   readonly salePauseMsMax: number;
@@ -36,12 +38,15 @@ export interface PlanOptions {
 
 export const createPlan = (seed: number, { faults = "all", isSoak, procedures }: PlanOptions): Plan => {
   const random = new Random(seed);
-  const drawn = parseNames("all", PROCEDURES).filter((name) => (isSoak ? name === "retention" : random.oneIn(2)));
+  // The mutants rely on the choices of their seed, so `restore` has a generator of its own.
+  const isDrawn = (name: ProcedureName): boolean => (name === "restore" ? Random.ofCase(seed, 100) : random).oneIn(2);
+  const drawn = parseNames("all", PROCEDURES).filter((name) => (isSoak ? name === "retention" : isDrawn(name)));
   const chosen = procedures === "none" ? [] : procedures === undefined ? drawn : parseNames(procedures, PROCEDURES);
   const faultNames = parseNames(faults, FAULTS).filter((name) => !isSoak || !["kill", "restart"].includes(name));
   if (faultNames.length === 0) throw new Error(`A soak run cannot use the faults "${faults}". Choose other faults.`);
   return {
     seed,
+    usesNext: !isSoak && seed % 4 !== 1,
     // With the shorter time, an ordinary fault makes a shop switch to the other hub.
     switchAfterMs: random.oneIn(2) ? 6_000 : 600_000,
     // A light load lets several runs share a machine. A soak run needs more, because V8's compiled code and its young

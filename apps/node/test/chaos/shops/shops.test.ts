@@ -14,10 +14,10 @@ import { mkdtemp, readFile, rename, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type PostgresServer, startPostgres } from "@concordat/storage-postgres/testing";
-import { it } from "vitest";
+import { afterAll, it } from "vitest";
 import { audit } from "./audit.js";
 import { Chain } from "./chain.js";
-import { installCurrent } from "./installation.js";
+import { buildNextShop, installCurrent } from "./installation.js";
 import { signIn, startIssuer, type Tokens } from "./issuer.js";
 import { CLERKS, openChain } from "./open-chain.js";
 import { createPlan, type Plan } from "./plan.js";
@@ -38,6 +38,11 @@ const procedures = option("PROCEDURES") ?? (isDefaultRun ? "all" : undefined);
 const OVERTIME_MS = 900_000;
 
 const say = (line: string): void => void process.stdout.write(`${line}\n`);
+
+/** The runs of one process share a build. */
+const nextProject = join(tmpdir(), `concordat-next-shop-${process.pid}`);
+let nextShop: Promise<string> | undefined;
+afterAll(() => rm(nextProject, { recursive: true, force: true }));
 
 it.for(seeds)(
   "seed %i: every copy of the sales agrees with the ledger",
@@ -74,7 +79,8 @@ const createChain = async (seed: number, postgres: PostgresServer): Promise<Chai
 const run = async (chain: Chain, plan: Plan): Promise<void> => {
   const steps = plan.procedures.map(({ name, target }) => `${name} at ${target}`).join(", ") || "no procedures";
   chain.timeline.record(`seed ${plan.seed}: ${steps}, switch_after is ${plan.switchAfterMs} ms`);
-  await openChain(chain, plan);
+  if (plan.usesNext) nextShop ??= buildNextShop(nextProject);
+  await openChain(chain, plan, plan.usesNext ? await nextShop : undefined);
   const earlyTokens = new Map<Tablet, Tokens>();
   for (const tablet of chain.tablets) earlyTokens.set(tablet, await signIn(chain.issuer, tablet.settings.name));
 
@@ -89,6 +95,6 @@ const run = async (chain: Chain, plan: Plan): Promise<void> => {
   usages.forEach(expectLevelUsage);
   const transactions = chain.sellers.reduce((sum, { transactionCount }) => sum + transactionCount, 0);
   say(
-    `Seed ${plan.seed} passed: ${transactions} transactions, ${faultCount} faults, ${chain.backups.length} backups, ${steps}.`,
+    `Seed ${plan.seed} passed${plan.usesNext ? " with Next.js" : ""}: ${transactions} transactions, ${faultCount} faults, ${chain.backups.length} backups, ${steps}.`,
   );
 };
