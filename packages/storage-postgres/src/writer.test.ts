@@ -61,6 +61,24 @@ describe.runIf(inject("postgresUrl") !== undefined)("the writer", () => {
     await storage.close();
   });
 
+  it("repeats a commit whose session ends before the server has applied it", async () => {
+    const blocker = await Connection.open(
+      { connector: new Connector(parseAddress(server.url)), answerWaitMs: 10_000 },
+      "blocker",
+    );
+    const schema = new URL(url).searchParams.get("schema");
+    const tables = await server.query(`SELECT tablename FROM pg_tables WHERE schemaname = '${schema}'`);
+    await blocker.rows("BEGIN", []);
+    await blocker.rows(`LOCK ${tables.map(({ tablename }) => `${schema}."${tablename}"`)} IN EXCLUSIVE MODE`, []);
+    const writing = put("interrupted");
+    const endWaitingSession = () => server.query("SELECT pg_terminate_backend(pid) FROM pg_locks WHERE NOT granted");
+    await expect.poll(endWaitingSession).toHaveLength(1);
+    await blocker.close();
+    await writing;
+    expect(await names(store)).toEqual(["interrupted"]);
+    await storage.close();
+  });
+
   it("waits for a crashed server, and keeps acknowledged and pending commits", async () => {
     await put("before");
     const writing = Array.from({ length: 50 }, (_, n) => put(`while ${String(n).padStart(2, "0")}`));
