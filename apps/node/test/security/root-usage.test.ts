@@ -1,5 +1,5 @@
 // Tests what root can still do for a node that belongs to another user, and when a command refuses or warns instead.
-import { spawn } from "node:child_process";
+import { execSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import * as fs from "node:fs";
 import { dirname, join } from "node:path";
@@ -165,8 +165,9 @@ describe.runIf(process.getuid?.() === 0)("a command that starts as root", () => 
     await node.json("reload");
     fs.copyFileSync(node.configFile, `${node.configFile}.new`);
     fs.renameSync(`${node.configFile}.new`, node.configFile);
-    expect((await node.run("reload")).stderr).toContain("EACCES");
-    fs.chmodSync(node.configFile, 0o644);
+    const { stderr } = await node.run("reload");
+    expect(stderr).toContain("EACCES");
+    execSync(/chgrp .*/.exec(stderr)?.[0] ?? "false");
     await node.json("reload");
   });
 
