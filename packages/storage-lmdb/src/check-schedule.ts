@@ -4,6 +4,7 @@ import { type CheckedPart, checkPages } from "./check-pages.js";
 import { type CheckState, checkFileOf, readCheckState, writeCheckState } from "./check-state.js";
 import { IdleTimer } from "./idle-timer.js";
 import { damageError } from "./medium-error.js";
+import type { OpenFiles } from "./open-files.js";
 import { PageFile } from "./page-file.js";
 import { isLayoutKnown } from "./page-layout.js";
 import { withSectorFile } from "./sector-file.js";
@@ -38,7 +39,10 @@ export class CheckSchedule {
   #timer: IdleTimer | undefined;
 
   /** @param path The path of the database, without an extension. */
-  constructor(private readonly path: string) {
+  constructor(
+    private readonly path: string,
+    private readonly files: OpenFiles,
+  ) {
     this.#state = readCheckState(path);
     this.#isStored = existsSync(checkFileOf(path));
   }
@@ -108,7 +112,7 @@ export class CheckSchedule {
 
   #update(change: Partial<CheckState>): void {
     this.#state = { ...this.#state, ...change };
-    if (this.#isStored) writeCheckState(this.path, this.#state);
+    if (this.#isStored && this.files.check()) writeCheckState(this.path, this.#state);
   }
 }
 

@@ -4,6 +4,7 @@ import { type CheckedPart, checkPages } from "./check-pages.js";
 import type { CheckSchedule } from "./check-schedule.js";
 import type { CheckedRows } from "./checked-rows.js";
 import { Memtable } from "./memtable.js";
+import type { OpenFiles } from "./open-files.js";
 import { isLayoutKnown } from "./page-layout.js";
 import { EMPTY } from "./row-bytes.js";
 import { visitRows } from "./row-reader.js";
@@ -15,6 +16,7 @@ const SCAN_LIMITS = { rowsMax: 1_024, bytesMax: 1 << 20 };
 export class LmdbIntegrity implements StoreIntegrity {
   readonly hasChecksums: boolean;
   readonly damaged: Promise<StorageError>;
+  readonly filesLost: AbortSignal;
   readonly #running = new Set<Promise<unknown>>();
   #isClosed = false;
 
@@ -22,7 +24,9 @@ export class LmdbIntegrity implements StoreIntegrity {
     private readonly rows: CheckedRows,
     private readonly file: string,
     private readonly schedule: CheckSchedule,
+    private readonly files: OpenFiles,
   ) {
+    this.filesLost = files.lost;
     this.hasChecksums = rows.hasChecksums;
     this.damaged = rows.latch.damaged;
     schedule.start((part) => this.#track(part));
@@ -59,12 +63,22 @@ export class LmdbIntegrity implements StoreIntegrity {
     let transaction: Transaction | undefined;
     try {
       transaction = this.rows.environment.useReadTransaction();
-      return await (isLayoutKnown() ? checkPages(this.file, this.hasChecksums, part) : this.#scan(part, transaction));
+      return await this.#checkPagesOrRows(part, transaction);
     } catch (error) {
       throw this.rows.latch.convert(error, `Cannot check ${this.file}`);
     } finally {
       transaction?.done();
     }
+  }
+
+  /** The pages are read by path, which is possible only while the path leads to this database. */
+  async #checkPagesOrRows(part: CheckedPart, transaction: Transaction): Promise<Uint8Array | undefined> {
+    try {
+      if (isLayoutKnown() && this.files.check()) return await checkPages(this.file, this.hasChecksums, part);
+    } catch (error) {
+      if (this.files.check()) throw error;
+    }
+    return this.#scan(part, transaction);
   }
 
   /** Reads the rows through LMDB, which checks their order and their checksums. */

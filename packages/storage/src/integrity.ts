@@ -11,6 +11,12 @@ export interface StoreIntegrity {
   /** Resolves when a read, a commit or a background check first finds damage. It never rejects. */
   readonly damaged: Promise<StorageError>;
 
+  /**
+   * Aborts when the store finds that its files were deleted or replaced while they were open. Reads still work, but every
+   * commit fails with the signal's reason, which is a `StorageError`.
+   */
+  readonly filesLost?: AbortSignal | undefined;
+
   /** Checks the whole database without blocking other calls. Rejects if it is damaged, or if `signal` aborts. */
   check(signal?: AbortSignal): Promise<void>;
 

@@ -4,8 +4,11 @@ import { type Config, formatIssue, parseConfig } from "@concordat/config";
 import { badConfiguration } from "@concordat/daemon/files";
 import { codeOf } from "@concordat/system";
 
-/** The files that identify a data directory. A cold spare has only the token issuer's keys until it is restored. */
-const DATA_FILE = /^(CURRENT|LOCK|concordat\.sock|issuer-keys\.json)$/;
+/**
+ * The files that identify a data directory. A cold spare has only the token issuer's keys until it is restored. A node
+ * whose files were deleted may have written only its records of backups and of other members again.
+ */
+const DATA_FILE = /^(CURRENT|LOCK|concordat\.sock|(backups|issuer-keys|membership|retention|sightings|sites)\.json)$/;
 
 /**
  * Returns whether `path` is the data directory of an application, which commands accept in place of a configuration file.

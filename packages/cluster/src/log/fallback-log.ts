@@ -1,7 +1,7 @@
 import { type Log, SILENT_LOG } from "@concordat/replica";
 
 /** The problems that an application would otherwise learn of only when it has lost data. */
-const URGENT: ReadonlySet<string> = new Set(["admin_unavailable", "backup_failed", "identity_missing"]);
+const URGENT: ReadonlySet<string> = new Set(["admin_unavailable", "backup_failed", "files_lost", "identity_missing"]);
 
 /** Creates the log of an application that has none. It emits each urgent event once, as a process warning. */
 export const createFallbackLog = (): Log => {

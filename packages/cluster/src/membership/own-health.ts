@@ -97,6 +97,8 @@ const replicaConditions = (replica: Replica): readonly ReportedCondition[] => {
     const message = "The database was damaged, and has been repaired. Check the disk, and then call compact().";
     ofDamage.push({ code: "disk-suspect", severity: "note", message, remedies: [] });
   }
+  if (status.filesLost)
+    ofDamage.unshift({ code: "files-lost", severity: "unready", message: status.filesLost, remedies: [] });
   const ofLosses = losses.map(
     ({ id, message }): ReportedCondition => ({
       code: "writes-lost",

@@ -8,6 +8,7 @@ import {
   sitesPath,
 } from "@concordat/cluster/files";
 import type { Config } from "@concordat/config";
+import { Problem } from "@concordat/http-api";
 import { identityFilePath, successorFilePath } from "@concordat/identity";
 import type { BackupHeader, BackupOptions } from "@concordat/replica";
 import { ensureDirectory } from "@concordat/storage/durable-files";
@@ -49,6 +50,16 @@ export const identityBackupOptions = async (dbPath: string, origin: string | und
     if (content !== undefined) identity[name] = content;
   }
   return { identity, origin };
+};
+
+/** Like `identityBackupOptions`, but throws if a node that is replicating no longer has its key file. */
+export const runningIdentityBackup = async (dbPath: string, origin: string | undefined): Promise<BackupOptions> => {
+  const options = await identityBackupOptions(dbPath, origin);
+  if (origin === undefined || options.identity?.[identityFilePath("")] !== undefined) return options;
+  throw new Problem(
+    "storage_failed",
+    `The backup cannot include the identity, because ${identityFilePath(dbPath)} is missing. Put the file back, or make a backup without the identity.`,
+  );
 };
 
 /**

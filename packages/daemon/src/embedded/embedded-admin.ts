@@ -1,23 +1,27 @@
 import { rmSync } from "node:fs";
 import { mkdtemp, rename, rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
+import { loggerOfPort } from "@concordat/cluster/internal";
 import type { HttpServer } from "@concordat/http-api/server";
-import type { Log } from "@concordat/replica";
+import type { Log, Replica } from "@concordat/replica";
+import { internalsOf } from "@concordat/replica/internal";
 import { onAbort } from "@concordat/replica/portable";
 import { systemAbilities } from "@concordat/storage/operating-system";
 import { describeFailure } from "@concordat/system";
 import { socketAddress } from "@concordat/system/internal";
 import { freeAdminSocket, listenOnAdminSocket } from "../listeners/admin-socket.js";
+import { keepSocketForRescue } from "../listeners/rescue-socket.js";
 
 type Fetch = Parameters<typeof listenOnAdminSocket>[0];
 
-/** Serves an application's admin socket until `closing` aborts, without keeping the process alive. It never rejects. */
-export const serveAdminSocket = async (path: string, fetch: Fetch, log: Log, closing: AbortSignal): Promise<void> => {
+/** Serves an application's admin socket until the replica closes. It keeps no process alive, and never rejects. */
+export const serveAdminSocket = async (path: string, fetch: Fetch, log: Log, replica: Replica): Promise<void> => {
+  const { closing } = internalsOf(replica);
   const warn = (error: unknown): void => {
     const { message, remedy = "" } = describeFailure(error);
     log.warn("admin_unavailable", `Commands cannot reach this application. ${message} ${remedy}`.trim(), { path });
   };
-  try {
+  const listen = async (): Promise<void> => {
     await freeAdminSocket(path);
     const server = await listenPrivately(path, fetch);
     onAbort(closing, () => {
@@ -29,9 +33,9 @@ export const serveAdminSocket = async (path: string, fetch: Fetch, log: Log, clo
         warn(error);
       }
     });
-  } catch (error) {
-    warn(error);
-  }
+  };
+  await listen().catch(warn);
+  keepSocketForRescue(replica, { path, listen, logger: loggerOfPort(log), stopping: closing });
 };
 
 /**

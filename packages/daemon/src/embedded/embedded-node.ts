@@ -17,7 +17,7 @@ import { awaitsData, ownFindings } from "../admin/own-findings.js";
 import { BackupRecord } from "../database/backup-record.js";
 import { DiscardedFiles } from "../database/discarded-files.js";
 import { DiskSpace } from "../database/disk-space.js";
-import { identityBackupOptions } from "../database/identity-files.js";
+import { runningIdentityBackup } from "../database/identity-files.js";
 import { keepDiscarded } from "../database/keep-discarded.js";
 import { ScheduledBackups } from "../database/scheduled-backups.js";
 import { type ObserveCommit, timedStorage } from "../database/timed-storage.js";
@@ -71,7 +71,7 @@ export const prepareNode = async (directory: string, given: Log = SILENT_LOG): P
     const membership = () => findServedNode(replica)?.network.membership;
     const origin = () => membership()?.origin;
     const memberKey = () => membership()?.service.key;
-    const identityBackup = () => identityBackupOptions(findServedNode(replica)?.directory ?? directory, origin());
+    const identityBackup = () => runningIdentityBackup(findServedNode(replica)?.directory ?? directory, origin());
     const status = (): NodeStatus => readStatus(parts, "brief");
     const holdsEverything = (): boolean => !awaitsData(status());
     // Manual backups go next to the given file. The directory's parent may not be writable, or not on the same disk.
@@ -95,7 +95,7 @@ export const prepareNode = async (directory: string, given: Log = SILENT_LOG): P
     };
     return {
       fetch,
-      listen: () => serveAdminSocket(socketPath, fetch, log, closing),
+      listen: () => serveAdminSocket(socketPath, fetch, log, replica),
       startBackups: () => void setTimeout(() => backups.start(), FIRST_BACKUP_DELAY_MS).unref(),
       stopBackups: () => backups.close(),
     };
