@@ -1,0 +1,80 @@
+// A site takes a copy from a hub that lacks a till's sale, after which the till is off for a week. The site must report
+// a gap if it may lack the sale, and only then.
+import { expect, test } from "vitest";
+import { oneDevice, syncWithin } from "../testing/one-device.js";
+import type { TestNode } from "../testing/sync-world.js";
+
+const DAY_MS = 86_400_000;
+
+const gapsOf = ({ db }: TestNode) => db.status().losses?.flatMap(({ gaps = [] }) => gaps) ?? [];
+
+const setUp = async () => {
+  const { world, node: hub, id, device, db } = await oneDevice(1, { replica: { area: "area" } });
+  await hub.db.kinds.task.create({ area: "south", title: "of another shop" });
+  const lagging = await world.addNode();
+  const site = await world.addNode({ site: { reads: ["north", "south"], writes: ["north"] } });
+  lagging.admit(site);
+  world.grant("ann", ["north"]);
+  device.node = site;
+  await db.sync();
+  const restoreSite = await site.backUp();
+  await db.kinds.task.modify(id, { title: "sold" });
+  await db.sync();
+  await world.pull(hub, site);
+  world.nowMs += 1_000;
+  const setAreas = (reads: readonly string[], writes: readonly string[]): void =>
+    hub.db.setPartners(hub.sites.map((partner) => ({ ...partner, site: { reads, writes } })));
+  /** Lets the site copy from both hubs in turn, and returns the number of its gaps after the till's return. */
+  const countGaps = async (): Promise<number> => {
+    for (const next of [hub, hub, lagging]) await world.copy(site, next);
+    await world.pull(lagging, site);
+    world.nowMs += 6.5 * DAY_MS;
+    await syncWithin(db, 4);
+    return gapsOf(site).length;
+  };
+  const titleOn = async (node: TestNode) => (await node.db.kinds.task.get(id))?.attributes.title;
+  return { world, hub, lagging, site, id, restoreSite, setAreas, countGaps, titleOn };
+};
+
+type Incidents = Record<string, (shop: Awaited<ReturnType<typeof setUp>>) => unknown>;
+
+const HARMLESS: Incidents = {
+  "has only taken new copies": () => undefined,
+  "has stopped reading another area": ({ setAreas }) => setAreas(["north"], ["north"]),
+  "has gained a writable area": ({ setAreas }) => setAreas(["north", "south"], ["north", "south"]),
+  "has carried an unsent entry over": ({ site }) => site.db.kinds.task.create({ area: "north", title: "unsent" }),
+};
+
+test.each(Object.entries(HARMLESS))("a site reports no loss if it %s", async (_, incident) => {
+  const shop = await setUp();
+  await incident(shop);
+  expect([await shop.countGaps(), await shop.titleOn(shop.lagging)]).toEqual([0, "sold"]);
+});
+
+const LOSSY: Incidents = {
+  "the entry has moved away": ({ hub, id }) => hub.db.kinds.task.modify(id, { area: "west" }),
+  "the sale was overwritten before the entry moved away": async ({ hub, id, site, world }) => {
+    await hub.db.kinds.task.modify(id, { title: "sold and packed" });
+    await world.pull(site, hub);
+    await hub.db.kinds.task.modify(id, { area: "west" });
+  },
+  "the site has erased the entry": async ({ hub, id, site, world }) => {
+    await hub.db.kinds.task.modify(id, { area: "west" });
+    await world.pull(site, hub);
+  },
+  "the site has lost the area for a while": ({ setAreas }) => setAreas(["south"], ["south"]),
+  "the site was restored from before the sale, and the entry has moved away": async ({ hub, id, restoreSite }) => {
+    await restoreSite();
+    await hub.db.kinds.task.modify(id, { area: "west" });
+  },
+};
+
+test.each(Object.entries(LOSSY))("a site does not vouch for a sale if %s", async (_, incident) => {
+  const shop = await setUp();
+  const { hub, lagging, site, titleOn, world } = shop;
+  await incident(shop);
+  expect(await shop.countGaps()).toBe(1);
+  await world.pull(lagging, hub);
+  await world.pull(site, lagging);
+  expect([await titleOn(lagging), gapsOf(site)]).toEqual([await titleOn(hub), []]);
+});
