@@ -1,6 +1,6 @@
 /**
  * Planted faults in the client, the route, sites and retention, which the strict profile of the whole-application test
- * must detect. Run them with `npm run mutants -- strict-profile`.
+ * must detect. Run them with `npm run campaign mutants -- strict-profile`.
  */
 
 const CLIENT = "packages/client/src";
@@ -8,8 +8,8 @@ const ROUTE = "packages/sync/src";
 const REPLICA = "packages/replica/src";
 
 /**
- * A change of the product can change a seed's history, so these seeds are tried if a mutant survives its own seed. CI runs
- * them without a mutant. The report names the seed that has failed.
+ * A change of the product can change a seed's history, so these seeds are tried if a mutant survives its own seed. The
+ * release check runs them without a mutant. The report names the seed that has failed.
  */
 const FALLBACK_SEEDS = Array.from({ length: 30 }, (_, at) => at + 1);
 
@@ -84,12 +84,36 @@ const faults = [
     find: "family.referrers.length === 0",
     replace: "true",
   },
+  {
+    name: "the route reports a gap whenever it is behind",
+    seed: 1,
+    areas: "fixed",
+    file: "packages/sync/src/exactly-once/gaps.ts",
+    find: "if (missing.length > 0) await this.#report(0, 0, ...missing);",
+    replace: "await this.#report(0, 0, this.request.token);",
+  },
+  {
+    name: "a hub applies a forbidden write instead of holding it",
+    seed: 1,
+    areas: "fixed",
+    file: `${REPLICA}/replication/site/from-site.ts`,
+    find: "!(await permissions.allows(held, merged))",
+    replace: "false",
+  },
+  {
+    name: "retention ignores an absent hub",
+    seed: 1,
+    areas: "fixed",
+    file: `${REPLICA}/retention/rule-survey.ts`,
+    find: "Math.min(timeMs, ...suppliers.map(({ currentAtMs }) => currentAtMs))",
+    replace: "timeMs",
+  },
 ];
 
-export const mutants = faults.map(({ seed, ...fault }) => ({
+export const mutants = faults.map(({ areas = "moving", seed, ...fault }) => ({
   ...fault,
   promise: "a transaction takes effect once, or a person is told",
   suite: "apps/whole-application/src/strict-profile.test.ts",
   test: "the strict profile passes its seeds",
-  env: { CONCORDAT_STRICT_SEEDS: [...new Set([seed, ...FALLBACK_SEEDS])].join() },
+  env: { CONCORDAT_STRICT_AREAS: areas, CONCORDAT_STRICT_SEEDS: [...new Set([seed, ...FALLBACK_SEEDS])].join() },
 }));

@@ -15,11 +15,13 @@ export interface WaitingWrite {
 
 /**
  * Returns whether a site's write has to wait for an operator. That is the case if the site has given another parent to
- * a child that is no longer in its areas, or has created an entry again that has been outside them.
+ * a child that is no longer in its areas, or has created an entry again that has been outside them. A site
+ * also returns the changes of a lost hub, which wait if they are in an area that the site only reads.
  */
 export const predictsWaiting = (ledger: Ledger, { held, offered, site, uuid }: WaitingWrite): boolean => {
-  const { createdOn, creations, reparentedOn } = ledger.entry(uuid);
+  const { createdOn, creations, hasOutlivedHub, reparentedOn } = ledger.entry(uuid);
   const isForeign = (area: string): boolean => !site.rights.writes.includes(area);
+  if (hasOutlivedHub) return ledger.areasOf(uuid).some(isForeign);
   if (createdOn.has(site.name) && creations > 1) return ledger.areasOf(uuid).some(isForeign);
   if (held === undefined || offered === undefined) return false;
   return parentUuidOf(offered) !== parentUuidOf(held) && reparentedOn.has(site.name) && isForeign(areaOf(held));

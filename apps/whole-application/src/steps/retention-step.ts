@@ -1,24 +1,38 @@
 import { expiringRows, type RetentionSetting } from "../model/retention-model.js";
+import { SHOPS } from "../model/rights.js";
 import { checkRows, describeRow, findRow, type KindName, REFERENCES, type Row, type Rows } from "../model/row.js";
 import { check } from "../model/violation.js";
-import { applyWrite } from "../model/write.js";
+import { applyWrite, NO_CHANGES } from "../model/write.js";
 import { rowOf } from "../world/conversions.js";
 import { pull } from "../world/replication.js";
 import { HOUR_MS } from "../world/test-clock.js";
 import type { World } from "../world/world.js";
+import { commit } from "./sales.js";
 import { editNote } from "./write-steps.js";
 import { codeOf } from "./write-transaction.js";
 
+/** Lets an order become due while the other hub is offline. That hub may have renewed the order, so it must stay. */
+export const expireDuringPartition = async (world: World): Promise<void> => {
+  const { hubs, run } = world;
+  const [hub, partner] = hubs;
+  if (partner) await pull({ consumer: hub, supplier: partner });
+  const placedAt = (Math.floor(run.nowMs / HOUR_MS) + 0.5) * HOUR_MS;
+  const fields = { area: run.chance.pick(SHOPS), status: "paid", placedAt };
+  await commit(run, hub, { ...NO_CHANGES, op: "create", kind: "order", uuid: "", fields });
+  world.passTime(2 * HOUR_MS);
+  await runRetention(world, true);
+};
+
 /** Runs a retention pass, and checks that it archives and deletes exactly the families that are due. */
-export const runRetention = async (world: World): Promise<void> => {
+export const runRetention = async (world: World, isPartnerAbsent = false): Promise<void> => {
   const { chance, events, ledger } = world.run;
   const [hub, partner] = world.hubs;
   world.passTime(chance.pick([0, 2, 2]) * HOUR_MS);
-  const hasPulled = chance.is(0.75);
+  const hasPulled = partner === undefined || (chance.is(0.75) && !isPartnerAbsent);
   hub.isArchiveBroken = chance.is(0.1);
   const circumstances = `${hasPulled ? "after" : "without"} a pull${hub.isArchiveBroken ? ", with a broken archive" : ""}`;
   world.run.log(() => `${hub.name} runs retention ${circumstances}`);
-  if (hasPulled) await pull({ consumer: hub, supplier: partner });
+  if (hasPulled && partner) await pull({ consumer: hub, supplier: partner });
 
   const [rows, conflicts, { entries }] = [
     await hub.rows(),
@@ -27,7 +41,7 @@ export const runRetention = async (world: World): Promise<void> => {
   ];
   const setting: RetentionSetting = {
     nowMs: hub.clock.nowMs,
-    pulledAtMs: hub.pulledAtMs,
+    pulledAtMs: partner ? hub.pulledAtMs : hub.clock.nowMs,
     createdAtMs: new Map(entries.map(({ createdAt, uuid }) => [uuid, createdAt.ts / 1_000])),
     held: conflicts.filter(({ kind }) => kind === "overwrite" || kind === "creation").map(({ uuid }) => uuid),
   };

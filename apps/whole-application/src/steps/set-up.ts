@@ -20,7 +20,8 @@ export const setUp = async (world: World): Promise<void> => {
   }
   for (const node of nodes) await node.open();
   await createEntries(world);
-  await refresh({ consumer: hubs[1], supplier: hubs[0] }, { discardLocalChanges: true });
+  if (hubs[1]) await refresh({ consumer: hubs[1], supplier: hubs[0] }, { discardLocalChanges: true });
+  else run.events.add("seeds with a single hub");
   world.listPartners();
   for (const site of sites)
     await refresh({ consumer: site, supplier: site.hub ?? hubs[0] }, { discardLocalChanges: true });

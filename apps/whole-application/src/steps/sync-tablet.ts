@@ -24,7 +24,7 @@ export const syncTablet = async (
   const isWrongSite = tablet.isAtWrongSite;
   const crashesBefore = run.events.counts.get("crashes of a node");
   const hasCrashed = (): boolean =>
-    tablet.disk.hasCrashed || run.events.counts.get("crashes of a node") !== crashesBefore;
+    tablet.disk.hasCrashed || server.disk.hasCrashed || run.events.counts.get("crashes of a node") !== crashesBefore;
   const isRacing = server.racingWork !== undefined;
   const mayBeBehind = tablet.hasChangedServer || server.hasSwitchedHub;
   const hasFailed = (): boolean => network.hasFailed || (network.isHeldBack && mayBeBehind);

@@ -9,7 +9,7 @@ import { type AllKindCalls, kindCallsOf } from "./kind-calls.js";
 import { CURRENT_LIBRARY } from "./library.js";
 import type { Crash, Party } from "./party.js";
 import type { RunContext } from "./run-context.js";
-import { SCHEMAS, type SchemaVersion } from "./schema.js";
+import { kindsOf, type SchemaVersion } from "./schema.js";
 import { TabletDisk } from "./tablet-disk.js";
 import { type RequestWatcher, TabletNetwork } from "./tablet-network.js";
 import type { TestClock } from "./test-clock.js";
@@ -88,6 +88,12 @@ export class Tablet implements Party {
     return this.network.server;
   }
 
+  /** The time by which kept transactions expire. The device's own clock decides only next to a released version. */
+  get expiryTimeMs(): number {
+    const { library, server } = this;
+    return (library.isReleased || server.library.isReleased ? this : server).clock.nowMs;
+  }
+
   get isAtWrongSite(): boolean {
     return !includesAreas(this.server.rights, this.rights);
   }
@@ -112,7 +118,7 @@ export class Tablet implements Party {
     const options = {
       url: "http://localhost/sync",
       user: this.name,
-      kinds: SCHEMAS[this.schemaVersion] as Kinds,
+      kinds: kindsOf(this.schemaVersion, this.run.has("fixed")) as Kinds,
       storage: this.disk.mount(),
       fetch: this.network.fetch,
       autoSync: this.autoSync,
