@@ -1,5 +1,4 @@
-import { type EntryKinds, KIND, type KindAttribute } from "../api/entry-kinds.js";
-import { findFixedAttribute } from "../api/fixed-area.js";
+import { type EntryKinds, findFixedAttribute, KIND, type KindAttribute } from "../api/entry-kinds.js";
 import { ReplicaError } from "../api/replica-error.js";
 import type { Database } from "../database/database.js";
 import { jsonRow } from "../database/meta.js";
