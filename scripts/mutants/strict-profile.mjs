@@ -89,8 +89,8 @@ const faults = [
     seed: 1,
     areas: "fixed",
     file: "packages/sync/src/exactly-once/gaps.ts",
-    find: "if (missing.length > 0) await this.#report(0, 0, ...missing);",
-    replace: "await this.#report(0, 0, this.request.token);",
+    find: "if (missing.length > 0) await this.#report(0, 0, missing);",
+    replace: "await this.#report(0, 0, [this.request.token]);",
   },
   {
     name: "a hub applies a forbidden write instead of holding it",
