@@ -96,7 +96,7 @@ const closeGap = (
   number: number,
   identity: Identity,
 ): void => {
-  if (number <= identity.reflected) {
+  if (number <= Math.min(identity.reflected, identity.confirmed)) {
     // Confirmed transactions can be resent only without a gap.
     update.forget(stored.filter((one) => one.number < number));
     return;
@@ -126,7 +126,12 @@ const transactionsIn = (rows: Rows): QueuedTransaction[] =>
 
 const transitionsOn = (rows: Rows, progress: Progress): Transitions => {
   const keys = (prefix: string): string[] => [...rows.keys()].filter((key) => key.startsWith(prefix) && rows.get(key));
-  const outbox = new Outbox({ row: (key) => rows.get(key), keys, progress: () => progress });
+  const outbox = new Outbox({
+    row: (key) => rows.get(key),
+    has: (key) => rows.get(key) !== undefined,
+    keys,
+    progress: () => progress,
+  });
   for (const key of rows.keys()) outbox.observeChange(key);
   return new Transitions(outbox);
 };
