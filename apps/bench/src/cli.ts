@@ -179,6 +179,16 @@ bench
   });
 
 bench
+  .command("till")
+  .description("Measure a till's first screen and a payment in Chromium, on the first day and after a week.")
+  .argument("[version]", "The commit or built checkout to compare with. The default is 0.10.0.", "7339533d")
+  .option("--chromium <path>", "The browser in which to measure.", "/usr/bin/chromium")
+  .action(async (version: string, { chromium }: { readonly chromium: string }) => {
+    const { measureTill } = await import("./client/measure-till.js");
+    process.stdout.write(await measureTill(chromium, version));
+  });
+
+bench
   .command("retention")
   .description("Measure the size of a hub and its sites with a retention of 30 days, and the cost of one large pass.")
   .option("--days <number>", "The number of simulated days, or 0.", Number, 300)

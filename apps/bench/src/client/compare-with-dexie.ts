@@ -9,6 +9,7 @@ import { serve } from "@hono/node-server";
 import { build } from "esbuild";
 import type { BrowserContext } from "playwright-core";
 import { median } from "../report/measurement.js";
+import { threadClockOf } from "./browser.js";
 
 const kinds = defineKinds({
   task: {
@@ -152,11 +153,7 @@ const visit = async (browser: BrowserContext, url: string, library: Library, ste
   try {
     await page.goto(url);
     await page.evaluate(`import("/${library}.js").then((module) => void (globalThis.library = module))`);
-    const session = await browser.newCDPSession(page);
-    await session.send("Performance.enable", { timeDomain: "threadTicks" });
-    const threadMs = async (): Promise<number> =>
-      1_000 *
-      ((await session.send("Performance.getMetrics")).metrics.find(({ name }) => name === "ThreadTime")?.value ?? 0);
+    const threadMs = await threadClockOf(page);
     const samples: { name: string; ms: number }[] = [];
     for (const { calls, found, name, work } of steps) {
       const beforeMs = await threadMs();

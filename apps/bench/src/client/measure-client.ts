@@ -4,15 +4,14 @@ import { request as httpRequest, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { gzipSync } from "node:zlib";
 import { memoryClientStorage, openClient, type SyncRequestInit } from "@concordat/client";
 import { type Clock, defineKinds, type KindReplica, openReplica, systemClock, type Uuid } from "@concordat/replica";
 import { lmdbStorage } from "@concordat/storage-lmdb";
 import { createSync } from "@concordat/sync";
 import { serve } from "@hono/node-server";
-import { build } from "esbuild";
-import { type BrowserContext, chromium } from "playwright-core";
+import type { BrowserContext } from "playwright-core";
+import { bundleClient, withBrowser } from "./browser.js";
 import { compareWithDexie } from "./compare-with-dexie.js";
 import { measureLocalWork } from "./measure-local-work.js";
 import { measureBytesAtRest, measureReturning } from "./measure-route.js";
@@ -67,21 +66,6 @@ export const measureClient = async (browserPath: string, print: (text: string) =
     await db.close();
     await rm(directory, { recursive: true, force: true });
   }
-};
-
-/** Bundles `concordat/client` as an application would. The path is relative to the compiled benchmark. */
-const bundleClient = async (): Promise<string> => {
-  const entryPoints = [fileURLToPath(new URL("../../../packages/concordat/dist/client/index.js", import.meta.url))];
-  const { outputFiles } = await build({
-    entryPoints,
-    bundle: true,
-    minify: true,
-    format: "esm",
-    target: "es2022",
-    logLevel: "error",
-    write: false,
-  });
-  return outputFiles[0]?.text ?? "";
 };
 
 /** Fills an area with `size` entries. The size also serves as the area's name. */
@@ -158,17 +142,6 @@ class Site {
     });
   }
 }
-
-/** Runs `work` in a Chromium that keeps IndexedDB on disk. */
-const withBrowser = async <T>(
-  executablePath: string,
-  profile: string,
-  work: (browser: BrowserContext) => Promise<T>,
-): Promise<T> => {
-  const args = process.getuid?.() === 0 ? ["--no-sandbox"] : [];
-  const browser = await chromium.launchPersistentContext(profile, { executablePath, args });
-  return work(browser).finally(() => browser.close());
-};
 
 /** Measures the time from navigation until a sorted query returns its first page. */
 const measureStarts = async ({ url }: Site, browser: BrowserContext): Promise<Row[]> => {
