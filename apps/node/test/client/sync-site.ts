@@ -5,7 +5,7 @@ import type { Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import type { Client, ClientStatus, Uuid } from "@concordat/client";
 import { channelPair } from "@concordat/protocol";
-import { defineKinds, type KindReplica, openReplica } from "@concordat/replica";
+import { defineKinds, type KindReplica, openReplica, systemClock } from "@concordat/replica";
 import { memoryStorage } from "@concordat/storage";
 import { createSync, type Rights } from "@concordat/sync";
 import { type HttpBindings, serve } from "@hono/node-server";
@@ -71,6 +71,8 @@ export class SyncSite {
   readonly lines = new Map<string, Line>();
   /** The size limits for each chunk of a pull. */
   readonly chunk = { entriesMax: 1_000, bytesMax: 1_000_000 };
+  /** How far the time in the responses is ahead of the real time. */
+  aheadMs = 0;
   readonly #pages = new Map<string, string>();
   #server: Server | undefined;
 
@@ -131,6 +133,7 @@ export class SyncSite {
     const db = await openReplica({ storage: memoryStorage(), kinds, chunk: this.chunk });
     const sync = createSync(db, {
       replicationTimeoutMs: 0,
+      clock: { ...systemClock, wallMicros: () => systemClock.wallMicros() + 1_000 * this.aheadMs },
       rightsOf: ({ url }) => {
         const user = this.lines.get(new URL(url).pathname)?.session ?? "";
         const areas = this.areas.get(user);
@@ -210,9 +213,10 @@ export class Tab {
     return JSON.stringify({ url: this.url, user: this.user, kinds });
   }
 
-  async open(): Promise<this> {
+  /** @param more the source code of further options. */
+  async open(more = "{}"): Promise<this> {
     await this.page.evaluate(`import("/index.js").then(async ({ openClient }) => {
-      (globalThis.clients ??= {})[${JSON.stringify(this.url)}] = await openClient(${this.options});
+      (globalThis.clients ??= {})[${JSON.stringify(this.url)}] = await openClient({ ...${this.options}, ...${more} });
     })`);
     return this;
   }
