@@ -18,7 +18,10 @@ export const deploy = async (directory, { port, issuer }) => {
     join(resolve("oidc-client-ts/package.json"), "../dist/browser/oidc-client-ts.min.js"),
     join(www, "oidc-client-ts.min.js"),
   );
-  await writeFile(join(www, "settings.json"), JSON.stringify({ issuer, clientId: "till", scope: "openid" }));
+  await writeFile(
+    join(www, "settings.json"),
+    JSON.stringify({ issuer, clientId: "till", scope: "openid offline_access" }),
+  );
   const config = await readFile(new URL("server.toml", import.meta.url), "utf8");
   await writeFile(
     join(directory, "server.toml"),

@@ -13,6 +13,6 @@ const SHOP_BY_USER = new Map([
  * @param {{ url: string, tillUrl: string, tokenSeconds: number, shopByUser?: Map<string, string> }} options
  */
 export const createIssuer = ({ tillUrl, shopByUser = SHOP_BY_USER, ...options }) => {
-  const users = [...shopByUser].map(([name, shop]) => ({ name, shop, tillUrl }));
-  return createDemonstrationIssuer(Provider, { ...options, users });
+  const accounts = [...shopByUser].map(([name, shop]) => ({ name, claims: { shop }, pageUrl: tillUrl }));
+  return createDemonstrationIssuer(Provider, { ...options, accounts });
 };

@@ -2,13 +2,19 @@
 import { type InspectedReplica, inspect } from "concordat";
 import { startHeadquarters } from "../server/headquarters.ts";
 import { print } from "../server/log.ts";
+import { dayOf, startOfDay } from "../shared/days.ts";
 import { SHARED_AREA } from "../shared/kinds.ts";
-import { seedCatalogue } from "./catalogue.ts";
-import { directoriesOf, HEADQUARTERS, SHOPS } from "./chain.ts";
+import { HEADQUARTERS, OWNER_PORT, PAGE_DIRECTORIES, SHOPS, settingsOf, TIME_ZONE } from "./chain.ts";
 import { answerCalls } from "./node-process.ts";
+import { seedChain } from "./seed.ts";
 
-const { db, members } = await startHeadquarters({ ...directoriesOf("headquarters"), origin: HEADQUARTERS });
-await db.transact(seedCatalogue);
+const { db, members } = await startHeadquarters({
+  ...settingsOf("headquarters"),
+  origin: HEADQUARTERS,
+  port: OWNER_PORT,
+  pageDirectory: PAGE_DIRECTORIES.owner,
+});
+await db.transact(seedChain);
 
 const isMember = (shop: string): boolean => members.list().some(({ origin }) => origin === shop);
 const isCut = (shop: string): boolean =>
@@ -33,7 +39,8 @@ answerCalls({
 
 for (const { code, name } of SHOPS) if (isCut(code)) print(`The link to ${name} is still cut.`);
 
-for await (const totals of db.kinds.order.liveTotals({ where: { status: "paid" }, by: "area" })) {
+const where = { status: "paid", changedAt: { gte: startOfDay(dayOf(new Date(), TIME_ZONE), TIME_ZONE) } } as const;
+for await (const totals of db.kinds.order.liveTotals({ where, by: "area" })) {
   const counts = totals.map(({ group, count }) => `${count} from ${group.area}`);
-  if (counts.length > 0) print(`Paid orders at headquarters: ${counts.join(", ")}`);
+  if (counts.length > 0) print(`Paid orders at headquarters today: ${counts.join(", ")}`);
 }

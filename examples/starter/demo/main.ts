@@ -4,7 +4,7 @@ import { watch } from "chokidar";
 import Provider from "oidc-provider";
 import { build } from "vite";
 import { print } from "../server/log.ts";
-import { ISSUER, PAGE_DIRECTORY, SHOPS, tillUrlOf } from "./chain.ts";
+import { ISSUER, OWNER_URL, PAGE_DIRECTORIES, SHOPS, TILLS, tillUrlOf } from "./chain.ts";
 import { createIssuer } from "./issuer.mjs";
 import { NodeProcess } from "./node-process.ts";
 
@@ -16,16 +16,24 @@ const shops = SHOPS.map((shop) => ({ ...shop, node: new NodeProcess("demo/shop.t
 type RunningShop = (typeof shops)[number];
 
 const startIssuer = (): Promise<void> => {
-  const users = shops.flatMap((shop) =>
-    shop.cashiers.map((name) => ({ name, shop: shop.code, tillUrl: tillUrlOf(shop) })),
+  const tills = SHOPS.flatMap((shop) =>
+    TILLS.filter(({ area }) => area === shop.code).map(({ code }) => ({
+      name: code,
+      claims: { till: code },
+      pageUrl: tillUrlOf(shop),
+    })),
   );
-  return createIssuer(Provider, { url: ISSUER, users, tokenSeconds: 600 }).start();
+  const owner = { name: "owner", claims: { roles: ["owner"] }, pageUrl: OWNER_URL };
+  return createIssuer(Provider, { url: ISSUER, accounts: [...tills, owner], tokenSeconds: 600 }).start();
 };
 
 /** Makes a real build, because a page from Vite's development server cannot open offline. */
-const buildPage = async (): Promise<void> => {
+const buildPages = async (): Promise<void> => {
   Object.assign(process.env, { VITE_ISSUER: ISSUER, VITE_CLIENT_ID: "till" });
-  await build({ mode: "demo", logLevel: "warn", build: { outDir: resolve(PAGE_DIRECTORY) } });
+  const buildPage = (configFile: string, directory: string) =>
+    build({ configFile, logLevel: "warn", build: { outDir: resolve(directory) } });
+  await buildPage("vite.config.ts", PAGE_DIRECTORIES.till);
+  await buildPage("vite.owner.config.ts", PAGE_DIRECTORIES.owner);
 };
 
 const startShop = async ({ code, node, port }: RunningShop): Promise<void> =>
@@ -41,11 +49,12 @@ const restartNodes = async (): Promise<void> => {
 const printAddresses = async (): Promise<void> => {
   print("");
   for (const shop of shops) print(`  ${shop.name.padEnd(14)}${tillUrlOf(shop)}`);
-  print(`  Headquarters  ${await headquarters.call("openWebUi")}
+  print(`  Owner's page  ${OWNER_URL}
+  Database      ${await headquarters.call("openWebUi")}
 
   n, s  Cut or restore a shop's link to headquarters.
   N, S  Stop or start a shop's node.
-  h     Print a new address for headquarters. Each address works once.
+  h     Print a new address for the database's web UI. Each address works once.
   q     Quit. The data stays in the folder "data".
 `);
 };
@@ -66,11 +75,11 @@ const changedFiles: string[] = [];
 const deployChanges = async (): Promise<void> => {
   const files = changedFiles.splice(0);
   if (files.length === 0) return;
-  if (files.some((file) => !file.startsWith("till"))) {
+  if (files.some((file) => /^(server|shared)/.test(file))) {
     await restartNodes();
     await printAddresses();
   }
-  await buildPage();
+  await buildPages();
   print("Deployed. Each till reloads once its basket is empty.");
 };
 
@@ -83,11 +92,11 @@ const enqueue = (task: () => Promise<void>): void => {
 
 print("Starting headquarters and two shops...");
 await startIssuer();
-await buildPage();
+await buildPages();
 await restartNodes();
 await printAddresses();
 
-watch(["server", "shared", "till"], { ignoreInitial: true }).on("all", (_event, file) => {
+watch(["owner", "server", "shared", "till", "ui"], { ignoreInitial: true }).on("all", (_event, file) => {
   changedFiles.push(file);
   // An editor often saves several files at once.
   setTimeout(() => enqueue(deployChanges), 300);

@@ -1,17 +1,15 @@
 // The process of one shop in the demonstration.
 import { startShop } from "../server/shop.ts";
-import { directoriesOf, ISSUER, PAGE_DIRECTORY } from "./chain.ts";
+import { PAGE_DIRECTORIES, settingsOf } from "./chain.ts";
 import { answerCalls } from "./node-process.ts";
 
 const { SHOP: shop = "", SHOP_PORT: port, JOIN_TOKEN: joinToken } = process.env;
 
 await startShop({
-  ...directoriesOf(shop),
+  ...settingsOf(shop),
   shop,
   joinToken,
-  issuer: ISSUER,
-  audience: "till-sync",
   port: Number(port),
-  pageDirectory: PAGE_DIRECTORY,
+  pageDirectory: PAGE_DIRECTORIES.till,
 });
 answerCalls({});

@@ -8,13 +8,13 @@ import { startShop } from "./shop.ts";
 try {
   if (existsSync(".env")) process.loadEnvFile();
   const settings = parseSettings(process.env);
+  if (!existsSync(settings.pageDirectory)) throw new Error('The page is missing. Run "npm run build" first.');
   if ("shop" in settings) {
-    if (!existsSync(settings.pageDirectory)) throw new Error('The page is missing. Run "npm run build" first.');
     await startShop(settings);
     print(`The shop "${settings.shop}" listens on http://127.0.0.1:${settings.port}.`);
   } else {
     await startHeadquarters(settings);
-    print(`Headquarters listens on ${settings.origin}.`);
+    print(`Headquarters listens on ${settings.origin} and http://127.0.0.1:${settings.port}.`);
   }
 } catch (error) {
   log.error("start_failed", error instanceof Error ? error.message : String(error));

@@ -1,24 +1,27 @@
-import type { NodeSettings } from "./node.ts";
+import type { HeadquartersSettings } from "./headquarters.ts";
 import type { ShopSettings } from "./shop.ts";
 
 /** Reads the settings of a real machine, which .env.example describes. */
-export const parseSettings = (env: NodeJS.ProcessEnv): ShopSettings | Required<NodeSettings> => {
+export const parseSettings = (env: NodeJS.ProcessEnv): ShopSettings | HeadquartersSettings => {
   const required = (name: string): string => {
     if (!env[name]) throw new Error(`${name} is not set. See .env.example, or try the chain with "npm run dev".`);
     return env[name];
   };
-  const directories = { dataDirectory: required("DATA_DIR"), backupDirectory: required("BACKUP_DIR") };
-  if (Boolean(env.SHOP) === Boolean(env.ORIGIN))
-    throw new Error("This machine's role is unclear. Set either ORIGIN for headquarters, or SHOP for a shop.");
-  if (env.ORIGIN) return { ...directories, origin: env.ORIGIN };
-  return {
-    ...directories,
-    shop: required("SHOP"),
-    joinToken: env.JOIN_TOKEN,
+  const common = {
+    dataDirectory: required("DATA_DIR"),
+    backupDirectory: required("BACKUP_DIR"),
     issuer: parseIssuer(required("VITE_ISSUER")),
     audience: required("AUDIENCE"),
     port: Number(env.PORT ?? 8080),
-    pageDirectory: "dist",
+  };
+  if (Boolean(env.SHOP) === Boolean(env.ORIGIN))
+    throw new Error("This machine's role is unclear. Set either ORIGIN for headquarters, or SHOP for a shop.");
+  if (env.SHOP) return { ...common, shop: env.SHOP, joinToken: env.JOIN_TOKEN, pageDirectory: "dist/till" };
+  return {
+    ...common,
+    origin: required("ORIGIN"),
+    backupRecipient: required("BACKUP_RECIPIENT"),
+    pageDirectory: "dist/owner",
   };
 };
 

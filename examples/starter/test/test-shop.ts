@@ -1,25 +1,35 @@
 import { memoryStorage, openReplica } from "concordat";
-import { memoryClientStorage, openClient } from "concordat/client";
+import { memoryClientStorage, openClient, type Uuid } from "concordat/client";
 import { onTestFinished } from "vitest";
-import { cashierRights } from "../server/rights.ts";
+import { tillRights } from "../server/rights.ts";
 import { createTillRoute } from "../server/shop.ts";
 import { kinds } from "../shared/kinds.ts";
-import { payOrder, placeOrder } from "../shared/orders.ts";
+import { type PaymentMethod, payOrder, placeOrder, refundOrder } from "../shared/orders.ts";
+import { cashUp } from "../shared/takings.ts";
 
-/** Opens a real node in memory, with ten teas in stock and two tills. A till is offline until you call its `db.sync()`. */
+export const NORTH = { area: "all", code: "north", name: "North Street", timeZone: "Europe/Berlin" };
+export const TEA = { sku: "0042", name: "Tea", cents: 300 };
+
+/** Opens a real node in memory, with ten teas in stock and two tills. A till is offline outside `db.sync()`. */
 export const openTestShop = async () => {
   const node = await openReplica({ storage: memoryStorage(), kinds, area: "area" });
   onTestFinished(() => node.close());
-  const tea = await node.kinds.product.create({ name: "Tea", category: "Drinks", cents: 300 });
+  const tea = await node.kinds.product.create({ ...TEA, category: "Drinks" });
   await node.kinds.stock.create({ area: "north", product: tea, quantity: 10 });
-  await node.kinds.shop.create({ code: "south", name: "South Quay" });
-  const twoTeas = [{ product: tea, name: "Tea", cents: 300, quantity: 2 }];
+  await node.kinds.shop.create(NORTH);
+  await node.kinds.shop.create({ ...NORTH, code: "south", name: "South Quay" });
+  const twoTeas = [{ ...TEA, product: tea, quantity: 2 }];
 
-  const openTill = async (user: string) => {
-    const route = createTillRoute(node, "north", () => ({ user, ...cashierRights("north") }));
+  const openTill = async (name: string, till: string) => {
+    const cashier = { name, shop: "north", till };
+    await node.kinds.till.create({ area: "north", code: till, name: till, firstDay: "2026-01-01" });
+    const route = createTillRoute(node, "north", async () => {
+      const rights = await tillRights(node, "north", { till });
+      return rights && { ...rights, user: till };
+    });
     const db = await openClient({
       url: "http://localhost/sync",
-      user,
+      user: till,
       kinds,
       storage: memoryClientStorage(),
       autoSync: false,
@@ -30,16 +40,23 @@ export const openTestShop = async () => {
 
     const orderTwoTeas = async (status: "open" | "paid") => {
       const { result } = await db.transact(async (tx) => {
-        const order = await placeOrder(tx, { name: user, shop: "north" }, twoTeas);
-        if (status === "paid") await payOrder(tx, order, "cash");
+        const order = await placeOrder(tx, cashier, twoTeas);
+        if (status === "paid") await payOrder(tx, cashier, order, "cash");
         return order;
       });
       return result;
     };
-    return { db, orderTwoTeas, rejectionCodes: () => db.status().rejected.map(({ code }) => code) };
+    return {
+      db,
+      orderTwoTeas,
+      pay: (order: Uuid, method: PaymentMethod) => db.transact((tx) => payOrder(tx, cashier, order, method)),
+      refund: (order: Uuid) => db.transact((tx) => refundOrder(tx, cashier, order)),
+      cashUp: (day: string) => db.transact((tx) => cashUp(tx, cashier, NORTH, day)),
+      rejectionCodes: () => db.status().rejected.map(({ code }) => code),
+    };
   };
 
-  const [ann, bob] = [await openTill("Ann"), await openTill("Bob")];
+  const [ann, bob] = [await openTill("Ann", "north-1"), await openTill("Bob", "north-2")];
   const syncTills = async (): Promise<void> => {
     for (const { db } of [ann, bob]) await db.sync();
   };

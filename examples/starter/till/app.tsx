@@ -1,30 +1,31 @@
-import { Boxes, ReceiptText, ShoppingBasket } from "lucide-react";
+import { Boxes, Calculator, ReceiptText, ShoppingBasket, UserRound } from "lucide-react";
 import { useState } from "react";
-import { CashierButton } from "./parts/cashier-button.tsx";
 import { Notices, SyncStatus } from "./parts/sync-status.tsx";
-import { useShops } from "./queries.ts";
+import { CashUp } from "./screens/cash-up.tsx";
 import { Sales } from "./screens/sales.tsx";
 import { Sell } from "./screens/sell.tsx";
 import { Stock } from "./screens/stock.tsx";
 import { useSession } from "./session.ts";
 import { useBasket } from "./use-basket.ts";
-import { useUpdates } from "./use-updates.ts";
 
-const SCREEN_ICONS = { Sell: ShoppingBasket, Sales: ReceiptText, Stock: Boxes };
+const SCREEN_ICONS = { Sell: ShoppingBasket, Sales: ReceiptText, Stock: Boxes, "Cash-up": Calculator };
 
 export const App = () => {
-  const { cashier } = useSession();
-  const shop = useShops().find(({ code }) => code === cashier.shop);
+  const { shop, till, cashier, changeCashier } = useSession();
   const [screen, setScreen] = useState("Sell");
   const basket = useBasket();
-  useUpdates({ isIdle: basket.isEmpty });
 
   return (
-    <div className="till">
+    // public/updates.js loads no new release while an element has `data-busy`.
+    <div className="till" data-busy={basket.isEmpty ? undefined : ""}>
       <header>
-        <h1 className="grow">{shop?.name ?? cashier.shop}</h1>
+        <h1 className="grow">
+          {shop.name} <small>{till.name}</small>
+        </h1>
         <SyncStatus />
-        <CashierButton />
+        <button type="button" className="badge cashier" title="Change cashier" onClick={changeCashier}>
+          <UserRound /> {cashier.name}
+        </button>
       </header>
       <nav>
         <img src="/icon.svg" alt="" />
@@ -39,6 +40,7 @@ export const App = () => {
         {screen === "Sell" && <Sell basket={basket} />}
         {screen === "Sales" && <Sales />}
         {screen === "Stock" && <Stock />}
+        {screen === "Cash-up" && <CashUp />}
       </main>
     </div>
   );

@@ -1,6 +1,6 @@
 import { openClient } from "./concordat.js";
 
-export const openSession = async ({ issuer, clientId, scope, kinds, userClaim = "sub", extraQueryParams }) => {
+export const openSession = async ({ issuer, clientId, scope, prompt, kinds, userClaim = "sub", extraQueryParams }) => {
   const auth = new oidc.UserManager({
     authority: issuer,
     client_id: clientId,
@@ -8,8 +8,9 @@ export const openSession = async ({ issuer, clientId, scope, kinds, userClaim = 
     extraQueryParams,
     redirect_uri: `${location.origin}/`,
     post_logout_redirect_uri: `${location.origin}/`,
-    // After a sign-out during an outage, the issuer's cookie would sign the next person in as the previous user.
-    prompt: "login",
+    // Without "login", the issuer's cookie could sign the next person in as the previous user.
+    // Without "consent", an issuer may ignore the scope "offline_access", and send no refresh token.
+    prompt: prompt ?? "login consent",
     automaticSilentRenew: false,
     requestTimeoutInSeconds: 10,
     userStore: new oidc.WebStorageStateStore({ store: localStorage }),
@@ -36,7 +37,11 @@ export const openSession = async ({ issuer, clientId, scope, kinds, userClaim = 
 
   const signOut = async () => {
     const idToken = (await auth.getUser())?.id_token;
-    await exclusively(() => auth.removeUser());
+    await exclusively(async () => {
+      // The revocation fails during an outage, which must not prevent the sign-out.
+      await auth.revokeTokens(["refresh_token"]).catch(() => undefined);
+      await auth.removeUser();
+    });
     // Unsent writes stay on the device until their user signs in again. The token is removed in either case.
     await db
       .close({ erase: true })

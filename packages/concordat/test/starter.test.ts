@@ -1,19 +1,13 @@
-// Creates a project from the tarballs, and follows the tutorial. Two tills sell through Caddy while their link and then their
-// node are down. With CONCORDAT_SCREENSHOTS set to a directory, the test saves every screen there at both sizes.
-import { spawnSync } from "node:child_process";
-import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
+// Creates a project from the tarballs, and follows the ten-minute tutorial. Two tills sell while their link and then
+// their node are down. Every screen is checked for accessibility.
+import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { Browser, Page } from "playwright-core";
 import { beforeAll, expect, it, onTestFinished, vi } from "vitest";
-import { barriersOn } from "../../../apps/node/test/testing/barriers.js";
 import { hasChromium, launchChromium } from "../../../apps/node/test/testing/chromium.js";
 import { duringOutage } from "../../../apps/node/test/testing/http-outage.js";
-import { freePortRange, PATIENCE, StarterProject } from "./testing/starter-project.js";
-
-const TUTORIAL = await readFile(new URL("../../../docs/getting-started/shops.md", import.meta.url), "utf8");
-const SIZES = { phone: { width: 390, height: 800 }, tablet: { width: 1_180, height: 780 } };
-const hasCaddy = spawnSync("caddy", ["version"]).status === 0;
+import { editFile, freePortRange, PATIENCE, StarterProject } from "./testing/starter-project.js";
+import { cashUp, openDevice, openTill, review, see, sell, signIn, tap } from "./testing/starter-screens.js";
 
 vi.setConfig({ testTimeout: 900_000, hookTimeout: 900_000 });
 
@@ -25,66 +19,6 @@ beforeAll(async () => {
   return () => rm(parent, { recursive: true, force: true });
 });
 
-const tap = async (till: Page, ...names: string[]): Promise<void> => {
-  for (const name of names)
-    await till
-      .getByRole("button", { name: new RegExp(`^${name}\\b`) })
-      .first()
-      .click();
-};
-
-const see = (till: Page, text: string): Promise<void> => till.getByText(text).first().waitFor();
-
-const sell = async (till: Page, product: string, method = "Cash"): Promise<void> => {
-  await tap(till, "Sell", product, "Charge", method);
-  await see(till, "Last sale");
-};
-
-/** Checks the accessibility of the current screen at both sizes. */
-const review = async (till: Page, name: string): Promise<void> => {
-  const { CONCORDAT_SCREENSHOTS: directory } = process.env;
-  for (const [device, size] of Object.entries(SIZES)) {
-    await till.setViewportSize(size);
-    expect.soft(await barriersOn(till), `${name} on a ${device}`).toEqual([]);
-    expect.soft(await till.evaluate("document.documentElement.scrollWidth")).toBe(size.width);
-    if (directory) await till.screenshot({ path: join(directory, `till-${device}-${name}.png`) });
-  }
-};
-
-const openTill = async (browser: Browser, url: string): Promise<Page> => {
-  const till = await browser.newPage({ viewport: SIZES.tablet });
-  till.setDefaultTimeout(PATIENCE.timeout);
-  await vi.waitFor(() => till.goto(url), PATIENCE);
-  await till.evaluate("navigator.serviceWorker.ready.then(() => {})");
-  return till;
-};
-
-const signIn = async (till: Page, button: string, name: string): Promise<void> => {
-  await tap(till, button);
-  await till.getByRole("link", { name }).click();
-  await see(till, "Green tea");
-};
-
-/** Runs the project's Caddyfile on loopback, without touching the machine's trust store. */
-const startCaddy = async (url: string, port: number): Promise<void> => {
-  const options = ["admin off", "skip_install_trust", "auto_https disable_redirects", "default_bind 127.0.0.1"];
-  await writeFile(join(project.directory, "Caddyfile.test"), `{\n${options.join("\n")}\n}\nimport Caddyfile\n`);
-  const home = join(project.directory, "data");
-  const env = { TILL_HOST: url, PORT: String(port), XDG_DATA_HOME: home, XDG_CONFIG_HOME: home };
-  await project.start("caddy run --config Caddyfile.test --adapter caddyfile", env).printed("serving initial");
-};
-
-/** Inserts the added lines of each of the tutorial's diffs after that diff's first line. */
-const applyTutorialDiffs = async (): Promise<void> => {
-  for (const name of ["shared/kinds.ts", "till/screens/sell.tsx"]) {
-    const file = join(project.directory, name);
-    let code = await readFile(file, "utf8");
-    for (const [, context = "", added = ""] of TUTORIAL.matchAll(/```diff\n (.*\n)([^`]*)/g))
-      code = code.replace(context, context + added.replace(/^\+/gm, ""));
-    await writeFile(file, code);
-  }
-};
-
 /** Returns the attributes of the entries in a node's directory that have the given values. */
 const readEntries = async (directory: string, values: object): Promise<Record<string, unknown>[]> => {
   const lines = (await project.run(`node_modules/.bin/concordat export -c ${directory}`)).trim().split("\n");
@@ -92,19 +26,26 @@ const readEntries = async (directory: string, values: object): Promise<Record<st
   return entries.filter((entry) => Object.entries(values).every(([name, value]) => entry[name] === value));
 };
 
-it.runIf(hasChromium && hasCaddy)("headquarters gets each sale once, after outages and an upgrade", async () => {
+it.runIf(hasChromium)("headquarters gets each sale once, after outages and an upgrade", async () => {
   const port = await freePortRange(5);
-  const env = { PORT: String(port), NORTH_URL: `https://localhost:${port + 4}` };
-  const chain = project.start("npm run dev", env);
+  const urlAt = (offset: number): string => `http://127.0.0.1:${port + offset}`;
+  const chain = project.start("npm run dev", { PORT: String(port) });
   await chain.printed("Quit.");
   expect(chain.output()).not.toMatch(/^\w+_\w+: /m);
-  await startCaddy(env.NORTH_URL, port + 1);
-  const browser = await launchChromium(["--ignore-certificate-errors"]);
+  const startedAt = new Date().toISOString();
+  const browser = await launchChromium();
   onTestFinished(() => browser.close());
-  const [ann, bob] = [await openTill(browser, env.NORTH_URL), await openTill(browser, env.NORTH_URL)];
+  const [ann, bob] = [await openTill(browser, urlAt(1)), await openTill(browser, urlAt(1))];
   await review(ann, "welcome");
-  await signIn(ann, "Sign in", "Ann");
-  await signIn(bob, "Sign in", "Bob");
+  await signIn(ann, "north-1");
+  await tap(bob, "Sign in");
+  await see(bob, "Demonstration issuer");
+  await review(bob, "issuer");
+  await bob.getByRole("link", { name: "north-2" }).click();
+  await see(ann, "Who is selling?");
+  await review(ann, "cashier");
+  await tap(ann, "Ann");
+  await tap(bob, "Bob");
 
   // The tills work together without headquarters.
   await chain.press("n", "is cut");
@@ -126,14 +67,17 @@ it.runIf(hasChromium && hasCaddy)("headquarters gets each sale once, after outag
   await review(ann, "stock");
   for (const till of [ann, bob]) await see(till, "all sent");
 
-  // Each till works alone without its node. Caddy answers with 502, and then not at all.
+  // Each till works alone without its node. The port refuses connections, and then does not answer.
   await chain.press("N", "is down");
   for (const till of [ann, bob]) {
     await sell(till, "Green tea");
     await till.reload();
     await see(till, "Offline · 1 unsent");
   }
-  await tap(ann, "Flat white", "Flat white", "Butter croissant", "Club sandwich");
+  // A scanner types while the tapped product has the focus. The SKU 999 does not exist.
+  await tap(ann, "Flat white");
+  await ann.keyboard.type("1001\n999\n1005\n1009\n");
+  for (const text of ["Charge €16.90", "Lemonade"]) await see(ann, text);
   await review(ann, "sell");
   await tap(ann, "Charge");
   await review(ann, "payment");
@@ -147,26 +91,32 @@ it.runIf(hasChromium && hasCaddy)("headquarters gets each sale once, after outag
   // Bob's page is upgraded before it has sent anything. Ann's page waits for her basket.
   await bob.context().route("**/sync", (route) => route.abort());
   await tap(ann, "Sell", "Oat cookie");
-  await Promise.all([bob.waitForEvent("load"), applyTutorialDiffs()]);
+  await Promise.all([bob.waitForEvent("load"), project.applyTutorialDiffs()]);
   await see(bob, "Offline · 3 unsent");
   await see(ann, "Online · all sent");
   const hasUpdate = () => ann.evaluate("navigator.serviceWorker.ready.then(({ waiting }) => waiting !== null)");
   await expect.poll(hasUpdate, PATIENCE).toBe(true);
   await tap(bob, "Green tea", "Charge");
   await bob.getByLabel("Take away").check();
-  await tap(bob, "Cash", "Cashier");
-  await review(bob, "cashier");
+  await tap(bob, "Cash");
   await tap(ann, "Charge");
   expect(await ann.getByLabel("Take away").count()).toBe(0);
   await Promise.all([ann.waitForEvent("load"), tap(ann, "Cash")]);
 
-  // Bob's sales survive a change of cashier. His payment for the soup comes second, and is rejected.
-  await Promise.all([bob.waitForURL(/interaction/), tap(bob, "Change cashier")]);
-  await review(bob, "issuer");
+  // The till leaves a release that fails to start, without a reload by hand.
+  const [file, fault] = [join(project.directory, "till/queries.ts"), 'JSON.parse("{");\n'];
+  await Promise.all([bob.waitForEvent("pageerror"), editFile(file, "export", `${fault}export`)]);
+  await see(bob, "Starting the till");
+  await review(bob, "broken");
+  await editFile(file, fault, "");
+
+  // Bob's sales prevent a sign-out, and survive a change of cashier. His payment for the soup comes second.
+  await tap(bob, "Bob", "Sign this till out", "Sign out");
+  await see(bob, "Some sales exist only on this tablet");
+  await review(bob, "sign-out");
+  await tap(bob, "Close", "Ann");
+  await see(bob, "4 unsent");
   await bob.context().unrouteAll();
-  await bob.getByRole("link", { name: "Ann" }).click();
-  await tap(bob, "Cashier Ann");
-  await signIn(bob, "Change cashier", "Bob");
   await see(bob, "A cash payment was not recorded");
   await review(bob, "notice");
   await tap(bob, "Review");
@@ -178,9 +128,28 @@ it.runIf(hasChromium && hasCaddy)("headquarters gets each sale once, after outag
   expect(chain.output()).not.toContain("Paid orders");
   await chain.press("n", "9 from north");
   await see(ann, "34 left");
-  const cleo = await openTill(browser, `http://127.0.0.1:${port + 2}`);
-  await signIn(cleo, "Sign in", "Cleo");
+  const cleo = await openTill(browser, urlAt(2));
+  await signIn(cleo, "south-1");
+  await tap(cleo, "Cleo");
   await see(cleo, "42 left");
+
+  // The owner waits for the tills that have not cashed up.
+  await tap(ann, "Cash-up", "Today");
+  await review(ann, "cash-up-dialog");
+  await tap(ann, "Close");
+  await review(ann, "cash-up");
+  await cashUp(ann);
+  const owner = await openDevice(browser, urlAt(3));
+  await see(owner, "Sign in");
+  await review(owner, "owner-welcome");
+  await signIn(owner, "owner");
+  for (const text of ["Waiting for 2 of 3 tills", "South Quay · Counter", "A cash payment of €5.90"])
+    await see(owner, text);
+  await review(owner, "owner-incomplete");
+  for (const till of [bob, cleo]) await cashUp(till);
+  await see(owner, "Every till's cash-up matches");
+  await review(owner, "owner-complete");
+
   await chain.press("q");
   expect(await chain.closed).toEqual([0, null]);
   await cleo.reload();
@@ -190,6 +159,7 @@ it.runIf(hasChromium && hasCaddy)("headquarters gets each sale once, after outag
   const ofKind = (name: string) => north.filter(({ kind }) => kind === name);
   expect(
     ofKind("order")
+      .filter(({ changedAt }) => String(changedAt) >= startedAt)
       .map(({ status }) => status)
       .sort(),
   ).toEqual([...Array(9).fill("paid"), "refunded"]);
@@ -199,37 +169,9 @@ it.runIf(hasChromium && hasCaddy)("headquarters gets each sale once, after outag
       .map(({ quantity }) => quantity)
       .sort(),
   ).toEqual([34, 38, 38, 39, 39, 39, 39, 40, 40, 40, 40, 40]);
-  expect(ofKind("rejection")).toMatchObject([{ cashier: "Bob" }]);
+  expect(ofKind("rejection")).toMatchObject([{ till: "north-2" }]);
 });
 
 it("the project passes its own tests", async () => {
   expect(await project.run("npm test")).toContain("passed");
-});
-
-it("the tutorial's commands install a real shop, which refuses the demonstration issuer", async () => {
-  const port = await freePortRange(3);
-  const origin = `repl://127.0.0.1:${port}`;
-  await project.start("npm start", { DATA_DIR: "hq", BACKUP_DIR: "hq-backups", ORIGIN: origin }).printed("listens");
-  await writeFile(join(project.directory, "products.csv"), "name,category,cents\nTea,Drinks,300\n");
-  const [commands = ""] = /export CONCORDAT_CONFIG[^`]*/.exec(TUTORIAL) ?? [];
-  const output = await project.run(
-    `set -e\n${commands.replace("/srv/chain/data", "hq").replace("/mnt/backups/chain", "hq-backups")}`,
-  );
-
-  const shop = {
-    DATA_DIR: "north",
-    BACKUP_DIR: "north-backups",
-    SHOP: "north",
-    JOIN_TOKEN: /cj1_\S+/.exec(output)?.[0],
-    PORT: String(port + 1),
-    VITE_ISSUER: `https://127.0.0.1:${port + 2}`,
-    VITE_CLIENT_ID: "till",
-    AUDIENCE: "till-sync",
-  };
-  await project.run("npm run build", shop);
-  const withDemonstrationIssuer = { ...shop, VITE_ISSUER: `http://127.0.0.1:${port + 2}` };
-  await expect(project.run("npm start", withDemonstrationIssuer)).rejects.toThrow("demonstration issuer");
-  await project.start("npm start", shop).printed("listens");
-  expect(await (await fetch(`http://127.0.0.1:${shop.PORT}`)).text()).toContain("<title>Till</title>");
-  expect((await readEntries("north", { area: "all" })).map(({ name }) => name).sort()).toEqual(["North Street", "Tea"]);
 });

@@ -11,13 +11,13 @@ import {
   Pizza,
   Salad,
   Sandwich,
-  Search,
   Soup,
   Wheat,
 } from "lucide-react";
 import { type ReactNode, useState } from "react";
 import type { Entry } from "../../shared/kinds.ts";
 import { useProducts, useStatus, useStock } from "../queries.ts";
+import { SearchField } from "./search-field.tsx";
 
 const ICONS: Record<string, LucideIcon> = {
   cake: CakeSlice,
@@ -36,28 +36,20 @@ const ICONS: Record<string, LucideIcon> = {
 
 interface CatalogueProps {
   layout: "tiles" | "list";
+  onScan: (product: Entry<"product">) => void;
   children: (product: Entry<"product">, stock: number) => ReactNode;
 }
 
 /** A search field, and the products that match it. */
-export const Catalogue = ({ layout, children: render }: CatalogueProps) => {
+export const Catalogue = ({ layout, onScan, children: render }: CatalogueProps) => {
   const [search, setSearch] = useState("");
   const products = useProducts(search);
-  const stockOf = useStock();
+  const stockOf = useStock(products?.map(({ uuid }) => uuid) ?? []);
   const { hasData } = useStatus();
 
   return (
     <section className="page" aria-label="Catalogue">
-      <label className="search">
-        <Search />
-        <input
-          type="search"
-          aria-label="Search products"
-          placeholder="Search products"
-          value={search}
-          onChange={(event) => setSearch(event.target.value)}
-        />
-      </label>
+      <SearchField value={search} onChange={setSearch} onScan={onScan} />
       <ul className={layout}>
         {products?.map((product) => (
           <li key={product.uuid}>{render(product, stockOf(product.uuid))}</li>

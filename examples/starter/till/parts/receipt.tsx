@@ -1,7 +1,7 @@
 import { Banknote, CreditCard } from "lucide-react";
-import type { Line, PaymentMethod } from "../../shared/orders.ts";
-import { formatMoney } from "../format.ts";
-import { Action } from "./actions.tsx";
+import { formatMoney } from "../../shared/format.ts";
+import { type Line, lineTotalOf, type PaymentMethod } from "../../shared/orders.ts";
+import { Action } from "../../ui/actions.tsx";
 
 export const Receipt = ({ lines, cents }: { lines: readonly Line[]; cents: number }) => (
   <table className="receipt">
@@ -11,7 +11,7 @@ export const Receipt = ({ lines, cents }: { lines: readonly Line[]; cents: numbe
           <th scope="row">
             {line.quantity} × {line.name}
           </th>
-          <td>{formatMoney(line.quantity * line.cents)}</td>
+          <td>{formatMoney(lineTotalOf(line))}</td>
         </tr>
       ))}
     </tbody>

@@ -2,11 +2,12 @@ import { type RejectedTransaction, rejectedWrites, type Uuid } from "concordat/c
 import { useLiveQuery } from "concordat/client/react";
 import { TriangleAlert, Wifi, WifiOff } from "lucide-react";
 import { type ReactNode, useState } from "react";
+import { formatTime } from "../../shared/format.ts";
+import { Action, Actions } from "../../ui/actions.tsx";
 import { describeRejection } from "../describe-rejection.ts";
-import { formatTime } from "../format.ts";
 import { useStatus } from "../queries.ts";
-import { signIn, useSession } from "../session.ts";
-import { Action, Actions } from "./actions.tsx";
+import { useSession } from "../session.ts";
+import { login } from "../sign-in.ts";
 import { Dialog } from "./dialog.tsx";
 import { Receipt } from "./receipt.tsx";
 
@@ -23,15 +24,14 @@ export const SyncStatus = () => {
 
 /** Shows what needs a person. A rejected transaction has vanished from every screen, and is listed only here. */
 export const Notices = () => {
-  const session = useSession();
   const { problem, rejected } = useStatus();
   const needsSignIn = problem && ["unauthorized", "wrong_user", "closed"].includes(problem.code);
   return (
     <div className="notices">
       {needsSignIn && (
-        <Notice text="Sign in again to send your sales.">
+        <Notice text="This till cannot send its sales. Ask a manager to sign it in again.">
           <Actions>
-            <Action look="secondary" work={() => signIn(session)}>
+            <Action look="secondary" work={() => login.signIn()}>
               Sign in
             </Action>
           </Actions>
@@ -48,7 +48,7 @@ export const Notices = () => {
 const Rejection = ({ transaction }: { transaction: RejectedTransaction }) => {
   const { db } = useSession();
   const [isOpen, setIsOpen] = useState(false);
-  const { title, advice, canRetry } = describeRejection(db, transaction);
+  const { title, advice, canRetry } = describeRejection(transaction);
   const [order] = rejectedWrites(db, "order", transaction);
   return (
     <Notice text={`${title}.`}>

@@ -1,10 +1,10 @@
 import { useLiveQuery } from "concordat/client/react";
 import { Truck } from "lucide-react";
 import { useState } from "react";
+import { formatTime } from "../../shared/format.ts";
 import type { Entry } from "../../shared/kinds.ts";
 import { sendStock } from "../../shared/stock.ts";
-import { formatTime } from "../format.ts";
-import { Action, Actions } from "../parts/actions.tsx";
+import { Action, Actions } from "../../ui/actions.tsx";
 import { Catalogue, ProductIcon } from "../parts/catalogue.tsx";
 import { Dialog } from "../parts/dialog.tsx";
 import { Stepper } from "../parts/stepper.tsx";
@@ -15,7 +15,7 @@ export const Stock = () => {
   const [selected, setSelected] = useState<Entry<"product">>();
   return (
     <div className="screen">
-      <Catalogue layout="list">
+      <Catalogue layout="list" onScan={setSelected}>
         {(product, stock) => (
           <button type="button" className="row" onClick={() => setSelected(product)}>
             <ProductIcon product={product} />

@@ -1,14 +1,29 @@
 import { exec, spawn } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
+import { readFile, writeFile } from "node:fs/promises";
 import { createServer } from "node:net";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { expect, onTestFinished } from "vitest";
 import { TARBALLS } from "./pack.js";
 
+const hoursAfterNoon = new Date().getUTCHours() - 12;
+
+/** A time zone in which it is about noon, so that all sales of a test fall on one day. */
+export const TIME_ZONE = `Etc/GMT${hoursAfterNoon < 0 ? "" : "+"}${hoursAfterNoon}`;
+
+const TUTORIAL = new URL("../../../../docs/getting-started/shops.md", import.meta.url);
+const GIT_IDENTITY = { GIT_AUTHOR_NAME: "Test", GIT_COMMITTER_NAME: "Test", EMAIL: "test@example.com" };
+
 const { NODE_ENV: _, NODE_PATH: __, ...inherited } = process.env;
-const ENV = { ...inherited, npm_config_prefer_offline: "true" };
+const ENV = {
+  ...inherited,
+  ...GIT_IDENTITY,
+  TZ: TIME_ZONE,
+  npm_config_prefer_offline: "true",
+  npm_config_audit: "false",
+};
 
 export const PATIENCE = { timeout: 180_000 };
 
@@ -30,24 +45,43 @@ export class StarterProject {
     return (await promisify(exec)(line, { cwd: this.directory, env: { ...ENV, ...env } })).stdout;
   }
 
+  /** Inserts the added lines of each of the tutorial's diffs after that diff's first line. */
+  async applyTutorialDiffs(): Promise<void> {
+    const tutorial = await readFile(TUTORIAL, "utf8");
+    for (const name of ["shared/kinds.ts", "till/screens/sell.tsx"]) {
+      const file = join(this.directory, name);
+      let code = await readFile(file, "utf8");
+      for (const [, context = "", added = ""] of tutorial.matchAll(/```diff\n (.*\n)([^`]*)/g))
+        code = code.replace(context, context + added.replace(/^\+/gm, ""));
+      await writeFile(file, code);
+    }
+  }
+
   /** Starts a shell command, which is killed with its children at the end of the test. */
   start(line: string, env: NodeJS.ProcessEnv) {
     const child = spawn(line, { cwd: this.directory, env: { ...ENV, ...env }, shell: true, detached: true });
     let [output, isRunning] = ["", true];
     const closed = once(child, "close").finally(() => (isRunning = false));
     for (const stream of [child.stdout, child.stderr]) stream.on("data", (data) => (output += data));
-    onTestFinished(async () => {
+    const kill = async (): Promise<void> => {
       if (isRunning) process.kill(-Number(child.pid), "SIGKILL");
       await closed;
-    });
+    };
+    onTestFinished(kill);
     const printed = (text: string, from = 0) => expect.poll(() => output.slice(from), PATIENCE).toContain(text);
     const press = async (key: string, answer = ""): Promise<void> => {
       child.stdin.write(key);
       await printed(answer, output.length);
     };
-    return { closed, press, printed, output: () => output };
+    return { closed, kill, press, printed, output: () => output };
   }
 }
+
+export const editFile = async (file: string, from: string, to: string): Promise<void> => {
+  const text = await readFile(file, "utf8");
+  expect(text).toContain(from);
+  await writeFile(file, text.replace(from, to));
+};
 
 /** Returns the first of `count` consecutive free ports, below the ports that the kernel and the other tests assign. */
 export const freePortRange = async (count: number): Promise<number> => {

@@ -37,7 +37,8 @@ export const signIn = async (issuer: Issuer, user: string): Promise<Tokens> => {
   const query = new URLSearchParams({
     ...client,
     response_type: "code",
-    scope: "openid",
+    scope: "openid offline_access",
+    prompt: "consent",
     code_challenge: createHash("sha256").update(verifier).digest("base64url"),
     code_challenge_method: "S256",
   });

@@ -11,6 +11,7 @@ export const Actions = ({ onDone, children }: { onDone?: () => void; children: R
 
   const run = (work: Work): void => {
     setIsBusy(true);
+    setProblem(undefined);
     work()
       .then(onDone, (error: Error) => setProblem(error.message))
       .finally(() => setIsBusy(false));

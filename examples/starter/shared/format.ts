@@ -1,4 +1,4 @@
-import type { Line } from "../shared/orders.ts";
+import type { Line } from "./orders.ts";
 
 const money = new Intl.NumberFormat(undefined, { style: "currency", currency: "EUR" });
 const time = new Intl.DateTimeFormat(undefined, { weekday: "short", hour: "numeric", minute: "2-digit" });
@@ -6,6 +6,14 @@ const time = new Intl.DateTimeFormat(undefined, { weekday: "short", hour: "numer
 export const formatMoney = (cents: number): string => money.format(cents / 100);
 
 export const formatTime = (date: Date): string => time.format(date);
+
+const FULL_DAY: Intl.DateTimeFormatOptions = { weekday: "long", day: "numeric", month: "long" };
+
+/** Formats a day such as "2026-03-29", which `Date` reads as midnight in UTC. */
+export const formatDay = (day: string, options = FULL_DAY): string =>
+  new Date(day).toLocaleDateString(undefined, { ...options, timeZone: "UTC" });
+
+export const formatCount = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? "" : "s"}`;
 
 export const formatLines = (lines: readonly Partial<Line>[]): string =>
   lines.map(({ quantity, name }) => `${quantity} × ${name}`).join(", ");

@@ -1,0 +1,57 @@
+// The requests to server/owner-api.ts.
+import { useEffect, useState } from "react";
+import type { DayReport } from "../server/report.ts";
+import { Login } from "../ui/login.ts";
+
+const REFRESH_MS = 10_000;
+
+/** Unlike a till, the owner stays signed in only until the tab closes. */
+export const login = new Login(sessionStorage);
+
+interface Report {
+  readonly days?: readonly DayReport[];
+  readonly problem?: string;
+}
+
+/** Keeps a report up to date. A failure replaces the figures, so that outdated figures never look current. */
+export const useReport = (lastDay: string): Report => {
+  const [report, setReport] = useState<Report>({});
+  useEffect(() => {
+    let isCurrent = true;
+    const refresh = async (): Promise<void> => {
+      while (isCurrent) {
+        const next = await loadReport(lastDay).catch((error: Error) => ({ problem: error.message }));
+        if (isCurrent) setReport(next);
+        await new Promise((resolve) => setTimeout(resolve, REFRESH_MS));
+      }
+    };
+    void refresh();
+    return () => {
+      isCurrent = false;
+    };
+  }, [lastDay]);
+  return report;
+};
+
+/** Saves a day's lines. The file's name warns the accountant if sales may be missing. */
+export const downloadLines = async ({ day, isComplete }: DayReport): Promise<void> => {
+  const link = document.createElement("a");
+  link.href = URL.createObjectURL(await (await request(`lines/${day}`)).blob());
+  link.download = `lines-${day}${isComplete ? "" : "-incomplete"}.csv`;
+  link.click();
+  URL.revokeObjectURL(link.href);
+};
+
+const loadReport = async (lastDay: string): Promise<Report> => ({
+  days: await (await request(`report/${lastDay}`)).json(),
+});
+
+const request = async (path: string): Promise<Response> => {
+  const token = await login.getToken();
+  if (!token) throw new Error("Your session has ended. Sign in again.");
+  const options = { headers: { Authorization: `Bearer ${token}` }, signal: AbortSignal.timeout(60_000) };
+  const response = await fetch(`/api/${path}`, options).catch(() => undefined);
+  if (response?.ok) return response;
+  const reason = (await response?.text()) || "Headquarters cannot be reached.";
+  throw new Error(response?.status === 401 ? `${reason} This page needs an account with the role "owner".` : reason);
+};

@@ -1,0 +1,44 @@
+// A manager signs a tablet in once, with the account of a till. All cashiers share the till's store and its queue.
+import { type Client, openClient } from "concordat/client";
+import type { User } from "oidc-client-ts";
+import { type Kinds, kinds } from "../shared/kinds.ts";
+import { Login } from "../ui/login.ts";
+
+export interface Tablet {
+  /** The copy of the shop's data on this device. Its reads and writes never wait for the network. */
+  readonly db: Client<Kinds>;
+  /** The code of the till that the tablet is signed in as. */
+  readonly code: string;
+}
+
+export const login = new Login(localStorage);
+
+/** Opens the tablet's data, or returns nothing if the tablet is not signed in. */
+export const openTablet = async (): Promise<Tablet | undefined> => {
+  const code = (await login.resume(checkAccount))?.profile.till;
+  if (typeof code !== "string") return undefined;
+  // Unsent sales exist only on this device, so ask the browser not to evict them.
+  void navigator.storage.persist();
+  // The node that serves this page is the device's home node. A second node could apply a sale a second time.
+  const db = await openClient({ url: "/sync", user: code, kinds, accessToken: (options) => login.getToken(options) });
+  return { db, code };
+};
+
+/** Revokes the till's token, and erases the shop's data from the tablet. */
+export const signOut = async (db: Client<Kinds>): Promise<void> => {
+  const { unsent, rejected } = db.status();
+  if (unsent + rejected.length > 0)
+    throw new Error("Some sales exist only on this tablet. Let the till send them, and review the rejected ones.");
+  await login.signOut(() => db.close({ erase: true }));
+};
+
+const checkAccount = ({ profile: { till }, refresh_token: refreshToken }: User, previous: User | null): void => {
+  if (typeof till !== "string")
+    throw new Error('This account has no claim "till" in its ID token. Sign in with the account of a till.');
+  if (!refreshToken)
+    throw new Error('The issuer has sent no refresh token, so syncing would soon stop. Allow "offline_access" there.');
+  // Another till would have another store, which would hide the unsent sales of this till.
+  const current = previous?.profile.till ?? till;
+  if (till !== current)
+    throw new Error(`This tablet is the till "${current}", not "${till}". To change that, sign the till out first.`);
+};
