@@ -82,7 +82,9 @@ def apply_operation(entries: dict[str, Entry], operation: Operation) -> None:
     """Predicts the effect that an operation will have on the node."""
     uuid = operation["uuid"]
     if operation["op"] == "create":
-        entries.setdefault(uuid, Entry(operation["kind"], {}))
+        if uuid in entries:
+            return
+        entries[uuid] = Entry(operation["kind"], {})
     elif operation["op"] == "delete":
         entries.pop(uuid, None)
     if uuid not in entries or operation.get("isCondition"):

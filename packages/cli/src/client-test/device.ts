@@ -81,7 +81,8 @@ export class Device {
     if (doubled === undefined) return entries;
     throw new Mistake(
       `The client shows the increment of ${doubled.label} more than once. ` +
-        "Add a transaction to the visible entries only until the cache reflects it.",
+        "Add a transaction to the visible entries only until the cache reflects it. " +
+        "With pagination, stage the pages until the download is complete.",
     );
   }
 

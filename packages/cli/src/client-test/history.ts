@@ -119,7 +119,8 @@ class History {
       const advice =
         rejection === "not_allowed"
           ? "Check the UUID of a new entry against the test vector."
-          : 'Send every call as an operation, with the visible value in "seen".';
+          : 'Send every call as an operation, with the visible value in the "seen" of each change. ' +
+            "If a deletion is checked, compare its hash with the test vector.";
       throw new Mistake(
         `The transaction of ${label} should be ${describe(expected)}, but was ${describe(rejection)}. ${advice}`,
       );

@@ -7,7 +7,7 @@ export const HOUR_MS = 3_600_000;
 /** How long a client must keep a confirmed transaction. */
 const KEEP_MS = 6 * 24 * HOUR_MS;
 
-/** Each increment of a counter is another power of this base, so the counter's digits show how often each has counted. */
+/** Each increment of a counter is another power of this base, so its digits show how often each has counted. */
 export const BASE = 4;
 
 /** One transaction in the ledger. It creates a sale, increments a product's counter, and may do one more thing. */

@@ -52,7 +52,10 @@ test("the route accepts the vectors for a UUID, a digest and a deletion", async 
   const [[hashed, attributes], hash] = readVector<[string, Members]>("Deletion hash");
   const [title, digest] = readVector<string>("Value digest");
   const changes = Object.fromEntries(
-    Object.entries(attributes).map(([name, value]) => [name, { merge: "register", value }]),
+    Object.entries(attributes).map(([name, value]) => [
+      name,
+      typeof value === "object" ? { merge: "map", set: value, remove: [], seen: {} } : { merge: "register", value },
+    ]),
   );
   const writes = [
     { op: "create", salt, changes },
