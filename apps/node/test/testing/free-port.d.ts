@@ -1,2 +1,2 @@
-export const freePort: () => Promise<number>;
-export const isFree: (port: number) => Promise<boolean>;
+export declare const freePort: () => Promise<number>;
+export declare const isFree: (port: number) => Promise<boolean>;
