@@ -89,14 +89,6 @@ bench
   );
 
 bench
-  .command("sale")
-  .description("Compare the CPU time of one sale in a transaction, through the sync route and in a pull with SQLite.")
-  .action(async () => {
-    const { compareSales } = await import("./sqlite/compare-sales.js");
-    process.stdout.write(`${await compareSales()}\n`);
-  });
-
-bench
   .command("hubs")
   .description("Compare a hub's CPU time for one sale between fleets of different sizes.")
   .option("--sites <numbers>", "The numbers of sites.", "10,100")
