@@ -102,7 +102,7 @@ const faults = [
   },
   {
     name: "retention ignores an absent hub",
-    seed: 1,
+    seed: 2,
     areas: "fixed",
     file: `${REPLICA}/retention/rule-survey.ts`,
     find: "Math.min(timeMs, ...suppliers.map(({ currentAtMs }) => currentAtMs))",
