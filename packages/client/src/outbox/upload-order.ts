@@ -26,6 +26,12 @@ export class UploadOrder {
     private readonly kinds: EntryKinds,
   ) {}
 
+  /** Returns a new upload with a record of its entry's present relatives. */
+  withRelatives(upload: Upload): Upload {
+    const { family, reach } = this.#relativesOf(upload);
+    return { ...upload, relatives: { family: [...family], reach: [...reach] } };
+  }
+
   /** Returns the first transaction that waits for an upload. */
   firstHold(): Hold | undefined {
     const [first] = this.#holds(this.outbox.uploads);
@@ -104,7 +110,11 @@ export class UploadOrder {
           if (rules.belongs) family.add(target);
         }
     }
-    return { family, reach };
+    // An entry that has left the device, for example with its window, no longer shows its relatives.
+    const { deletedMicros, relatives } = upload;
+    if (!relatives || deletedMicros !== undefined || [...family].every((uuid) => this.visible.get(uuid as Uuid)))
+      return { family, reach };
+    return { family: new Set([...family, ...relatives.family]), reach: new Set([...reach, ...relatives.reach]) };
   }
 }
 

@@ -59,6 +59,18 @@ describe("a transaction", () => {
     expect([await onNode(), db.status()]).toEqual(["signature", { unsent: 0, rejected: [], hasData: true }]);
   });
 
+  test("on an upload's parent still waits after the file's entry has left the device", async () => {
+    const { comment, db, device, id, node, task } = await photoWorld();
+    device.intercept = reset;
+    await comment.putFile(id, "photo", jpeg("signature"));
+    await db.kinds.task.modify(task, { status: "submitted" });
+    const elsewhere = await node.db.kinds.task.create({ area: "south", title: "Yard" });
+    await node.db.kinds.comment.modify(id, { task: elsewhere });
+    for (let round = 0; round < 2; round += 1) await db.sync().catch(() => undefined);
+    expect(await comment.get(id)).toBeUndefined();
+    expect((await node.db.kinds.task.get(task))?.attributes.status).toBe("open");
+  });
+
   test("gets the file that it followed, even if that file has been replaced since", async () => {
     const { world, comment, db, id, onNode } = await photoWorld();
     world.grant("ann", ["north"], { allows: ({ after }) => Object(after?.attributes).photo !== undefined });
