@@ -6,8 +6,8 @@ import { ignoringErrors } from "./medium-error.js";
 const CHECK_INTERVAL_MS = 1_000;
 
 /**
- * Notices that the files of an open database have been deleted or replaced. Writes through their descriptors would still
- * succeed, and would be gone after a restart. A timer makes the checks, so that commits need no system call for them.
+ * Notices that the files of an open database have been deleted or replaced. Writes through their descriptors would
+ * still succeed, and would be gone after a restart. A timer makes the checks, so that they cost a commit nothing.
  */
 export class OpenFiles {
   readonly #losing = new AbortController();

@@ -12,8 +12,8 @@ export interface StoreIntegrity {
   readonly damaged: Promise<StorageError>;
 
   /**
-   * Aborts when the store finds that its files were deleted or replaced while they were open. Reads still work, but every
-   * commit fails with the signal's reason, which is a `StorageError`.
+   * Aborts when the store finds that its files were deleted or replaced while they were open. Reads still work, but
+   * every commit fails with the signal's reason, which is a `StorageError`.
    */
   readonly filesLost?: AbortSignal | undefined;
 

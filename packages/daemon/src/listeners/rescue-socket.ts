@@ -17,8 +17,8 @@ interface AdminSocket {
 }
 
 /**
- * Opens the admin socket again if it is lost together with the database's files, so that `concordat backup` can save the
- * data. It creates no directory, because an operator may be about to move a copy to that path.
+ * Opens the admin socket again if it is lost together with the database's files, so that `concordat backup` can save
+ * the data. It creates no directory, because an operator may be about to move a copy to that path.
  */
 export const keepSocketForRescue = (replica: Replica, { listen, logger, path, stopping }: AdminSocket): void => {
   const directory = dirname(path);
