@@ -97,6 +97,18 @@ test("purges an unexpired deletion along with an expired deletion that has the s
   expect(purgeEntry(mergeEntry(deletedEntry(entry, at(4)), deletedEntry(entry, at(3, b))), ofA)).toBeUndefined();
 });
 
+test("keeps an awaited deletion, even if an expired deletion has the same timestamp", () => {
+  const twice = mergeEntry(deletedEntry(live({}), at(4)), deletedEntry(live({}), at(4, b)));
+  const awaited = () => 4;
+  expect(purgeEntry(twice, ({ server }) => server === a, awaited)).toBeUndefined();
+  expect(purgeEntry(twice, always, awaited)?.purged).toEqual(
+    new Map([
+      [a, 4],
+      [b, 4],
+    ]),
+  );
+});
+
 test("keeps a tombstone with a lost update until a later deletion covers that update", () => {
   const entry = live({ name: { register: writtenRegister(undefined, at(2), value) } });
   const updated = live({
