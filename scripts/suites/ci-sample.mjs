@@ -15,10 +15,10 @@ export const CI_SAMPLE = [
   "apps/node/test/data/{erased-person,unbroken-writes}",
   "apps/node/test/import/{import,import-keys,import-restore}",
   "apps/node/test/login/{issuers,sync-listener}",
-  "apps/node/test/postgres/{postgres-bridge,released-bridge}",
+  "apps/node/test/postgres/{bridge-schemas,postgres-bridge,released-bridge}",
   "apps/node/test/replication/refresh",
   "apps/node/test/retention/{archive-kills,partner-waits}",
-  "apps/node/test/sites/{sites,stolen-site}",
+  "apps/node/test/sites/{fixed-areas,sites,stolen-site}",
   "apps/node/test/ui/{access,concurrent-writes}",
   "examples/minimal-peer/test/vectors",
 ];
