@@ -29,6 +29,7 @@ export interface Totals {
 export interface KindCalls {
   get(uuid: string): Promise<FoundEntry | undefined>;
   query(options?: Values): Promise<Page>;
+  first(options: Values): Promise<FoundEntry | undefined>;
   count(where: Values): Promise<number>;
   totals(options: Values): Promise<readonly Totals[]>;
   live(options: Values): AsyncIterable<Page>;
