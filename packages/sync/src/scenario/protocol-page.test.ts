@@ -75,6 +75,12 @@ test("the route accepts sums that are computed like the vector", async () => {
   expect(parts).toMatchObject([{ entries: [], replaces: { count: 2, buckets: [] } }]);
 });
 
+test("a device that only uploads can tell its responses from a pass", async () => {
+  const { node } = await oneDevice(1);
+  const writes = [{ number: 1, nonce: 1, operations: [] }];
+  expect(await ask(node, { pageBytes: 0, writes })).toMatchObject({ last: 1, parts: [], more: [], remaining: 1 });
+});
+
 test.for([
   ["Operation", "Operation"],
   ["Request", "SyncRequest"],
