@@ -70,9 +70,11 @@ const addAct = (members: Command, act: "remove" | "approve" | "promote", descrip
     .description(description)
     .argument("<node>", "The node's origin, or its ID as shown by `concordat members`.");
   const example = `concordat members ${act} repl://b.example:8444`;
-  defineCommand(command, example, async (context, _, node) =>
-    membersAnswer(context, await change(context, act, { name: nameOf(node) })),
-  );
+  defineCommand(command, example, async (context, _, node) => {
+    const answer = membersAnswer(context, await change(context, act, { name: nameOf(node) }));
+    // The list shows the effect of the other commands, but a removed node is merely absent from it.
+    return act === "remove" ? { ...answer, says: [`Removed ${node}.`, ...(answer.says ?? [])] } : answer;
+  });
 };
 
 const addRecover = (members: Command): void => {
