@@ -48,9 +48,11 @@ export const Chart = ({ days, selected, onSelect }: ChartProps) => {
             <span style={colourOf(index)} /> {name}
           </li>
         ))}
-        <li>
-          <TriangleAlert /> Incomplete
-        </li>
+        {days.some(({ isComplete }) => !isComplete) && (
+          <li>
+            <TriangleAlert /> Incomplete day
+          </li>
+        )}
       </ul>
     </section>
   );

@@ -134,6 +134,7 @@ it.runIf(hasPrograms)(
     await install(north);
     await expect(at(north, `VITE_ISSUER=${issuer.plainUrl} npm start`)).rejects.toThrow("demonstration issuer");
     await at(north, start);
+    await at(hq, block("Enter the opening stock"));
 
     const browser = await world.launchBrowser();
     const [counter, window] = [await openTill(browser, TILL_URL), await openTill(browser, TILL_URL)];
@@ -224,6 +225,7 @@ it.runIf(hasPrograms)(
     await untilSent();
     await at(north, `npx concordat pause ${world.origin}`);
     await sellAtBoth("Online · all sent");
+    for (const opening of [40, 25]) await see(counter, `${opening - ledger.length / 2} left`);
     await tap(window, "Sales", "1 × Carrot cake", "Refund");
     for (const till of tills) await cashUp(till);
     for (const till of tills) await see(till, "Online · all sent");
