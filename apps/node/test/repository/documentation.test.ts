@@ -115,7 +115,7 @@ it("the configuration page lists every key in its table", () => {
 });
 
 /** Names from PostgreSQL, which occur in the docs but not in the code. */
-const EXTERNAL_NAMES = ["postgres_fdw", "xact_start"];
+const EXTERNAL_NAMES = ["jsonb_strip_nulls", "postgres_fdw", "xact_start"];
 
 const namesInCode = new Set(
   REPOSITORY_FILES.filter((file) => /\.(tsx?|m?js|json)$/.test(file)).flatMap(

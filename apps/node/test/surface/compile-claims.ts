@@ -144,6 +144,7 @@ const GENERIC = [
   "jwtRights",
   "openClient",
   "openReplica",
+  "rejectedWrites",
   "sharedReplica",
   "subscribeDraft",
   "useClient",

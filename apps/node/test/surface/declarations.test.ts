@@ -40,6 +40,7 @@ it.each([
   ["draft-program.ts", "bc1cb67"],
   ["login-program.ts", "d8bd058"],
   ["payment-program.ts", "b2a832b"],
+  ["rejections-program.ts", "7339533"],
 ])("%s compiles against both release %s and this version", (file, release) => {
   const program = readFileSync(new URL(`../released/${file}`, import.meta.url), "utf8");
   expect(compileProgram(program, releasedPackages(release))).toEqual([]);
