@@ -49,10 +49,13 @@ const checkNodeFiles = async ({ kinds, name }: Party, rows: Rows): Promise<void>
  */
 const checkTabletFiles = async ({ exemptions }: RunContext, tablet: Tablet, rows: Rows): Promise<void> => {
   const { kinds, name, rights, server } = tablet;
+  const isBehind = tablet.isUpToDate && !(await server.covers(tablet.serverToken));
   for (const { fields, uuid } of rows.filter(({ kind }) => kind === "photo")) {
     const served = findRow(await server.rows(), uuid);
     let isServed = mayRead(rights, served) && served?.fields.image === fields.image && tablet.isUpToDate;
     const file = await kinds.photo.getFile(uuid, "image").catch((error: { code?: string }) => {
+      // A node that has fallen behind asks the client to try again after its next sync.
+      isServed &&= !(isBehind && error.code === "server_busy");
       // Version 0.8.0 serves no files to a client whose earlier writes it lacks.
       const isWithheld = server.library.isReleased && tablet.hasChangedServer && error.code === "server_busy";
       isServed &&= !exemptions.cover({ "old-server-withholds-file": isWithheld });

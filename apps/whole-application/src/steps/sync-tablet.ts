@@ -54,6 +54,7 @@ export const syncTablet = async (
   reviewRejections(run, tablet);
   await observeCache(run, tablet);
   tablet.isUpToDate = failure === undefined && !isWrongSite && !isRacing && !(tablet.autoSync && isDisturbed);
+  tablet.serverToken = server.db.token();
   if (tablet.isUpToDate) await checkSynced(tablet);
   if (!isRacing && !server.isDeadEnd) await checkOwnWrites(run, tablet);
 };

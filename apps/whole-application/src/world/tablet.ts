@@ -41,6 +41,8 @@ export class Tablet implements Party {
   hasChangedServer = false;
   /** Whether the last sync has succeeded, with the current server and the current rights. */
   isUpToDate = false;
+  /** The server's token after the last sync. A site no longer covers that token after a copy from a lagging hub. */
+  serverToken = "";
   /** The markers that the user has overwritten, removed or deleted after seeing them. */
   readonly replacedMarkers = new Set<string>();
   /** The rows that the user has deleted, as they were before each deleting transaction. */
