@@ -15,6 +15,7 @@ export const CI_SAMPLE = [
   "apps/node/test/data/{erased-person,unbroken-writes}",
   "apps/node/test/import/{import,import-keys,import-restore}",
   "apps/node/test/login/{issuers,sync-listener}",
+  "apps/node/test/monitoring/embedded-nodes",
   "apps/node/test/postgres/{bridge-schemas,postgres-bridge,released-bridge}",
   "apps/node/test/replication/refresh",
   "apps/node/test/retention/{archive-kills,partner-waits}",

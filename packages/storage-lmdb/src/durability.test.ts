@@ -77,7 +77,9 @@ describe("durability of resolved commits", () => {
       for (const round of [0, 1])
         await store.commit({ operations: [{ key: key(round, 0), value: Buffer.from("small") }] });
       const log = join(directory, "main.journal");
-      expect(flagsOfOpen(log).map((flags) => flags & constants.O_DSYNC)).toEqual([constants.O_DSYNC]);
+      // A further, read-only descriptor serves to notice that the file has been replaced.
+      const writable = flagsOfOpen(log).filter((flags) => flags & (constants.O_WRONLY | constants.O_RDWR));
+      expect(writable.map((flags) => flags & constants.O_DSYNC)).toEqual([constants.O_DSYNC]);
       const { blocks, size } = statSync(log);
       expect(blocks * 512).toBeGreaterThanOrEqual(size);
     },
