@@ -45,6 +45,10 @@ export const withTolerance = (now: ResponseTime): ResponseTime => ({ ...now, mic
 export const isAhead = (one: Kept | undefined, now: ResponseTime): boolean =>
   one?.confirmed !== undefined && estimateOf(one.confirmed) > now.micros + TOLERANCE_MICROS;
 
+/** Returns whether a version up to 0.10 has stored a write's confirmation, without the node's time. */
+export const hasOnlyDeviceTime = (one: Kept | undefined): boolean =>
+  one?.confirmed !== undefined && one.confirmed.deviceMicros === undefined;
+
 /**
  * Returns corrected copies of the writes that are ahead, given all kept writes from the oldest. Their age is taken from
  * the device's clock. If that clock was set back too, a write counts as being as old as its predecessor, or else as
@@ -58,7 +62,11 @@ export const correctTimes = <T extends Kept>(kept: Iterable<T>, now: ResponseTim
     if (isAhead(one, now)) {
       const ageMicros = deviceAgeOf(one.confirmed, now);
       if (ageMicros >= 0) estimateMicros = now.micros - ageMicros;
-      corrected.push({ ...one, confirmed: { ...one.confirmed, correctedMicros: estimateMicros } });
+      // The original time is kept only if the device's clock is independent evidence for it. Otherwise `isExpired`
+      // would believe that time again as soon as both clocks have passed it.
+      const isFinal = ageMicros < 0 || hasOnlyDeviceTime(one);
+      const times = isFinal && { micros: estimateMicros, deviceMicros: estimateMicros + now.deviceMicros - now.micros };
+      corrected.push({ ...one, confirmed: { ...one.confirmed, ...times, correctedMicros: estimateMicros } });
     } else estimateMicros = estimateOf(one.confirmed);
   }
   return corrected;

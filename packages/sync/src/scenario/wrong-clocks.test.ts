@@ -108,6 +108,37 @@ describe("a sale that was confirmed while a clock was ahead", () => {
     expect(await shop.restore()).toEqual({ resent: 0, reported: 1 });
   });
 
+  test.for(["nowMicros", "none"] as const)(
+    "stays corrected after both clocks have passed the wrong time (time: %s)",
+    async (timeSource) => {
+      const shop = await openShop(timeSource);
+      for (const error of [0, 3, 0]) {
+        Object.assign(shop.days, { device: error, node: error });
+        await shop.sell();
+      }
+      shop.wait(8);
+      expect(await shop.restore()).toEqual({ resent: 0, reported: 3 });
+    },
+  );
+
+  test.for([
+    { errors: [0, 3, 0], age: 5, resent: 3 },
+    { errors: [0, 3, 0], age: 8, resent: 0 },
+    { errors: [3, 3, 3], age: 5, resent: 3 },
+    { errors: [3, 3, 3], age: 8, resent: 0 },
+  ])("is corrected after an upgrade (device: $errors days, age: $age days)", async ({ age, errors, resent }) => {
+    const shop = await openShop("nowMicros", await loadReleasedLibrary(RELEASE));
+    for (const error of errors) {
+      shop.days.device = error;
+      await shop.sell();
+    }
+    await shop.reload();
+    await shop.sync();
+    shop.days.device = 0;
+    shop.wait(age);
+    expect(await shop.restore()).toEqual({ resent, reported: 3 - resent });
+  });
+
   test("is as old as its predecessor if both clocks were ahead", async () => {
     const shop = await openShop();
     await shop.sell();
