@@ -54,9 +54,10 @@ const compareOnce = async (
 /** Repeats the comparison as a new attempt if some of the new rows have entries from an earlier reading. */
 const withEarlierRows = async (target: Pick<ImportTarget, "sender">, compared: ComparedFile): Promise<ComparedFile> => {
   const { opened, sending, sent } = compared;
-  const { entries, uncertain } = await findEarlierRows(opened, sending, sent);
+  const { entries, mayHaveMore, uncertain } = await findEarlierRows(opened, sending, sent);
   sent.uncertainRow = uncertain;
-  if (uncertain || entries.size === 0) return compared;
+  sent.mayDoubleRows = mayHaveMore;
+  if (uncertain || mayHaveMore || entries.size === 0) return compared;
   const request = { ...sending.request, attempt: randomUUID() };
   return compareOnce(target, opened, { ...sending, request, earlierEntries: entries });
 };

@@ -13,6 +13,8 @@ export interface EarlierRows {
   /** The entries to update, by the UUIDs that the current reading derives for their rows. */
   readonly entries: ReadonlyMap<Uuid, Uuid>;
   readonly uncertain?: UncertainRow;
+  /** Whether the rows that the comparison did not reach may have entries from an earlier reading. */
+  readonly mayHaveMore?: boolean;
 }
 
 /**
@@ -38,6 +40,10 @@ export const findEarlierRows = async (
     if (haveSameAttributes(own, reading) && (recorded.includes(text) || replaces)) trusted.push(reading);
     else if (restarts !== "all") doubtful.push(reading);
   }
+  // Only the start of a long pipe is compared, but all of its rows would be written.
+  const isPartial = sent.badRow?.line === 0;
+  if (isPartial && [...trusted, ...doubtful].some((reading) => recorded.includes(JSON.stringify(reading))))
+    return { entries: new Map(), mayHaveMore: true };
   if (sharedRow && trusted.length > 0 && counts.changed > 0) return { entries: new Map(), uncertain: sharedRow };
   if (counts.created === 0) return { entries: new Map() };
 
@@ -56,7 +62,7 @@ export const findEarlierRows = async (
         uncertain: { line, entry, cause: haveSameAttributes(own, reading) ? "unrecorded" : "renamed" },
       };
     }
-  return { entries };
+  return { entries, mayHaveMore: isPartial && entries.size > 0 };
 };
 
 /** Yields the entries that some of the rows have in one reading. */
