@@ -9,22 +9,23 @@ import { expect, it, onTestFinished } from "vitest";
 import { BackupRecord } from "./backup-record.js";
 import { ScheduledBackups } from "./scheduled-backups.js";
 
-it("an encrypted backup that fails verification is not kept, and replaces no older backup", async () => {
+/** Opens a node that keeps one encrypted backup, and whose `faults` a test can set. */
+const openNode = async () => {
   const root = await mkdtemp(join(tmpdir(), "concordat-backups-"));
   const replica = await openReplica({ storage: memoryStorage() });
   await replica.create({ title: "precious" });
-  let isTruncated = false;
+  const faults: { isTruncated?: boolean; filesLost?: string } = {};
   async function* backup(): AsyncGenerator<Uint8Array> {
     const pieces: Uint8Array[] = [];
     for await (const bytes of replica.backup()) pieces.push(bytes);
-    yield Buffer.concat(pieces).subarray(0, isTruncated ? -1 : undefined);
+    yield Buffer.concat(pieces).subarray(0, faults.isTruncated ? -1 : undefined);
   }
   const { domainUuid, serverUuid } = replica;
   const logger = pino({ enabled: false });
   const directory = join(root, "backups");
   const backups = new ScheduledBackups(
     {
-      replica: { backup, domainUuid, serverUuid, status: () => replica.status() },
+      replica: { backup, domainUuid, serverUuid, status: () => ({ ...replica.status(), ...faults }) },
       record: await BackupRecord.open(root, join(root, "server.toml"), logger),
       logger,
       origin: () => undefined,
@@ -43,10 +44,24 @@ it("an encrypted backup that fails verification is not kept, and replaces no old
     await replica.close();
     await rm(root, { recursive: true });
   });
+  return { backups, directory, faults };
+};
+
+it("a node that has lost its files keeps its earlier backups, and limits the later ones", async () => {
+  const { backups, faults } = await openNode();
+  await backups.backUpNow();
+  const [earlier] = await backups.list();
+  faults.filesLost = "CURRENT was deleted.";
+  for (let count = 0; count < 3; count += 1) await backups.backUpNow();
+  expect((await backups.list()).map(({ path }) => path)).toEqual([expect.any(String), earlier?.path]);
+});
+
+it("an encrypted backup that fails verification is not kept, and replaces no older backup", async () => {
+  const { backups, directory, faults } = await openNode();
   await backups.backUpNow();
   const before = await readdir(directory);
   expect(before.filter((name) => name.endsWith(".age"))).toHaveLength(1);
-  isTruncated = true;
+  faults.isTruncated = true;
   await expect(backups.backUpNow()).rejects.toMatchObject({ code: "backup_damaged" });
   expect(await readdir(directory)).toEqual(before);
 });
