@@ -23,11 +23,13 @@ const folderIn = (path) =>
 
 /** Returns a PATH that includes the pinned pnpm, downloading pnpm if necessary. */
 const pathWithPnpm = () => {
-  const { status, stdout, error } = spawnSync(
-    "npx",
-    ["--yes", "--package", packageManager, "node", "--print", "process.env.PATH"],
-    { cwd: root, env: environment(), encoding: "utf8", shell: true, stdio: ["ignore", "pipe", "inherit"] },
-  );
+  const { status, stdout, error } = spawnSync(`npx --yes --package ${packageManager} node --print process.env.PATH`, {
+    cwd: root,
+    env: environment(),
+    encoding: "utf8",
+    shell: true,
+    stdio: ["ignore", "pipe", "inherit"],
+  });
   if (error) throw error;
   if (status !== 0) process.exit(status ?? 1);
   return stdout.trim();
