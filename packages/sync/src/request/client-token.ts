@@ -3,7 +3,7 @@ import { type TokenRow, tokenOfRows } from "@concordat/replica/internal";
 import { decodeToken } from "@concordat/replica/sync";
 import { SyncProblem } from "./sync-problem.js";
 
-/** Each node leaves at most two marks of its own in a token, so only a forged token has more than this many. */
+/** Each node leaves only a few marks of its own in a token, so only a forged token has more than this many. */
 const MARKS_MAX = 4_096;
 
 /** The estimated memory usage for each character of a decoded token. */

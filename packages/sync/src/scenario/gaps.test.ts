@@ -144,3 +144,28 @@ test.for([true, false])("a lost upload is reported after six days (synced since:
   await db.sync();
   expect(gapsOf(node)).toMatchObject([{ user: "ann", last: 0 }]);
 });
+
+test.for([
+  ["no gap if the first gap has closed", true, []],
+  ["a gap if the forgotten transaction is still missing", false, [{ last: 1 }, { last: 0 }]],
+] as const)("after a resend and a change of ID, the next restore reports %s", async ([, isShared, expected]) => {
+  const { world, node, db } = await oneDevice(1);
+  await world.addNode();
+  const restore = await node.backUp();
+  const sell = () => db.kinds.task.create(TASK).then(() => db.sync());
+  await sell();
+  if (isShared) await world.meet();
+  world.nowMs += OVER_SIX_DAYS_MS;
+  await sell();
+  await restore();
+  await sell();
+  expect(gapsOf(node)).toMatchObject([{ last: 1 }]);
+  await world.meet();
+
+  const restoreAgain = await node.backUp();
+  await sell();
+  await restoreAgain();
+  await db.sync();
+  expect(await node.db.kinds.task.count()).toBe(isShared ? 5 : 4);
+  expect(gapsOf(node)).toMatchObject(expected);
+});
