@@ -33,7 +33,7 @@ const setUp = async () => {
     return gapsOf(site).length;
   };
   const titleOn = async (node: TestNode) => (await node.db.kinds.task.get(id))?.attributes.title;
-  return { world, hub, lagging, site, id, restoreSite, setAreas, countGaps, titleOn };
+  return { world, hub, lagging, site, db, id, restoreSite, setAreas, countGaps, titleOn };
 };
 
 type Incidents = Record<string, (shop: Awaited<ReturnType<typeof setUp>>) => unknown>;
@@ -77,4 +77,53 @@ test.each(Object.entries(LOSSY))("a site does not vouch for a sale if %s", async
   await world.pull(lagging, hub);
   await world.pull(site, lagging);
   expect([await titleOn(lagging), gapsOf(site)]).toEqual([await titleOn(hub), []]);
+});
+
+/** A site with an unsent sale copies from a hub that lacks an earlier sale, whose receipt the site has purged. */
+const setUpStaleCopy = async () => {
+  const shop = await setUp();
+  const { db, hub, id, lagging, site, world } = shop;
+  const restore = await lagging.backUp();
+  await world.pull(lagging, hub);
+  world.nowMs += 9 * DAY_MS;
+  await world.pull(hub, lagging);
+  await world.pull(hub, site);
+  await hub.db.purge();
+  expect(hub.db.status().totals.tombstones).toBe(0);
+  await restore();
+  await world.copy(site, hub);
+  await db.kinds.task.modify(id, { votes: { increment: 1 } });
+  await db.sync();
+  await world.copy(site, lagging);
+  world.nowMs += 6.5 * DAY_MS;
+  return shop;
+};
+
+test.each([0, 2])("a site vouches for its sale again after a stale copy and %i further ones", async (count) => {
+  const { db, hub, id, lagging, site, world } = await setUpStaleCopy();
+  for (let copies = 0; copies < count; copies += 1) await world.copy(site, lagging);
+  await site.restart();
+  await world.copy(site, hub);
+  await world.pull(hub, site);
+  await syncWithin(db, 4);
+  expect(gapsOf(site)).toEqual([]);
+  expect((await hub.db.kinds.task.get(id))?.attributes).toMatchObject({ title: "sold", votes: 1 });
+});
+
+test("a site reports a gap until it copies from a hub that has the changes which it has purged", async () => {
+  const { db, hub, lagging, site, world } = await setUpStaleCopy();
+  await world.copy(site, lagging);
+  await syncWithin(db, 4);
+  expect(gapsOf(site)).toHaveLength(1);
+  await world.copy(site, hub);
+  expect(gapsOf(site)).toEqual([]);
+});
+
+test.each(["hub", "lagging"] as const)("a site never vouches for a sale that a copy from %s discards", async (name) => {
+  const shop = await setUpStaleCopy();
+  const { db, hub, site, world } = shop;
+  await world.copy(site, shop[name], { discardLocalChanges: true });
+  await world.copy(site, hub);
+  await syncWithin(db, 4);
+  expect(gapsOf(site)).toHaveLength(1);
 });

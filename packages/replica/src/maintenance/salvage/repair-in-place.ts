@@ -28,6 +28,7 @@ import {
   readMeta,
 } from "../../database/meta.js";
 import { COMMIT_NAME_BYTES, NOT_IN_FEED, storedEntryOf } from "../../database/rows.js";
+import { SITE, withoutDeferredClaims } from "../../database/site-state.js";
 import {
   feedPagesBetween,
   firstRowOf,
@@ -111,6 +112,7 @@ const planLostEntries = async (
       .filter(({ value }) => value.length > 0)
       .map(({ key, value }) => ({ key: doubtfulKey(uuidAtEnd(key)), value })),
     ...progressOperations(meta.clockMicros, totals),
+    SITE.write(withoutDeferredClaims(await SITE.read(salvaged.snapshot))),
     holesOperation({ ...holes, id: hexadecimal(salvaged.random.bytes(4)), isRepeated: salvaged.isRepeated }),
   ];
 };
