@@ -165,8 +165,10 @@ describe("reloading the configuration", () => {
       expect(stderr).toContain("tpye");
     }
 
+    // Wait for this reload's own report, or the daemon could read the file while the test rewrites it.
+    const signalledAt = new Date().toISOString();
     a.process.signal("SIGHUP");
-    const logged = await a.daemon.logged("config_invalid");
+    const logged = await a.daemon.logged("config_invalid", ({ time }) => String(time) >= signalledAt);
     expect(logged).toMatchObject({ level: "error" });
     expect(logged.msg).toContain("keeps its previous configuration");
     expect(String(logged.issues)).toContain("tpye");

@@ -190,7 +190,7 @@ describe("a backup with the node's identity", () => {
     await rm(join(hub.directory, "data"), { recursive: true });
 
     const restored = await hub.run("restore", "hq.backup", "--with-identity");
-    expect(restored).toMatchObject({ exitCode: 0, stderr: expect.stringContaining("remove them again") });
+    expect(restored).toMatchObject({ exitCode: 0, stderr: expect.stringContaining("are valid again") });
     await hub.start();
     for (const uuid of [before, order, laterOrder])
       await eventually(() => hub.has(uuid), Boolean, MEMBERSHIP_DEADLINE_MS);
