@@ -33,7 +33,7 @@ test("rights, the declared size and the memory limit are checked before the body
   ] as const;
   for (const [status, headers, query] of cases)
     expect(await statusOf("PUT", headers, lazyBody(pull), query)).toBe(status);
-  expect([pull.mock.calls, world.logged]).toEqual([[], []]);
+  expect([pull.mock.calls, world.logged]).toEqual([[], [expect.stringContaining("by other IDs")]]);
 });
 
 test("nothing is stored of an endless, altered, forbidden or revoked upload, or from a transaction", async () => {
