@@ -17,9 +17,9 @@ export const CI_SAMPLE = [
   "apps/node/test/login/{issuers,sync-listener}",
   "apps/node/test/monitoring/embedded-nodes",
   "apps/node/test/postgres/{bridge-schemas,postgres-bridge,released-bridge}",
-  "apps/node/test/replication/refresh",
+  "apps/node/test/replication/{conformance,refresh}",
   "apps/node/test/retention/{archive-kills,partner-waits}",
-  "apps/node/test/sites/{fixed-areas,sites,stolen-site}",
+  "apps/node/test/sites/{fixed-areas,site-lifecycle,sites,stolen-site}",
   "apps/node/test/ui/{access,concurrent-writes}",
   "examples/minimal-peer/test/vectors",
 ];
