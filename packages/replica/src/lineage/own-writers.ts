@@ -31,12 +31,12 @@ export const newestShared = ({ agreements, inherited }: Database): number =>
 
 /**
  * Returns this node's writers that have changes after `micros`, including inherited ones, in the order in which they
- * wrote.
+ * began to write.
  */
 export const ownWritersAfter = (database: Database, micros: number): ServerUuid[] => {
-  const newest = (writer: ServerUuid): number => newestChangeBy(database, writer);
-  const inherited = database.inherited?.writers.filter((writer) => newest(writer) > micros) ?? [];
-  return [...inherited, ...writersAfter(database, micros)].sort((one, other) => newest(one) - newest(other));
+  const inherited = database.inherited?.writers.filter((writer) => newestChangeBy(database, writer) > micros) ?? [];
+  // The newest changes do not give the order, because a former writer can still write while a refresh is merging.
+  return [...inherited, ...writersAfter(database, micros)];
 };
 
 /**

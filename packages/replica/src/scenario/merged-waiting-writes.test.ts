@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
 import { goBack, photographDiskAlone } from "../testing/disks.js";
 import { admit, follow, give } from "../testing/sites.js";
-import { closeAll, heal, pullOnce, testNode, topology } from "../testing/test-topology.js";
+import { closeAll, heal, pullOnce, type TestNode, testNode, topology } from "../testing/test-topology.js";
 
 test("a waiting write reaches the other hub if it is merged after its site has lost it", async () => {
-  const [other, hub, lost] = await topology(["other", "hub", "lost"]);
+  const [other, hub, lost] = (await topology(["other", "hub", "lost"])) as [TestNode, TestNode, TestNode];
   let site = await testNode("north");
   const product = await other.replica.create({ area: "all" });
   await heal([other, hub, lost]);
