@@ -127,3 +127,24 @@ test.each(["hub", "lagging"] as const)("a site never vouches for a sale that a c
   await syncWithin(db, 4);
   expect(gapsOf(site)).toHaveLength(1);
 });
+
+const UNPROVABLE: Incidents = {
+  "was restored": async ({ site }) => {
+    const restore = await site.backUp();
+    await restore();
+  },
+  "has lost a writable area": async ({ hub, setAreas, site, world }) => {
+    setAreas(["north", "south"], ["south"]);
+    await world.copy(site, hub);
+    setAreas(["north", "south"], ["north"]);
+  },
+};
+
+test.each(Object.entries(UNPROVABLE))("a site keeps the gap of a stale copy if it %s since", async (_, incident) => {
+  const shop = await setUpStaleCopy();
+  const { db, hub, site, world } = shop;
+  await incident(shop);
+  await world.copy(site, hub);
+  await syncWithin(db, 4);
+  expect(gapsOf(site)).toHaveLength(1);
+});
