@@ -11,7 +11,7 @@ import { switchHub } from "./operator-steps.js";
 import { resendDoubtedSales } from "./promise-limits.js";
 import { handleOrder, sell } from "./sales.js";
 import { acceptWaitingWrites, meet, settle } from "./settle.js";
-import { acceptRelayedReceipts, outdateBackup, repeatRemovals } from "./stale-backups.js";
+import { acceptRelayedReceipts, outdateBackup, repeatRemovals, withoutPurgedRemovals } from "./stale-backups.js";
 import { editNote } from "./write-steps.js";
 import { writeTransaction } from "./write-transaction.js";
 
@@ -57,7 +57,7 @@ export const loseHubBehindSites = async (world: World): Promise<void> => {
   run.log(() => "all nodes meet");
   await meet(world);
   if (isStale) await acceptRelayedReceipts(world);
-  else await checkWaiting(world, tills, saved, lost);
+  await checkWaiting(world, tills, saved, isStale ? withoutPurgedRemovals(saved, lost) : lost);
   await acceptWaitingWrites(world);
   if (isStale) await repeatRemovals(world, saved, lost);
 };

@@ -45,6 +45,16 @@ export const acceptRelayedReceipts = async ({ hubs: [hub], run }: World): Promis
 };
 
 /**
+ * Returns the lost hub's rows as far as its sites can certainly return them. The sites have purged the removals, so a
+ * saved row has certainly changed only if it has gained a value.
+ */
+export const withoutPurgedRemovals = (saved: Rows, lost: Rows): Rows => {
+  const known = new Set(saved.flatMap(markersOf));
+  const written = lost.filter((row) => !findRow(saved, row.uuid) || markersOf(row).some((one) => !known.has(one)));
+  return [...written, ...saved.filter(({ uuid }) => !findRow(written, uuid))];
+};
+
+/**
  * Expects that the only hub's backup has undone the purged removals, and deletes the entries again. Only the entries
  * and values that were removed between the backup and the purge may be back.
  *
