@@ -56,7 +56,7 @@ export const AreaFields = ({ texts, onChange }: AreaFieldsProps) => {
         <TextField
           label="Areas that it may move entries to"
           placeholder="No other area"
-          hint="List areas, or prefixes such as shop-*. A single * allows any area."
+          hint="List areas, or prefixes such as shop-*. A single * allows any area. Moves are experimental."
           value={texts.gives}
           onValue={(gives) => onChange({ gives })}
         />
