@@ -7,7 +7,9 @@ const root = new URL("../..", import.meta.url);
 /** These packages have large dependencies, which only the slower suites and the campaigns need. */
 const OPTIONAL_PACKAGES = ["@concordat/example-web-till", "@concordat/duckdb", "@concordat/node-versions"];
 
-/** Installs the dependencies of the packages that match the pnpm `filters`. By default, it omits the optional packages. */
+/**
+ * Installs the dependencies of the packages that match the pnpm `filters`. By default, it omits the optional packages.
+ */
 export const install = (filters = OPTIONAL_PACKAGES.map((name) => `!${name}`)) =>
   pnpm(
     ...["install", "--frozen-lockfile", "--reporter=append-only", "--loglevel=warn"],

@@ -17,8 +17,8 @@ const root = fileURLToPath(new URL("../..", import.meta.url));
 const CODE_CACHE = /\.cjs\.v\d/;
 
 /**
- * Packs the built packages into a temporary folder, which is removed when the process exits. Each tarball comes after its
- * dependencies, so that an interrupted release leaves no package that cannot be installed.
+ * Packs the built packages into a temporary folder, which is removed when the process exits. Each tarball comes after
+ * its dependencies, so that an interrupted release leaves no package that cannot be installed.
  *
  * @type {() => Tarball[]}
  */

@@ -1,4 +1,6 @@
-/** The mutants of the PostgreSQL storage that the chain of shops reaches only by chance. Their tests need PostgreSQL. */
+/**
+ * The mutants of the PostgreSQL storage that the chain of shops reaches only by chance. Their tests need PostgreSQL.
+ */
 
 export const mutants = [
   {

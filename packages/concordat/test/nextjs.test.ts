@@ -1,4 +1,5 @@
-// Installs the tarball into examples/nextjs, builds it, and deploys the standalone output twice while a browser uses it.
+// Installs the tarball into examples/nextjs, builds it, and deploys the standalone output twice while a browser uses
+// it.
 import { execFile, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { existsSync } from "node:fs";
@@ -27,7 +28,9 @@ const run = async (cwd: string, line: string): Promise<string> => {
   return stdout + stderr;
 };
 
-/** Builds the project, and starts its standalone output in a folder from which the project's packages cannot be found. */
+/**
+ * Builds the project, and starts its standalone output in a folder from which the project's packages cannot be found.
+ */
 const deploy = async (project: string, data: string) => {
   expect(await run(project, "npm run build")).not.toMatch(/warning/i);
   const cwd = join(temporaryFolder(), "release");

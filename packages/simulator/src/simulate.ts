@@ -38,8 +38,8 @@ export interface SimulationOptions {
   /**
    * The kinds (collections) of each version of an application. Different nodes run different versions at the same time,
    * and a node switches to the next version each time it starts. A workload finds the current version in
-   * `WorkloadContext.kinds`, and can use its kinds in the transactions of `writer`. By default, most seeds write through
-   * built-in kinds, unless other options specify what to run.
+   * `WorkloadContext.kinds`, and can use its kinds in the transactions of `writer`. By default, most seeds write
+   * through built-in kinds, unless other options specify what to run.
    */
   readonly kinds?: readonly Kinds[];
   /** A function that makes one write on one node. The simulator calls it repeatedly. */

@@ -18,8 +18,8 @@ export interface LargeHubOptions {
 }
 
 /**
- * Measures a hub with `orders` orders in 1,000 areas and a heap of 1 GiB, and prints a Markdown table line by line. With
- * more than one site, it also measures a backup, the refresh of a second hub, and the sites' switch to that hub.
+ * Measures a hub with `orders` orders in 1,000 areas and a heap of 1 GiB, and prints a Markdown table line by line.
+ * With more than one site, it also measures a backup, the refresh of a second hub, and the sites' switch to that hub.
  */
 export const measureLargeHub = async (options: LargeHubOptions, print: Print): Promise<void> => {
   const { orders, sites } = options;

@@ -11,8 +11,8 @@ import { codeOf } from "@concordat/system";
 const DATA_FILE = /^(CURRENT|LOCK|concordat\.sock|(backups|issuer-keys|membership|retention|sightings|sites)\.json)$/;
 
 /**
- * Returns whether `path` is the data directory of an application, which commands accept in place of a configuration file.
- * An empty directory counts, so that a backup can be restored into it.
+ * Returns whether `path` is the data directory of an application, which commands accept in place of a configuration
+ * file. An empty directory counts, so that a backup can be restored into it.
  */
 export const isDataDirectory = (path: string): boolean => {
   // Docker mounts an empty directory in place of a configuration file that does not exist.

@@ -7,8 +7,8 @@ import type { LocalState } from "../local/local-state.js";
 import { ENTRIES, STAGED } from "../local/stored-rows.js";
 
 /**
- * Adds the row updates for the entries of a response to `rows`, and returns the new part tags. The rows are staged until
- * the download is complete, and then all become visible in one write.
+ * Adds the row updates for the entries of a response to `rows`, and returns the new part tags. The rows are staged
+ * until the download is complete, and then all become visible in one write.
  */
 export const addEntries = (
   rows: Map<string, unknown>,

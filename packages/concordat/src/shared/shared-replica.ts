@@ -21,9 +21,9 @@ export interface SharedReplica<R> extends ReplicaSource<R> {
  * module. Nothing is opened until that function is called, so a build takes no lock. A failed opening is retried by the
  * next call.
  *
- * The latest call of `sharedReplica` for a directory decides `kinds`, `attributes` and `unnamed`, even if the replica is
- * already open. Unless `NODE_ENV` is `development` or `test`, the kinds and attributes that it omits stay declared. The
- * other options take effect when the replica is opened.
+ * The latest call of `sharedReplica` for a directory decides `kinds`, `attributes` and `unnamed`, even if the replica
+ * is already open. Unless `NODE_ENV` is `development` or `test`, the kinds and attributes that it omits stay declared.
+ * The other options take effect when the replica is opened.
  *
  * @throws ReplicaError `invalid_argument`. The returned function rejects with the errors of `openReplica` and `onOpen`.
  *

@@ -39,8 +39,8 @@ export const serveAdminSocket = async (path: string, fetch: Fetch, log: Log, rep
 };
 
 /**
- * Binds the socket in a private directory, and then moves it to `path`. The application's umask could otherwise let other
- * users connect before the permissions are set.
+ * Binds the socket in a private directory, and then moves it to `path`. The application's umask could otherwise let
+ * other users connect before the permissions are set.
  */
 const listenPrivately = async (path: string, fetch: Fetch): Promise<HttpServer> => {
   const hosting = { isBackground: true };

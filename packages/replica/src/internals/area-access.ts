@@ -27,7 +27,8 @@ export const holdsValues = (replica: Replica): Promise<boolean> => internalsOf(r
 export const areaAttributeOf = (replica: Replica): string | undefined => internalsOf(replica).areaAttribute();
 
 /**
- * Returns the areas of a site, or `undefined` on a full node. Unlike `status()`, this is cheap enough for every request.
+ * Returns the areas of a site, or `undefined` on a full node. Unlike `status()`, this is cheap enough for every
+ * request.
  */
 export const siteAreasOf = (replica: Replica): Readonly<Record<"reads" | "writes", readonly string[]>> | undefined =>
   internalsOf(replica).queries.database.site?.rights;

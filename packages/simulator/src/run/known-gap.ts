@@ -6,8 +6,8 @@ export const isHiddenByFork = (world: World, uuid: string): boolean =>
   world.history.forkedEntries.has(uuid) && isForkHidden(world) && world.exempt("fork-hidden", uuid);
 
 /**
- * Returns whether the run may have a fork that cannot be detected. This gap is known (docs/internals/limitations.md): the
- * nodes may then differ, or lack changes that their version vectors cover.
+ * Returns whether the run may have a fork that cannot be detected. This gap is known (docs/internals/limitations.md):
+ * the nodes may then differ, or lack changes that their version vectors cover.
  *
  * A fork goes undetected if no partner can reveal it. Either no other node has changes from the lost history, or the
  * node that had them was refreshed, restored, or offline for longer than `changelog_max_age`.

@@ -318,8 +318,9 @@ export class ClientHistory {
   }
 
   /**
-   * A history must outlast the six days for which a client keeps transactions, but not the nodes' purge after seven days.
-   * The clocks of current clients therefore run six times as fast. A released tab removes transactions after one day.
+   * A history must outlast the six days for which a client keeps transactions, but not the nodes' purge after seven
+   * days. The clocks of current clients therefore run six times as fast. A released tab removes transactions after one
+   * day.
    */
   #openTab(device: Device, at: number, kinds: Board = KINDS): Promise<Client<Board>> {
     const { setup, world } = this;

@@ -8,7 +8,7 @@
  *     (a daemon)       (an application with `sharedReplica`)
  *
  * Each node has tablets, which get their tokens from `oidc-provider`, and a writer that uses the HTTP API. Afterwards,
- * every copy of the data must equal a plain ledger. `scripts/chaos.mjs` lists the options.
+ * every copy of the data must equal a plain ledger. `npm run campaign` lists the options.
  */
 import { mkdtemp, readFile, rename, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";

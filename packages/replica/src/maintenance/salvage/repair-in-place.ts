@@ -91,7 +91,9 @@ export const repairInPlace = async (store: Store, context: RepairContext): Promi
   return true;
 };
 
-/** Compares the current entries with the stored totals, and returns the operations that turn the difference into holes. */
+/**
+ * Compares the current entries with the stored totals, and returns the operations that turn the difference into holes.
+ */
 const planLostEntries = async (
   salvaged: SalvagedSnapshot & RepairContext,
   meta: Meta & StoredRuv,

@@ -130,7 +130,9 @@ const sendToAll = async (
   for (const hub of members(world)) if (hub.replica) await faulty.send(hub, { states: statesFor(hub), claims: [id] });
 };
 
-/** The forgeries that a hub cannot distinguish from honest streams. See "A stolen site" in docs/internals/security.md. */
+/**
+ * The forgeries that a hub cannot distinguish from honest streams. See "A stolen site" in docs/internals/security.md.
+ */
 export const UNDETECTABLE: Readonly<Record<string, Forgery>> = {
   "forged-absent-author": (scene) => impersonate(scene, false),
   "forged-two-values": (scene) => {
