@@ -18,6 +18,8 @@ const TOKEN_LENGTH_MAX = 4_000;
 const TEMPORARY_STATUSES = [401, 429, 503, 507];
 
 export interface WriteOptions {
+  /** Identifies the write, so that a node recognizes a repetition. */
+  readonly nonce: number;
   /** The token with which a node has confirmed the write before. */
   readonly confirmed: string | undefined;
   readonly signal: AbortSignal;
@@ -48,10 +50,11 @@ export class FileRoute {
     content: Uint8Array | "check" | undefined,
     options: WriteOptions,
   ): Promise<FileAnswer> {
-    const { confirmed, onRefusal, signal } = options;
+    const { confirmed, nonce, onRefusal, signal } = options;
     const { seen, value } = change;
     const body = content === "check" ? undefined : content;
     const query = {
+      nonce,
       ...(value && { name: value.name, sha256: value.sha256 }),
       ...(content === "check" && { check: "" }),
       ...(confirmed && confirmed.length <= TOKEN_LENGTH_MAX && { confirmed }),

@@ -30,6 +30,7 @@ test("rights, the declared size and the memory limit are checked before the body
     [412, { "if-match": '"1"' }, "&sha256=2"],
     [422, {}, "&file=text"],
     [400, {}, "&token=?"],
+    [400, {}, "&nonce=1.5"],
   ] as const;
   for (const [status, headers, query] of cases)
     expect(await statusOf("PUT", headers, lazyBody(pull), query)).toBe(status);
@@ -114,4 +115,12 @@ test.for([
     "x-content-type-options": "nosniff",
     "cache-control": "private, no-cache",
   });
+});
+
+test("a repeated request with a nonce does not restore a removed file", async () => {
+  const { comments, id, onNode, statusOf } = await open();
+  expect([await statusOf("PUT", {}, "tea", "&nonce=1"), await onNode()]).toEqual([200, "tea"]);
+  await comments.modify(id, { photo: undefined });
+  expect([await statusOf("PUT", {}, "tea", "&nonce=1"), await onNode()]).toEqual([200, undefined]);
+  expect([await statusOf("PUT", {}, "tea", "&nonce=2"), await onNode()]).toEqual([200, "tea"]);
 });
