@@ -71,7 +71,7 @@ describe.skipIf(IS_WINDOWS)("an open database", () => {
 
   it("does not depend on the link through which it was opened", async () => {
     const { link, put, store } = await openDatabase();
-    fs.rmSync(link);
+    fs.unlinkSync(link);
     await store.integrity?.check();
     await put(3);
   });
