@@ -28,6 +28,12 @@ export const isExpired = ({ confirmed }: Kept, now: ResponseTime): boolean => {
   return !(isRecent(now.micros - confirmed.micros) && isRecent(deviceAgeOf(confirmed, now)));
 };
 
+/** Returns the oldest of the kept writes that has not expired. */
+export const findUnexpired = <T extends Kept>(kept: Iterable<T>, now: ResponseTime): T | undefined => {
+  for (const one of kept) if (!isExpired(one, now)) return one;
+  return undefined;
+};
+
 /** Returns the kept writes that can be removed, given all of them from the oldest. */
 export const takeExpired = <T extends Kept>(kept: Iterable<T>, now: ResponseTime): T[] => {
   const expired: T[] = [];

@@ -148,3 +148,20 @@ test.each(Object.entries(UNPROVABLE))("a site keeps the gap of a stale copy if i
   await syncWithin(db, 4);
   expect(gapsOf(site)).toHaveLength(1);
 });
+
+test.each([0, 1])("a node reports no gap if it has lost only rejected transactions, after %i sales", async (sales) => {
+  const { db, id, node, world } = await oneDevice(1);
+  await db.sync();
+  if (sales > 0) await db.kinds.task.modify(id, { votes: { increment: sales } });
+  await db.sync();
+  const restore = await node.backUp();
+  for (const title of ["first", "second"]) await db.kinds.task.create({ area: "west", title });
+  await db.sync();
+  world.nowMs += 6.5 * DAY_MS;
+  await db.sync();
+  await restore();
+  await db.kinds.task.modify(id, { votes: { increment: 10 } });
+  await syncWithin(db, 4);
+  expect([gapsOf(node), db.status().rejected.length]).toEqual([[], 2]);
+  expect((await node.db.kinds.task.get(id))?.attributes.votes).toBe(sales + 10);
+});
