@@ -53,6 +53,7 @@ const openChain = async (write: AttributeChanges, { area = "shop", isCreatedTwic
     lost,
     site,
     other,
+    uuid,
     read,
     purge,
     meet: async (node: TestNode) => {
@@ -143,3 +144,18 @@ describe.each(Object.entries(CASES))("a lost hub's value in %s", (_, [write, ...
     await chain.expectRemoved(hub, lost);
   });
 });
+
+it.each(["shop", "all"])(
+  "a site does not return a purged tombstone with a lost hub's value in the area %s",
+  async (area) => {
+    const { hub, site, uuid, ...chain } = await openChain({ title: "lost" }, { area });
+    await chain.meet(site);
+    for (const { id } of (await hub.replica.conflicts()).conflicts)
+      await hub.replica.resolveConflict(id, { action: "keep-loser" });
+    await hub.replica.delete(uuid);
+    await follow(site, hub);
+    await chain.outlastPurge();
+    await chain.meet(site);
+    expect([hub.replica.status().totals.tombstones, (await hub.replica.conflicts()).conflicts]).toEqual([0, []]);
+  },
+);
