@@ -3,6 +3,7 @@ import {
   apartBy,
   type ChangeId,
   deletedAtOf,
+  ELSEWHERE,
   type EntryState,
   elementKey,
   isHiddenNote,
@@ -19,6 +20,7 @@ import { withElements, withPlainValue, writeKey } from "../merge-type/merge-type
 import { hasOtherTypes, visibleEntry, visibleState } from "../merge-type/visible-state.js";
 import { visibleValue } from "../merge-type/visible-value.js";
 import { parentOf } from "./parents.js";
+import { withConcurrentRemovals } from "./twin-removals.js";
 
 /*
  * Twins are the creations that several nodes have made from one `create` of a client. They start with the same values,
@@ -120,7 +122,7 @@ const removesLater = (twin: EntryState, removal: SetElement | undefined, added: 
   added.present && removal?.present === false && removal.changeId.ts > added.changeId.ts && isEdit(twin, removal);
 
 /** Returns the attributes that decide where a creation is stored, and that it must therefore keep. */
-const placingAttributesOf = (creation: EntryState, { attribute, database }: TwinScope): string[] =>
+export const placingAttributesOf = (creation: EntryState, { attribute, database }: TwinScope): string[] =>
   [attribute, parentOf(database, creation)?.attribute].filter((name) => name !== undefined);
 
 const asLive = (creation: EntryState): EntryState => ({ ...creation, kind: "live" });
@@ -130,9 +132,15 @@ const joinedValuesOf = (creations: readonly EntryState[], scope: TwinScope): Set
   const { merges } = scope.database.index.constraints;
   const twins = twinsAmong(creations);
   const unstoredChange = () => ({ ts: Number.MAX_SAFE_INTEGER, server: scope.database.writerUuid });
-  const joined = creations.map((one) =>
-    twins.includes(one) ? withoutReplacedValues(one, twins, scope, unstoredChange) : one,
-  );
+  const changes = {
+    anonymousChange: () => ({ ts: Number.MAX_SAFE_INTEGER - 1, server: ELSEWHERE }),
+    ownChange: unstoredChange,
+  };
+  const joined = creations.map((one) => {
+    if (!twins.includes(one)) return one;
+    const trimmed = withoutReplacedValues(one, twins, scope, unstoredChange);
+    return withConcurrentRemovals(trimmed, twins, placingAttributesOf(one, scope), changes);
+  });
   const values = new Set<string>();
   for (const [name, stored] of visibleEntry(joined, merges)?.attributes ?? []) {
     const state = visibleState(stored, merges.get(name));

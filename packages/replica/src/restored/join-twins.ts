@@ -9,7 +9,15 @@ import {
 } from "@concordat/crdt";
 import { withArea } from "../areas/area-writes.js";
 import { originalAreaOf, stageMoved } from "../areas/origin-notes.js";
-import { isMereRepeat, type TwinScope, twinsAmong, withoutReplacedValues } from "../areas/twins.js";
+import { withConcurrentRemovals } from "../areas/twin-removals.js";
+import {
+  isMereRepeat,
+  placingAttributesOf,
+  type TwinScope,
+  twinsAmong,
+  withoutReplacedValues,
+} from "../areas/twins.js";
+import { anonymousChangeIn } from "../batch/own-change.js";
 import { isConfined, isResent, withResentNote } from "../batch/resent-note.js";
 import type { WriteBatch } from "../batch/write-batch.js";
 import { isIn, placementOf } from "../database/area.js";
@@ -41,7 +49,12 @@ export const joinTwins = (
         disputeDeletion(batch, other, attribute, changes);
     const inSameArea = live.filter((other) => areaOf(other) === areaOf(twin));
     const trimmed = withoutReplacedValues(twin, inSameArea, scope, changes.ownChange);
-    if (trimmed !== twin) batch.stage(trimmed);
+    const anonymousChange = () => anonymousChangeIn(batch, trimmed);
+    // A future timestamp under another server UUID could never be corrected.
+    const joined = changes.isAhead
+      ? trimmed
+      : withConcurrentRemovals(trimmed, inSameArea, placingAttributesOf(twin, scope), { ...changes, anonymousChange });
+    if (joined !== twin) batch.stage(joined);
   }
 };
 

@@ -64,6 +64,36 @@ describe.for(["a full node", "a site", "a partner of version 0.9"])("a creation 
     expect(await outcome()).toMatchObject([initial, initial, []]);
   });
 
+  test.for([
+    { remover: "first", last: "removal" },
+    { remover: "second", last: "removal" },
+    { remover: "first", last: "write" },
+  ] as const)(
+    "lists a removal on the $remover node as a conflict, and the later $last wins",
+    async ({ last, remover }) => {
+      const { conflicts, first, id, outcome, resend, second, world } = await open();
+      await resend();
+      const [removing, other] = remover === "first" ? [first, second] : [second, first];
+      const write = { status: "done", notes: { set: { lemon: 1 } } };
+      const modify = async (node: TestNode, changes: Parameters<typeof node.db.kinds.task.modify>[1]) => {
+        world.nowMs += 1_000;
+        await node.db.kinds.task.modify(id, changes);
+      };
+      await modify(removing, write);
+      if (last === "removal") await modify(other, write);
+      await modify(removing, { status: undefined, notes: { remove: ["lemon"] } });
+      if (last === "write") await modify(other, write);
+      const removed = { ...initial, status: "open" };
+      const written = { ...initial, status: "done", notes: { ...initial.notes, lemon: 1 } };
+      const [winner, loser] = last === "removal" ? [removed, written] : [written, removed];
+      expect(await outcome()).toEqual([winner, winner, ["overwrite", "overwrite"]]);
+      for (const conflict of await conflicts()) await first.db.resolveConflict(conflict.id, { action: "keep-loser" });
+      expect(await outcome()).toEqual([loser, loser, []]);
+      await modify(second, write);
+      expect(await outcome()).toEqual([written, written, []]);
+    },
+  );
+
   test.for(["first", "second"] as const)("stays deleted after a deletion on the %s node", async (where) => {
     const { id, outcome, resend, ...nodes } = await open();
     await resend();
