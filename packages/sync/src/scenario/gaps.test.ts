@@ -169,3 +169,37 @@ test.for([
   expect(await node.db.kinds.task.count()).toBe(isShared ? 5 : 4);
   expect(gapsOf(node)).toMatchObject(expected);
 });
+
+const LATE_TOTALS = [1, 2, 3, 4].flatMap((shared) =>
+  [1, -1].flatMap((sign) => [false, true].map((isNew) => ({ isNew, shared, sign }))),
+);
+
+test.for(LATE_TOTALS)(
+  "a resend during a gap hides none of $shared replicated increments (sign $sign, new entry: $isNew)",
+  async ({ isNew, shared, sign }) => {
+    const { world, node, db, id: old } = await oneDevice(1);
+    const partner = await world.addNode();
+    await db.sync();
+    const id = isNew ? await db.kinds.task.create(TASK) : old;
+    const vote = (amount: number) =>
+      db.kinds.task.modify(id, { votes: { increment: sign * amount } }).then(() => db.sync());
+    await (isNew ? vote(1) : node.db.kinds.task.modify(id, { votes: { increment: sign } }));
+    const restore = await node.backUp();
+    for (const count of [1, 2, 3, 4]) {
+      await vote(10 ** count);
+      if (count === shared) await world.meet();
+      if (count === 1) world.nowMs += OVER_SIX_DAYS_MS;
+    }
+    await restore();
+    await syncWithin(db, 4);
+    const read = () =>
+      Promise.all([node.db, partner.db, db].map(async ({ kinds }) => (await kinds.task.get(id))?.attributes.votes));
+    expect((await read())[0]).toBe(sign * 11_101);
+    await world.meet();
+    await db.sync();
+    expect(await read()).toEqual(Array(3).fill(sign * 11_111));
+    await vote(100_000);
+    await world.meet();
+    expect([await read(), gapsOf(node)]).toEqual([Array(3).fill(sign * 111_111), []]);
+  },
+);
