@@ -67,19 +67,12 @@ describe("the one-time link", () => {
 
 describe("the web UI session", () => {
   it("stores the session in an HttpOnly, SameSite cookie that is limited to the web UI's path", async () => {
-    const other = await startUi(node, "--no-open");
-    const headers = { ...asPage(), origin: `http://127.0.0.1:${other.port}` };
-    const { headers: answered } = await fetchOnce({
-      port: other.port,
-      method: "POST",
-      path: `${other.path}session`,
-      body: other.token,
-      headers,
-    });
+    const { exitCode, stdout } = await startCommand(["ui", "--no-open"], node.directory).exited;
+    expect(exitCode).toBe(0);
+    const { headers: answered } = await post("session", new URL(stdout).hash.slice(1));
     expect(answered["set-cookie"]?.[0]).toMatch(
-      new RegExp(`^concordat_ui=[\\w-]{43}; Path=${other.path}; HttpOnly; SameSite=Strict$`),
+      new RegExp(`^concordat_ui=[\\w-]{43}; Path=${ui.path}; HttpOnly; SameSite=Strict$`),
     );
-    expect(await other.stop()).toBe(0);
   });
 
   it("requires a session for everything except the static files", async () => {

@@ -1,6 +1,7 @@
 import type { Browser } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { hasChromium, launchChromium } from "../testing/chromium.js";
+import { startCommand } from "../testing/command.js";
 import { TestNode } from "../testing/node.js";
 import { startUi } from "../testing/ui.js";
 
@@ -53,10 +54,12 @@ describe.runIf(hasChromium)("the URL of the web UI", () => {
 
   it("running concordat ui a second time prints a new one-time link to the same URL", async () => {
     const first = await startUi(node, "--no-open");
-    const second = await startUi(node, "--no-open");
-    expect([second.port, second.path]).toEqual([first.port, first.path]);
-    expect(second.command.output.stderr).toContain("is already serving this web UI");
-    for (const { url } of [first, second]) {
+    const second = await startCommand(["ui", "--no-open"], node.directory).exited;
+    const link = new URL(second.stdout);
+    expect([Number(link.port), link.pathname]).toEqual([first.port, first.path]);
+    expect(second.stderr).toContain("is already serving this web UI");
+    expect(second.stderr).not.toContain("Ctrl-C");
+    for (const url of [first.url, link.href]) {
       const page = await browser.newPage();
       await page.goto(url);
       await page.getByRole("link", { name: "Data" }).waitFor();
@@ -64,6 +67,6 @@ describe.runIf(hasChromium)("the URL of the web UI", () => {
     }
     const separate = await startUi(node, "--no-open", "--read-only");
     expect(separate.path).not.toBe(first.path);
-    expect([await separate.stop(), await second.stop(), await first.stop()]).toEqual([0, 0, 0]);
+    expect([await separate.stop(), second.exitCode, await first.stop()]).toEqual([0, 0, 0]);
   });
 });

@@ -1,3 +1,4 @@
+import { setTimeout as wait } from "node:timers/promises";
 import type { Command } from "@commander-js/extra-typings";
 import type { Config } from "@concordat/config";
 import { namedFile } from "@concordat/daemon/files";
@@ -11,8 +12,13 @@ import { type DaemonClient, withDaemon } from "../client/daemon-client.js";
 import { directoryConfig } from "../client/data-directory.js";
 import type { Terminal } from "../terminal/terminal.js";
 import { usageError } from "../terminal/usage-error.js";
-import { openBrowser } from "../ui/open-browser.js";
+import { openBrowser, type RedirectFile } from "../ui/open-browser.js";
 import { declareRootNeeds, defineCommand } from "./command-context.js";
+
+const LINK_ADVICE = "Open this link in a browser on this machine within ten minutes. It works once.";
+
+/** How long a browser has to read the redirect file, if another process serves the web UI. */
+const BROWSER_START_MS = 15_000;
 
 export const addUi = (program: Command, { uiDirectory }: { readonly uiDirectory: string }): void => {
   const command = program
@@ -41,10 +47,7 @@ export const addUi = (program: Command, { uiDirectory }: { readonly uiDirectory:
     const serve = async (source: UiSource, placeFile?: string): Promise<ExitCode> => {
       const running = port === undefined && placeFile !== undefined ? await linkOfRunning(placeFile) : undefined;
       if (running !== undefined) {
-        context.terminal.say(
-          "Another `concordat ui` process is already serving this web UI. The link works until that process exits.",
-        );
-        await serveUntilInterrupted(context.terminal, opens, { url: running, close: async () => undefined });
+        await offerLinkToRunning(context.terminal, opens, running);
         return EXIT_CODE.ok;
       }
       await serveUntilInterrupted(
@@ -83,9 +86,7 @@ export const addUi = (program: Command, { uiDirectory }: { readonly uiDirectory:
 const serveUntilInterrupted = async (terminal: Terminal, opens: boolean, ui: ServedUi): Promise<void> => {
   const ended = interrupted();
   try {
-    await printLink(terminal, ui.url);
-    const opened = opens && terminal.interactive ? await openBrowser(ui.url) : undefined;
-    if (opened) terminal.say("If the web UI does not appear, paste the link into your browser.");
+    const opened = await offerLink(terminal, opens, ui.url, `${LINK_ADVICE} Press Ctrl-C to stop.`);
     await ended;
     await opened?.remove();
   } finally {
@@ -94,10 +95,30 @@ const serveUntilInterrupted = async (terminal: Terminal, opens: boolean, ui: Ser
   }
 };
 
-const printLink = async (terminal: Terminal, url: string): Promise<void> => {
+const offerLinkToRunning = async (terminal: Terminal, opens: boolean, url: string): Promise<void> => {
+  const ended = new AbortController();
+  void interrupted().then(() => ended.abort());
+  terminal.say(
+    "Another `concordat ui` process is already serving this web UI. The link works until that process exits.",
+  );
+  const opened = await offerLink(terminal, opens, url, LINK_ADVICE);
+  if (opened === undefined) return;
+  await wait(BROWSER_START_MS, undefined, { signal: ended.signal }).catch(() => undefined);
+  await opened.remove();
+};
+
+/** Prints the link, and opens it in a browser if possible. The caller removes the returned file. */
+const offerLink = async (
+  terminal: Terminal,
+  opens: boolean,
+  url: string,
+  advice: string,
+): Promise<RedirectFile | undefined> => {
   await terminal.print(terminal.json ? JSON.stringify({ url }) : url);
-  if (terminal.json) return;
-  terminal.say("Open this link in a browser on this machine within ten minutes. It works once. Press Ctrl-C to stop.");
+  if (!terminal.json) terminal.say(advice);
+  const opened = opens && terminal.interactive ? await openBrowser(url) : undefined;
+  if (opened) terminal.say("If the web UI does not appear, paste the link into your browser.");
+  return opened;
 };
 
 const ENTRIES = {
