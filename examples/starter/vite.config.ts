@@ -17,7 +17,11 @@ export default defineConfig({
     VitePWA({
       // A new version waits until till/public/updates.js activates it.
       registerType: "prompt",
-      workbox: { globPatterns: ["**/*.{html,js,css,svg,woff2}"], clientsClaim: true },
+      workbox: {
+        globPatterns: ["**/*.{html,js,css,svg,woff2}"],
+        clientsClaim: true,
+        importScripts: ["worker-routes.js"],
+      },
       manifest: {
         name: "Till",
         short_name: "Till",

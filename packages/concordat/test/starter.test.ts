@@ -101,6 +101,8 @@ it.runIf(hasChromium)("headquarters gets each sale once, after outages and an up
   await tap(bob, "Cash");
   await tap(ann, "Charge");
   expect(await ann.getByLabel("Take away").count()).toBe(0);
+  // Requests that coincide with the switch must not keep the former service worker alive.
+  await ann.evaluate('setInterval(() => fetch("/missing"), 5)');
   await Promise.all([ann.waitForEvent("load"), tap(ann, "Cash")]);
 
   // The till leaves a release that fails to start, without a reload by hand.
