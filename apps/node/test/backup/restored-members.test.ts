@@ -131,7 +131,7 @@ it("names the members, areas and tokens that a restore with the identity brings 
   );
 });
 
-it("reports two sites with one identity, and loses the sales of neither", async () => {
+it("reports two sites with one identity, and loses the sales of neither", { timeout: 240_000 }, async () => {
   const { hub, shop } = await startChain();
   const spare = await createCaller("shop-1");
   await spare.writeConfig(await shop.config());
@@ -143,7 +143,15 @@ it("reports two sites with one identity, and loses the sales of neither", async 
     () => problemsOf(hub),
     (codes) => codes.includes("copied-disk"),
   );
+  await eventually(
+    () => hub.status(),
+    ({ partners }) => partners[0]?.state === "supply-only",
+    30_000,
+  );
+  const heldBack = await shop.put({ title: "while the hub pulls from neither" });
   await spare.stop();
+  // The hub pulls again in its first round after a minute without a sign of the clone.
+  await eventually(() => hub.has(heldBack), Boolean, 120_000);
   await arrives(sales[0] as string, hub);
   await shop.stop();
   await spare.start();
