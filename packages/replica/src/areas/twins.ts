@@ -90,7 +90,8 @@ export const withoutReplacedValues = (
 
 /**
  * Returns whether `creation` only repeats a client's entry, which consists of `others`. Joining such a creation neither
- * adds nor removes a value, not even the losing value of a conflict. Deleted creations are compared by their last values.
+ * adds nor removes a value, not even the losing value of a conflict. Deleted creations are compared by their last
+ * values.
  */
 export const isMereRepeat = (creation: EntryState, others: readonly EntryState[], scope: TwinScope): boolean => {
   if (!hasClientUuid(creation)) return false;

@@ -203,3 +203,29 @@ test.for(LATE_TOTALS)(
     expect([await read(), gapsOf(node)]).toEqual([Array(3).fill(sign * 111_111), []]);
   },
 );
+
+test("a node of version 0.10 counts and relays a provisional total, and agrees after the next increment", async () => {
+  const { world, node, db, id } = await oneDevice(1);
+  const library = await loadReleasedLibrary("7339533");
+  const [partner, relay] = [await world.addNode(), await world.addNode({ library })];
+  const vote = (increment: number) => db.kinds.task.modify(id, { votes: { increment } }).then(() => db.sync());
+  const read = async (one: TestNode) => (await one.db.kinds.task.get(id))?.attributes.votes;
+  await db.sync();
+  const restore = await node.backUp();
+  await vote(1);
+  await world.pull(partner, node);
+  world.nowMs += OVER_SIX_DAYS_MS;
+  await vote(10);
+  await restore();
+  await syncWithin(db, 4);
+
+  await world.pull(relay, node);
+  await relay.db.kinds.task.modify(id, { votes: { increment: 100 } });
+  expect(await read(relay)).toBe(110);
+  await world.pull(partner, relay);
+  expect(await read(partner)).toBe(111);
+  await world.meet();
+  await vote(1_000);
+  await world.meet();
+  expect(await Promise.all([node, partner, relay].map(read))).toEqual([1_111, 1_111, 1_111]);
+});

@@ -189,7 +189,13 @@ describe("a site's twin of an entry that has moved to another shop", () => {
     expect(await outcome()).toEqual([moved, undefined, []]);
   });
 
-  const changes = [{ title: "mine" }, { votes: { increment: 1 } }, { tags: [] }, { notes: { remove: ["ice"] } }];
+  const changes = [
+    { title: "mine" },
+    { votes: { increment: 1 } },
+    { tags: [] },
+    { notes: { remove: ["ice"] } },
+    { notes: { remove: ["seat"] } },
+  ];
 
   test.for(changes)("stays apart if it arrives with the edit %j", async (change) => {
     const { id, outcome, resend, second } = await open();
