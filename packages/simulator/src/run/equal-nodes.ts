@@ -1,9 +1,11 @@
-import type { Conflict, Entry, Replica } from "@concordat/replica";
+import { isDeepStrictEqual } from "node:util";
+import { type Conflict, domainRules, type Entry, type Replica } from "@concordat/replica";
 import { storedRecords } from "../disk/stored-states.js";
 import { constraintProblems } from "../model/constraint-check.js";
 import { withHiddenValues } from "../model/hidden-values.js";
 import { isPurging } from "../schedule/plan.js";
 import { Violation } from "../violation.js";
+import { DEADLINES_MS } from "./heal.js";
 import { isForkHidden, isHiddenByFork } from "./known-gap.js";
 import { entriesOf, members, replicaOf } from "./members.js";
 import { lastingState } from "./removals-left.js";
@@ -60,11 +62,21 @@ const areDigestsEqual = async (world: World): Promise<boolean> => {
  */
 export const expectSameViews = async (world: World): Promise<void> => {
   let difference = await differenceInViews(world);
+  // The shared schema travels in a hello, so it can lag behind the version vectors until a dead connection times out.
+  if (difference !== undefined && !haveSameSchema(world)) {
+    await world.pass(DEADLINES_MS, () => haveSameSchema(world));
+    difference = await differenceInViews(world);
+  }
   if (difference !== undefined && isPurging(world.plan)) {
     await purgeAll(world);
     difference = await differenceInViews(world);
   }
   if (difference !== undefined) throw new Violation("same-views", difference);
+};
+
+const haveSameSchema = (world: World): boolean => {
+  const [first, ...others] = members(world).map((node) => new Set(domainRules(replicaOf(node)).stated));
+  return others.every((other) => isDeepStrictEqual(other, first));
 };
 
 interface View {

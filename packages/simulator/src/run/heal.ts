@@ -17,7 +17,7 @@ const ROUND_MS = 2 * SETTINGS.pollIntervalMs;
 /** Messages in transit arrive within this time, and may cause the nodes to diverge again. */
 const IN_FLIGHT_MS = 1_000;
 /** Stalled connections time out within this time. */
-const DEADLINES_MS = 2 * SETTINGS.deadlines.idleMs;
+export const DEADLINES_MS = 2 * SETTINGS.deadlines.idleMs;
 
 export interface Healed {
   /** The number of rounds until the nodes converged. Each round lasts two poll intervals. */
