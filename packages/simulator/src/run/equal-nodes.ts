@@ -1,4 +1,3 @@
-import { isDeepStrictEqual } from "node:util";
 import { type Conflict, domainRules, type Entry, type Replica } from "@concordat/replica";
 import { storedRecords } from "../disk/stored-states.js";
 import { constraintProblems } from "../model/constraint-check.js";
@@ -74,9 +73,16 @@ export const expectSameViews = async (world: World): Promise<void> => {
   if (difference !== undefined) throw new Violation("same-views", difference);
 };
 
-const haveSameSchema = (world: World): boolean => {
-  const [first, ...others] = members(world).map((node) => new Set(domainRules(replicaOf(node)).stated));
-  return others.every((other) => isDeepStrictEqual(other, first));
+const haveSameSchema = (world: World): boolean =>
+  new Set(members(world).map(replicaOf).map(schemaVersionOf)).size === 1;
+
+/** Identifies a node's shared schema by the author and the time of each rule. */
+const schemaVersionOf = (replica: Replica): string => {
+  const { stated } = domainRules(replica);
+  const stamps = stated.map(({ attribute, kind, server, statedAtMicros }) =>
+    [kind, attribute, server, statedAtMicros].join(),
+  );
+  return stamps.sort().join("\n");
 };
 
 interface View {
