@@ -1,6 +1,8 @@
 import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { setFlagsFromString } from "node:v8";
+import { runInNewContext } from "node:vm";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { openEnvironment } from "./environment.js";
 import { lmdbStorage } from "./lmdb-storage.js";
@@ -64,3 +66,20 @@ it("reports a database from a 32-bit system as intact, and leaves it unchanged",
   });
   expect(await readFile(file)).toEqual(content);
 });
+
+it("does not accumulate closed databases in memory", async () => {
+  setFlagsFromString("--expose-gc");
+  const collectGarbage = runInNewContext("gc");
+  const useDatabase = async (name: string) => {
+    const environment = await openEnvironment(join(directory, `${name}.mdb`));
+    await environment.close();
+    return new WeakRef(environment);
+  };
+  const closed = [await useDatabase("first"), await useDatabase("second")];
+  await useDatabase("last");
+  const countRetained = () => {
+    collectGarbage();
+    return closed.filter((reference) => reference.deref() !== undefined).length;
+  };
+  await expect.poll(countRetained, { timeout: 10_000 }).toBe(0);
+}, 30_000);
