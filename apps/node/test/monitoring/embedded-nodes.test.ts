@@ -207,5 +207,7 @@ it.runIf(prometheus !== undefined)(
     await expect
       .poll(listAlerts, { interval: 1_000, timeout: delays ? 900_000 : 200_000 })
       .toEqual(["ConcordatSiteNeedsAttention shop-1 backup-late", "ConcordatSiteSilent shop-2"]);
+    // A later scrape would reopen the replica while its directory is being removed.
+    await server.close();
   },
 );
