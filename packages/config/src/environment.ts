@@ -16,6 +16,7 @@ const overridable = [
   "area_attribute",
   "search_index_mib",
   "partial_results",
+  "strict",
   acknowledgementKey,
 ] as const;
 

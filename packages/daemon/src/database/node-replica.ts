@@ -114,6 +114,7 @@ export const openStoppedReplica = async (config: Config): Promise<Replica | unde
         storage,
         attributes,
         rules: "domain",
+        strict: config.strict,
         ...(replication && { uniqueConflict: replication.uniqueConflict, writerBudget: replication.writerBudget }),
       });
     await copy?.remove();

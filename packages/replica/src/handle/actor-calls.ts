@@ -34,7 +34,7 @@ interface ActorServices extends WriteServices {
 export const actorCalls = (services: ActorServices, actor: string): ActorCalls => {
   const { queries, writer } = services;
   const writable = (): Writer => writerOf(services);
-  const asActor = { actor };
+  const asActor = { actor, isJudged: true };
   const actorOf = (options: TransactOptions | undefined): string => {
     // An application may pass `transact` to `Array.map`, which supplies an index as the second argument.
     if (typeof options !== "object") return actor;
@@ -76,7 +76,7 @@ export const actorCalls = (services: ActorServices, actor: string): ActorCalls =
       delete: copying((uuid, options) => write((transaction) => transaction.delete(uuid, options))),
       transact: async (work, given) => {
         const options = copyOf(given);
-        return whenIndexed(undefined, () => writable().transact(work, { actor: actorOf(options) }));
+        return whenIndexed(undefined, () => writable().transact(work, { actor: actorOf(options), isJudged: true }));
       },
       resolveConflict: copying(async (id, resolution, options) =>
         whenIndexed(undefined, () =>

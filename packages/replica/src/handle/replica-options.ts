@@ -99,7 +99,7 @@ export interface ReplicaOptions<S extends Schema = Schema, All extends Kinds | u
   readonly clock?: Clock | undefined;
   /** The source of randomness. The default is the system's secure generator. */
   readonly random?: Random | undefined;
-  /** Receives log events. By default, they are discarded. */
+  /** Receives log events. By default, they are discarded, but a probable mistake becomes a process warning. */
   readonly log?: Log | undefined;
   /** The SHA-256 implementation. The default uses `node:crypto`. */
   readonly createHash?: CreateHash | undefined;
@@ -136,6 +136,9 @@ export const DEFAULTS = {
   createHash: systemHash,
 } satisfies Readonly<Record<keyof ReplicaOptions, unknown>>;
 
+/** Applications may pass their whole configuration, in which `district` or `script` is no misspelling of `strict`. */
+const { strict: _, ...SPELL_CHECKED } = DEFAULTS;
+
 /** The options of a replica, with defaults filled in. */
 export type ReplicaSettings = {
   readonly [Name in keyof ReplicaOptions]-?: (typeof DEFAULTS)[Name] extends undefined
@@ -149,7 +152,7 @@ export type ReplicaSettings = {
  * @throws ReplicaError `invalid_argument` for a misspelled option or an invalid value.
  */
 export const settingsOf = (options: ReplicaOptions): ReplicaSettings => {
-  expectKnownOptions(options, DEFAULTS);
+  expectKnownOptions<Omit<ReplicaOptions, "strict">>(options, SPELL_CHECKED);
   expectOptionValues(options, DEFAULTS);
   parseHistoryOption(options.history ?? false);
   parseRules(options.retention ?? {});

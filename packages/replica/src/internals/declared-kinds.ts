@@ -6,6 +6,7 @@ import type { Replica } from "../api/replica.js";
 import type { Schema } from "../api/schema.js";
 import type { KindCalls } from "../handle/kind-calls.js";
 import { cursorAfter } from "../query/query-source.js";
+import type { NameScope } from "../transaction/written-names.js";
 import { isOfKind, kindView, ownOf, withoutPlaceholders } from "../view/kind-view.js";
 import { type DomainRules, findInternals, internalsOf } from "./internals-of.js";
 
@@ -40,6 +41,13 @@ export const domainRules = (replica: Replica): DomainRules => internalsOf(replic
 
 /** Returns the kinds in the current schema. The result is the same object until the schema changes. */
 export const kindsInForce = (replica: Replica): EntryKinds => internalsOf(replica).queries.constraints.declared;
+
+/** Returns the schema in which the replica's HTTP requests and imports look up names. */
+export const nameScopeOfReplica = (replica: Replica): NameScope => {
+  const { areaAttribute, queries } = internalsOf(replica);
+  const { declared, schema } = queries.constraints;
+  return { kinds: declared, schema, area: areaAttribute(), mistakes: queries.mistakes };
+};
 
 const kindsOf = (replica: Replica): KindCalls[] => Object.values(findInternals(replica)?.kinds() ?? {});
 
