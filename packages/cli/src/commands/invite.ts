@@ -25,7 +25,7 @@ export const addInvite = (program: Command): void => {
       "--name <name>",
       "The name of the new node if it is outbound-only (behind NAT). Defaults to its host name plus six digits.",
     )
-    .option("--ttl <duration>", "How long the token is valid.", "1h")
+    .option("--ttl <duration>", "How long the token is valid, up to 7d.", "1h")
     .option("--require-approval", "Admit the new node only after `concordat members approve`.")
     .option("--read-only", "Make the new node read-only: it receives changes but rejects writes.")
     .option(
