@@ -100,7 +100,7 @@ const SAMPLES: Readonly<Record<string, readonly [claims: object, typ?: string]>>
 };
 
 const readRows = () => {
-  const [, section = ""] = /^## Issuers$(.*?)^## /ms.exec(textOfFile("docs/guides/login.md")) ?? [];
+  const [, section = ""] = /^## Issuers$(.*?)^## /ms.exec(textOfFile("docs/reference/login.md")) ?? [];
   const toToml = (cell = ""): string => cell.slice(1, -1).replaceAll("`, `", "\n");
   return section
     .split("\n")
@@ -109,7 +109,7 @@ const readRows = () => {
     .map(([, name = "", , sync, rule]) => ({ name, sync: toToml(sync), rule: toToml(rule) }));
 };
 
-it("with each issuer's settings from the guide, a tablet syncs exactly the granted areas", async () => {
+it("with each issuer's settings from the reference, a tablet syncs exactly the granted areas", async () => {
   const { issuer, node, openTablet, outcomeOf } = await configureSync(await createNode());
   issuer.keys = [signingKey("rsa", "RS256", generateKeyPairSync("rsa", { modulusLength: 2_048 }))];
   await node.start();
