@@ -50,6 +50,8 @@ export {
   ReplicaError,
 } from "./api/replica-error.js";
 /** @internal */
+export { isSameGiven } from "./api/same-given.js";
+/** @internal */
 export { AREA } from "./api/site.js";
 /** @internal */
 export { storedChange } from "./api/stored-change.js";
@@ -88,7 +90,7 @@ export { Mutex } from "./runtime/mutex.js";
 /** @internal */
 export { onAbort } from "./runtime/on-abort.js";
 /** @internal */
-export { exceptUnchanged, isSameGiven } from "./transaction/changed-entry.js";
+export { exceptUnchanged } from "./transaction/changed-entry.js";
 /** @internal */
 export { LOOKS, TransactionCalls } from "./transaction/transaction-calls.js";
 /** @internal */

@@ -11,9 +11,10 @@ import {
   storedChange,
   type Value,
 } from "@concordat/replica/portable";
+import { differenceOf, isOnly, operationOf, untransformed, without } from "@concordat/replica/portable/internal";
 import { decodeValue } from "../api/decode-value.js";
 import type { ValueChange } from "../api/messages.js";
-import { elementsOf, keyOf } from "./prediction.js";
+import { elementsOf } from "./prediction.js";
 
 /**
  * Converts a value that the application has written into the change that the server applies. A complete value for a
@@ -32,33 +33,31 @@ export const valueChangeOf = (
 ): ValueChange => {
   if (rules.type === "file") throw invalid("A transaction cannot write a file. Call putFile() or deleteFile().");
   const change = storable(given, rules);
-  const isOperation = (...names: string[]): boolean =>
-    !isNew &&
-    isRecord(change) &&
-    Object.keys(change).length > 0 &&
-    Object.keys(change).every((one) => names.includes(one));
-  const members = change as Attributes;
-  switch (rules.merge) {
-    case undefined:
-    case "register":
-      if (rules.type === undefined && (isOperation("add", "remove") || isOperation("increment")))
-        throw invalid("The attribute is a register, so it needs a plain value.");
-      return withSeen({ merge: "register", value: change === undefined ? undefined : valueToJson(change) }, had);
-    case "set":
-      return setChange(isOperation("add", "remove") ? members : elementsBetween(had, change ?? []));
-    case "map":
-      return withSeen(mapChange(isOperation("set", "remove") ? members : keysBetween(had, change ?? {})), had);
-    case "counter": {
-      const whole = change ?? 0;
-      const difference = typeof whole === "number" ? whole - (typeof had === "number" ? had : 0) : undefined;
-      const increment = isOperation("increment") ? members.increment : difference;
-      const assignment = !isNew && !isOperation("increment") && { isAssigned: true };
-      if (Number.isSafeInteger(increment)) return { merge: "counter", increment: increment as number, ...assignment };
-      throw invalid("A counter must be written as an integer. modify also accepts { increment: n }.");
-    }
-    default:
-      throw invalid("A client cannot write a custom merge type. Write the attribute on the server.");
+  const { merge = "register" } = rules;
+  if (merge === "register") {
+    if (!isNew && rules.type === undefined && (isOnly(given, "add", "remove") || isOnly(given, "increment")))
+      throw invalid("The attribute is a register, so it needs a plain value.");
+    return withSeen({ merge, value: change === undefined ? undefined : valueToJson(change) }, had);
   }
+  if (typeof merge !== "string")
+    throw invalid("A client cannot write a custom merge type. Write the attribute on the server.");
+  // An operation whose members are all undefined has become `{}` in `change`, which would empty a map.
+  const operation = isNew ? undefined : (operationOf(change, merge) ?? operationOf(given, merge));
+  const before = merge === "set" ? elementsOf(had) : merge === "counter" && typeof had !== "number" ? 0 : had;
+  const parts = operation ?? differenceOf(before, change ?? EMPTY[merge], merge);
+  if (parts === undefined || ("increment" in parts && !Number.isSafeInteger(parts.increment)))
+    throw invalid(WRONG_SHAPE[merge]);
+  if ("add" in parts) return { merge: "set", add: parts.add.map(valueToJson), remove: parts.remove.map(valueToJson) };
+  if ("set" in parts) return withSeen({ merge: "map", set: jsonOf(parts.set), remove: parts.remove, seen: {} }, had);
+  return { merge: "counter", increment: parts.increment, ...(!isNew && !operation && { isAssigned: true }) };
+};
+
+const EMPTY = { set: [], map: {}, counter: 0 };
+
+const WRONG_SHAPE = {
+  set: "A set must be written as an array. modify also accepts { add, remove }.",
+  map: "A map must be written as an object. modify also accepts { set, remove }.",
+  counter: "A counter must be written as an integer. modify also accepts { increment: n }.",
 };
 
 /**
@@ -121,7 +120,7 @@ export const storedValueOf = (entry: Entry | undefined, name: string): Value | u
 export const storable = (given: AttributeChange, rules: EntryAttribute["rules"]): Value | undefined => {
   if (given === undefined) return undefined;
   // Do not run validators here. The prediction and the server each run them, and must apply a transform only once.
-  const change = storedChange(given, rules, (_, part) => part);
+  const change = storedChange(given, rules, untransformed);
   encodeValue(change as Value);
   return withoutUndefined(change) as Value;
 };
@@ -131,41 +130,6 @@ const withoutUndefined = (value: unknown): unknown => {
   if (!isRecord(value)) return value;
   const members = Object.entries(value).filter(([, member]) => member !== undefined);
   return mapMembers(Object.fromEntries(members), withoutUndefined);
-};
-
-const setChange = ({ add = [], remove = [] }: Attributes): ValueChange => {
-  if (!Array.isArray(add) || !Array.isArray(remove)) throw invalid("`add` and `remove` must be arrays.");
-  return { merge: "set", add: add.map(valueToJson), remove: remove.map(valueToJson) };
-};
-
-const mapChange = (change: Attributes): ValueChange => {
-  // In the parameter list of an arrow function, Hermes would read `set` as the start of a setter.
-  const { set = {}, remove = [] } = change;
-  const areKeys = Array.isArray(remove) && remove.every((key) => typeof key === "string");
-  if (!isRecord(set) || !areKeys) throw invalid("`set` must be an object, and `remove` must be an array of keys.");
-  return { merge: "map", set: jsonOf(set as Attributes), remove, seen: {} };
-};
-
-const elementsBetween = (had: Value | undefined, whole: Value): Attributes => {
-  if (!Array.isArray(whole)) throw invalid("A set must be written as an array. modify also accepts { add, remove }.");
-  const before = elementsOf(had);
-  return { add: without(whole, before), remove: without(before, whole) };
-};
-
-const without = <T extends Value | Json>(some: readonly T[], others: readonly T[]): T[] => {
-  const keys = new Set((others as readonly Value[]).map(keyOf));
-  return some.filter((element) => !keys.has(keyOf(element as Value)));
-};
-
-const keysBetween = (had: Value | undefined, whole: Value): Attributes => {
-  if (!isRecord(whole)) throw invalid("A map must be written as an object. modify also accepts { set, remove }.");
-  const before = keysOf(had);
-  const isChanged = ([key, value]: [string, Value]): boolean =>
-    !Object.hasOwn(before, key) || keyOf(before[key] as Value) !== keyOf(value);
-  return {
-    set: Object.fromEntries(Object.entries(whole as Attributes).filter(isChanged)),
-    remove: Object.keys(before).filter((key) => !Object.hasOwn(whole, key)),
-  };
 };
 
 const keysOf = (map: Value | undefined): Attributes => (isRecord(map) ? (map as Attributes) : {});

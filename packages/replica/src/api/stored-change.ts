@@ -1,32 +1,67 @@
-import { parseUuid } from "@concordat/crdt";
+import { parseUuid, type Value } from "@concordat/crdt";
 import { storedDateText } from "./date-value.js";
 import type { AttributeChange } from "./entry.js";
 import { storedValue } from "./given-value.js";
 import { isRecord } from "./is-record.js";
+import { isOnly, isOperation } from "./parsed-change.js";
 import { ReplicaError } from "./replica-error.js";
+import { isSameGiven } from "./same-given.js";
 import type { AttributeSchema } from "./schema.js";
-import { answered, type StandardSchema } from "./standard-schema.js";
+import { answered, issuesOf, outputOf, type StandardSchema } from "./standard-schema.js";
 
 /** Converts a register's value, an element of a set, or the value of a map's `key`. */
 export type ConvertPart = (type: StandardSchema, part: unknown, key?: string) => unknown;
 
+type Merge = AttributeSchema["merge"];
+
+type Convert = (part: unknown, key?: string) => unknown;
+
 /**
  * Converts a change to its stored form. Dates become strings, dates and UUIDs are normalized, and a validator's output
- * replaces its input.
+ * replaces its input. The change may be an operation, such as `{ add }` or `{ set }`.
  *
  * @throws ReplicaError `invalid_change` for `null` as a value or inside a set or map, unless the type is `"json"` or a
  * validator.
  */
 export const storedChange = (
   change: AttributeChange | null,
-  { type, merge }: AttributeSchema = {},
+  rules: AttributeSchema = {},
   convert: ConvertPart = answered,
-): AttributeChange => {
-  // The cast is needed because the type of stored values does not include null.
-  const stored = storedValue(change) as AttributeChange;
+): AttributeChange => converted(change, rules, convert, ofOperation) as AttributeChange;
+
+/** Like `storedChange`, for a complete value. The value is never read as an operation, because a key may be `set`. */
+export const storedWhole = (
+  value: AttributeChange | null,
+  rules: AttributeSchema = {},
+  convert: ConvertPart = answered,
+): Value | undefined => converted(value, rules, convert, ofParts) as Value | undefined;
+
+/** Runs no validator. Use it for a value that a read has returned, or that another step will transform. */
+export const untransformed: ConvertPart = (_, part) => part;
+
+/**
+ * Applies a validator's transform only where it is idempotent, as trimming is. Another transform, such as converting
+ * euros to cents, is skipped. This is the rule for every value that may already be in its stored form.
+ */
+export const normalized: ConvertPart = (type, part) => {
+  const once = storedValue(answered(type, part));
+  if (once === part) return part;
+  const stable = stablePartsOf(part, once, storedValue(outputOf(type, once)));
+  return stable === once || issuesOf(type, stable).length === 0 ? stable : part;
+};
+
+/** Returns `once` if a second transform has left it unchanged, or else `given`. Objects are compared member by member. */
+const stablePartsOf = (given: unknown, once: unknown, twice: unknown): unknown => {
+  if (isSameGiven(once as Value, twice)) return once;
+  if (!isRecord(given) || !isRecord(once) || !isRecord(twice)) return given;
+  return mapMembers(once, (one, key) => stablePartsOf(given[key], one, twice[key]));
+};
+
+const converted = (given: unknown, { type, merge }: AttributeSchema, convert: ConvertPart, apply: typeof ofParts) => {
+  const stored = storedValue(given);
   if (type === "json") return stored;
   if (typeof type === "object" || typeof type === "function")
-    return ofParts(stored, merge, (one, key) => storedValue(convert(type, one, key)));
+    return apply(stored, merge, (one, key) => storedValue(convert(type, one, key)));
   if (stored === null || ((merge === "set" || merge === "map") && holdsNull(stored)))
     throw new ReplicaError(
       "invalid_change",
@@ -34,31 +69,30 @@ export const storedChange = (
     );
   if (type !== "date" && type !== "uuid") return stored;
   const textOf = type === "date" ? storedDateText : uuidText;
-  return ofParts(stored, merge, (one) => (typeof one === "string" ? textOf(one) : one));
+  return apply(stored, merge, (one) => (typeof one === "string" ? textOf(one) : one));
 };
 
 const holdsNull = (value: unknown): boolean =>
   value === null ||
   (Array.isArray(value) ? value.some(holdsNull) : isRecord(value) && Object.values(value).some(holdsNull));
 
-/**
- * Applies `convert` to a register's value, each element of a set, or each value of a map. It also handles changes such
- * as `{ add, remove }`. Arrays in a change to a map are left alone, because they list keys.
- */
-const ofParts = <T>(
-  change: T,
-  merge: AttributeSchema["merge"],
-  convert: (part: unknown, key?: string) => unknown,
-): T => {
-  if (merge !== "set" && merge !== "map") return convert(change) as T;
-  if (Array.isArray(change)) return (merge === "set" ? change.map((one) => convert(one)) : change) as T;
-  if (!isRecord(change)) return convert(change) as T;
-  return Object.fromEntries(
-    Object.entries(change).map(([key, one]) => [
-      key,
-      typeof one === "object" ? ofParts(one, merge, convert) : convert(one, key),
-    ]),
-  ) as T;
+/** Applies `convert` to a register's value, to each element of a set, or to each whole value of a map. */
+const ofParts = (value: unknown, merge: Merge, convert: Convert): unknown => {
+  if (merge === "map" && isRecord(value)) return mapMembers(value, convert);
+  if (!Array.isArray(value) || (merge !== "set" && merge !== "map")) return convert(value);
+  return merge === "set" ? value.map((one) => convert(one)) : value;
 };
+
+/** Like `ofParts`, but also for the values in an operation. The keys that a map's operation removes are left alone. */
+const ofOperation = (change: unknown, merge: Merge, convert: Convert): unknown => {
+  const hasParts = merge === "set" ? isOnly(change, "add", "remove") : merge === "map" && isOperation(change, merge);
+  if (!hasParts) return ofParts(change, merge, convert);
+  return mapMembers(change as object, (part, name) =>
+    part === undefined || (merge === "map" && name === "remove") ? part : ofParts(part, merge, convert),
+  );
+};
+
+const mapMembers = (members: object, convert: (member: unknown, key: string) => unknown): object =>
+  Object.fromEntries(Object.entries(members).map(([key, one]) => [key, convert(one, key)]));
 
 const uuidText = (text: string): string => parseUuid(text) ?? text;

@@ -60,7 +60,7 @@ export interface Transaction<
 }
 
 /** Options for `create`. */
-export interface CreateOptions extends HiddenOptions, ReturnOptions {
+export interface CreateOptions extends HiddenOptions, ReturnOptions, TransformOptions {
   /** The UUID of the new entry. By default, a random UUID is generated. */
   readonly uuid?: Uuid | undefined;
   /**
@@ -72,7 +72,7 @@ export interface CreateOptions extends HiddenOptions, ReturnOptions {
 }
 
 /** Options for `Transaction.put`. */
-export interface PutOptions extends WriteOptions, HiddenOptions, ReturnOptions {}
+export interface PutOptions extends WriteOptions, HiddenOptions, ReturnOptions, TransformOptions {}
 
 /** The option for restoring a deleted entry. */
 export interface ReturnOptions {
@@ -91,6 +91,21 @@ export interface HiddenOptions {
   readonly exported?: boolean | undefined;
 }
 
+/**
+ * The option for writing values that are already in their stored form, such as the values of an export.
+ *
+ * @internal
+ */
+export interface TransformOptions {
+  /**
+   * Limits the transforms of validators. `"idempotent"` still trims a string, but does not convert euros to cents again.
+   * `"none"` stores the values as they are. The values are validated in both cases.
+   *
+   * @internal
+   */
+  readonly transform?: "idempotent" | "none" | undefined;
+}
+
 /** Options for a write to an existing entry. */
 export interface WriteOptions {
   /**
@@ -101,7 +116,7 @@ export interface WriteOptions {
 }
 
 /** Options for `modify`. */
-export interface ModifyOptions extends WriteOptions {
+export interface ModifyOptions extends WriteOptions, TransformOptions {
   /**
    * The values that the client last read, for a write that may arrive late or twice. Only the differences from these
    * values are written, so changes that others made in the meantime are kept. The write throws `version_mismatch` if

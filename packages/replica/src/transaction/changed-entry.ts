@@ -5,22 +5,22 @@ import {
   type LiveEntry,
   type MergeKind,
   mergeAttributes,
-  sameBytes,
   shownNamed,
   type Value,
   visibleKind,
 } from "@concordat/crdt";
-import { encodeValue, type ProtocolLimits } from "@concordat/protocol";
+import type { ProtocolLimits } from "@concordat/protocol";
 import { ofAttribute } from "../api/arguments.js";
 import type { AttributeChange, AttributeChanges, Attributes } from "../api/entry.js";
 import { type EntryKind, KIND, kindNamed, nameInKind } from "../api/entry-kinds.js";
-import { storedValue } from "../api/given-value.js";
 import { isRecord } from "../api/is-record.js";
 import { type DefinedKind, isDefinedKind } from "../api/merge-kind.js";
 import { remedyFor } from "../api/misspelt.js";
 import { ReplicaError } from "../api/replica-error.js";
+import { isSameGiven } from "../api/same-given.js";
 import { type AttributeSchema, mergeKindOf, rulesOf, type Schema } from "../api/schema.js";
-import { type ConvertPart, storedChange } from "../api/stored-change.js";
+import { type ConvertPart, normalized, storedChange, storedWhole, untransformed } from "../api/stored-change.js";
+import type { TransformOptions } from "../api/transaction.js";
 import { isValueType } from "../api/value-type.js";
 import { replacedAttribute, type WriteAttribute } from "../batch/write-attribute.js";
 import type { Mask } from "../constraint/mask.js";
@@ -39,7 +39,7 @@ export interface SchemaRules extends Pick<Constraints, "schema" | "isTyped"> {
   readonly kind?: EntryKind;
 }
 
-export interface Modification {
+export interface Modification extends TransformOptions {
   readonly changes: AttributeChanges;
   readonly write: WriteAttribute;
   readonly changeId: ChangeId;
@@ -98,16 +98,6 @@ const writeUnplanned = (
     const before = entry.attributes.get(name);
     if (before && isSameGiven(visibleValue(before, context.constraints.merges.get(name)), change)) return before;
     throw error;
-  }
-};
-
-/** Returns whether `given` equals the stored `value`. `undefined` never equals anything. */
-export const isSameGiven = (value: Value | undefined, given: AttributeChange): boolean => {
-  if (value === undefined || given === undefined) return false;
-  try {
-    return sameBytes(encodeValue(value), encodeValue(storedValue(given) as Value));
-  } catch {
-    return false;
   }
 };
 
@@ -170,7 +160,7 @@ const writeValue = (
   change: AttributeChange,
   state: AttributeState | undefined,
   schema: Schema,
-  { changeId, hidden, readOriginal, rules: { isTyped, kind }, write }: Modification,
+  { changeId, hidden, readOriginal, rules: { isTyped, kind }, transform, write }: Modification,
   isNew: boolean,
 ): AttributeState | undefined => {
   if (isTyped && (change !== undefined || state === undefined)) expectNamed(name, schema, state);
@@ -181,7 +171,8 @@ const writeValue = (
   const held = merge === "register" && state && isRecord(change) ? visibleKind(visibleState(state, undefined)) : merge;
   const current = (): Value | undefined =>
     (state && visibleValue(state, merge)) ?? (isNew ? undefined : kind?.byStored.get(name)?.default);
-  const stored = storedChange(change, rules, exceptUnchanged(current, merge));
+  const convert = exceptUnchanged(current, merge, transform);
+  const stored = (write === replacedAttribute ? storedWhole : storedChange)(change, rules, convert);
   // An application replaces only the values that its version of the schema can read.
   const parts = state && kind && rules && partedFor(state, rules);
   const written = writeAs(parts?.seen ?? state, stored, { changeId, merge, held, hidden: hidden.get(name) });
@@ -194,15 +185,21 @@ const writeValue = (
  * Applies the schema's transform to every value in a change, except values that the attribute already has. A stored
  * value is the transform's output, so transforming it again would turn 480 cents into 48000.
  */
-export const exceptUnchanged = (current: () => Value | undefined, merge: MergeKind | DefinedKind): ConvertPart => {
+export const exceptUnchanged = (
+  current: () => Value | undefined,
+  merge: MergeKind | DefinedKind,
+  transform?: TransformOptions["transform"],
+): ConvertPart => {
+  if (transform === "none") return untransformed;
   let held: { readonly value: Value | undefined } | undefined;
   return (type, part, key) => {
     held ??= { value: current() };
     const { value } = held;
-    const isPart = (one: unknown): boolean => isSameGiven(one as Value, part as AttributeChange);
+    const isPart = (one: unknown): boolean => isSameGiven(one as Value, part);
     const parts =
       merge === "set" && Array.isArray(value) ? value : [key !== undefined && isRecord(value) ? value[key] : value];
-    return parts.some(isPart) ? part : transformedEdit(type, part, value === undefined ? [] : parts);
+    if (parts.some(isPart)) return part;
+    return transform ? normalized(type, part) : transformedEdit(type, part, value === undefined ? [] : parts);
   };
 };
 

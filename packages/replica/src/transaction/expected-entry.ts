@@ -1,14 +1,14 @@
 import type { AttributeState, EntryState, LiveEntry, Uuid } from "@concordat/crdt";
-import { elementKey, type NamedKind, type Value, visibleKind } from "@concordat/crdt";
-import { encodeValue } from "@concordat/protocol";
+import { type Value, visibleKind } from "@concordat/crdt";
 import { ofAttribute } from "../api/arguments.js";
-import type { AttributeChange, AttributeChanges, Attributes, GivenAttributes } from "../api/entry.js";
+import type { AttributeChange, AttributeChanges } from "../api/entry.js";
 import { type EntryKind, KIND } from "../api/entry-kinds.js";
-import { storedValue } from "../api/given-value.js";
-import { isRecord } from "../api/is-record.js";
 import { isDefinedKind } from "../api/merge-kind.js";
+import { differenceOf, isOperation } from "../api/parsed-change.js";
 import { ReplicaError } from "../api/replica-error.js";
-import type { AttributeSchema } from "../api/schema.js";
+import { keyOfGiven } from "../api/same-given.js";
+import { type AttributeSchema, rulesOf } from "../api/schema.js";
+import { normalized, storedWhole } from "../api/stored-change.js";
 import type { ModifyOptions } from "../api/transaction.js";
 import type { Mask } from "../constraint/mask.js";
 import type { Constraints, DeclaredMerge, DeclaredMerges } from "../database/constraint-index.js";
@@ -17,6 +17,7 @@ import { kindOfEntry, mergeInEntry, stateFor, visibleValue } from "../merge-type
 import { entryVersion, isAtVersion } from "../view/entry-version.js";
 import { withheldOf } from "../view/entry-view.js";
 import { isNamed } from "../view/kind-view.js";
+import { exceptUnchanged } from "./changed-entry.js";
 
 /**
  * Returns `state` after checking that it is a live entry. If `kind` is given, the entry must also be of that kind.
@@ -84,7 +85,7 @@ export const expectVersion = (
 export const meantChanges = (
   { uuid, attributes }: LiveEntry,
   given: AttributeChanges,
-  { seen = {}, areValues }: ModifyOptions,
+  { seen = {}, areValues, transform }: ModifyOptions,
   writerKind: EntryKind | undefined,
   constraints: Constraints,
 ): AttributeChanges => {
@@ -94,7 +95,9 @@ export const meantChanges = (
     const declared = mergeInEntry(attributes, name, constraints.merges);
     const merge = inKind?.rules.merge ?? (state && visibleKind(visibleState(state, declared))) ?? declared;
     if (isSame(had, whole)) return [];
-    const part = !areValues && isOperation(whole, merge) ? whole : partsBetween(had, whole, merge);
+    // The complete value of a counter is never an object.
+    const mayBeOperation = !areValues || merge === "counter";
+    const part = mayBeOperation && isOperation(whole, merge) ? whole : differenceOf(had, whole, merge);
     if (part) return [[name, part]];
     const now = state && valueForWriter(state, declared, writerKind && inKind?.rules);
     // If no value is stored, a read returns the default or the placeholder.
@@ -102,13 +105,18 @@ export const meantChanges = (
       isSame(now, value) || (now === undefined && isSame(inKind?.absent, value));
     if (isVisible(had)) return [[name, whole]];
     if (isVisible(whole)) return [];
+    const rules = writerKind ? inKind?.rules : (rulesOf(constraints.schema, name) ?? inKind?.rules);
+    // The client may have seen its own earlier write, as it had spelled the value.
+    const read = had === null ? had : storedWhole(had, rules, normalized);
+    if (isVisible(read)) return [[name, whole]];
+    // An earlier delivery of this write has stored the value in its converted form.
+    const convert = exceptUnchanged(() => read as Value | undefined, "register", transform);
+    if (isVisible(storedWhole(whole, rules, convert))) return [];
     const message = `Attribute ${JSON.stringify(name)} of entry ${uuid} has changed since it was read. Read the entry again.`;
     throw new ReplicaError("version_mismatch", message);
   };
   return Object.fromEntries(Object.entries(given).flatMap(([name, one]) => ofAttribute(name, () => meant(name, one))));
 };
-
-type Merge = DeclaredMerge | NamedKind;
 
 /**
  * Returns the value that a writer would read. A writer that uses a kind reads the newest value that matches its
@@ -119,32 +127,5 @@ const valueForWriter = (state: AttributeState, declared: DeclaredMerge, rules?: 
   return visibleValue(stateFor(state, rules) ?? {}, undefined);
 };
 
-/** Returns whether `change` is an operation, such as `{ add }` or `{ set }`, and not a complete value. */
-const isOperation = (change: AttributeChange, merge: Merge): boolean => {
-  if (!isRecord(change)) return false;
-  if (merge !== "map") return merge === "set" || merge === "counter";
-  const isPart = ([name, part]: [string, unknown]): boolean =>
-    name === "set" ? isRecord(part ?? {}) : name === "remove" && Array.isArray(part ?? []);
-  return Object.keys(change).length > 0 && Object.entries(change).every(isPart);
-};
-
-const isSame = (one: unknown, other: unknown): boolean => nameOf(one) === nameOf(other);
-const nameOf = (value: unknown): string =>
-  value === undefined ? "" : elementKey(encodeValue(storedValue(value) as Value));
-
-/** Returns the change from `had` to `whole` for a set, map or counter, or `undefined` for any other value. */
-const partsBetween = (had: GivenAttributes[string], whole: AttributeChange, kind: Merge): AttributeChange => {
-  if (kind === "counter" && isRecord(whole)) return whole;
-  if (kind === "counter" && typeof whole === "number") return { increment: whole - Number(had ?? 0) };
-  if (kind === "set" && Array.isArray(whole)) {
-    const before = Array.isArray(had) ? had : [];
-    const without = (some: readonly Value[], others: readonly Value[]): Value[] =>
-      some.filter((one) => !others.some((other) => isSame(one, other)));
-    return { add: without(whole, before), remove: without(before, whole) };
-  }
-  if (kind !== "map" || !isRecord(whole)) return undefined;
-  const before = isRecord(had) ? had : {};
-  const set = Object.entries(whole).filter(([key, value]) => !isSame(value, before[key]));
-  const remove = Object.keys(before).filter((key) => !Object.hasOwn(whole, key));
-  return { set: Object.fromEntries(set) as Attributes, remove };
-};
+const isSame = (one: unknown, other: unknown): boolean =>
+  one === undefined || other === undefined ? one === other : keyOfGiven(one) === keyOfGiven(other);

@@ -1,11 +1,11 @@
-import { elementKey, type Value } from "@concordat/crdt";
-import { encodeValue } from "@concordat/protocol";
+import type { Value } from "@concordat/crdt";
 import { expectMembers, ofAttribute } from "../api/arguments.js";
 import type { AttributeChanges, Entry } from "../api/entry.js";
 import type { EntryAttribute, EntryKind } from "../api/entry-kinds.js";
 import { isDefinedKind } from "../api/merge-kind.js";
 import { ReplicaError } from "../api/replica-error.js";
-import { storedChange } from "../api/stored-change.js";
+import { keyOfGiven } from "../api/same-given.js";
+import { storedWhole, untransformed } from "../api/stored-change.js";
 import { unknownAttribute } from "../query/parsed-query.js";
 import { acceptedOf } from "../view/kind-view.js";
 
@@ -50,8 +50,8 @@ export const expectAlone = (): Promise<never> =>
 const keyOf = (given: AttributeChanges[string], { absent, rules }: EntryAttribute): string => {
   const instead = absent === undefined ? EMPTY[rules.merge as string] : absent;
   // Validators do not run, because a value that a read has returned is already transformed.
-  const value = given === undefined ? instead : storedChange(given, rules, (_, part) => part);
+  const value = given === undefined ? instead : storedWhole(given, rules, untransformed);
   if (value === undefined) return "";
   const parts = rules.merge === "set" && Array.isArray(value) ? value : [value];
-  return JSON.stringify([...new Set(parts.map((part) => elementKey(encodeValue(part as Value))))].sort());
+  return JSON.stringify([...new Set(parts.map(keyOfGiven))].sort());
 };

@@ -1,7 +1,7 @@
 import type { AttributeChange, Entry } from "../api/entry.js";
 import type { EntryAttribute, EntryKind } from "../api/entry-kinds.js";
+import { isSameGiven } from "../api/same-given.js";
 import { acceptedOf, ownOf } from "../view/kind-view.js";
-import { isSameGiven } from "./changed-entry.js";
 
 /**
  * Removes from a write the values that a read has substituted, so that saving a form never turns them into data.
