@@ -15,6 +15,7 @@ import { makeCluster } from "./make-cluster.js";
 import { concordat, runConcordat, startServer, stopServer } from "./make-commands.js";
 import type { MadeDatabase } from "./make-database.js";
 import { makeFiles } from "./make-files.js";
+import { makeFixedAreas } from "./make-fixed-areas.js";
 import { makeHistory } from "./make-history.js";
 import { makeKeptSales } from "./make-kept.js";
 import { makeNodeFiles } from "./make-node-files.js";
@@ -71,6 +72,9 @@ const showNode = async (directory: string, deleted: readonly string[]): Promise<
     await stopServer(server);
   }
 };
+
+write("fixed.json", await makeFixedAreas(folder("fixed-nodes")));
+archive("fixed-nodes");
 
 write("sync.json", await makeSync(folder("sync-node")));
 archive("sync-node");

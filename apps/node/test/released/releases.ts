@@ -10,6 +10,7 @@ export const RELEASES = [
   "d8bd058",
   "b2a832b",
   "7339533",
+  "efee69a",
 ] as const;
 
 /**
@@ -35,6 +36,9 @@ export const CONDITION_RELEASES = RELEASES.slice(RELEASES.indexOf("b2a832b"));
 
 /** The releases with kept transactions, gaps and the PostgreSQL bridge. Each of them has fixtures with all three. */
 export const BRIDGE_RELEASES = RELEASES.slice(RELEASES.indexOf("7339533"));
+
+/** The releases with fixed areas, whose clients store each kind separately. Each of them has a fixture with both. */
+export const FIXED_AREA_RELEASES = RELEASES.slice(RELEASES.indexOf("efee69a"));
 
 /** The releases from before sites, outbound-only nodes and the shared schema. */
 export const EARLY_RELEASES = RELEASES.slice(0, RELEASES.indexOf("700e82c"));
