@@ -3,11 +3,11 @@ import { type EntryKind, type EntryKinds, KIND } from "../api/entry-kinds.js";
 import { isRecord } from "../api/is-record.js";
 import { remedyFor } from "../api/misspelt.js";
 import type { Mistake, Mistakes } from "../api/mistakes.js";
+import { isSameGiven } from "../api/same-given.js";
 import type { Schema } from "../api/schema.js";
 import { AREA } from "../api/site.js";
 import type { Transaction } from "../api/transaction.js";
 import { ownOf } from "../view/kind-view.js";
-import { isSameGiven } from "./changed-entry.js";
 import { EntryTransaction } from "./entry-transaction.js";
 
 /** The schema in which HTTP requests and imports look up the names of attributes. */
