@@ -123,6 +123,12 @@ const namesInCode = new Set(
   ),
 );
 
+const npmScripts = new Set(
+  ["package.json", ...REPOSITORY_FILES.filter((file) => file.endsWith("/package.json"))].flatMap((file) =>
+    Object.keys(JSON.parse(textOfFile(file)).scripts ?? {}),
+  ),
+);
+
 describe.each(pages)("$name", ({ name, text }) => {
   it("links only to existing pages and headings", async () => {
     const targets = [...text.matchAll(/\]\((?!https?:)([^)\s]+)/g)].map(([, target = ""]) => target);
@@ -152,6 +158,12 @@ describe.each(pages)("$name", ({ name, text }) => {
     const sources = [...text.matchAll(/`([a-z][a-z\d./-]*\.tsx?)`/g)].map(([, end = ""]) => end);
     expect(sources.filter((end) => !REPOSITORY_FILES.some((file) => `/${file}`.endsWith(`/${end}`)))).toEqual([]);
   });
+
+  it("mentions only npm scripts that exist", () => {
+    const scripts = [...text.matchAll(/\bp?npm run\s+([a-z][\w:-]*)/g)].map(([, script = ""]) => script);
+    expect(scripts.filter((script) => !npmScripts.has(script))).toEqual([]);
+  });
+
   it("uses the current version in tarball names", () => {
     const { version } = JSON.parse(textOfFile("package.json"));
     const named = [...text.matchAll(/concordat-([\d.]+)\.tgz/g)].map(([, one]) => one);
