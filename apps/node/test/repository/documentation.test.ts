@@ -1,5 +1,6 @@
 import { existsSync } from "node:fs";
 import { access, readFile } from "node:fs/promises";
+import { posix } from "node:path";
 import { allCommands, commandTree, createProgram, ERRORS_WITH_PAGE, FINDINGS } from "@concordat/cli/testing";
 import { knownKeys } from "@concordat/config";
 import { describe, expect, it } from "vitest";
@@ -33,7 +34,7 @@ const anchorsIn = (text: string): string[] =>
 it("the tables of contents list every page", () => {
   const isListed = (name: string): boolean =>
     textOf("README.md").includes(`](${name})`) ||
-    textOf("internals/README.md").includes(`](${name.replace(/^internals\//, "")})`);
+    textOf("internals/README.md").includes(`](${posix.relative("internals", name)})`);
   // The other pages directly in docs/ exist only to redirect the links that released versions print.
   expect(files.filter((name) => name.includes("/") && !isListed(name))).toEqual([]);
 });
