@@ -1,9 +1,14 @@
-import { optionValue } from "@concordat/system";
-import { type Cell, type CellRules, type CellType, isAddress, quoted, readCell, truthOf } from "../cell/cell.js";
+import { type Cell, type CellRules, type CellType, quoted, readCell, truthOf } from "../cell/cell.js";
 import { parsePrice } from "../cell/currency.js";
 import { BARE_NUMBER_REMEDY, isBareNumber } from "../cell/date-cell.js";
 import { acceptsText } from "../cell/declared-type.js";
-import { type DecimalSign, localNumber } from "../cell/local-number.js";
+import {
+  borrowedDecimalFault,
+  type DecimalEvidence,
+  dependsOnSign,
+  needsSign,
+  textOption,
+} from "./decimal-evidence.js";
 import { UnclearFile } from "./import-options.js";
 import { nullOption } from "./null-option.js";
 
@@ -22,6 +27,11 @@ export interface Column extends CellRules {
   readonly hasDates?: boolean | undefined;
   /** The currency of the first cell that has one, in a column of declared numbers. */
   currency?: string | undefined;
+  /**
+   * In a comma-separated file, the cell of another column from which the decimal comma was detected. It is set until
+   * this column has a decimal comma of its own.
+   */
+  borrowedDecimal?: DecimalEvidence | undefined;
 }
 
 /** Removes the currency from a cell of a declared number. A second currency stays, and `cellFault` rejects it. */
@@ -56,6 +66,10 @@ export const cellFault = (column: Column, cell: string, { type }: Cell): CellFau
       `Write several elements as a JSON array, such as ["a","b"], or a single element as ["${cell.slice(0, 20)}"].`,
     ];
   if (column.type === "text") return undefined;
+  if (column.borrowedDecimal && type === "number" && /[.,]/.test(cell)) {
+    if (dependsOnSign(cell)) return borrowedDecimalFault(cell, column.borrowedDecimal);
+    if (needsSign(cell, "comma")) column.borrowedDecimal = undefined;
+  }
   if (type === "ambiguous")
     return [
       `has the ambiguous number ${quoted(cell)}, whose value depends on the locale`,
@@ -66,12 +80,10 @@ export const cellFault = (column: Column, cell: string, { type }: Cell): CellFau
   return [`has ${quoted(cell)}, but earlier lines have ${before}`, cellRemedy(column, cell)];
 };
 
-const asText = ({ name }: Column): string => `--text ${optionValue(name, JSON.stringify(name))}`;
-
 const asNull = ({ name }: Column, cell: string): string => `read it as empty with ${nullOption(name, cell)}`;
 
 const orAsText = (column: Column): string =>
-  acceptsText(column.declaredType) ? `, or import the column as strings with ${asText(column)}` : "";
+  acceptsText(column.declaredType) ? `, or import the column as strings with ${textOption(column.name)}` : "";
 
 /** Advises only the options whose results the schema accepts. */
 const cellRemedy = (column: Column, cell: string): string => {
@@ -79,22 +91,6 @@ const cellRemedy = (column: Column, cell: string): string => {
   return acceptsText(column.declaredType)
     ? `Correct the cell, ${asNull(column, cell)}${orAsText(column)}.`
     : `Either ${asNull(column, cell)}, or correct the cell.`;
-};
-
-/**
- * Detects the decimal separator from the unambiguous numbers in `cells`. Returns `undefined` if the cells are
- * inconclusive.
- */
-export const decimalOf = (cells: readonly string[]): DecimalSign | undefined => {
-  // Skip values such as 24.12, which may be dates.
-  const isDate = (cell: string): boolean => /^[0-3]?\d\.(?:0[1-9]|1[0-2])$/.test(cell);
-  const numbers = cells.filter((cell) => /\d[.,]\d/.test(cell) && !isDate(cell) && !isAddress(cell));
-  const isShown = (sign: DecimalSign, other: DecimalSign): boolean =>
-    numbers.some((cell) => localNumber(cell, sign) !== undefined && localNumber(cell, other) === undefined);
-  const comma = isShown("comma", "point");
-  const point = isShown("point", "comma");
-  if (comma === point) return undefined;
-  return comma ? "comma" : "point";
 };
 
 /**

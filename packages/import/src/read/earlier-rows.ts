@@ -2,7 +2,14 @@
 // look new. Reading the file again as earlier imports did gives the UUIDs that those imports derived.
 import type { Uuid } from "@concordat/crdt";
 import type { ImportedRows } from "../write/import-request.js";
-import { type FileReading, haveSameAttributes, mayShareRows, rereadRows, untilUnreadable } from "./file-reading.js";
+import {
+  type FileReading,
+  haveSameAttributes,
+  mayShareRows,
+  rereadRows,
+  untilUnreadable,
+  withOppositeDecimal,
+} from "./file-reading.js";
 import type { OpenedImport } from "./open-import.js";
 import type { Row } from "./row.js";
 import { RowIdentity } from "./row-identity.js";
@@ -37,8 +44,11 @@ export const findEarlierRows = async (
   for (const text of new Set([...recorded, ...rereading.guesses.map((guess) => JSON.stringify(guess))])) {
     const reading: FileReading = JSON.parse(text);
     if (text === ownText || !mayShareRows(own, reading)) continue;
-    if (haveSameAttributes(own, reading) && (recorded.includes(text) || replaces)) trusted.push(reading);
-    else if (restarts !== "all") doubtful.push(reading);
+    const isTrusted = haveSameAttributes(own, reading) && (recorded.includes(text) || replaces);
+    // With the opposite decimal separator, 1.500 in this file would match 1500 from an unrelated file.
+    const aligned = replaces ? undefined : withOppositeDecimal(own, reading);
+    if (isTrusted && JSON.stringify(aligned) !== ownText) trusted.push(aligned ?? reading);
+    if ((!isTrusted || aligned) && restarts !== "all") doubtful.push(reading);
   }
   // Only the start of a long pipe is compared, but all of its rows would be written.
   const isPartial = sent.badRow?.line === 0;
@@ -57,10 +67,8 @@ export const findEarlierRows = async (
   for (const reading of entries.size < counts.created ? doubtful : [])
     for await (const { line, entry, isDeleted } of search(reading, isNew)) {
       if (isDeleted || assigned.has(entry) || sent.hasEntry(entry)) continue;
-      return {
-        entries,
-        uncertain: { line, entry, cause: haveSameAttributes(own, reading) ? "unrecorded" : "renamed" },
-      };
+      const cause = withOppositeDecimal(own, reading) ? "decimal" : "unrecorded";
+      return { entries, uncertain: { line, entry, cause: haveSameAttributes(own, reading) ? cause : "renamed" } };
     }
   return { entries, mayHaveMore: isPartial && entries.size > 0 };
 };

@@ -93,6 +93,12 @@ const headerLetters = ({ columns }: TableReading): string =>
 export const haveSameAttributes = (one: FileReading, other: FileReading): boolean =>
   JSON.stringify(attributePaths(one)) === JSON.stringify(attributePaths(other));
 
+/** Returns `other` with the decimal separator of `one`, or `undefined` unless their separators are opposite. */
+export const withOppositeDecimal = (one: FileReading, other: FileReading): FileReading | undefined =>
+  one.kind === "table" && other.kind === "table" && one.decimal && other.decimal && one.decimal !== other.decimal
+    ? { ...other, decimal: one.decimal }
+    : undefined;
+
 const attributePaths = (reading: FileReading): readonly (readonly string[])[] => {
   if (reading.kind === "table") return reading.columns.map(({ path }) => path);
   return reading.kind === "json" ? [reading.rows] : [];

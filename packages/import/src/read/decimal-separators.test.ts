@@ -1,0 +1,107 @@
+import { describe, expect, it } from "vitest";
+import { openImporting } from "./testing/importing-replica.js";
+
+const BOOTS = { kind: "boot", key: "sku" };
+
+describe("the decimal separator of a comma-separated file", () => {
+  it.for(["1.250", '"1,250"', "-12.500"])("is not taken from another column to read %s", async (weight) => {
+    const { load, replica } = await openImporting();
+    const file = `sku,sizes,kg\nA1,38,2\nB2,"38,40",${weight}\n`;
+    await expect(load(file, BOOTS)).rejects.toMatchObject({
+      message: expect.stringMatching(/"kg".*"sizes"/),
+      remedy: expect.stringMatching(/--decimal comma.*--text .?sizes/s),
+    });
+    expect(await replica.count()).toBe(0);
+  });
+
+  it("is accepted from the advised flags", async () => {
+    const file = 'sku,sizes,kg\nA1,"38,40",1.250\n';
+    const [lists, numbers] = [await openImporting(), await openImporting()];
+    await lists.load(file, { ...BOOTS, text: ["sizes"], decimal: "point" });
+    await numbers.load(file, { ...BOOTS, decimal: "comma" });
+    expect(await lists.values("sizes", "kg")).toEqual(["38,40 1.25"]);
+    expect(await numbers.values("sizes", "kg")).toEqual(["38.4 1250"]);
+  });
+
+  it("is detected in each column that has decimal commas of its own", async () => {
+    const { load, values } = await openImporting();
+    const { warnings } = await load('sku,price,kg,stock\nA1,"4,80",1.250,7\nB2,12,"2,5",8\n', BOOTS);
+    expect(await values("price", "kg", "stock")).toEqual(["12 2.5 8", "4.8 1250 7"]);
+    expect(warnings).toEqual([expect.stringMatching(/"4,80".*--text/)]);
+  });
+
+  it("does not matter for a column that the database has as strings", async () => {
+    const { load, values } = await openImporting({ boot: { version: { type: "string" } } });
+    await load('sku,price,version\nA1,"4,80",1.250\n', BOOTS);
+    expect(await values("price", "version")).toEqual(["4.8 1.250"]);
+  });
+
+  it("is also checked after the rows from which it was detected", async () => {
+    const { load, values } = await openImporting();
+    const start = `sku,sizes,kg,note\nA1,"38,40",1,${"x".repeat(400_000)}\nA2,"38,40",1,${"x".repeat(400_000)}\n`;
+    const file = start.replace("\n", '\nA0,"38,40",1,\n');
+    await expect(load(`${file}B2,38,1.250,\n`, BOOTS)).rejects.toMatchObject({
+      remedy: expect.stringContaining("--decimal"),
+    });
+    await load(`${file}B1,38,"2,5",\nB2,38,1.250,\n`, BOOTS);
+    expect(await values("sku", "kg")).toEqual(["A0 1", "A1 1", "A2 1", "B1 2.5", "B2 1250"]);
+  });
+
+  it("is not taken from another column to read a foreign key", async () => {
+    const { load } = await openImporting();
+    await load("id,name\n1,One\n1000,Thousand\n", { kind: "maker", key: "id" });
+    await expect(
+      load('sku,sizes,maker\nA1,"38,40",1.000\n', { ...BOOTS, reference: ["maker=maker.id"] }),
+    ).rejects.toMatchObject({ remedy: expect.stringContaining("--decimal") });
+  });
+});
+
+describe.for([",", ";"])("a column of lists in a file that is separated by %s", (separator) => {
+  const fileWith = (weight: string): string =>
+    ["sku|digits|kg", `A1|"2,2,4"|${weight}`, 'B2|"2,2"|3', ""].join("\n").replaceAll("|", separator);
+
+  it("does not suggest a decimal comma", async () => {
+    const { load } = await openImporting();
+    await expect(load(fileWith("1.250"), BOOTS)).rejects.toMatchObject({
+      remedy: expect.stringContaining("--decimal"),
+    });
+  });
+
+  it("does not contradict the decimal points of another column", async () => {
+    const { load, values } = await openImporting();
+    await load(`${fileWith("1.250")}C3${separator}${separator}0.5\n`, BOOTS);
+    expect(await values("kg", "digits")).toEqual(["0.5 ", "1.25 2,2,4", "3 2,2"]);
+  });
+});
+
+describe("a row without a key that has an entry only under the opposite decimal separator", () => {
+  const DELIVERIES = { kind: "delivery", key: false } as const;
+  const [BERLIN, LONDON] = ["item;kilos\nflour;1500\nsalt;2,5\n", "item;kilos\nflour;1.500\nsugar;2.25\n"];
+
+  it.for([undefined, "point"] as const)("stops the import, with --decimal %s", async (decimal) => {
+    const { load, values } = await openImporting();
+    await load(BERLIN, DELIVERIES, "berlin.csv");
+    await expect(load(LONDON, { ...DELIVERIES, decimal }, "london.csv")).rejects.toMatchObject({
+      message: expect.stringContaining("decimal separator"),
+      remedy: expect.stringMatching(/--replace.*--restart/s),
+    });
+    expect(await values("item", "kilos")).toEqual(["flour 1500", "salt 2.5"]);
+  });
+
+  it.for([
+    ["restart", ["flour 1.5", "flour 1500", "salt 2.5", "sugar 2.25"]],
+    ["replace", ["flour 1.5", "salt 2.5", "sugar 2.25"]],
+  ] as const)("is imported with the advised --%s", async ([flag, expected]) => {
+    const { load, values } = await openImporting();
+    await load(BERLIN, DELIVERIES, "berlin.csv");
+    await load(LONDON, { ...DELIVERIES, [flag]: true }, "london.csv");
+    expect(await values("item", "kilos")).toEqual(expected);
+  });
+
+  it("differs from a row that another flag changes, which is still updated", async () => {
+    const { load, values } = await openImporting();
+    await load("item;kilos\nN/A;3\nsalt;2,5\n", DELIVERIES, "berlin.csv");
+    await load("item;kilos\nN/A;3\nsugar;2.25\n", { ...DELIVERIES, null: ["N/A"] }, "london.csv");
+    expect(await values("kilos", "item")).toEqual(["2.25 sugar", "2.5 salt", "3 "]);
+  });
+});
