@@ -4,7 +4,7 @@ import { withGeneratedTables } from "./generated-tables.js";
 /** The name, help text and kind of each metric, except for the process metrics. */
 export const metricsOf = async (): Promise<{ name: string; help: string; kind: string }[]> => {
   const metrics = createNodeMetrics();
-  metrics.serve({ status: () => NO_STATUS, countConflicts: async () => 0 });
+  metrics.serve({ status: () => NO_STATUS, countConflicts: async () => undefined });
   const text = await metrics.text();
   return [...text.matchAll(/^# HELP (concordat_\w+) (.*)\n# TYPE \w+ (\w+)$/gm)].map(
     ([, name = "", help = "", kind = ""]) => ({ name, help, kind }),

@@ -102,3 +102,35 @@ test("the cached list of dangling references equals the result of a full scan", 
   }
   expect(most).toBeGreaterThan(5);
 });
+
+/** Creates entries that each refer to a parent of their own, so that a scan has to check every reference. */
+const createFamilies = async (count: number): Promise<Uuid[]> => {
+  const children: Uuid[] = [];
+  await node.replica.transact(async (tx) => {
+    for (let number = 0; number < count; number += 1) children.push(await tx.create({ parent: await tx.create({}) }));
+  });
+  return children;
+};
+
+const countReadRows = async (work: () => Promise<unknown>): Promise<number> => {
+  storage.readRows = 0;
+  await work();
+  return storage.readRows;
+};
+
+test("listings that run together share one scan", async () => {
+  await createFamilies(500);
+  const together = await countReadRows(() => Promise.all([allConflicts(100), allConflicts(100), allConflicts(100)]));
+  await restart(node);
+  expect(together).toBeLessThan(1.2 * (await countReadRows(() => allConflicts(100))));
+});
+
+test("a listing follows the feed after any number of changes to a few entries", { timeout: 120_000 }, async () => {
+  const children = await createFamilies(2_000);
+  await allConflicts(100);
+  for (let round = 0; round < 101; round += 1)
+    await node.replica.transact(async (tx) => {
+      for (const child of children.slice(0, 100)) await tx.modify(child, { round });
+    });
+  expect(await countReadRows(() => allConflicts(100))).toBeLessThan(1_000);
+});

@@ -7,9 +7,18 @@ import { placementOf } from "../database/area.js";
 import type { ConstraintIndex } from "../database/constraint-index.js";
 import type { Database } from "../database/database.js";
 import { canResumeFrom, type FeedPosition } from "../database/feed-position.js";
-import { behind, referenceKey, referencesTo, SPACES, uuidAtEnd, uuidsOfReferenceKey } from "../database/key-space.js";
-import { feedPagesBetween, pageOf, readHead } from "../database/snapshot-reads.js";
+import {
+  behind,
+  feedBetween,
+  referenceKey,
+  referencesTo,
+  SPACES,
+  uuidAtEnd,
+  uuidsOfReferenceKey,
+} from "../database/key-space.js";
+import { feedPagesBetween, pageOf, pagesOf, readHead } from "../database/snapshot-reads.js";
 import { stateOf } from "../database/stored-state.js";
+import { hexadecimal } from "../runtime/hexadecimal.js";
 import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
 
 /**
@@ -17,18 +26,22 @@ import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
  * finds enough of them to fill a page of conflicts.
  */
 const REMEMBERED_MAX = 10_000;
-/** If there are more changes than this, a full scan is faster than updating the cache. */
-const CHANGES_MAX = 10_000;
+/** This many rows of the feed are always followed, however few references the database has. */
+const FOLLOWED_ROWS_MIN = 10_000;
 
 /** The keys of the references that were doubtful at `position` in the feed. */
 interface DanglingReferences {
   readonly position: FeedPosition;
   readonly fixed: FixedKinds;
   readonly keys: readonly Uint8Array[];
+  /** An estimate of how many references a full scan would check. Checking one costs about as much as a feed row. */
+  readonly scanRows: number;
 }
 
 /** The cached dangling references of each database and schema. The first full scan fills the cache. */
 const KNOWN = new WeakMap<ConstraintIndex, DanglingReferences>();
+/** The full scans that are running. Other listings wait for the result, instead of reading the same rows again. */
+const SCANS = new WeakMap<ConstraintIndex, Promise<void>>();
 
 /**
  * Yields the keys of possibly dangling references in order, starting after the key `after`. The first call checks all
@@ -47,21 +60,39 @@ export async function* doubtfulReferences(
   const isRemembered = index.rows === "whole";
   const head = await readHead(snapshot);
   const position = { server: database.serverUuid, sequence: head.sequence, newest: head };
-  const before = isRemembered ? KNOWN.get(index) : undefined;
   const fixed = fixedKindsOf(database);
-  const known = before?.fixed === fixed && (await keysSince(database, snapshot, before, head.sequence));
+  const updateCached = async () => {
+    const before = isRemembered ? KNOWN.get(index) : undefined;
+    return before?.fixed === fixed ? followFeed(database, snapshot, before, head.sequence) : undefined;
+  };
+  let known = await updateCached();
+  if (known === undefined && SCANS.has(index)) {
+    await SCANS.get(index);
+    known = await updateCached();
+  }
   if (known) {
-    KNOWN.set(index, { position, fixed, keys: known });
-    yield after ? known.filter((key) => compareKeys(key, after) > 0) : known;
+    KNOWN.set(index, { ...known, position, fixed });
+    yield after ? known.keys.filter((key) => compareKeys(key, after) > 0) : known.keys;
     return;
   }
+  const fillsCache = isRemembered && !after;
+  let endScan = (): void => {};
+  const scan = new Promise<void>((resolve) => (endScan = resolve));
+  if (fillsCache) SCANS.set(index, scan);
   const found: Uint8Array[] = [];
-  for await (const keys of scanReferences(database, snapshot, behind(SPACES.reference, after))) {
-    // Copy the keys, because each may be a view that keeps its whole page alive.
-    if (found.length <= REMEMBERED_MAX) found.push(...keys.map((key) => Uint8Array.from(key)));
-    yield keys;
+  let scanRows = 0;
+  try {
+    const range = behind(SPACES.reference, after);
+    for await (const keys of scanReferences(database, snapshot, range, (rows) => (scanRows += rows))) {
+      // Copy the keys, because each may be a view that keeps its whole page alive.
+      if (found.length <= REMEMBERED_MAX) found.push(...keys.map((key) => Uint8Array.from(key)));
+      yield keys;
+    }
+    if (fillsCache && found.length <= REMEMBERED_MAX) KNOWN.set(index, { position, fixed, keys: found, scanRows });
+  } finally {
+    if (SCANS.get(index) === scan) SCANS.delete(index);
+    endScan();
   }
-  if (isRemembered && !after && found.length <= REMEMBERED_MAX) KNOWN.set(index, { position, fixed, keys: found });
 }
 
 /** The page size while each target has more references than fit on a page. */
@@ -72,6 +103,7 @@ async function* scanReferences(
   database: Database,
   snapshot: Snapshot,
   range: KeyRange,
+  observeRows?: (rows: number) => void,
 ): AsyncGenerator<readonly Uint8Array[]> {
   let rest = range;
   for (let rowsMax: number = REPLICA_LIMITS.pageRowsMax; ; ) {
@@ -80,6 +112,7 @@ async function* scanReferences(
     const [first, last] = [keys[0], keys.at(-1)];
     if (first === undefined || last === undefined) return;
     const { doubtful, parents } = await checkReferences(database, snapshot, keys);
+    observeRows?.(keys.length);
     yield doubtful;
     if (!more) return;
     const { target } = uuidsOfReferenceKey(last);
@@ -91,43 +124,71 @@ async function* scanReferences(
 }
 
 /**
- * Updates the cached keys from the change feed. Returns `undefined` if the feed is incomplete or has too many changes.
+ * Updates the cached keys from the change feed. Returns `undefined` if the feed is incomplete, if a full scan is
+ * cheaper, or if there are too many keys to cache.
  */
-const keysSince = async (
+const followFeed = async (
   database: Database,
   snapshot: Snapshot,
-  { position, keys }: DanglingReferences,
+  before: DanglingReferences,
   sequence: number,
-): Promise<readonly Uint8Array[] | undefined> => {
-  const changes = sequence - position.sequence;
-  if (changes < 0 || changes > CHANGES_MAX || !(await canResumeFrom(database, snapshot, position))) return undefined;
-  if (changes === 0) return keys;
-  const changed = new Set<Uuid>();
-  const found: Uint8Array[] = [];
+): Promise<Pick<DanglingReferences, "keys" | "scanRows"> | undefined> => {
+  const { position, keys } = before;
+  if (sequence < position.sequence || !(await canResumeFrom(database, snapshot, position))) return undefined;
+  if (sequence === position.sequence) return before;
+  const rowsMax = Math.max(FOLLOWED_ROWS_MIN, before.scanRows);
+  if (await hasMoreFeedRows(snapshot, position.sequence, sequence, rowsMax)) return undefined;
   const area = fixedAttributeOf(database);
-  const moved = new Set<Uuid>();
+  // These sets only lose members, so that the memory does not grow with the number of changes.
+  const unchangedReferrers = new Set(keys.map((key) => uuidAtEnd<Uuid>(key)));
+  const unmovedTargets = new Set(keys.map((key) => uuidsOfReferenceKey(key).target));
+  // A key can be found twice, because an entry with several creations can appear in the feed more than once.
+  const found = new Map<string, Uint8Array>();
+  const remember = (doubtful: readonly Uint8Array[]): void => {
+    for (const key of doubtful) found.set(hexadecimal(key), Uint8Array.from(key));
+  };
+  let { scanRows } = before;
   // The feed also lists an entry when the target of one of its references was created or deleted.
   for await (const rows of feedPagesBetween(snapshot, position.sequence, sequence)) {
+    const moved = new Set<Uuid>();
     const referring = rows.flatMap(({ uuid, entry }) => {
       const state = entry && stateOf(database, entry);
       const referrer = state?.uuid ?? uuidFromBytes<Uuid>(uuid);
-      // An entry with several creations can appear in the feed more than once.
-      if (changed.has(referrer)) return [];
-      changed.add(referrer);
+      unchangedReferrers.delete(referrer);
       if (state && area !== undefined && (database.hasCombined || placementOf(state, area).movedMicros > 0))
         moved.add(referrer);
       const references = referencesOf(state, database.index.constraints);
       return [...targetsOf(references)].map((target) => referenceKey(target, referrer));
     });
-    found.push(...(await checkReferences(database, snapshot, referring)).doubtful);
+    scanRows += referring.length;
+    remember((await checkReferences(database, snapshot, referring)).doubtful);
+    // A child with a fixed area does not change when its parent moves, or when another creation becomes visible.
+    for (const parent of moved) {
+      unmovedTargets.delete(parent);
+      for await (const doubtful of scanReferences(database, snapshot, referencesTo(parent))) remember(doubtful);
+    }
+    if (found.size > REMEMBERED_MAX) return undefined;
   }
-  // A child with a fixed area does not change when its parent moves, or when another creation becomes visible.
-  const isUnchanged = (key: Uint8Array): boolean => !changed.has(uuidAtEnd(key));
-  for (const parent of moved)
-    for await (const doubtful of scanReferences(database, snapshot, referencesTo(parent)))
-      found.push(...doubtful.filter(isUnchanged).map((key) => Uint8Array.from(key)));
-  const all = [...keys.filter((key) => isUnchanged(key) && !moved.has(uuidsOfReferenceKey(key).target)), ...found];
-  return all.length > REMEMBERED_MAX ? undefined : all.sort(compareKeys);
+  remember(
+    keys.filter((key) => unchangedReferrers.has(uuidAtEnd(key)) && unmovedTargets.has(uuidsOfReferenceKey(key).target)),
+  );
+  return found.size > REMEMBERED_MAX ? undefined : { keys: [...found.values()].sort(compareKeys), scanRows };
+};
+
+/** The feed has only an entry's latest row, so it can have far fewer rows than its sequence numbers suggest. */
+const hasMoreFeedRows = async (
+  snapshot: Snapshot,
+  after: number,
+  through: number,
+  rowsMax: number,
+): Promise<boolean> => {
+  if (through - after <= rowsMax) return false;
+  let count = 0;
+  for await (const rows of pagesOf(snapshot, feedBetween(after, through))) {
+    count += rows.length;
+    if (count > rowsMax) return true;
+  }
+  return false;
 };
 
 const checkReferences = async (
