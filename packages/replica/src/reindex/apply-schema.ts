@@ -15,6 +15,7 @@ import { stateOf } from "../database/stored-state.js";
 import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
 import { allRowsOf, checkedRowsOf } from "../view/derived-rows.js";
 import { nextAffected } from "./affected-entries.js";
+import type { BuildProgress } from "./build-progress.js";
 import { BulkRows } from "./bulk-rows.js";
 import { appliedOperations, reinterpretedAttributes, VIEWS, viewSchemaOf } from "./view-schema.js";
 
@@ -26,7 +27,7 @@ import { appliedOperations, reinterpretedAttributes, VIEWS, viewSchemaOf } from 
  * The caller must hold the write lock, unless the database is not in use yet. Rejects with the abort reason if `signal`
  * is aborted.
  */
-export const applySchema = async (database: Database, signal?: AbortSignal): Promise<void> => {
+export const applySchema = async (database: Database, progress: BuildProgress, signal?: AbortSignal): Promise<void> => {
   const { store, index, state } = database;
   const { constraints } = index;
   if (database.storedEntries === 0) {
@@ -42,7 +43,7 @@ export const applySchema = async (database: Database, signal?: AbortSignal): Pro
     return;
   }
   await store.commit({ operations: [ROWS_DESCRIPTION.write(undefined), FORMER_ROWS.write(undefined)] });
-  if (!isMade) await makeRows(database, signal);
+  if (!isMade) await makeRows(database, progress, signal);
   // A database with an empty feed has no readers to notify.
   if (state.head.sequence > 0 && attributes.size > 0) {
     if (before) await moveEntriesWith(database, attributes);
@@ -69,15 +70,17 @@ const moveEntriesWith = async (database: Database, attributes: ReadonlySet<strin
  * the rebuild and as complete after it, so that the work restarts after a crash. The caller must hold the write lock.
  * Rejects with the abort reason if `signal` is aborted.
  */
-const makeRows = async (database: Database, signal?: AbortSignal): Promise<void> => {
+const makeRows = async (database: Database, progress: BuildProgress, signal?: AbortSignal): Promise<void> => {
   const { index, store } = database;
   await expectSpaceForRows(database);
+  progress.start(database, "blocking");
   await removeRows(store, ROWS_OF_SCHEMA);
   const rows = new BulkRows(index);
   for await (const states of shownStates(database, index.constraints.named)) {
     signal?.throwIfAborted();
     for (const state of states) rows.add(state);
     await rows.flushIfFull(store);
+    progress.observePage(database, states.filter(({ kind }) => kind === "live").length);
   }
   await rows.finish(store, [], signal);
   await joinCreations(database, signal);
