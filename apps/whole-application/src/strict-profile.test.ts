@@ -11,3 +11,16 @@ it("the strict profile passes its seeds", { timeout: seeds.length * 120_000 }, a
     expect(failure, `Seed ${seed}: ${failure?.rule}`).toBeUndefined();
   }
 });
+
+it("the model predicts that a deletion spares a creation by save that it has not seen", async () => {
+  const steps = [3, 11, 31, 35, 49, 52];
+  const { events, failure } = await runSeed(15_740_849, { steps, overrides: { strict: true, fixed: true } });
+  expect(failure).toBeUndefined();
+  expect(events.counts.get("saved entries that outlive a deletion")).toBe(1);
+});
+
+it("the model predicts that an upload stays cancelled if the deletion of its entry falls into a gap", async () => {
+  const { events, failure } = await runSeed(15_790_192, { steps: [1, 8, 49, 64], overrides: { strict: true } });
+  expect(failure).toBeUndefined();
+  expect(events.counts.get("lost transactions that a gap names")).toBeGreaterThan(0);
+});

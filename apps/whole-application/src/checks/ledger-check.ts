@@ -42,11 +42,26 @@ export const checkLedger = (run: RunContext, rows: Rows, conflicts: readonly Con
     const isAllowed =
       deletions === 0 ||
       restoredOn.size > 0 ||
+      isSparedCreation(run, row) ||
       exemptions.cover({ "deletion-of-one-creation": mayMissCreation(run, row.uuid) });
     check(isAllowed, "a deleted entry is back", () => describeRow(row));
+    if (isSparedCreation(run, row)) run.events.add("saved entries that outlive a deletion");
   }
   for (const [uuid, { creations, deletions }] of ledger.entries)
     check(creations === 0 || deletions > 0 || findRow(rows, uuid), "an entry is lost", () => uuid);
+};
+
+/**
+ * Returns whether a row is what the deletions of an entry must leave behind: a creation by `save` that none of the
+ * deleting nodes had received, without any value that one of them has deleted.
+ */
+const isSparedCreation = (run: RunContext, row: Row): boolean => {
+  const { deletions, facts, savedCreations } = run.ledger.entry(row.uuid);
+  return (
+    deletions > 0 &&
+    savedCreations.some(({ isDeleted }) => !isDeleted) &&
+    !facts.some((fact) => fact.isBuried && contains(run, row, fact))
+  );
 };
 
 /**
@@ -101,6 +116,7 @@ const checkAbsent = (run: RunContext, fact: Fact, row: Row | undefined, isDisput
   if (isCounter && fact.rejection === "uncertain") return;
   if (isDisputed ? isCounter || fact.isBuried : row === undefined && (fact.isBuried || (isCounter && !isStrict)))
     return;
+  if (fact.isBuried && row && isSparedCreation(run, row)) return;
   const hasRival = entry.facts.some((other) => other !== fact && other.field === fact.field && other.executions > 0);
   const isOutvoted = entry.deletions > 0 && hasRival && !isCounter && fact.field !== "tags";
   // A `deletion` conflict lists the entry with the latest of its concurrent values.

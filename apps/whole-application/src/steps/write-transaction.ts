@@ -66,7 +66,10 @@ export const recordWrites = (run: RunContext, party: Party, before: Rows, writes
     const next = applyWrite(rows, write, siteRightsOf(party));
     ledger.issue(write, party.name, nowMs);
     if (party instanceof Tablet) observeReplaced(party, rows, next);
-    else ledger.observe(rows, next);
+    else if (party instanceof TestNode) {
+      if (write.op === "create" && ledger.entry(write.uuid).isSaved) ledger.observeSave(write, party.latestStamp());
+      ledger.observe(rows, next, party);
+    }
     rows = next;
   }
   if (party instanceof Tablet) {
