@@ -11,6 +11,7 @@ export {
 } from "@concordat/replica/portable";
 export type {
   Client,
+  ClientDevice,
   ClientFiles,
   ClientKind,
   ClientKindWriter,

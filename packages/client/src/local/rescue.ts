@@ -13,13 +13,13 @@ export type Rescue = (stored: Rows) => Rows;
  *
  * @param lost the rows that this tab still has in memory.
  */
-export const rescueOf = (lost: Rows, newId: string): Rescue => {
+export const rescueOf = (lost: Rows, newId: string, nowMicros: number): Rescue => {
   const lostHead = lost.get(HEAD) as Head;
   const { client, next } = lostHead;
   const { last, token } = downloadOf(lostHead) ?? lostHead;
   // In a store that is still empty, the transactions keep their client ID and numbers, so every server knows a repeat.
   const identity = next > last + 1 && { client, last, next: last + 1, token, isCleared: true };
-  const firstHead: Head = { ...newHead(newId), areaAttribute: lostHead.areaAttribute, ...identity };
+  const firstHead: Head = { ...newHead(newId, nowMicros), areaAttribute: lostHead.areaAttribute, ...identity };
 
   return (stored) => {
     const head = (stored.get(HEAD) as Head | undefined) ?? firstHead;

@@ -113,3 +113,35 @@ test("a name adopts the storage of a former URL", async () => {
   expect(await votes()).toBe(1);
   await expect(device.openTab({ name: "" })).rejects.toMatchObject({ code: "invalid_argument" });
 });
+
+test("the device's ID survives a reload, and changes when the storage is cleared or erased", async () => {
+  const { clear, openTab, tab, vote } = await setUp();
+  const first = tab.device;
+  expect(first).toEqual({ id: expect.any(String), createdAt: expect.any(Date) });
+  expect((await openTab()).device).toEqual(first);
+  expect((await tab.transact((tx) => tx.device)).result).toEqual(first);
+
+  await vote(tab, 1);
+  await clear();
+  await tab.sync();
+  const second = tab.device;
+  expect((await openTab()).device).toEqual(second);
+
+  await tab.close({ erase: true });
+  expect(new Set([first.id, second.id, (await openTab()).device.id]).size).toBe(3);
+});
+
+test("a storage that an earlier version created has a lasting ID, and no time of creation", async () => {
+  const { device, openTab, tab, vote } = await setUp();
+  await tab.close();
+  const store = await device.storage.open(`concordat ${JSON.stringify(["http://localhost/sync", "ann"])}`);
+  const stored = (await store.read(["head"])).get("head") ?? "";
+  const head = JSON.stringify({ ...JSON.parse(stored), device: undefined });
+  await store.write(new Map([["head", head]]), { key: "head", value: stored });
+
+  const upgraded = await openTab();
+  const before = upgraded.device;
+  await vote(upgraded, 1);
+  await upgraded.sync();
+  expect((await openTab()).device).toEqual({ id: before.id, createdAt: undefined });
+});
