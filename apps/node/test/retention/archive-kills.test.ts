@@ -121,10 +121,10 @@ it(`DuckDB returns each entry once with equal values after ${KILLS} kills`, asyn
 });
 
 it.runIf(process.env.CONCORDAT_RETENTION_SPARK)(
-  "the guide's PySpark program returns the same rows",
+  "the manual's PySpark program returns the same rows",
   async () => {
-    const guide = readFileSync(new URL("../../../../docs/guides/retention.md", import.meta.url), "utf8");
-    const [, program = ""] = /```python\n(.*?)```/s.exec(guide) ?? [];
+    const page = readFileSync(new URL("../../../../docs/reference/retention.md", import.meta.url), "utf8");
+    const [, program = ""] = /```python\n(.*?)```/s.exec(page) ?? [];
     const columns = [
       ...["_uuid", "_rest", "'>' || text as text", "weight", "paid", "tags", "codes", "dropped", "hex(scan) as scan"],
       ...["cents", "serial", "views", "day"].map((name) => `cast(${name} as string) as ${name}`),
