@@ -410,6 +410,16 @@ describe("kinds of entries", () => {
     await replica.close();
   });
 
+  test("a reference's default may be a UUID in capitals", async () => {
+    const inbox = "3f2504e0-4f89-41d3-9a0c-0305e82c330f" as Uuid;
+    const mail = defineKinds({ folder: {}, letter: { folder: { reference: "folder", default: inbox.toUpperCase() } } });
+    const replica = await openReplica({ storage: memoryStorage(), kinds: mail });
+    const { letter } = replica.kinds;
+    expect((await letter.get(await letter.create({})))?.attributes).toEqual({ folder: inbox });
+    expect(await letter.count({ folder: inbox })).toBe(1);
+    await replica.close();
+  });
+
   test("a JSON attribute that is set to null returns null instead of its default", async () => {
     const json = { type: "json", index: true } as const;
     const files = defineKinds({ file: { body: { ...json, required: true }, rights: { ...json, default: "all" } } });
