@@ -30,7 +30,7 @@ export const runFilter = async <T>(
   const run = async (context: QueryContext, hasIndexes: boolean): Promise<T> => {
     const { constraints } = context.database.index;
     const of = kind === undefined ? undefined : constraints.declared.byName.get(kind);
-    if (condition) checkCondition(condition, constraints, of);
+    if (condition) checkCondition(condition, constraints, of, queries.mistakes);
     for (const name of [...names, ...orderBy.flatMap((key) => ("attribute" in key ? key.attribute : []))]) {
       const error = valuelessNameError(name, constraints.schema, selectedKinds(condition, constraints, of));
       const withValue = error && (await FilteredQuery.open(context, of, { kind: "present", name }, false));

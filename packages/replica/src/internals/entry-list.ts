@@ -84,7 +84,7 @@ export const entryMatcher = (
   condition: FilterCondition,
 ): (() => Promise<(entry: Entry) => boolean>) => {
   const { queries } = internalsOf(replica);
-  checkCondition(condition, queries.constraints, undefined);
+  checkCondition(condition, queries.constraints, undefined, queries.mistakes);
   return () =>
     runFilter(queries, { condition }, async (query, constraints) =>
       entryTest(query.condition ?? condition, constraints),

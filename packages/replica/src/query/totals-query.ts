@@ -7,7 +7,7 @@ import { isRecord } from "../api/is-record.js";
 import { ReplicaError } from "../api/replica-error.js";
 import { expectPeriod, type Period, periodNamer } from "./calendar-period.js";
 import { compareGroups, expectExactSum, type Group, type Grouping } from "./group-totals.js";
-import { expectAttributes, type KindQueryOptions, type ParsedQuery, parseQuery } from "./parsed-query.js";
+import { expectAttributes, type KindQueryOptions, type ParsedQuery } from "./parsed-query.js";
 
 type GivenGrouping = string | { readonly attribute: string; readonly per: Period; readonly timeZone?: string };
 
@@ -37,6 +37,7 @@ export class TotalsQuery {
   /** @throws ReplicaError `invalid_argument`. */
   constructor(
     private readonly kind: EntryKind,
+    source: { parsed(options: KindQueryOptions, of: EntryKind): ParsedQuery },
     options: TotalsOptions = {},
   ) {
     expectKnownOptions(options, { where: true, search: true, searchIn: true, of: true, by: true });
@@ -48,7 +49,7 @@ export class TotalsQuery {
     if (new Set(grouped).size < grouped.length) throw invalid('"by" names an attribute twice. Remove one of them.');
     this.names = of === undefined ? grouped : [...grouped, of];
     expectAttributes(kind, this.names);
-    this.query = parseQuery({ where, search, searchIn }, kind.schema, kind);
+    this.query = source.parsed({ where, search, searchIn }, kind);
   }
 
   /**

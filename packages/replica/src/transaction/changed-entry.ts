@@ -16,11 +16,13 @@ import { type EntryKind, KIND, kindNamed, nameInKind } from "../api/entry-kinds.
 import { isRecord } from "../api/is-record.js";
 import { type DefinedKind, isDefinedKind } from "../api/merge-kind.js";
 import { remedyFor } from "../api/misspelt.js";
+import type { Mistakes } from "../api/mistakes.js";
 import { ReplicaError } from "../api/replica-error.js";
 import { isSameGiven } from "../api/same-given.js";
 import { type AttributeSchema, mergeKindOf, rulesOf, type Schema } from "../api/schema.js";
 import { type ConvertPart, normalized, storedChange, storedWhole, untransformed } from "../api/stored-change.js";
 import type { TransformOptions } from "../api/transaction.js";
+import { judgeChange, mayBeMistaken } from "../api/value-mistakes.js";
 import { isValueType } from "../api/value-type.js";
 import { replacedAttribute, type WriteAttribute } from "../batch/write-attribute.js";
 import type { Mask } from "../constraint/mask.js";
@@ -54,6 +56,7 @@ export interface Modification extends TransformOptions {
    */
   readonly isExclusive?: boolean | undefined;
   readonly hasHistory: boolean;
+  readonly mistakes: Mistakes | undefined;
   /** Returns an attribute of the entry as it was before the transaction. */
   readonly readOriginal: (name: string) => AttributeState | undefined;
 }
@@ -73,8 +76,7 @@ export const changedEntry = (entry: LiveEntry, context: Modification): LiveEntry
     const before = entry.attributes.get(name);
     const change = changes[name];
     const after =
-      plan.tryWrite(name, before, change, changeId, isModify) ??
-      writeUnplanned(name, change, entry, plan.schema, context);
+      plan.tryWrite(name, before, change, changeId, isModify) ?? writeUnplanned(name, change, entry, plan, context);
     if (after === undefined || after === before) continue;
     attributes ??= new Map(entry.attributes.size === 0 ? undefined : entry.attributes);
     attributes.set(name, after);
@@ -88,11 +90,11 @@ const writeUnplanned = (
   name: string,
   change: AttributeChange,
   entry: LiveEntry,
-  schema: Schema,
+  plan: WritePlan,
   context: Modification,
 ): AttributeState | undefined => {
   try {
-    return ofAttribute(nameInKind(context.rules.kind, name), () => writeBySchema(name, change, entry, schema, context));
+    return ofAttribute(nameInKind(context.rules.kind, name), () => writeBySchema(name, change, entry, plan, context));
   } catch (error) {
     // Writing back an attribute's current value is always allowed, even if the schema would reject it.
     const before = entry.attributes.get(name);
@@ -136,18 +138,18 @@ const writeBySchema = (
   name: string,
   change: AttributeChange,
   entry: LiveEntry,
-  schema: Schema,
+  plan: WritePlan,
   context: Modification,
 ): AttributeState | undefined => {
   const { changeId, constraints, hasHistory, isExclusive } = context;
   const before = entry.attributes.get(name);
   // Strip the metadata about earlier counter assignments first, because it must not affect how the counter is written.
   const bare = before && withoutAssignments(before);
-  const written = writeValue(name, change, bare, schema, context, entry.attributes.size === 0);
+  const written = writeValue(name, change, bare, plan, context, entry.attributes.size === 0);
   if (written === bare || written === undefined) return before;
   const note = before?.named?.get(ASSIGNED);
   const after = note ? { ...written, named: new Map(written.named).set(ASSIGNED, note) } : written;
-  const { merge, unique } = rulesOf(schema, name) ?? {};
+  const { merge, unique } = rulesOf(plan.schema, name) ?? {};
   if (merge === "counter" && !isRecord(change) && !isExclusive)
     return withAssignment(before ?? {}, after, changeId, hasHistory);
   // If the merge type has changed, an unchanged value is rewritten in the new format.
@@ -159,8 +161,8 @@ const writeValue = (
   name: string,
   change: AttributeChange,
   state: AttributeState | undefined,
-  schema: Schema,
-  { changeId, hidden, readOriginal, rules: { isTyped, kind }, transform, write }: Modification,
+  { kind: entryKind, schema }: WritePlan,
+  { changeId, hidden, mistakes, readOriginal, rules: { isTyped, kind }, transform, write }: Modification,
   isNew: boolean,
 ): AttributeState | undefined => {
   if (isTyped && (change !== undefined || state === undefined)) expectNamed(name, schema, state);
@@ -171,7 +173,18 @@ const writeValue = (
   const held = merge === "register" && state && isRecord(change) ? visibleKind(visibleState(state, undefined)) : merge;
   const current = (): Value | undefined =>
     (state && visibleValue(state, merge)) ?? (isNew ? undefined : kind?.byStored.get(name)?.default);
-  const convert = exceptUnchanged(current, merge, transform);
+  let convert = exceptUnchanged(current, merge, transform);
+  if (mistakes && !transform && rules && mayBeMistaken(rules)) {
+    const of = kind ?? entryKind;
+    convert = judgeChange(
+      mistakes,
+      { kind: of?.name, attribute: nameInKind(of, name) },
+      change,
+      rules,
+      current,
+      convert,
+    );
+  }
   const stored = (write === replacedAttribute ? storedWhole : storedChange)(change, rules, convert);
   // An application replaces only the values that its version of the schema can read.
   const parts = state && kind && rules && partedFor(state, rules);

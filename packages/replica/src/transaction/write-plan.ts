@@ -12,6 +12,7 @@ import type { AttributeChange } from "../api/entry.js";
 import type { EntryKind } from "../api/entry-kinds.js";
 import type { AttributeSchema, Schema } from "../api/schema.js";
 import { storedChange } from "../api/stored-change.js";
+import { rollsOver } from "../api/value-mistakes.js";
 import { changedAttribute } from "../batch/write-attribute.js";
 import { hasFittingValue, typeCheckOf } from "../constraint/plain-value.js";
 import type { Constraints } from "../database/constraint-index.js";
@@ -43,6 +44,8 @@ export class WritePlan {
   constructor(
     readonly schema: Schema,
     isTyped: boolean,
+    /** The entry's kind, for a caller that does not write through a kind. */
+    readonly kind?: EntryKind,
   ) {
     for (const [name, rules] of Object.entries(schema)) this.#writes.set(name, planWrite(rules));
     this.#undeclared = isTyped ? decline : planWrite({});
@@ -68,7 +71,7 @@ export class WritePlan {
 /** Returns the plan for a caller's schema, extended with the rules of `kind`. */
 export const writePlanOf = /* @__PURE__ */ cachedByPair(
   ({ schema, isTyped }: Pick<Constraints, "schema" | "isTyped">, kind: EntryKind | undefined): WritePlan =>
-    new WritePlan(kind ? { ...kind.stored, ...schema } : schema, isTyped),
+    new WritePlan(kind ? { ...kind.stored, ...schema } : schema, isTyped, kind),
 );
 
 const decline: PlannedWrite = () => undefined;
@@ -87,6 +90,7 @@ const planWrite = (rules: AttributeSchema): PlannedWrite => {
     else if (typeof change === "number" || typeof change === "boolean") value = change;
     else if (isDate(change)) value = textOfDate(change);
     else return undefined;
+    if (value !== change && typeof change === "string" && type === "date" && rollsOver(change)) return undefined;
     const bytes = encodeValue(value);
     if (before?.register?.value && sameBytes(before.register.value, bytes)) return before;
     const register = writtenRegister(before?.register, changeId, bytes);

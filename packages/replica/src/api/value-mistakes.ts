@@ -1,0 +1,77 @@
+import type { Value } from "@concordat/crdt";
+import { isDayText, storedDateText } from "./date-value.js";
+import { isRecord } from "./is-record.js";
+import type { Mistake, Mistakes } from "./mistakes.js";
+import { isSameGiven } from "./same-given.js";
+import type { AttributeSchema } from "./schema.js";
+import { issuesOf, outputOf, type StandardSchema } from "./standard-schema.js";
+import type { ConvertPart } from "./stored-change.js";
+
+/** The attribute that a value is written to, by its declared name. */
+export interface WrittenAttribute {
+  readonly kind: string | undefined;
+  readonly attribute: string;
+}
+
+/** Returns whether `text` names a day that its month lacks, so that it would be stored as a day of the next month. */
+export const rollsOver = (text: string): boolean => !isDayText(text.slice(0, 10)) && storedDateText(text) !== text;
+
+/** Returns the mistake of writing `text` to a date attribute, if it is a date such as 30 February. */
+export const impossibleDate = (text: string, { attribute, kind }: WrittenAttribute): Mistake | undefined => {
+  if (!rollsOver(text)) return undefined;
+  const message = `The date ${text.slice(0, 10)} for ${JSON.stringify(attribute)} does not exist, and means a day of the next month. Write a date that exists.`;
+  return { name: "impossible_date", kind, attribute, message };
+};
+
+/** Returns whether `judgeChange` can find a mistake in a value of this attribute. */
+export const mayBeMistaken = ({ type }: AttributeSchema): boolean =>
+  typeof type === "string" ? type === "date" : type !== undefined;
+
+/**
+ * Reports the impossible dates in a change, and returns a variant of `convert` that reports unconverted values.
+ *
+ * @param current returns the attribute's value before the change. A value that is written back is not reported.
+ * @throws ReplicaError `invalid_change` under `strict`. The returned function throws the same error.
+ */
+export const judgeChange = (
+  mistakes: Mistakes,
+  written: WrittenAttribute,
+  change: unknown,
+  { merge, type }: AttributeSchema,
+  current: () => Value | undefined,
+  convert: ConvertPart,
+): ConvertPart => {
+  const isNew = (part: unknown): boolean => !partsOf(current(), merge).some((one) => isSameGiven(one as Value, part));
+  if (type === "date")
+    for (const text of writtenStrings(change)) {
+      const mistake = impossibleDate(text, written);
+      if (mistake && isNew(text)) mistakes.report(mistake);
+    }
+  return (validator, part, key) => {
+    const converted = convert(validator, part, key);
+    if (converted === part && rejectsOwnOutput(validator, part) && isNew(part))
+      mistakes.report({
+        name: "unconverted_value",
+        ...written,
+        message: `The validator of ${JSON.stringify(written.attribute)} rejects its own output, so its result cannot be stored. Make it accept its output too, or convert the value before you write it.`,
+      });
+    return converted;
+  };
+};
+
+const partsOf = (value: unknown, merge: AttributeSchema["merge"]): readonly unknown[] =>
+  (merge === "set" || merge === "map") && typeof value === "object" && value ? Object.values(value) : [value];
+
+/** Returns the strings in a value or an operation, except for those that the operation removes. */
+const writtenStrings = (change: unknown): readonly string[] => {
+  if (typeof change === "string") return [change];
+  if (!isRecord(change)) return Array.isArray(change) ? change.flatMap(writtenStrings) : [];
+  return Object.entries(change).flatMap(([key, part]) =>
+    key === "remove" && Array.isArray(part) ? [] : writtenStrings(part),
+  );
+};
+
+const rejectsOwnOutput = (validator: StandardSchema, given: unknown): boolean => {
+  const output = given === undefined || given === null ? given : outputOf(validator, given);
+  return output !== undefined && output !== given && issuesOf(validator, output).length > 0;
+};
