@@ -1,6 +1,6 @@
 import type { Json } from "@concordat/json";
 import { describe, expect, it } from "vitest";
-import { mergePatch } from "./write-entry.js";
+import { mergePatch } from "./merge-patch.js";
 
 /** The examples from RFC 7396, appendix A, as original, patch and result. */
 const APPENDIX: readonly (readonly [Json, Json, Json])[] = [

@@ -6,6 +6,7 @@ import {
   inDeclaredOrder,
   type Replica,
 } from "@concordat/replica";
+import { nameScopeOfReplica } from "@concordat/replica/internal";
 import type * as v from "valibot";
 import type { schemaShape } from "./schema-shape.js";
 
@@ -24,18 +25,23 @@ export const schemaToJson = (replica: Replica): SchemaJson => {
     const names = inDeclaredOrder(replica, kind, Object.keys(attributes));
     return Object.fromEntries(names.map((name) => [name, attributes[name] as AttributeRulesJson]));
   };
-  const kinds = declaredKinds(replica).map((kind) => [kind.name, sorted(kind.name, kindToJson(kind))]);
+  const kinds = declaredKinds(replica).map((kind) => [kind.name, sorted(kind.name, kindToJson(replica, kind))]);
   return {
     attributes: sorted(undefined, mapMembers(replica.schema, rulesToJson)),
     ...(kinds.length > 0 && { kinds: Object.fromEntries(kinds) }),
   };
 };
 
-const kindToJson = ({ schema, defaults, targets }: DeclaredKind): SchemaJson["attributes"] =>
+const kindToJson = (
+  replica: Replica,
+  { name: kind, schema, defaults, targets }: DeclaredKind,
+): SchemaJson["attributes"] =>
   mapMembers<AttributeSchema, AttributeRulesJson>(schema, (rules, name) => {
     const [value, target] = [defaults.get(name), targets.get(name)];
+    const declared = nameScopeOfReplica(replica).kinds.byName.get(kind)?.byStored.get(name)?.name ?? name;
     return {
       ...rulesToJson(rules),
+      ...(declared !== name && { name: declared }),
       ...(value !== undefined && { default: valueToJson(value) }),
       ...(target !== undefined && { target }),
     };

@@ -11,6 +11,9 @@ const attributeRulesShape = shape({
     v.string(),
     v.description("How concurrent writes are merged: register, set, map, counter, or a custom merge type."),
   ),
+  name: v.exactOptional(
+    v.pipe(v.string(), v.description("The declared name, if it differs from the stored name. Writes accept both.")),
+  ),
   type: v.exactOptional(v.string()),
   format: v.exactOptional(
     v.pipe(v.string(), v.description("`day` if the values are dates without a time, such as 2026-02-01.")),

@@ -1,19 +1,7 @@
 import type { Uuid, Value } from "@concordat/crdt";
-import {
-  entryToJson,
-  isJsonObject,
-  isTagged,
-  type Json,
-  type JsonObject,
-  mapMembers,
-  pointerTo,
-  valueFromJson,
-  valueToJson,
-} from "@concordat/json";
+import { entryToJson, mapMembers, pointerTo, valueFromJson, valueToJson } from "@concordat/json";
 import {
   type AttributeChange,
-  type AttributeChanges,
-  type Attributes,
   type Entry,
   type Kinds,
   type KindTransaction,
@@ -24,43 +12,13 @@ import {
   type Transaction,
 } from "@concordat/replica";
 import { entryToWrite } from "@concordat/replica/internal";
+import { KIND } from "@concordat/replica/portable";
 import { writerOf } from "../actor/request-actor.js";
 import { demandPrecondition, entityTag, type Precondition, versionsIn } from "./entity-tag.js";
-import { type ExpectedValues, expectValues } from "./expected-values.js";
-
-export type EntryOperation =
-  | (WholeContent & { readonly op: "create"; readonly uuid: Uuid | undefined })
-  | (Addressed & WholeContent & { readonly op: "put"; readonly seen?: Attributes | undefined })
-  | {
-      readonly op: "save";
-      readonly uuid: undefined;
-      readonly kind: string;
-      readonly attributes: Attributes;
-      readonly by?: string | undefined;
-    }
-  /** A JSON Merge Patch. `pointer` is the location of `attributes` in the request body. */
-  | (Addressed & { readonly op: "patch"; readonly attributes: JsonObject; readonly pointer: string })
-  | (Addressed & { readonly op: "modify"; readonly changes: AttributeChanges; readonly seen: Attributes | undefined })
-  | (Addressed & { readonly op: "delete" })
-  /** Recovers an entry that a refresh or a restore discarded. */
-  | { readonly op: "recover"; readonly uuid: Uuid; readonly state: string };
-
-/** The complete content of an entry. */
-export interface WholeContent {
-  readonly attributes: Attributes;
-  /** The values that were hidden by schema constraints on the node where the entry was read. */
-  readonly hiddenValues?: Attributes;
-  /** Whether this is an exported entry, which may be larger than a single write normally allows. */
-  readonly exported?: boolean;
-  /** Whether a deleted entry may be restored under its UUID. */
-  readonly again?: boolean;
-}
-
-interface Addressed {
-  readonly uuid: Uuid;
-  readonly precondition: Precondition | undefined;
-  readonly ifValues?: ExpectedValues | undefined;
-}
+import type { Addressed, EntryOperation } from "./entry-operation.js";
+import { expectValues } from "./expected-values.js";
+import { isMergeable, mergePatch } from "./merge-patch.js";
+import { type StoredNames, storedNamesOf } from "./stored-names.js";
 
 export interface OperationResult {
   readonly uuid: Uuid;
@@ -119,16 +77,6 @@ export const writeHeaders = (replica: Replica, transactionId: string | undefined
  * must be aborted.
  */
 export const applyOperation = async (transaction: Transaction, operation: EntryOperation): Promise<OperationResult> => {
-  if (operation.op === "create") {
-    const { attributes, hiddenValues = {}, exported = false, again = false } = operation;
-    const uuid = await transaction.create(attributes, {
-      hiddenValues,
-      exported,
-      again,
-      ...(operation.uuid && { uuid: operation.uuid }),
-    });
-    return { uuid, outcome: "created" };
-  }
   if (operation.op === "save") {
     const { kind, attributes, by } = operation;
     const found = (transaction as KindTransaction<Kinds>).kinds[kind];
@@ -137,12 +85,26 @@ export const applyOperation = async (transaction: Transaction, operation: EntryO
   }
   if (operation.op === "recover")
     return { uuid: operation.uuid, outcome: await recoverDiscarded(transaction, operation.state) };
+  if (operation.op === "create") {
+    const { attributes, hiddenValues = {}, exported = false, again = false } = operation;
+    const { rename } = await storedNamesOf(transaction, operation);
+    const uuid = await transaction.create(rename(attributes), {
+      hiddenValues,
+      exported,
+      again,
+      ...(operation.uuid && { uuid: operation.uuid }),
+    });
+    return { uuid, outcome: "created" };
+  }
   const { uuid, precondition, ifValues } = operation;
   if (precondition) await checkPrecondition(transaction, operation, precondition);
-  if (ifValues) await expectValues(transaction, uuid, ifValues);
+  const names = await storedNamesOf(transaction, operation);
+  const { rename } = names;
+  if (ifValues) await expectValues(transaction, uuid, rename(ifValues));
   switch (operation.op) {
     case "put": {
-      const { attributes, hiddenValues = {}, exported = false, again = false, seen } = operation;
+      const { hiddenValues = {}, exported = false, again = false } = operation;
+      const [attributes, seen] = [rename(operation.attributes), operation.seen && rename(operation.seen)];
       // If `seen` contains values, the client has read the entry, so the entry once existed. If the entry is missing
       // now, it may have been deleted and purged.
       const mustExist = seen !== undefined && Object.keys(seen).length > 0 && !again;
@@ -154,10 +116,10 @@ export const applyOperation = async (transaction: Transaction, operation: EntryO
       return { uuid, outcome: await transaction.put(uuid, attributes, { hiddenValues, exported, again }) };
     }
     case "patch":
-      await transaction.modify(uuid, await patchChanges(transaction, operation));
+      await applyPatch(transaction, operation, names);
       return { uuid, outcome: "modified" };
     case "modify":
-      await transaction.modify(uuid, operation.changes, { seen: operation.seen });
+      await transaction.modify(uuid, rename(operation.changes), { seen: operation.seen && rename(operation.seen) });
       return { uuid, outcome: "modified" };
     case "delete":
       await transaction.delete(uuid);
@@ -184,32 +146,27 @@ const checkPrecondition = async (
   demandPrecondition(precondition, entry, (version) => current.has(version));
 };
 
-const patchChanges = async (
+/** Merges a patch with the values that the application reads, which are the defaults where no value is stored. */
+const applyPatch = async (
   transaction: Transaction,
   { uuid, attributes, pointer }: EntryOperation & { readonly op: "patch" },
-): Promise<AttributeChanges> => {
-  const entry = await entryToWrite(transaction, uuid);
-  const current = entry?.attributes ?? {};
-  const changes = Object.entries(attributes).map(([name, patch]): [string, AttributeChange] => {
-    if (patch === null) return [name, undefined];
-    const before = Object.hasOwn(current, name) ? valueToJson(current[name] as Value) : undefined;
-    return [name, valueFromJson(mergePatch(before, patch), pointerTo(pointer, name))];
+  { kind, rename }: StoredNames,
+): Promise<void> => {
+  const current = (await entryToWrite(transaction, uuid))?.attributes ?? {};
+  const patches = rename(mapMembers(attributes, (patch, name) => ({ patch, place: pointerTo(pointer, name) })));
+  const defaults: [string, Value][] = [];
+  const changes = mapMembers(patches, ({ patch, place }, name): AttributeChange => {
+    if (patch === null) return undefined;
+    const isStored = Object.hasOwn(current, name);
+    const attribute = isMergeable(patch) ? kind?.byStored.get(name) : undefined;
+    const before = isStored ? current[name] : attribute?.default;
+    if (!isStored && before !== undefined && typeof attribute?.rules.type !== "string") defaults.push([name, before]);
+    return valueFromJson(mergePatch(before === undefined ? undefined : valueToJson(before), patch), place);
   });
-  return Object.fromEntries(changes);
-};
-
-/**
- * Applies a JSON Merge Patch (RFC 7396, section 2) without modifying either argument. A tagged object, such as one for
- * bytes or a large integer, is treated as a single value and is never merged.
- */
-export const mergePatch = (target: Json | undefined, patch: Json): Json => {
-  if (!isMergeable(patch)) return patch;
-  const result = new Map(isMergeable(target) ? Object.entries(target) : []);
-  for (const [name, member] of Object.entries(patch)) {
-    if (member === null) result.delete(name);
-    else result.set(name, mergePatch(result.get(name), member));
+  // A default is already the output of its validator, and only stored members are spared a second transform.
+  if (defaults.length > 0) {
+    const withKind = Object.hasOwn(changes, KIND) && { [KIND]: changes[KIND] };
+    await transaction.modify(uuid, { ...withKind, ...Object.fromEntries(defaults) }, { transform: "none" });
   }
-  return Object.fromEntries(result);
+  await transaction.modify(uuid, changes);
 };
-
-const isMergeable = (json: Json | undefined): json is JsonObject => isJsonObject(json) && !isTagged(json);

@@ -13,8 +13,8 @@ import {
 } from "@concordat/json";
 import * as v from "valibot";
 import { preconditionOf } from "../entry/entity-tag.js";
+import type { EntryOperation, WholeContent } from "../entry/entry-operation.js";
 import type { ExpectedValues } from "../entry/expected-values.js";
-import type { EntryOperation, WholeContent } from "../entry/write-entry.js";
 import { HTTP_LIMITS } from "../request/http-limits.js";
 import { parseShape, UuidText } from "../request/request-body.js";
 import { AgainShape, SeenShape, seenFromJson } from "./entry-body.js";

@@ -1,0 +1,40 @@
+import type { Uuid } from "@concordat/crdt";
+import type { JsonObject } from "@concordat/json";
+import type { AttributeChanges, Attributes } from "@concordat/replica";
+import type { Precondition } from "./entity-tag.js";
+import type { ExpectedValues } from "./expected-values.js";
+
+/** One write of a request. */
+export type EntryOperation =
+  | (WholeContent & { readonly op: "create"; readonly uuid: Uuid | undefined })
+  | (Addressed & WholeContent & { readonly op: "put"; readonly seen?: Attributes | undefined })
+  | {
+      readonly op: "save";
+      readonly uuid: undefined;
+      readonly kind: string;
+      readonly attributes: Attributes;
+      readonly by?: string | undefined;
+    }
+  /** A JSON Merge Patch. `pointer` is the location of `attributes` in the request body. */
+  | (Addressed & { readonly op: "patch"; readonly attributes: JsonObject; readonly pointer: string })
+  | (Addressed & { readonly op: "modify"; readonly changes: AttributeChanges; readonly seen: Attributes | undefined })
+  | (Addressed & { readonly op: "delete" })
+  /** Recovers an entry that a refresh or a restore discarded. */
+  | { readonly op: "recover"; readonly uuid: Uuid; readonly state: string };
+
+/** The complete content of an entry. */
+export interface WholeContent {
+  readonly attributes: Attributes;
+  /** The values that were hidden by schema constraints on the node where the entry was read. */
+  readonly hiddenValues?: Attributes;
+  /** Whether this is an exported entry, which may be larger than a single write normally allows. */
+  readonly exported?: boolean;
+  /** Whether a deleted entry may be restored under its UUID. */
+  readonly again?: boolean;
+}
+
+export interface Addressed {
+  readonly uuid: Uuid;
+  readonly precondition: Precondition | undefined;
+  readonly ifValues?: ExpectedValues | undefined;
+}
