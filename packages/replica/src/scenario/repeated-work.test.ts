@@ -3,6 +3,7 @@ import type { Uuid } from "@concordat/crdt";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { defineKinds } from "../api/entry-kinds.js";
 import { openReplica } from "../open-replica.js";
+import { connect } from "../replication/in-process/connect.js";
 import { countingStorage, readsOf } from "../testing/counted-reads.js";
 import { exposedStorage, rawRows } from "../testing/raw-rows.js";
 import { writeReceipt } from "../transaction/client-writes.js";
@@ -97,4 +98,35 @@ test("new entries cost one search for their children, or none if their UUIDs are
   // The first writes may overlap with the background jobs of a new node.
   await expect.poll(() => countScans()).toBe(0);
   await expect.poll(() => countScans(randomUUID() as Uuid)).toBe(1);
+});
+
+test("a pull validates the attributes that a partner has changed, and no others", async () => {
+  const validate = vi.fn((value: unknown) => (value === "" ? { issues: [{ message: "is empty" }] } : { value }));
+  const openNode = async (title: object) => {
+    const db = await openReplica({
+      storage: countingStorage(),
+      area: "area",
+      kinds: {
+        product: { area: { type: "string" }, title: { type: "string", ...title }, stock: { merge: "counter" } },
+        line: { product: { reference: "product", belongs: "cascade" } },
+      },
+    });
+    onTestFinished(() => db.close());
+    return db;
+  };
+  const writer = await openNode({});
+  const reader = await openNode({ validate: { "~standard": { version: 1, vendor: "test", validate } } });
+  const tea = await writer.kinds.product.create({ area: "north", title: "Tea", stock: 9 });
+  connect(writer, reader);
+  const write = async (changes: Parameters<typeof writer.kinds.product.modify>[1]) => {
+    validate.mockClear();
+    await writer.kinds.product.modify(tea, changes);
+    await reader.waitFor(writer.token());
+  };
+  await write({ stock: 100 });
+  await write({ stock: { increment: -1 } });
+  await write({ stock: { increment: -1 } });
+  expect(validate).not.toHaveBeenCalled();
+  await write({ title: "", stock: { increment: -1 } });
+  expect((await reader.conflicts()).conflicts).toMatchObject([{ kind: "invalid", uuid: tea }]);
 });
