@@ -4,6 +4,7 @@ import {
   type EntryState,
   newestChangeOfEntry,
   parseUuid,
+  seenIn,
   settleUnique,
   type UniqueClaim,
   type Uuid,
@@ -19,6 +20,7 @@ import { readTargets, referencesOf, uniqueValuesOf, valueKeyOfBytes } from "../c
 import { readUniqueRows } from "../constraint/unique-index.js";
 import { violationsOf, violationText } from "../constraint/violations.js";
 import { placementOf } from "../database/area.js";
+import { isErased } from "../database/erased-tombstone.js";
 import { uuidAtEnd, uuidsOfReferenceKey } from "../database/key-space.js";
 import { creationsOf, readStates } from "../database/stored-state.js";
 import { standingsOf } from "../merge-type/visible-state.js";
@@ -97,7 +99,8 @@ const danglingReferences: ConflictsAt = async ({ database, stored, visible }, ke
   const missing = [...new Set(dangling.map(({ target }) => target))];
   const deleted = new Map<Uuid | undefined, { readonly target: ConflictSide }>();
   for (const [at, state] of (await readStates(database, missing, visible)).entries()) {
-    if (state?.kind !== "tombstone") continue;
+    // An erased target counts as purged, because it has no values to bring back.
+    if (state?.kind !== "tombstone" || isErased(database, state, seenIn(database.state.ruv))) continue;
     const content = contentView((await deletedEntryOf(database, stored, state)).entry.attributes, constraints.merges);
     deleted.set(missing[at], { target: { uuid: state.uuid, changeId: deletedAtOf(state), ...content } });
   }

@@ -1,0 +1,76 @@
+import {
+  type AttributeState,
+  type ChangeId,
+  type EntryState,
+  isElsewhere,
+  isHiddenNote,
+  isKnownTo,
+  isUnseen,
+  keptChanges,
+  lostUpdates,
+  mergeEntry,
+  REMOVED,
+  type Seen,
+  type Tombstone,
+  versionsOf,
+} from "@concordat/crdt";
+import { KIND } from "../api/entry-kinds.js";
+import { AREA } from "../api/site.js";
+import type { Database } from "./database.js";
+
+/*
+ * After a restore or a repair, no version vector may ever cover the creation or the deletion of an entry. The tombstone
+ * then has to stay, because nothing else could reject the entry if it arrived again. The tombstone does not need the
+ * entry's values for that, so the purge erases them. See docs/internals/purge.md.
+ */
+
+type Areas = Pick<Database, "site" | "state">;
+
+/**
+ * Returns whether `entry` is a tombstone that stays only because the version vector `seen` does not cover it, and whose
+ * deletions are no later than `throughMicros`.
+ */
+export const isErasable = (
+  entry: EntryState,
+  seen: Seen,
+  throughMicros = Number.POSITIVE_INFINITY,
+): entry is Tombstone => {
+  if (entry.kind === "live" || entry.attributes.size === 0 || isElsewhere(entry)) return false;
+  const deletions = versionsOf(entry.deletion).map(({ changeId }) => changeId);
+  return (
+    deletions.every(({ ts }) => ts <= throughMicros) &&
+    [entry.createdAt, ...deletions].some((change) => isUnseen(change, seen)) &&
+    lostUpdates(entry) === undefined
+  );
+};
+
+/** Returns whether `entry` is such a tombstone, and has no values left to erase. */
+export const isErased = (database: Areas, entry: EntryState, seen: Seen, throughMicros?: number): boolean =>
+  isErasable(entry, seen, throughMicros) && eraseValues(database, entry) === entry;
+
+/**
+ * Returns a tombstone without the entry's values, or `tombstone` itself if it has none. The result keeps the kind, the
+ * area and the hidden notes, which determine the sites and clients that receive the deletion. It also keeps the
+ * removals that no deletion had seen, because each of them may end a conflict on another node.
+ */
+export const eraseValues = ({ site, state }: Areas, tombstone: Tombstone): EntryState => {
+  const area = site?.rights.attribute ?? state.areaFeed?.attribute ?? AREA;
+  const deletions = versionsOf(tombstone.deletion);
+  const isConcurrent = (change: ChangeId): boolean => !deletions.some((deletion) => isKnownTo(deletion, change));
+  const attributes = new Map(keptChanges(tombstone, isConcurrent)?.attributes);
+  for (const [name, attribute] of tombstone.attributes)
+    if (name === KIND || name === area || isHiddenNote(name)) attributes.set(name, attribute);
+  const bare: Tombstone = { ...tombstone, attributes };
+  const erased = [...attributes.keys()].every((name) => name === REMOVED) ? withStamp(bare) : bare;
+  const isSame = mergeEntry(erased, tombstone) === erased && mergeEntry(tombstone, erased) === tombstone;
+  return isSame ? tombstone : erased;
+};
+
+/**
+ * Stores the deletion as the removal stamp, because a tombstone without any attribute stands for a purged entry. A node
+ * would take every uncovered value that arrives for such an entry for a lost update.
+ */
+const withStamp = (tombstone: Tombstone): EntryState => {
+  const stamp: AttributeState = { register: tombstone.deletion, named: new Map([[REMOVED, tombstone.deletion]]) };
+  return mergeEntry(tombstone, { ...tombstone, attributes: new Map([[REMOVED, stamp]]) });
+};
