@@ -35,7 +35,9 @@ export const applySchema = async (database: Database, progress: BuildProgress, s
     return;
   }
   const description = await ROWS_DESCRIPTION.read(store);
-  const isMade = description !== undefined && sameBytes(description, constraints.description);
+  // An unfinished online change has already stored the new description.
+  const isMade =
+    description !== undefined && sameBytes(description, constraints.description) && !(await FORMER_ROWS.read(store));
   const before = await VIEWS.read(store);
   const attributes = reinterpretedAttributes(before ?? viewSchemaOf(NO_CONSTRAINTS), viewSchemaOf(constraints));
   if (isMade && attributes.size === 0) {

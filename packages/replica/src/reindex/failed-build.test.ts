@@ -1,6 +1,7 @@
 import { memoryStorage, type Storage, StorageError } from "@concordat/storage";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { ROWS_DESCRIPTION } from "../database/meta.js";
+import { fillingDisk } from "../testing/filling-disk.js";
 import { restart, testNode } from "../testing/test-topology.js";
 
 const FORMER = { colour: { index: true } };
@@ -46,4 +47,20 @@ test.for([
   const { entries } = await node.replica.query({ where: { colour: "red" } });
   expect(entries.map(({ uuid }) => uuid)).toEqual([created]);
   expect((await node.replica.verify()).problems).toEqual([]);
+});
+
+test("an index is built later if the commit that starts an online change fails", async () => {
+  const storage = fillingDisk();
+  const node = await testNode("a", { storage, attributes: {} });
+  onTestFinished(() => node.replica.close());
+  const uuid = await node.replica.create({ colour: "red" });
+
+  storage.commitsLeft = 0;
+  await expect(node.replica.setSchema(FORMER)).rejects.toMatchObject({ code: "store_full" });
+  storage.commitsLeft = Number.POSITIVE_INFINITY;
+
+  await vi.waitFor(async () => {
+    node.clock.advance(60_000);
+    expect(await node.replica.query({ where: { colour: "red" } })).toMatchObject({ entries: [{ uuid }] });
+  });
 });
