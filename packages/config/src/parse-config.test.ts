@@ -200,6 +200,13 @@ test("reports wrong_type for a table where a boolean is expected", () => {
   expect(result.ok ? [] : result.errors.map(({ code }) => code)).toEqual(["wrong_type"]);
 });
 
+test("reads strict from the file or from the environment", () => {
+  const base = { file: "server.toml", directory: resolve("/srv") };
+  expect(parseConfig("strict = true\n", base)).toMatchObject({ config: { strict: true } });
+  expect(parseConfig("", { ...base, environment: { CONCORDAT_STRICT: "true" } })).toHaveProperty("config.strict", true);
+  expect(parseConfig("", base)).not.toHaveProperty("config.strict");
+});
+
 test("reads search_index_mib, and rejects a negative size", () => {
   const parse = (size: number) =>
     parseConfig(`search_index_mib = ${size}\n`, { file: "server.toml", directory: resolve("/srv") });
