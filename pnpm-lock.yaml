@@ -147,6 +147,9 @@ importers:
       '@concordat/cluster':
         specifier: workspace:*
         version: link:../../packages/cluster
+      '@concordat/concordat':
+        specifier: workspace:*
+        version: link:../../packages/concordat
       '@concordat/crdt':
         specifier: workspace:*
         version: link:../../packages/crdt

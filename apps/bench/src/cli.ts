@@ -194,6 +194,15 @@ bench
   });
 
 bench
+  .command("large")
+  .description("Measure a scrape of the metrics, a backup and a restore of a large hub, and how long a write waits.")
+  .option("--entries <numbers>", "The sizes of the database.", "100000,1000000")
+  .action(async ({ entries }: { readonly entries: string }) => {
+    const { measureLarge } = await import("./large/measure-large.js");
+    await measureLarge(entries.split(",").map(Number), (line) => process.stdout.write(`${line}\n`));
+  });
+
+bench
   .command("sizes")
   .description("Measure the disk space and memory of a node, and a refresh over a slow link.")
   .action(async () => {
