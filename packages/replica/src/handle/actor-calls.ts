@@ -1,8 +1,9 @@
 import { expectOnlyOptions } from "../api/arguments.js";
 import { copying, copyOf, shallowCopyOf } from "../api/copy-of.js";
+import type { AttributeChanges, Attributes } from "../api/entry.js";
 import type { EntryKind, EntryKinds } from "../api/entry-kinds.js";
 import type { Replica } from "../api/replica.js";
-import type { Transaction, TransactOptions } from "../api/transaction.js";
+import type { TransactOptions } from "../api/transaction.js";
 import { resolveConflict } from "../conflict/resolve-conflict.js";
 import { mapValues } from "../constraint/constraints.js";
 import { actorWith } from "../history/record/actor.js";
@@ -10,6 +11,7 @@ import { revert } from "../history/revert/revert.js";
 import type { Queries } from "../query/queries.js";
 import type { SchemaInForce } from "../reindex/schema-in-force.js";
 import type { ApplicationTransaction } from "../transaction/kind-writer.js";
+import { orderedTransaction } from "../transaction/ordered-transaction.js";
 import type { Writer } from "../transaction/writer.js";
 import { KindCalls } from "./kind-calls.js";
 import { type WriteServices, writerOf } from "./writer-of.js";
@@ -45,10 +47,7 @@ export const actorCalls = (services: ActorServices, actor: string): ActorCalls =
   const whenIndexed = <T>(kind: string | undefined, start: () => Promise<T>): Promise<T> =>
     (services.closing.aborted ? undefined : services.schema.uniqueBuild.delayOf(kind))?.then(start) ?? start();
   /** Runs one write in its own transaction. The caller has copied the arguments, because the transaction starts later. */
-  const write = async <T>(
-    work: (transaction: ApplicationTransaction & Transaction) => Promise<T>,
-    kind?: string,
-  ): Promise<T> => {
+  const write = async <T>(work: (transaction: ApplicationTransaction) => T | Promise<T>, kind?: string): Promise<T> => {
     const alone: typeof work = (transaction) => {
       transaction.hasOwnArguments = true;
       return work(transaction);
@@ -68,15 +67,18 @@ export const actorCalls = (services: ActorServices, actor: string): ActorCalls =
     writes: {
       create: copying((attributes, options) =>
         write(
-          (transaction) => transaction.create(attributes, options),
+          (transaction) => transaction.create(attributes as Attributes, options),
           typeof attributes?.kind === "string" ? attributes.kind : undefined,
         ),
       ),
-      modify: copying((uuid, changes, options) => write((transaction) => transaction.modify(uuid, changes, options))),
+      modify: copying((uuid, changes, options) =>
+        write((transaction) => transaction.modify(uuid, changes as AttributeChanges, options)),
+      ),
       delete: copying((uuid, options) => write((transaction) => transaction.delete(uuid, options))),
       transact: async (work, given) => {
         const options = copyOf(given);
-        return whenIndexed(undefined, () => writable().transact(work, { actor: actorOf(options), isJudged: true }));
+        const inOrder = (transaction: ApplicationTransaction) => work(orderedTransaction(transaction));
+        return whenIndexed(undefined, () => writable().transact(inOrder, { actor: actorOf(options), isJudged: true }));
       },
       resolveConflict: copying(async (id, resolution, options) =>
         whenIndexed(undefined, () =>

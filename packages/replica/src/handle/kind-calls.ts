@@ -19,8 +19,13 @@ import type { Queries } from "../query/queries.js";
 import type { TotalsOptions, TotalsRow } from "../query/totals-query.js";
 import { batchSizeOf } from "../transaction/batch-size.js";
 import { writeInBatches } from "../transaction/batched-write.js";
+import type { Eventual } from "../transaction/entry-transaction.js";
 import { expectAlone } from "../transaction/expected-values.js";
 import type { ApplicationTransaction, EntryKindWriter } from "../transaction/kind-writer.js";
+
+type Promising<Method> = Method extends (...given: infer Given) => infer Result
+  ? (...given: Given) => Promise<Awaited<Result>>
+  : never;
 
 /** Implements `replica.kinds.NAME`. Each write runs in its own transaction. */
 export class KindCalls extends IndexedKindReader<Queries> {
@@ -86,7 +91,7 @@ export class KindCalls extends IndexedKindReader<Queries> {
     where: Where,
     batchSize: number,
     changes: AttributeChanges | undefined,
-    writeEntry: (writer: EntryKindWriter, uuid: Uuid) => Promise<void>,
+    writeEntry: (writer: EntryKindWriter, uuid: Uuid) => Eventual<void>,
   ): Promise<number> {
     expectMembers(where, "conditions");
     return writeInBatches({
@@ -100,9 +105,9 @@ export class KindCalls extends IndexedKindReader<Queries> {
   }
 
   /** Wraps a method of `EntryKindWriter` so that it runs in its own transaction. */
-  #alone<Name extends keyof EntryKindWriter>(name: Name): EntryKindWriter[Name] {
+  #alone<Name extends keyof EntryKindWriter>(name: Name): Promising<EntryKindWriter[Name]> {
     type Calls = Readonly<Record<Name, (...given: unknown[]) => Promise<unknown>>>;
     const call = (...given: unknown[]) => this.write(({ kinds }) => (kinds[this.kind.name] as Calls)[name](...given));
-    return copying(call) as EntryKindWriter[Name];
+    return copying(call) as Promising<EntryKindWriter[Name]>;
   }
 }

@@ -7,6 +7,7 @@ import { readingUnmasked } from "../query/query-staged.js";
 import { SnapshotSource } from "../query/snapshot-source.js";
 import { sizeOf } from "../read/value-budget.js";
 import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
+import type { Eventual } from "./entry-transaction.js";
 import type { ApplicationTransaction } from "./kind-writer.js";
 
 export interface BatchedWrite {
@@ -16,7 +17,7 @@ export interface BatchedWrite {
   /** The changes to each entry, or `undefined` if the entries are deleted. */
   readonly changes: AttributeChanges | undefined;
   readonly transact: <T>(work: (transaction: ApplicationTransaction) => Promise<T>) => Promise<T>;
-  readonly writeEntry: (transaction: ApplicationTransaction, uuid: Uuid) => Promise<void>;
+  readonly writeEntry: (transaction: ApplicationTransaction, uuid: Uuid) => Eventual<void>;
 }
 
 /**

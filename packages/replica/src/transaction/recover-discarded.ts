@@ -4,7 +4,7 @@ import type { Transaction } from "../api/transaction.js";
 import { visibleCopy } from "../batch/write-attribute.js";
 import { storedEntryLimits } from "../database/rows.js";
 import { stateOfText } from "../read/neutral-record.js";
-import { ownTransaction } from "./entry-transaction.js";
+import { type EntryTransaction, ownTransaction } from "./entry-transaction.js";
 
 /**
  * Recovers changes that a refresh or restore has discarded, from the `state` of an entry that `onDiscard` received.
@@ -26,6 +26,10 @@ import { ownTransaction } from "./entry-transaction.js";
  */
 export const recoverDiscarded = async (transaction: Transaction, state: string): Promise<"recovered" | "unchanged"> => {
   const own = ownTransaction(transaction);
+  return own.calls.inOrder(undefined, () => recover(own, state), [], "recoverDiscarded");
+};
+
+const recover = async (own: EntryTransaction, state: string): Promise<"recovered" | "unchanged"> => {
   const { changeId, constraints, context, database } = own;
   const discarded = stateOfText(state, storedEntryLimits());
   const held = await Promise.all(placesOfRecovery(discarded).map((uuid) => own.creationAt(uuid)));

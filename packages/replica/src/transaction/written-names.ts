@@ -8,7 +8,7 @@ import type { Schema } from "../api/schema.js";
 import { AREA } from "../api/site.js";
 import type { Transaction } from "../api/transaction.js";
 import { ownOf } from "../view/kind-view.js";
-import { EntryTransaction } from "./entry-transaction.js";
+import { findTransaction } from "./entry-transaction.js";
 
 /** The schema in which HTTP requests and imports look up the names of attributes. */
 export interface NameScope {
@@ -47,8 +47,9 @@ export interface ResolvedNames {
 
 /** Returns the scope of a transaction, or `undefined` for an application's own implementation of `Transaction`. */
 export const nameScopeOf = (transaction: Transaction): NameScope | undefined => {
-  if (!(transaction instanceof EntryTransaction)) return undefined;
-  const { area, constraints, mistakes } = transaction;
+  const own = findTransaction(transaction);
+  if (own === undefined) return undefined;
+  const { area, constraints, mistakes } = own;
   return { kinds: constraints.declared, schema: constraints.schema, area, mistakes };
 };
 

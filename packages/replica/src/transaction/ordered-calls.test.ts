@@ -1,0 +1,103 @@
+import { memoryStorage } from "@concordat/storage";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { type KindTransaction, openReplica, type Uuid } from "../index.js";
+
+const kinds = { invoice: { status: { type: "string" } }, payment: { cents: { type: "integer" } } } as const;
+
+type Call = (tx: KindTransaction<typeof kinds>, invoice: Uuid) => Promise<unknown>;
+
+const open = async (strict = false) => {
+  const warn = vi.fn();
+  const log = { debug() {}, info() {}, warn, error() {} };
+  const db = await openReplica({ storage: memoryStorage(), kinds, strict, log });
+  onTestFinished(() => db.close());
+  const invoice = await db.kinds.invoice.create({ status: "paid" });
+  const pay = (call: Call, handle: (failing: Promise<unknown>) => unknown = () => undefined) =>
+    db.transact(async (tx) => {
+      await handle(call(tx, invoice));
+      await tx.kinds.payment.create({});
+    });
+  return { db, invoice, pay, warn };
+};
+
+/** Collects the unhandled rejections of one test, which the test runner would otherwise report. */
+const collectRejections = (): unknown[] => {
+  const [listeners, rejections]: [NodeJS.UnhandledRejectionListener[], unknown[]] = [
+    process.listeners("unhandledRejection"),
+    [],
+  ];
+  process.removeAllListeners("unhandledRejection").on("unhandledRejection", (error) => rejections.push(error));
+  onTestFinished(() => {
+    process.removeAllListeners("unhandledRejection");
+    for (const listener of listeners) process.on("unhandledRejection", listener);
+  });
+  return rejections;
+};
+
+const condition: Call = (tx, id) => tx.kinds.invoice.expect(id, { status: "open" });
+
+const WRITES: [string, Call][] = [
+  ["tx.kinds.payment.delete()", (tx, id) => tx.kinds.payment.delete(id)],
+  ["tx.kinds.invoice.modifyAll()", (tx) => tx.kinds.invoice.modifyAll({}, { unknown: 1 } as never)],
+  ["tx.modify()", (tx) => tx.modify("no uuid" as Uuid, {})],
+];
+
+describe("a failed call that is not awaited", () => {
+  test("rolls back if it is a condition", async () => {
+    const { db, pay } = await open();
+    await expect(pay(condition)).rejects.toMatchObject({ code: "version_mismatch" });
+    expect(await db.kinds.payment.count()).toBe(0);
+  });
+
+  test.for(WRITES)("rolls back under strict: %s", async ([, call]) => {
+    const { db, pay } = await open(true);
+    await expect(pay(call)).rejects.toMatchObject({ name: "ReplicaError" });
+    expect(await db.kinds.payment.count()).toBe(0);
+  });
+
+  test.for(WRITES)("otherwise commits, warns once, and is an unhandled rejection: %s", async ([name, call]) => {
+    const rejections = collectRejections();
+    const { db, pay, warn } = await open();
+    await pay(call);
+    await pay(call);
+    expect(await db.kinds.payment.count()).toBe(2);
+    expect(warn.mock.calls).toEqual([
+      ["probable_mistake", expect.stringContaining(name), expect.objectContaining({ mistake: "unawaited_failure" })],
+    ]);
+    await expect.poll(() => rejections.length).toBe(2);
+  });
+});
+
+test.for([["expect", condition] as const, ...WRITES])("a handled failure of %s is no mistake", async ([, call]) => {
+  const { db, pay, warn } = await open(true);
+  await pay(call, (failing) => failing.finally(() => undefined).catch(() => undefined));
+  await pay(call, (failing) => Promise.allSettled([failing]));
+  expect([await db.kinds.payment.count(), warn.mock.calls]).toEqual([2, []]);
+});
+
+describe("a callback that returns while calls wait for their turn", () => {
+  test("commits those calls", async () => {
+    const { db } = await open();
+    await db.transact(async (tx) => {
+      const count = tx.kinds.payment.count();
+      for (let cents = 0; cents < 300; cents += 1) void tx.kinds.payment.create({ cents });
+      await count;
+    });
+    expect(await db.kinds.payment.count()).toBe(300);
+  });
+
+  test("is rolled back if those calls lead to further calls", async () => {
+    const { db } = await open();
+    const payTwice = async (tx: KindTransaction<typeof kinds>) => {
+      await tx.kinds.payment.create({});
+      await tx.kinds.payment.create({});
+    };
+    const paid = db.transact(async (tx) => {
+      const count = tx.kinds.payment.count();
+      for (let left = 20; left > 0; left -= 1) payTwice(tx).catch(() => undefined);
+      await count;
+    });
+    await expect(paid).rejects.toMatchObject({ code: "invalid_change" });
+    expect(await db.kinds.payment.count()).toBe(0);
+  });
+});

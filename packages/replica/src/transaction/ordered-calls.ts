@@ -1,0 +1,161 @@
+import { copyOf } from "../api/copy-of.js";
+import type { Mistakes } from "../api/mistakes.js";
+import { messageOf } from "../api/replica-error.js";
+import { TransactionCalls, unfinishedError } from "./transaction-calls.js";
+
+/** The part of a node's transaction that its calls need. A client has none, and rolls back for every lost failure. */
+export interface CallHost {
+  readonly mistakes: Mistakes | undefined;
+  /** Starts to read what a call will need, while the call waits for its turn. */
+  prefetch(given: readonly unknown[]): void;
+}
+
+/** A call whose outcome was not known when it returned. */
+interface WatchedCall {
+  readonly name: string;
+  readonly kind: string | undefined;
+  isAwaited: boolean;
+  error?: unknown;
+}
+
+type Method = (...given: never[]) => unknown;
+
+/**
+ * Runs an application's calls on one transaction in the order in which they were made, and notices a failure that the
+ * application has not awaited. The inner steps of a call must not come here, because they would wait for themselves.
+ */
+export class OrderedCalls extends TransactionCalls {
+  /** Resolves once the latest call has settled. It is `undefined` while no call is pending. */
+  #last: Promise<void> | undefined;
+  /** Whether the call that started last had to wait for its turn. */
+  #hasWaited = false;
+  #isDraining = false;
+  /** Whether a call was made after the callback had returned. */
+  #hasLateCall = false;
+  readonly #failed: WatchedCall[] = [];
+
+  constructor(private readonly host?: CallHost) {
+    super();
+  }
+
+  /**
+   * Calls `method` on `target`, after all earlier calls have succeeded or failed. The method must read or copy its
+   * arguments before it waits. If it needs no promise, this function creates only the one that it returns.
+   */
+  inOrder<T>(target: unknown, method: Method, given: readonly unknown[], name: string, kind?: string): Promise<T> {
+    this.#hasLateCall ||= this.#isDraining;
+    let result: unknown;
+    if (this.#last) result = this.#inTurn(this.#last, target, method, given.map(copyOf));
+    else {
+      this.#hasWaited = false;
+      try {
+        result = method.apply(target, given as never[]);
+      } catch (error) {
+        result = Promise.reject(error);
+      }
+    }
+    if (this.hasEnded || !(result as Partial<Promise<T>> | undefined)?.then) return Promise.resolve(result as T);
+    return this.#watched(result as Promise<T>, { name, kind, isAwaited: false });
+  }
+
+  #inTurn(last: Promise<void>, target: unknown, method: Method, own: readonly unknown[]): Promise<unknown> {
+    if (!this.hasEnded) this.host?.prefetch(own);
+    return last.then(() => {
+      this.#hasWaited = true;
+      return method.apply(target, own as never[]);
+    });
+  }
+
+  #watched<T>(running: Promise<T>, call: WatchedCall): Promise<T> {
+    const result: Promise<T> = new Promise((resolve, reject) => {
+      const release = (): void => {
+        if (this.#last === last) this.#last = undefined;
+      };
+      const last = running.then(
+        (value) => {
+          release();
+          resolve(value);
+        },
+        (error: unknown) => {
+          release();
+          this.#failed.push(Object.assign(call, { error }));
+          // `transact` reports the failure, so it must not also be an unhandled rejection.
+          if (this.hasEnded || this.#rollsBack(call)) result.catch(() => undefined);
+          reject(error);
+        },
+      );
+      this.#last = last;
+    });
+    const then: Promise<T>["then"] = (onFulfilled, onRejected) => {
+      call.isAwaited = true;
+      return result.then(onFulfilled, onRejected);
+    };
+    // `await` bypasses the `then` of a native promise. The inherited `catch` and `finally` call this `then` too.
+    return Object.create(Promise.prototype, Object.getOwnPropertyDescriptors({ then }));
+  }
+
+  /**
+   * Returns a promise for the calls that are still pending after the callback has returned, if they were delayed only
+   * by their order. Call it before `end`, which rejects a call that is still reading from the storage.
+   */
+  drain(): Promise<void> | undefined {
+    this.#isDraining = this.#last !== undefined && (this.#hasWaited || !this.isRunning);
+    return this.#isDraining ? this.#last : undefined;
+  }
+
+  /** Ends the transaction. It throws the error of a failed call that was not awaited, if that call must roll back. */
+  override end(): void {
+    super.end();
+    if (this.#hasLateCall) throw unfinishedError();
+    if (this.#failed.length > 0) this.#reportFailures(this.#failed.filter(({ isAwaited }) => !isAwaited));
+  }
+
+  #reportFailures(lost: readonly WatchedCall[]): void {
+    for (const call of lost) if (this.#rollsBack(call)) throw call.error;
+    for (const { error, kind, name } of lost) {
+      const call = kind === undefined ? `tx.${name}()` : `tx.kinds.${kind}.${name}()`;
+      const message = `${call} failed without being awaited, so the transaction continues without it. Await every call on tx. The error was: ${messageOf(error)}`;
+      this.host?.mistakes?.warn({ name: "unawaited_failure", kind, message });
+    }
+  }
+
+  /** Released applications may rely on a node committing after a lost failure, but never after a failed condition. */
+  #rollsBack({ name }: WatchedCall): boolean {
+    return name === "expect" || this.host === undefined || this.host.mistakes?.isStrict() === true;
+  }
+}
+
+/** The object through which an application calls the methods of a transaction, or of one kind in a transaction. */
+export class OrderedApi<Target> {
+  constructor(
+    readonly calls: OrderedCalls,
+    /** The object that does the work. Its own methods do not wait for each other. */
+    readonly implementation: Target,
+    readonly kind?: { readonly name: string },
+  ) {}
+
+  /** Vue does not wrap an object with its own tag in a reactive proxy, through which private fields are inaccessible. */
+  get [Symbol.toStringTag](): string {
+    return "ConcordatTransaction";
+  }
+}
+
+/** Returns a subclass of `OrderedApi` that passes the methods `names` to its implementation, in the order of the calls. */
+export const orderedApiOf = <Target>(names: readonly string[]): typeof OrderedApi<Target> => {
+  class Ordered extends OrderedApi<Target> {}
+  for (const name of names) {
+    const value = function (this: Ordered, ...given: unknown[]): Promise<unknown> {
+      const target = this.implementation as Readonly<Record<string, Method>>;
+      return this.calls.inOrder(target, target[name] as Method, given, name, this.kind?.name);
+    };
+    Object.defineProperty(Ordered.prototype, name, { value, writable: true, configurable: true });
+  }
+  return Ordered;
+};
+
+/** Returns the names of the methods that the instances of a class have or inherit. */
+export const methodsOf = ({ prototype }: { readonly prototype: object }): string[] => {
+  const parent = Object.getPrototypeOf(prototype);
+  const own = Object.getOwnPropertyNames(prototype).filter((name) => name !== "constructor");
+  return parent === Object.prototype ? own : [...own, ...methodsOf({ prototype: parent })];
+};
