@@ -653,6 +653,9 @@ importers:
       '@arethetypeswrong/core':
         specifier: 0.18.5
         version: 0.18.5
+      '@concordat/import':
+        specifier: workspace:*
+        version: link:../import
       '@concordat/ui':
         specifier: workspace:*
         version: link:../../apps/ui

@@ -22,11 +22,14 @@ const simulator = (...flags) => ({
   script: (range) => ["packages/simulator/dist/cli.js", ...seedFlags("--from", range), ...flags],
 });
 
-/** @type {(...flags: string[]) => Partial<Campaign>} */
-const application = (...flags) => ({
+/** @type {(command: string, ...flags: string[]) => Partial<Campaign>} */
+const fromSources = (command, ...flags) => ({
   builds: [],
-  script: (range) => ["scripts/campaigns/whole-application.mjs", ...seedFlags("--first", range), ...flags],
+  script: (range) => ["scripts/campaigns/run-from-sources.mjs", command, ...seedFlags("--first", range), ...flags],
 });
+
+/** @type {(...flags: string[]) => Partial<Campaign>} */
+const application = (...flags) => fromSources("apps/whole-application/src/cli.ts", ...flags);
 
 /** @type {(path: string, ...flags: string[]) => string[]} */
 const endToEnd = (path, ...flags) => ["@concordat/node", `test/${path}`, ...flags];
@@ -54,6 +57,11 @@ export const CAMPAIGNS = {
     ...application("--with", "strict,fixed,stale"),
   },
   moves: { about: "Strict seeds that move entries between areas", count: 200, ...application("--with", "strict") },
+  "same-call": {
+    about: "Schemas whose calls go through every interface, and are compared with a model of the manual",
+    count: 1_000,
+    ...fromSources("packages/concordat/test/same-call/cli.ts"),
+  },
   mutants: {
     about: "Deliberate bugs that the tests must detect. Further words select mutants.",
     script: () => ["scripts/mutants.mjs"],

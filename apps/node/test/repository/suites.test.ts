@@ -68,7 +68,7 @@ it("campaigns share the flags for the first seed and the count", () => {
   expect(plan("simulator --first 7 --nodes 4 --count=3").script.slice(1).join(" ")).toBe(
     "--from 7 --seeds 3 --nodes 4",
   );
-  expect(plan("application --seed 7 --trace").script.slice(1).join(" ")).toBe("--seed 7 --trace");
+  expect(plan("application --seed 7 --trace").script.slice(2).join(" ")).toBe("--seed 7 --trace");
   expect(plan("bridge --first 7 --count 3").env).toEqual({ CONCORDAT_BRIDGE_SEEDS: "7-9" });
   expect(plan("shops --seed 7 --faults kill").env).toMatchObject({
     CONCORDAT_CHAOS_RUNS: 1,

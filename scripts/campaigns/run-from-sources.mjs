@@ -1,4 +1,4 @@
-// Runs seeds of the whole-application test for `npm run campaign`.
+// Runs a campaign's command, whose TypeScript file is the first argument, for `npm run campaign`.
 // It bundles the packages from their sources, so it needs no build.
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
@@ -7,10 +7,11 @@ import { importedBuiltins } from "../bundle/imported-builtins.mjs";
 import { root, workspaceSources } from "../bundle/workspace-sources.mjs";
 import { newestNode } from "../lib/newest-node.mjs";
 
+const [entryPoint, ...args] = process.argv.slice(2);
 // `released-bundle.ts` finds the fixtures only from a folder of this depth.
-const outfile = join(root, "apps/whole-application/dist/bundle/cli.mjs");
+const outfile = join(root, ...entryPoint.split("/", 2), "node_modules/.cache/campaign.mjs");
 await build({
-  entryPoints: [join(root, "apps/whole-application/src/cli.ts")],
+  entryPoints: [join(root, entryPoint)],
   outfile,
   bundle: true,
   format: "esm",
@@ -19,5 +20,5 @@ await build({
   logLevel: "warning",
   plugins: [importedBuiltins, workspaceSources],
 });
-const { status } = spawnSync(newestNode(), [outfile, ...process.argv.slice(2)], { stdio: "inherit" });
+const { status } = spawnSync(newestNode(), [outfile, ...args], { stdio: "inherit" });
 process.exitCode = status ?? 1;

@@ -1,0 +1,113 @@
+import { connect } from "@concordat/replica";
+import type { Answer, Query } from "../model/calls.js";
+import { isOperation } from "../model/changed-value.js";
+import { normalForm } from "../model/matching.js";
+import { attributeOf } from "../model/schema.js";
+import { canonical, leavesOf, mapValues, type Values } from "../model/values.js";
+import type { Step } from "../session.js";
+import { asReplica, type World } from "../world.js";
+import { httpClientOf, type Send } from "./http-client.js";
+import type { Interface } from "./interface.js";
+import { hasFilterForm, hasJsonForm, needsWrapper, toFilter, toJson, toMergePatch } from "./json-form.js";
+import { type Page, type TotalsRows, uuidsOf } from "./typed-calls.js";
+
+/** Sends each call to the HTTP API of an application's node. */
+export const openHttp = async (world: World): Promise<Interface> => {
+  const node = await world.openNode();
+  const send = httpClientOf(node);
+  return {
+    name: "HTTP",
+    node,
+    prepare: (step) => prepareRequest(world, send, step, step.call.values ?? {}),
+    filter: (query) => askWithFilter(send, query, (_, operand) => operand),
+  };
+};
+
+/**
+ * Sends each call to a server node, which knows only the shared schema. A server node runs no validators, so its
+ * clients send the values that are to be stored. See docs/guides/schema.md.
+ */
+export const openServerNode = async (world: World): Promise<Interface> => {
+  const node = await world.openNode();
+  const server = await world.openEmptyNode({ rules: "domain" });
+  world.onClose(connect(asReplica(node), asReplica(server)).disconnect);
+  await server.waitFor(node.token());
+  const send = httpClientOf(server);
+  return {
+    name: "server node",
+    node,
+    prepare: (step) => {
+      const { kind, uuid, values = {} } = step.call;
+      const hasValidator = (name: string) => attributeOf(world.schema, kind, name).hasValidator;
+      if (!step.isAccepted && Object.keys(values).some(hasValidator)) return undefined;
+      const sent = mapValues(values, (value, name) => (hasValidator(name) ? step.after.stored(uuid)[name] : value));
+      // Without the validator, the server node does not know that the attribute allows `null`.
+      const hasNull = Object.keys(sent).some((name) => hasValidator(name) && leavesOf(sent[name]).includes(null));
+      return hasNull ? undefined : prepareRequest(world, send, step, sent);
+    },
+    settle: () => Promise.all([node.waitFor(server.token()), server.waitFor(node.token())]),
+    filter: (query) =>
+      askWithFilter(send, query, (name, operand) => {
+        const attribute = attributeOf(world.schema, "item", name);
+        return attribute.hasValidator ? normalForm(attribute, operand) : operand;
+      }),
+  };
+};
+
+/** Draws one of the requests that are equivalent to a call. HTTP has no bulk writes. */
+const prepareRequest = (world: World, send: Send, { before, call }: Step, values: Values) => {
+  const { dice, schema } = world;
+  const { by, kind, method, uuid, where } = call;
+  const operations = Object.entries(values).flatMap(([name, change]) =>
+    isOperation(attributeOf(schema, kind, name), change) ? [change] : [],
+  );
+  // JSON has no `undefined`, so an operation without operands would become an empty object.
+  if (where || !hasJsonForm(values) || operations.some((one) => JSON.stringify(one) === "{}")) return undefined;
+
+  const current = method === "modify" && uuid ? before.read(uuid) : {};
+  const mayPatch = method === "modify" && operations.length === 0 && !needsWrapper({ current, values });
+  const op = mayPatch && dice.chance(0.6) ? "patch" : method;
+  const nameField = dice.pick(["name", "storedName"] as const);
+  const changes = Object.entries(values).flatMap(([name, value]) => {
+    const json = toMergePatch(op === "patch" ? current[name] : undefined, value);
+    // A complete entry omits the attributes that have no value.
+    if (value === undefined && method !== "modify") return [];
+    return [[attributeOf(schema, kind, name)[nameField], op === "patch" || value === undefined ? json : toJson(value)]];
+  });
+  const attributes = { ...Object.fromEntries(changes), ...((op === "create" || op === "put") && { kind }) };
+
+  const request = ((): Parameters<Send> => {
+    if (op === "save") return ["POST", "/transactions", { operations: [{ op, kind, by, attributes }] }];
+    const body = op === "delete" ? undefined : { attributes };
+    if (dice.chance(0.3)) return ["POST", "/transactions", { operations: [{ op, uuid, ...body }] }];
+    if (op === "modify") return ["POST", `/entries/${uuid}/modify`, body];
+    return [op === "create" ? "PUT" : op.toUpperCase(), `/entries/${uuid}`, body];
+  })();
+  return () => {
+    world.trace(() => `  ${JSON.stringify(request)}`);
+    return send(...request);
+  };
+};
+
+const askWithFilter = async (
+  send: Send,
+  { limit, order: { missing, orderBy, reverse }, selection: { search, searchIn, where }, totals }: Query,
+  operandOf: Parameters<typeof toFilter>[1],
+): Promise<Answer | undefined> => {
+  if (!hasFilterForm(where)) return undefined;
+  const selection = { kind: "item", filter: toFilter(where, operandOf), search, searchIn: searchIn?.join() };
+  const get = async <Body>(path: string, more: object): Promise<Body> => {
+    const parameters = Object.entries({ ...selection, ...more }).filter(([, value]) => value);
+    return JSON.parse(await send("GET", `${path}?${new URLSearchParams(parameters as [string, string][])}`));
+  };
+  const list = { limit, missing, sort: orderBy && `${reverse ? "-" : ""}${orderBy}` };
+  let page = await get<Page>("/entries", { ...list, total: true });
+  const { total } = page;
+  const uuids = uuidsOf(page.entries);
+  while (page.next) {
+    page = await get<Page>("/entries", { ...list, cursor: page.next });
+    uuids.push(...uuidsOf(page.entries));
+  }
+  const { totals: rows } = await get<{ totals: TotalsRows }>("/totals", totals);
+  return { uuids, total: total as number, sums: rows.map(({ count, sum = 0 }) => canonical({ count, sum })).sort() };
+};

@@ -1,0 +1,61 @@
+// The files that a person or another program writes, from "File formats" in docs/reference/import.md.
+import { type FileImportResult, importFile } from "@concordat/import/file";
+import { type Attribute, attributeOf, type KindName } from "../model/schema.js";
+import { isPlainObject, leavesOf, type Values } from "../model/values.js";
+import { asReplica, type Node, type World } from "../world.js";
+import { hasJsonForm, toJson } from "./json-form.js";
+
+export type Format = "csv" | "json";
+
+/** Returns whether a file can hold a value. An empty cell and `null` mean that there is no value. */
+export const fitsFile = (format: Format, attribute: Attribute, value: unknown): boolean => {
+  if (value === undefined || value === null || !hasJsonForm(value)) return false;
+  if (format === "json") return true;
+  if (Array.isArray(value)) return value.length > 0 && leavesOf(value).every(isScalar);
+  // Only a declaration tells the string "5" from the number 5.
+  if (attribute.typeName === "json") return false;
+  return (
+    value !== "" && (isScalar(value) || value instanceof Date || (value instanceof Uint8Array && value.length > 0))
+  );
+};
+
+const isScalar = (value: unknown): boolean => value !== null && typeof value !== "object";
+
+/**
+ * Imports rows that all have the same columns. A column is `uuid`, a declared name, or a path such as `a.size`. The
+ * file has either the declared or the stored names.
+ */
+export const importRows = (
+  world: World,
+  node: Node,
+  file: { readonly format: Format; readonly kind: KindName; readonly nameField: "name" | "storedName" },
+  rows: readonly Values[],
+  options: { readonly key?: readonly string[]; readonly replace?: boolean },
+): Promise<FileImportResult> => {
+  const { format, kind, nameField } = file;
+  const rename = (column: string): string =>
+    column === "uuid" ? column : column.replace(/^\w+/, (name) => attributeOf(world.schema, kind, name)[nameField]);
+  const renamed = rows.map((row) => Object.fromEntries(Object.entries(row).map(([name, v]) => [rename(name), v])));
+  const text = format === "csv" ? toCsv(renamed) : JSON.stringify(renamed.map(toJson));
+  // A string that looks like an array needs `--text`.
+  const looksLikeArray = (cell: unknown): boolean => typeof cell === "string" && cell.startsWith("[");
+  const textColumns = Object.keys(renamed[0] ?? {}).filter((name) => renamed.some((row) => looksLikeArray(row[name])));
+  return importFile(asReplica(node), world.writeFile(`rows.${format}`, text), {
+    kind,
+    replace: options.replace,
+    ...(options.key && { key: options.key.map(rename) }),
+    ...(format === "csv" ? { text: textColumns } : { bare: true }),
+  });
+};
+
+const toCsv = (rows: readonly Values[]): string =>
+  [Object.keys(rows[0] ?? {}), ...rows.map((row) => Object.values(row))]
+    .map((cells) => `${cells.map(toCell).join()}\n`)
+    .join("");
+
+const toCell = (value: unknown): string => {
+  if (value instanceof Date) return value.toISOString();
+  if (value instanceof Uint8Array) return `\\x${Buffer.from(value).toString("hex")}`;
+  if (Array.isArray(value) || isPlainObject(value)) return toCell(JSON.stringify(toJson(value)));
+  return typeof value === "string" ? `"${value.replaceAll('"', '""')}"` : String(value);
+};

@@ -1,0 +1,36 @@
+import { attributeOf } from "../model/schema.js";
+import type { World } from "../world.js";
+import type { Interface } from "./interface.js";
+import { makeCall } from "./typed-calls.js";
+
+/** Makes each call inside `transact`, and reads its effect before the commit. */
+export const openTransactions = async (world: World): Promise<Interface> => {
+  const node = await world.openNode();
+  return {
+    name: "transaction",
+    node,
+    prepare:
+      ({ call, isAccepted }) =>
+      (check) =>
+        node.transact(async (transaction) => {
+          await makeCall(transaction, call);
+          if (isAccepted) await check("before the commit", transaction);
+        }),
+  };
+};
+
+/** Makes each `modify` with `seen`, and delivers it twice. See "Queue writes" in docs/guides/http-api.md. */
+export const openLateWrites = async (world: World): Promise<Interface> => {
+  const node = await world.openNode();
+  return {
+    name: "seen",
+    node,
+    prepare: ({ before, call: { kind, method, uuid, values = {} } }) => {
+      if (method !== "modify" || uuid === undefined) return undefined;
+      // `seen` does not make a counter safe to retry.
+      const hasCounter = Object.keys(values).some((name) => attributeOf(world.schema, kind, name).merge === "counter");
+      const deliver = () => node.kinds[kind].modify(uuid, values, { seen: before.read(uuid) });
+      return hasCounter ? deliver : () => deliver().then(deliver);
+    },
+  };
+};

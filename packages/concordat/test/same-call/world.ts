@@ -1,0 +1,111 @@
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { setImmediate } from "node:timers/promises";
+import { memoryClientStorage, openClient } from "@concordat/client";
+import { type KindReplica, type Kinds, openReplica, type Replica, type ReplicaOptions } from "@concordat/replica";
+import { memoryStorage } from "@concordat/storage";
+import { createSync } from "@concordat/sync";
+import { Dice } from "./draw/dice.js";
+import type { Database, Device } from "./interfaces/typed-calls.js";
+import { AREAS, type Schema } from "./model/schema.js";
+import { GROUPS } from "./model/value-types.js";
+import { mapValues } from "./model/values.js";
+
+export type Node = Database & Omit<Replica, keyof Database>;
+
+/** What one scenario of one seed works with. Its databases are in memory, and its requests use no sockets. */
+export class World {
+  readonly dice: Dice;
+  /** Whether the databases have the option `strict`. It must not change the result of an ordinary call. */
+  readonly isStrict: boolean;
+  /** The probable mistakes that the databases have warned about, and any unhandled rejections. */
+  readonly warnings: string[] = [];
+  readonly #closers: (() => unknown)[] = [];
+
+  /** @param trace receives a line for each step. */
+  constructor(
+    name: string,
+    readonly schema: Schema,
+    private readonly folder: string,
+    readonly trace: (line: () => string) => void,
+  ) {
+    this.dice = new Dice(name);
+    this.isStrict = this.dice.chance(0.5);
+    // A client has no log, and writes its warnings to the console.
+    const { warn } = console;
+    Object.assign(console, { warn: (message: string) => this.warnings.push(message) });
+    this.onClose(() => Object.assign(console, { warn }));
+    const onUnhandled = (error: unknown): void => void this.warnings.push(`Unhandled rejection: ${error}`);
+    process.on("unhandledRejection", onUnhandled);
+    this.onClose(() => setImmediate().then(() => process.off("unhandledRejection", onUnhandled)));
+  }
+
+  /** Opens an application's node that has the drawn schema and the groups. */
+  async openNode({ hasIndexes = true, history = false } = {}): Promise<Node> {
+    const node = await this.openEmptyNode({ kinds: kindsOf(this.schema, hasIndexes), history });
+    await node.transact(async ({ kinds }) => {
+      for (const [uuid, name] of GROUPS) await kinds.group.create({ area: AREAS[0], name }, { uuid });
+    });
+    return node;
+  }
+
+  async openEmptyNode(options: Partial<ReplicaOptions>): Promise<Node> {
+    const ignore = (): void => {};
+    const warn = (event: string, message: string): void => {
+      if (event === "probable_mistake") this.warnings.push(message);
+    };
+    const replica = await openReplica({
+      storage: memoryStorage(),
+      area: "area",
+      strict: this.isStrict,
+      random: new Dice(`node ${this.dice.random.fraction()}`).random,
+      log: { debug: ignore, info: ignore, warn, error: ignore },
+      ...options,
+    });
+    this.onClose(() => replica.close());
+    return replica as unknown as Node;
+  }
+
+  /** Opens a client of `node` that syncs only when it is told to. */
+  async openDevice(node: Node, kinds: Kinds = kindsOf(this.schema, false)): Promise<Device> {
+    const rights = { user: "ann", reads: AREAS, writes: AREAS, kinds: Object.keys(kinds) };
+    const sync = createSync(node as unknown as KindReplica<Kinds>, { rightsOf: () => rights, onWarning() {}, onRejection() {} });
+    const client = await openClient({
+      url: "http://localhost/sync",
+      user: rights.user,
+      kinds,
+      storage: memoryClientStorage(),
+      autoSync: false,
+      strict: this.isStrict,
+      fetch: (url, init) => sync(new Request(url, init)),
+      ports: { random: new Dice(`device ${this.dice.random.fraction()}`).random },
+    });
+    this.onClose(() => client.close());
+    await client.sync();
+    return client as unknown as Device;
+  }
+
+  /** Writes a file, and returns its path. */
+  writeFile(name: string, text: string): string {
+    this.trace(() => `  ${name}: ${JSON.stringify(text)}`);
+    writeFileSync(join(this.folder, name), text);
+    return join(this.folder, name);
+  }
+
+  onClose(close: () => unknown): void {
+    this.#closers.unshift(close);
+  }
+
+  async close(): Promise<void> {
+    for (const close of this.#closers.splice(0)) await close();
+  }
+}
+
+export const asReplica = (node: Node): Replica => node as unknown as Replica;
+
+export const kindsOf = (schema: Schema, hasIndexes: boolean): Kinds => ({
+  group: { area: { type: "string", index: true }, name: { type: "string" } },
+  ...mapValues(schema, (attributes) =>
+    mapValues(attributes, ({ indexRules, rules }) => ({ ...rules, ...(hasIndexes && indexRules) })),
+  ),
+});
