@@ -4,7 +4,7 @@ import type { AnyQueryOptions, QueryPage } from "./query.js";
 
 /**
  * The transaction object that `Replica.transact` passes to its callback. The type parameters are inferred from the
- * schema.
+ * schema. Its calls take effect in the order in which they are made, even under `Promise.all`.
  */
 export interface Transaction<
   A = Attributes,

@@ -48,6 +48,18 @@ describe("a map", () => {
     expect((await read(id))?.lines).toEqual({ a: stored, b: { ...stored, name: "Cake" } });
   });
 
+  test("from version 1.0 is converted by removing it, and writing it again", async () => {
+    const { db, read } = await open();
+    const id = await db.create({ kind: "basket", lines: { a: given } }, { transform: "none" });
+    await db.transact(async ({ kinds: { basket } }) => {
+      for (const { uuid, attributes } of (await basket.query()).entries) {
+        await basket.modify(uuid, { lines: undefined });
+        await basket.modify(uuid, { lines: { set: attributes.lines ?? {} } });
+      }
+    });
+    expect(await read(id)).toEqual({ lines: { a: stored } });
+  });
+
   test("may have the keys of an operation when it is created or replaced", async () => {
     const { basket, read } = await open();
     const id = await basket.create({ names: { set: { en: " a " } }, words: { remove: [" b "] } });
@@ -76,6 +88,26 @@ describe("values that are already stored", () => {
     for (const id of [put, modified, created]) expect(await read(id)).toEqual(expected);
     await expect(db.modify(put, { price: "4" }, { transform })).rejects.toMatchObject({ code: "entry_invalid" });
   });
+});
+
+test("a validator does not fill in an omitted attribute, and receives dates as strings", async () => {
+  const visit = {
+    note: { type: z.string().default("none") },
+    plan: { type: z.enum(["free", "pro"]), required: true },
+    asDate: { type: z.object({ at: z.date() }) },
+    asText: { type: z.object({ at: z.iso.datetime() }) },
+  } as const;
+  const storage = memoryStorage();
+  const former = await openReplica({ storage });
+  const id = await former.create({ kind: "visit" });
+  await former.close();
+  const db = await openReplica({ storage, kinds: { visit } });
+  onTestFinished(() => db.close());
+  expect((await db.kinds.visit.get(id))?.attributes).toEqual({});
+  const at = new Date(0);
+  const valid = { kind: "visit", plan: "pro", asText: { at } };
+  expect((await db.get(await db.create(valid)))?.attributes).toEqual({ ...valid, asText: { at: at.toISOString() } });
+  await expect(db.create({ ...valid, asDate: { at } })).rejects.toMatchObject({ code: "entry_invalid" });
 });
 
 describe("a write with seen", () => {
