@@ -6,7 +6,7 @@ import { openImporting } from "./testing/importing-replica.js";
 
 const KINDS: Kinds = {
   shop: { id: { type: "integer", unique: true } },
-  stock: { shop: { reference: "shop" }, sku: { type: "string", uniqueWith: ["shop"] } },
+  stock: { shop: { reference: "shop" }, sku: { type: "string", uniqueWith: ["shop"] }, units: {} },
   folder: { to: { reference: "folder" }, name: { type: "string", uniqueWith: ["to"] } },
 };
 

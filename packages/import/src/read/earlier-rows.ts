@@ -164,7 +164,8 @@ async function* batchesToLookUp(
   for await (const pair of pairs) {
     if (!isWanted(pair)) continue;
     const { row, uuid, earlier } = pair;
-    const json = JSON.stringify({ ...earlier, attributes: row.attributes, isPart: row.isPart, isDerived: true });
+    const { attributes, isPart, isStored } = row;
+    const json = JSON.stringify({ ...earlier, attributes, isPart, isStored, isDerived: true });
     batches.add({ line: row.line, json, derived: uuid, isExported: false });
     if (batches.all.length > 1) yield* batches.all.splice(0, 1);
   }

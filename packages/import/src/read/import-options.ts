@@ -36,6 +36,8 @@ export type Schema = Readonly<
     string,
     {
       readonly merge: string;
+      /** The declared name, if it differs from the stored name. */
+      readonly name?: string | undefined;
       readonly unique?: boolean | undefined;
       readonly type?: unknown;
       readonly format?: unknown;
@@ -53,15 +55,20 @@ export interface NodeSchema {
 }
 
 /**
- * Merges the attribute settings of all kinds into one schema.
+ * Merges the attribute settings of all kinds into one schema. A renamed attribute is listed under both of its names.
  *
  * @internal
  */
-export const rulesOfAll = ({ attributes, kinds = {} }: NodeSchema): Schema =>
-  mapMembers(Object.assign({}, ...Object.values(kinds), attributes) as Schema, (rules, name) => {
+export const rulesOfAll = ({ attributes, kinds: stored = {} }: NodeSchema): Schema => {
+  const kinds = mapMembers(stored, (own) => {
+    const renamed = Object.values(own).flatMap((rules) => (rules.name === undefined ? [] : [[rules.name, rules]]));
+    return { ...Object.fromEntries(renamed), ...own } as Schema;
+  });
+  return mapMembers(Object.assign({}, ...Object.values(kinds), attributes) as Schema, (rules, name) => {
     const byKind = Object.entries({ ...kinds, "": attributes }).map(([kind, own]) => [kind, own[name]] as const);
     return { ...rules, byKind: new Map(byKind) };
   });
+};
 
 /**
  * The default remedy, for errors whose message already explains what is wrong.

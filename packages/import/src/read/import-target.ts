@@ -1,5 +1,6 @@
 import { mapMembers, parseJson } from "@concordat/json";
 import { declaredKinds, mergeKindOf, type Replica, type Uuid } from "@concordat/replica";
+import { type EntryKind, nameScopeOfReplica } from "@concordat/replica/internal";
 import { withNotes } from "../write/import-notes.js";
 import { readImportRequest } from "../write/import-request.js";
 import { importRows } from "../write/import-rows.js";
@@ -55,13 +56,15 @@ export const replicaTarget = (replica: Replica): ImportTarget => ({
 });
 
 const schemaOf = (replica: Replica): Schema => {
-  const convert = (schema: Replica["schema"]): Schema =>
+  const { byName } = nameScopeOfReplica(replica).kinds;
+  const convert = (schema: Replica["schema"], kind?: EntryKind): Schema =>
     mapMembers(schema, ({ type, format, required }, name) => ({
       merge: String(mergeKindOf(schema, name)),
+      name: kind?.byStored.get(name)?.name,
       type,
       format,
       required,
     }));
-  const kinds = declaredKinds(replica).map(({ name, schema }) => [name, convert(schema)]);
+  const kinds = declaredKinds(replica).map(({ name, schema }) => [name, convert(schema, byName.get(name))]);
   return rulesOfAll({ attributes: convert(replica.schema), kinds: Object.fromEntries(kinds.reverse()) });
 };

@@ -80,6 +80,7 @@ const rowOf = (json: JsonObject, text: string, line: number): Row => {
   // Most lines contain no null, so their attributes do not need to be copied.
   const present = /null|undefined/i.test(text) ? presentMembers(attributes) : attributes;
   const isEmptied = uuid === undefined && present !== attributes;
+  const since = micros === undefined ? undefined : Date.parse(`${seconds}Z`) * 1_000 + Number(micros);
   return {
     line,
     uuid: formerOf ?? uuid,
@@ -92,7 +93,8 @@ const rowOf = (json: JsonObject, text: string, line: number): Row => {
     state,
     isLive: state !== undefined && json.deletedAt === undefined ? true : undefined,
     hasUnread: json.unread !== undefined,
-    since: micros === undefined ? undefined : Date.parse(`${seconds}Z`) * 1_000 + Number(micros),
+    since,
+    isStored: modifiedAt && (since ?? state ?? hiddenValues ?? formerOf) === undefined ? true : undefined,
   };
 };
 

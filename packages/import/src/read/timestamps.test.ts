@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import type { FileImportOptions } from "./import-file.js";
 import { openImporting } from "./testing/importing-replica.js";
 
-const open = () => openImporting({ order: { at: { type: "date" } } });
+const open = () => openImporting({ order: { id: {}, at: { type: "date" }, paid: {} } });
 
 const ORDERS = { kind: "order", key: "id" };
 const ZURICH = { timeZone: "Europe/Zurich" };

@@ -1,9 +1,9 @@
 import { strictTexts } from "@concordat/config";
-import { isJsonObject, isTagged, type Json, type JsonObject, parseTypedJson } from "@concordat/json";
+import { type Json, type JsonObject, parseTypedJson } from "@concordat/json";
 import { textLines } from "@concordat/system";
 import { writeCell, writePath } from "../cell/cell.js";
 import type { DecimalSign } from "../cell/local-number.js";
-import { printsOfColumn } from "../write/cells.js";
+import { isTree, printsOfColumn } from "../write/cells.js";
 
 /**
  * Converts exported NDJSON to CSV that `import` reads back unchanged, even after a spreadsheet has saved it. The input
@@ -105,7 +105,8 @@ class AttributeColumns {
     json: Json,
     path: readonly string[] = [this.name],
   ): Generator<readonly [column: string, Json, path: readonly string[]]> {
-    if (!this.#isWhole && isJsonObject(json) && !isTagged(json) && Object.keys(json).length > 0)
+    // The name of a column cannot express an empty key, so an object with that key stays in one cell.
+    if (!this.#isWhole && isTree(json) && Object.keys(json).length > 0 && !Object.hasOwn(json, ""))
       for (const [name, member] of Object.entries(json)) yield* this.leavesOf(member, [...path, name]);
     else yield [writePath(path), json, path];
   }

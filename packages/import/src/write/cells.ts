@@ -111,6 +111,13 @@ export const rowHashesOf = (schema: Schema, uuid: string, row: ImportRow): Recor
   return prints;
 };
 
+/** Joins the hashes of an attribute, including those of its elements and nested properties. */
+export const hashesAt = (prints: Readonly<Record<string, string>> | undefined, name: string): string =>
+  Object.entries(prints ?? {})
+    .flatMap(([cell, print]) => (cell.split(WITHIN, 1)[0] === name ? print || [] : []))
+    .sort()
+    .join();
+
 /**
  * Returns the hashes that `export --csv` writes for one column. They record both the presence of a value and the value
  * itself. The elements of arrays and objects are also hashed individually, because they may be sets or maps. An integer
@@ -135,6 +142,18 @@ export const withMember = (
   const { [name]: before, ...others } = isTree(tree) ? tree : ({} as JsonObject);
   const member = withMember(before, rest, json);
   return member === undefined ? others : { ...others, [name]: member };
+};
+
+/** Returns a copy of `tree` with the values of the CSV columns for its members. An empty cell removes a member. */
+export const withColumns = (tree: Json | undefined, columns: JsonObject): JsonObject => {
+  const members = new Map(Object.entries(isTree(tree) ? tree : {}));
+  for (const [name, cell] of Object.entries(columns)) {
+    const member = isTree(cell) ? withColumns(members.get(name), cell) : cell;
+    const isBlank = isTree(member) && !members.has(name) && Object.keys(member).length === 0;
+    if (member === null || isBlank) members.delete(name);
+    else members.set(name, member);
+  }
+  return Object.fromEntries(members);
 };
 
 /**

@@ -98,6 +98,7 @@ export const importedWritesIn = ({ counted, makers, places }: EntryNote): OfChan
 /** The current state of an entry, including hidden values, and the change that wrote each value. */
 export class EntryLife {
   readonly created: string;
+  readonly modifiedMicros: number;
   readonly hasUnread: boolean;
   #here: Places | undefined;
 
@@ -108,6 +109,7 @@ export class EntryLife {
     private readonly lastChangeAt: (place: Place) => ChangeId | undefined,
   ) {
     this.created = nameOfChange(entry.createdAt);
+    this.modifiedMicros = entry.modifiedAt.ts;
     this.hasUnread = Object.keys(entry.unread).length > 0;
   }
 

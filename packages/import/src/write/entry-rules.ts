@@ -1,8 +1,10 @@
 import type { Json, JsonObject } from "@concordat/json";
-import { valueFromJson } from "@concordat/json";
+import { mapMembers, valueFromJson, valueToJson } from "@concordat/json";
 import { type DeclaredKind, declaredKinds, type Entry, type Replica, type Schema, type Uuid } from "@concordat/replica";
-import { expectComplete } from "@concordat/replica/internal";
+import { expectComplete, nameScopeOfReplica, resolveNames } from "@concordat/replica/internal";
 import { acceptsText, declaredTypeOf } from "../cell/declared-type.js";
+import type { ImportRow } from "./import-request.js";
+import { isFromExport, type StoredRow } from "./stored-row.js";
 
 /**
  * The maximum number of values per query. The limit is needed because a query looks up all of its values again after
@@ -16,9 +18,18 @@ const QUERY_VALUES_MAX = 200;
  */
 export class EntryRules {
   readonly #schemas: ReadonlyMap<DeclaredKind, Schema>;
+  /** For each kind with renamed attributes, the stored names by declared name. */
+  readonly storedNames: ReadonlyMap<string, ReadonlyMap<string, string>>;
+  readonly #defaults = new Map<DeclaredKind, JsonObject>();
 
   constructor(private readonly replica: Replica) {
     this.#schemas = new Map(declaredKinds(replica).map((kind) => [kind, { ...kind.schema, ...replica.schema }]));
+    this.storedNames = this.#schemas.size > 0 ? storedNamesOf(replica) : new Map();
+  }
+
+  /** Whether any attribute has a declared name that differs from its stored name. */
+  get hasDeclaredNames(): boolean {
+    return this.storedNames.size > 0;
   }
 
   kindOf({ kind = null }: JsonObject): DeclaredKind | undefined {
@@ -29,6 +40,71 @@ export class EntryRules {
   of(attributes: JsonObject): Schema {
     const kind = this.kindOf(attributes);
     return (kind && this.#schemas.get(kind)) ?? this.replica.schema;
+  }
+
+  /** Like `of`, but also has the settings under the declared names that a row uses. */
+  ofRow(row: ImportRow): Schema {
+    const { attributes } = row;
+    const schema = this.of(attributes);
+    if (!this.hasDeclaredNames || isFromExport(row)) return schema;
+    const used = this.#renamedAmong(attributes, Object.keys(attributes));
+    return { ...schema, ...Object.fromEntries(used.map(([name, stored]) => [name, schema[stored] ?? {}])) };
+  }
+
+  /**
+   * Returns a row with stored names instead of declared names.
+   *
+   * @param current the attributes of the row's entry, if it has one
+   */
+  withStoredNames(row: StoredRow, current?: JsonObject | Entry["attributes"]): StoredRow {
+    if (!this.hasDeclaredNames) return row;
+    const scope = nameScopeOfReplica(this.replica);
+    const name = this.kindOf(row.attributes.kind || !current ? row.attributes : (current as JsonObject))?.name;
+    const { storedName } = resolveNames(
+      scope,
+      {},
+      {
+        kind: name === undefined ? undefined : scope.kinds.byName.get(name),
+        current: current as Entry["attributes"] | undefined,
+        conditions: row.attributes,
+        isExport: isFromExport(row),
+      },
+    );
+    const renamed = (values: JsonObject): JsonObject =>
+      Object.fromEntries(Object.entries(values).map(([column, json]) => [storedName(column), json]));
+    return { ...row, attributes: renamed(row.attributes), given: row.given && renamed(row.given) };
+  }
+
+  /** Returns the declared and the stored name of each renamed attribute in the kind of these attributes. */
+  renamedIn(attributes: JsonObject | Entry["attributes"]): ReadonlyMap<string, string> | undefined {
+    return this.hasDeclaredNames ? this.storedNames.get(this.kindOf(attributes as JsonObject)?.name ?? "") : undefined;
+  }
+
+  /** Returns an entry as a file with these columns describes it. A stray value under a declared name stays in place. */
+  withDeclaredNames(entry: Entry, columns: readonly string[]): Entry {
+    if (!this.hasDeclaredNames) return entry;
+    const attributes = new Map(Object.entries(entry.attributes));
+    for (const [name, stored] of this.#renamedAmong(entry.attributes, columns)) {
+      const value = attributes.get(stored);
+      if (value !== undefined && !attributes.has(name)) attributes.set(name, value).delete(stored);
+    }
+    return { ...entry, attributes: Object.fromEntries(attributes) };
+  }
+
+  #renamedAmong(attributes: JsonObject | Entry["attributes"], columns: readonly string[]): [string, string][] {
+    const renamed = [...(this.renamedIn(attributes) ?? [])];
+    return renamed.filter(([name, stored]) => columns.includes(name) && !columns.includes(stored));
+  }
+
+  /** Returns the defaults of an entry's kind, by stored name. */
+  defaultsOf(attributes: JsonObject): JsonObject | undefined {
+    const kind = this.kindOf(attributes);
+    if (kind && !this.#defaults.has(kind))
+      this.#defaults.set(
+        kind,
+        mapMembers(Object.fromEntries(kind.defaults), (value) => valueToJson(value)),
+      );
+    return kind && this.#defaults.get(kind);
   }
 
   /** Returns whether an attribute's settings apply to all entries, rather than to one kind. */
@@ -58,9 +134,21 @@ export class EntryRules {
   }
 }
 
+const storedNamesOf = (replica: Replica): EntryRules["storedNames"] => {
+  const scope = nameScopeOfReplica(replica);
+  const byKind = new Map<string, ReadonlyMap<string, string>>();
+  for (const kind of scope.kinds.byName.values()) {
+    const { storedName } = resolveNames(scope, {}, { kind });
+    const renamed = [...kind.attributes.keys()].filter((name) => storedName(name) !== name);
+    if (renamed.length > 0) byKind.set(kind.name, new Map(renamed.map((name) => [name, storedName(name)])));
+  }
+  return byKind;
+};
+
 /** Returns the `declaredIn` of a `ColumnMisfit`, for the attribute `name` of an entry. */
 export const findDeclaration = (rules: EntryRules, attributes: JsonObject, name: string): string | undefined => {
-  if (acceptsText(declaredTypeOf(rules.of(attributes)[name]))) return undefined;
+  if (acceptsText(declaredTypeOf(rules.of(attributes)[rules.renamedIn(attributes)?.get(name) ?? name])))
+    return undefined;
   return rules.isGlobal(name) ? "" : rules.kindOf(attributes)?.name;
 };
 

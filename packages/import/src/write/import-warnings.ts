@@ -1,9 +1,11 @@
 import type { Json } from "@concordat/json";
 import { parseUuid, type Replica, type Schema, type Uuid } from "@concordat/replica";
 import { optionValue } from "@concordat/system";
-import { quoted } from "../cell/cell.js";
+import { quoted, shortened } from "../cell/cell.js";
 import { parseTimestamp } from "../cell/timestamp.js";
 import type { ImportRequest, ImportRow, ImportWarning } from "./import-request.js";
+import { textOf } from "./print.js";
+import { isTransformedAgain, type RowTarget, type StoredRow } from "./stored-row.js";
 
 /** The number of UUIDs to look up for each column. One UUID is not enough, because its entry may have been deleted. */
 export const PROBED_UUIDS_MAX = 10;
@@ -41,6 +43,21 @@ export class ImportWarnings {
       this.add(
         topic,
         `Column ${quoted(name)} is imported as strings, because --time-zone applies only to dates. To store dates, first run: ${command}`,
+      );
+    }
+  }
+
+  /** Warns if a row that was added to an export gets other units than the exported rows, which are not converted. */
+  observeAddedRow(schema: Schema, row: StoredRow, target: RowTarget, operation: number): void {
+    const { attributes, given = {} } = row;
+    for (const [name, json] of Object.entries(given)) {
+      const topic = `added ${name}`;
+      if (this.#byTopic.has(topic) || !isTransformedAgain(schema, row, name, target)) continue;
+      const [from, to] = [json, attributes[name]].map((one) => shortened(textOf(one)));
+      this.add(
+        topic,
+        `This row was added to an export, so the validator of ${quoted(name)} converts its ${from} to ${to}. The exported rows have stored values, which are not converted. In added rows, write the values as the application accepts them.`,
+        operation,
       );
     }
   }

@@ -86,11 +86,14 @@ export class KnownColumns {
   async #attributesOf(kind: string | undefined): Promise<AttributeTypes> {
     this.#sampled ??= sample(this.replica);
     const known = new Map((await this.#sampled).get(kind)?.types);
-    for (const [name, rules] of Object.entries(new EntryRules(this.replica).of({ kind: kind ?? null }))) {
-      const type = declaredTypeOf(rules);
+    const rules = new EntryRules(this.replica);
+    for (const [name, declared] of Object.entries(rules.of({ kind: kind ?? null }))) {
+      const type = declaredTypeOf(declared);
       if (type) known.set(name, new Set([type]));
       else if (!known.has(name)) known.set(name, new Set());
     }
+    for (const [name, stored] of rules.renamedIn({ kind: kind ?? null }) ?? [])
+      if (!known.has(name)) known.set(name, known.get(stored) ?? new Set());
     return known;
   }
 }

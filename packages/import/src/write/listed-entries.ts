@@ -2,6 +2,7 @@ import type { Replica, Uuid } from "@concordat/replica";
 import { isOfList } from "./column-hashes.js";
 import { STEP_ENTRIES } from "./each-note.js";
 import { nameOfChange } from "./entry-life.js";
+import { EntryRules } from "./entry-rules.js";
 import { withNotes } from "./import-notes.js";
 import type { ImportRow } from "./import-request.js";
 import { listImports } from "./import-runs.js";
@@ -28,7 +29,10 @@ export class ListedEntries {
    */
   async countMissing(replica: Replica, key: RowKey): Promise<number> {
     const rows = [...this.#scopes.values()];
-    const columns = Object.keys(rows[0]?.attributes ?? {});
+    const rules = new EntryRules(replica);
+    // The notes have stored names, unless the entries have stray values under the declared names.
+    const lists = rows.slice(0, 1).flatMap((row) => [row, rules.withStoredNames(row)]);
+    const columns = lists.map(({ attributes }) => Object.keys(attributes));
     let missing = 0;
     for (const { id, undoneAt } of await listImports(replica)) {
       if (undoneAt !== undefined) continue;
@@ -44,7 +48,8 @@ export class ListedEntries {
             await notes.load(some);
             let hasListed = false;
             for (const uuid of some) {
-              if (!isOfList(await notes.listedAs(uuid), columns)) continue;
+              const listedAs = await notes.listedAs(uuid);
+              if (!columns.some((names) => isOfList(listedAs, names))) continue;
               hasListed = true;
               const entry = await notes.transaction.get(uuid);
               const isMade = entry && (await notes.of(uuid)).makers[nameOfChange(entry.createdAt)] === id;

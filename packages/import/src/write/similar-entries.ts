@@ -41,7 +41,7 @@ export class SimilarEntries {
     const sample: JsonObject[] = [];
     let hasSimilar = false;
     const table = await EntryTable.of(replica.entries(), (entry) => {
-      const values = attributesToJson(entry.attributes);
+      const values = attributesToJson(rowKey.withDeclaredNames(entry, names).attributes);
       const shared = names.filter((name) => name in values).length;
       const isOfList = sample.length < SAMPLE_MAX && 2 * shared > names.length;
       if (isOfList && rowKey.isNear(rows[0] as ImportRow, entry)) sample.push(values);
@@ -60,7 +60,7 @@ export class SimilarEntries {
   async equalTo(rows: readonly ImportRow[]): Promise<(readonly [ImportRow, Entry])[]> {
     const found = await this.#entriesOf(rows, this.names, true);
     return rows.flatMap((row, at) => {
-      const equal = found[at]?.find((entry) => differences(row, entry).length === 0);
+      const equal = found[at]?.find((entry) => differences(row, this.#named(entry)).length === 0);
       return equal ? [[row, equal] as const] : [];
     });
   }
@@ -73,7 +73,7 @@ export class SimilarEntries {
       for (const [at, [operation, row]] of [...rows].entries()) {
         const [entry, other] = found[at] ?? [];
         if (entry === undefined || other) continue;
-        const likeness = likenessOf(row, entry);
+        const likeness = likenessOf(row, this.#named(entry));
         if (likeness) similar.push({ operation, uuid: entry.uuid, key, isFirst: key === this.keys[0], ...likeness });
       }
     }
@@ -87,9 +87,13 @@ export class SimilarEntries {
     );
     const entries = new Map((await this.replica.getMany([...new Set(uuids.flat())])).map((one) => [one?.uuid, one]));
     const isFound = (entry: Entry, at: number): boolean =>
-      textAt(attributesToJson(entry.attributes), names) === texts[at] &&
+      textAt(attributesToJson(this.#named(entry).attributes), names) === texts[at] &&
       this.rowKey.isNear(rows[at] as ImportRow, entry);
     return uuids.map((some, at) => some.flatMap((uuid) => entries.get(uuid) ?? []).filter((one) => isFound(one, at)));
+  }
+
+  #named(entry: Entry): Entry {
+    return this.rowKey.withDeclaredNames(entry, this.names);
   }
 }
 

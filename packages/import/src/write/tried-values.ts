@@ -12,8 +12,9 @@ export class TriedValues {
   readonly #owners = new Map<string, Uuid>();
 
   /** Records a row's unique values. Throws an `invalid_body` problem if an earlier row has any of these values. */
-  add(rules: EntryRules, uuid: Uuid, { attributes }: ImportRow): void {
-    const schema = rules.of(attributes);
+  add(rules: EntryRules, uuid: Uuid, row: ImportRow): void {
+    const { attributes } = row;
+    const schema = rules.ofRow(row);
     for (const [name, json] of Object.entries(attributes)) {
       const rule = Object.hasOwn(schema, name) ? schema[name] : undefined;
       if (json === null || rule?.unique !== true || "uniqueWith" in rule) continue;

@@ -1,5 +1,6 @@
 import { attributesToJson, isJsonObject, type Json, type JsonObject, mapMembers, Problem } from "@concordat/json";
-import { type AttributeSchema, type Replica, type Schema, storedChange } from "@concordat/replica";
+import { type AttributeSchema, type DeclaredKind, type Replica, type Schema, storedChange } from "@concordat/replica";
+import { impossibleDate } from "@concordat/replica/internal";
 import { exportedBase, isTree, memberOf, valueAt } from "./cells.js";
 import { EntryRules } from "./entry-rules.js";
 import type { ImportRequest, ImportRow } from "./import-request.js";
@@ -49,10 +50,21 @@ export const typedRow = (
     const isStored = (): boolean => (row.since ?? row.state) !== undefined || base?.(name, given) === true;
     if (rules?.type === "date" && (timeZone !== undefined || !isStored()))
       return mapStrings(whole, (text) => importedDate(name, text, options));
+    if (rules?.type === "date" && row.since !== undefined) reportImpossibleDates(row, name, options);
     if (rules?.type === "bytes" && !isStored()) return mapStrings(whole, bytesOfHex);
     return storedSpelling(whole, rules);
   });
   return { ...row, attributes };
+};
+
+/** A line of an export may have been edited. Other rows with a date such as 30 February are always rejected. */
+const reportImpossibleDates = ({ attributes }: ImportRow, attribute: string, { onMistake }: DateOptions): void => {
+  const kind = typeof attributes.kind === "string" ? attributes.kind : undefined;
+  mapStrings(attributes[attribute] ?? null, (text) => {
+    const mistake = impossibleDate(text, { kind, attribute });
+    if (mistake) onMistake?.(mistake);
+    return text;
+  });
 };
 
 /** PostgreSQL exports booleans as t and f. SQLite, MySQL and SQL Server export them as 1 and 0. */
@@ -108,9 +120,11 @@ export const textsAmong = async (
   names: readonly string[],
   kind?: string,
 ): Promise<readonly string[]> => {
-  const schemas = new EntryRules(replica).all().filter(([, one]) => kind === undefined || !one || one.name === kind);
+  const rules = new EntryRules(replica);
+  const schemas = rules.all().filter(([, one]) => kind === undefined || !one || one.name === kind);
   const columns = names.map((name) => {
-    const [type, other] = new Set(schemas.flatMap(([schema]) => schema[name]?.type ?? []));
+    const storedIn = (one: DeclaredKind | undefined) => (one && rules.storedNames.get(one.name)?.get(name)) ?? name;
+    const [type, other] = new Set(schemas.flatMap(([schema, one]) => schema[storedIn(one)]?.type ?? []));
     const isRuled = type !== undefined && other === undefined;
     return { name, values: isRuled ? VALUES_MAX : 0, texts: isRuled && type === "string" ? VALUES_MAX : 0 };
   });
@@ -119,7 +133,7 @@ export const textsAmong = async (
     const open = columns.filter(({ values }) => values < VALUES_MAX);
     if (open.length === 0 || ++entries > ENTRIES_MAX) break;
     if (kind !== undefined && entry.attributes.kind !== kind) continue;
-    const attributes = attributesToJson(entry.attributes);
+    const attributes = attributesToJson(rules.withDeclaredNames(entry, names).attributes);
     for (const column of open) {
       const json = valueAt(attributes, column.name);
       column.values += Number(json !== undefined);

@@ -1,5 +1,6 @@
 import type { Json } from "@concordat/json";
 import type { Replica, Uuid } from "@concordat/replica";
+import { ignoreMistakes } from "@concordat/replica/internal";
 import { forEachNote, STEP_ENTRIES } from "./each-note.js";
 import {
   blankNote,
@@ -81,6 +82,7 @@ class Undo {
 
   async revert(notes: ImportNotes, uuid: Uuid, note: EntryNote): Promise<void> {
     const { transaction } = notes;
+    ignoreMistakes(transaction);
     const life = await notes.lifeOf(uuid);
     if (life === undefined && !note.isTakenBack) this.left.add(uuid);
     if (life === undefined) return;
@@ -112,7 +114,7 @@ class Undo {
     }
     if (isLeft) this.left.add(uuid);
     if (writes.size === 0) return;
-    await transaction.modify(uuid, changesOf(life.schema, writes));
+    await transaction.modify(uuid, changesOf(life.schema, writes), { transform: "none" });
     this.restored.add(uuid);
   }
 

@@ -112,6 +112,11 @@ const Summary = ({ outcome, format, choices }: SummaryProps) => {
           This export has not been edited, so importing it reverts the changes that were made since the export.
         </Callout>
       )}
+      {outcome.undeclaredWarnings?.map((warning) => (
+        <Callout key={warning} tone="warning">
+          {warning}
+        </Callout>
+      ))}
       {[...outcomeNotes(outcome), ...(format?.notes ?? [])].map((note) => (
         <p key={note} class="soft">
           {note}

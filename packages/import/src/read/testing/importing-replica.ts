@@ -1,16 +1,40 @@
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { attributesToJson } from "@concordat/json";
-import { type Kinds, openReplica, type Replica } from "@concordat/replica";
+import { Readable } from "node:stream";
+import { text as streamText } from "node:stream/consumers";
+import { attributesToJson, entryToJson, type JsonObject } from "@concordat/json";
+import { type Kinds, openReplica, type Replica, type StandardSchema } from "@concordat/replica";
 import { memoryStorage } from "@concordat/storage";
 import { onTestFinished } from "vitest";
+import { textOf } from "../../write/print.js";
 import { type FileImportOptions, importFile } from "../import-file.js";
+import { tableOf } from "../write-table.js";
+
+interface Settings {
+  readonly strict?: boolean;
+  readonly history?: boolean;
+}
+
+const ignore = (): void => undefined;
+const SILENT = { debug: ignore, info: ignore, warn: ignore, error: ignore };
+
+/** Returns a validator that accepts the values for which `transform` returns a result. */
+export const transforming = <T>(transform: (value: T) => unknown): StandardSchema => ({
+  "~standard": {
+    version: 1,
+    vendor: "test",
+    validate: (given) => {
+      const value = transform(given as T);
+      return value === undefined ? { issues: [{ message: "is invalid" }] } : { value };
+    },
+  },
+});
 
 /** Opens a replica for the current test, with functions that import a string and summarize the entries. */
-export const openImporting = async (kinds?: Kinds, storage = memoryStorage()) => {
+export const openImporting = async (kinds?: Kinds, storage = memoryStorage(), settings: Settings = {}) => {
   const directory = await mkdtemp(join(tmpdir(), "concordat-test-"));
-  const replica = (await openReplica({ storage, kinds })) as unknown as Replica;
+  const replica = (await openReplica({ storage, kinds, log: SILENT, ...settings })) as unknown as Replica;
   onTestFinished(async () => {
     await replica.close();
     await rm(directory, { recursive: true });
@@ -36,5 +60,14 @@ export const openImporting = async (kinds?: Kinds, storage = memoryStorage()) =>
     }
     return lines.sort();
   };
-  return { replica, load, links, values };
+  /** Returns the attributes of all entries, in an order that depends only on the attributes. */
+  const content = async (): Promise<JsonObject[]> =>
+    (await replica.list()).entries
+      .map(({ attributes }) => attributesToJson(attributes))
+      .sort((one, other) => textOf(one).localeCompare(textOf(other)));
+  const exported = async (format: "CSV" | "NDJSON"): Promise<string> => {
+    const lines = (await replica.list()).entries.map((entry) => `${JSON.stringify(entryToJson(entry))}\n`).join("");
+    return format === "CSV" ? streamText(tableOf(() => Readable.from([Buffer.from(lines)]), "point")) : lines;
+  };
+  return { replica, load, links, values, content, exported };
 };

@@ -1,0 +1,172 @@
+import type { Kinds, Uuid } from "@concordat/replica";
+import { memoryStorage } from "@concordat/storage";
+import { describe, expect, it } from "vitest";
+import { undoImport } from "../write/undo-import.js";
+import { openImporting } from "./testing/importing-replica.js";
+
+const KINDS: Kinds = {
+  product: {
+    code: { type: "string", unique: true, stored: "sku" },
+    name: { type: "string" },
+    cents: { type: "integer", stored: "price" },
+    listed: { type: "date" },
+  },
+};
+const BY_CODE = { kind: "product", key: "code" };
+
+const openShop = async (strict = false, stray = {}) => {
+  const shop = await openImporting(KINDS, memoryStorage(), { strict });
+  const tea = await shop.replica.create({ kind: "product", sku: "T1", name: "Tea", price: 280, ...stray });
+  return { ...shop, tea, before: await shop.content() };
+};
+
+describe("a declared name", () => {
+  it.for([
+    ["CSV", "code,cents\nT1,$290\n007,450\n", BY_CODE],
+    ["CSV without --key", "code,cents\nT1,290\n007,450\n", { kind: "product" }],
+    ["JSON", '[{"code":"T1","cents":290},{"code":"007","cents":450}]', { ...BY_CODE, bare: true }],
+  ] as const)("stands for its stored name in %s", async ([, file, options]) => {
+    const { before, content, load, replica } = await openShop(true);
+    const { id, warnings = [] } = await load(file, options);
+    expect(await content()).toEqual([
+      { kind: "product", sku: "T1", name: "Tea", price: 290 },
+      { kind: "product", sku: "007", price: 450 },
+    ]);
+    expect(warnings.filter((warning) => !warning.includes("currency"))).toEqual([]);
+    expect(await load(file, options)).toMatchObject({ unchanged: 2 });
+    await undoImport(replica, id as Uuid);
+    expect(await content()).toEqual(before);
+  });
+
+  it("is resolved by the kind of the matched entry if the row has no kind", async () => {
+    const { load, values } = await openShop();
+    await load("code,cents\nT1,290\n", { key: "code" });
+    expect(await values("sku", "price", "cents")).toEqual(["T1 290 "]);
+  });
+
+  it("follows a list whose rows are emptied, deleted and removed", async () => {
+    const { load, replica, values } = await openShop();
+    await load("code,name,cents\nA,Assam,1\nB,Bun,2\nC,Cake,3\n", BY_CODE);
+    const bun = (await replica.list()).entries.find(({ attributes }) => attributes.sku === "B");
+    await replica.delete(bun?.uuid as Uuid);
+    const result = await load("code,name,cents\nA,Assam,\nB,Bun,2\n", BY_CODE);
+    expect(result).toMatchObject({ updated: 1, skipped: { deleted: 1 }, missing: 1 });
+    expect(await values("sku", "price")).toEqual(["A ", "C 3", "T1 280"]);
+  });
+
+  it("matches an identical entry if there is no key", async () => {
+    const { load } = await openShop();
+    expect(await load("name,cents\nTea,280\n", { kind: "product", key: false })).toMatchObject({ unchanged: 1 });
+  });
+
+  it.for([
+    ["the entry has a stray value", { cents: 1 }, "sku,cents\nT1,290\n"],
+    ["the file has both names", {}, "sku,price,cents\nT1,280,290\n"],
+  ] as const)("is a separate attribute if %s", async ([, stray, file]) => {
+    const [shop, strict] = [await openShop(false, stray), await openShop(true, stray)];
+    const options = { kind: "product", key: "sku" };
+    expect((await shop.load(file, options)).warnings).toEqual([expect.stringContaining("separate attribute")]);
+    expect(await shop.values("price", "cents")).toEqual(["280 290"]);
+    await expect(strict.load(file, options)).rejects.toMatchObject({ code: "import_stopped" });
+    expect(await strict.content()).toEqual(strict.before);
+  });
+
+  it("finds an entry that has its key only as a stray value", async () => {
+    const { load, replica, values } = await openShop();
+    await replica.create({ kind: "product", code: "C1", name: "Cake" });
+    await load("code,name\nC1,Cheesecake\n", BY_CODE);
+    expect(await values("name", "code")).toEqual(["Cheesecake C1", "Tea "]);
+  });
+
+  it("is a separate attribute if it is also a stored name", async () => {
+    const { content, load } = await openImporting({
+      product: { net: { stored: "price" }, price: { stored: "gross" } },
+    });
+    await load("price,gross\n1,2\n", { kind: "product" });
+    expect(await content()).toEqual([{ kind: "product", price: 1, gross: 2 }]);
+  });
+
+  it("selects the area of a row", async () => {
+    const { load, values } = await openImporting({ stock: { sku: {}, shop: { stored: "area" }, count: {} } });
+    for (const area of ["north", "south", "north"])
+      await load(`sku,shop,count\nT1,${area},1\n`, { kind: "stock", key: "sku", area });
+    expect(await values("sku", "area", "shop")).toEqual(["T1 north ", "T1 south "]);
+  });
+});
+
+describe("an undeclared column", () => {
+  const FILE = "sku,nmae,weight,note,listed\nT1,Tea,290,,\nC1,Cake,450,,\n";
+
+  it.for([true, false])("is named with the closest declared name (dry run: %s)", async (dryRun) => {
+    const { load } = await openShop();
+    const { undeclared, warnings } = await load(FILE, { kind: "product", dryRun });
+    expect(undeclared).toEqual([
+      { kind: "product", column: "nmae", closest: "name" },
+      { kind: "product", column: "weight", declared: ["code", "name", "cents", "listed"] },
+    ]);
+    expect(warnings).toEqual([expect.stringMatching(/"nmae" \(did you mean "name"\?\), "weight"/)]);
+  });
+
+  it("is probably meant for the only attribute without a column", async () => {
+    const { load } = await openShop();
+    const { undeclared } = await load("sku,name,listed,amount\nT1,Tea,,290\n", { key: "sku" });
+    expect(undeclared).toEqual([{ kind: "product", column: "amount", closest: "cents" }]);
+  });
+
+  it.for(["keys", "UUIDs"])("stops a strict node before it writes any of 1,200 rows with %s", async (rows) => {
+    const { before, content, load } = await openShop(true);
+    const lines = Array.from({ length: 1_200 }, (_, at) => {
+      const uuid = rows === "UUIDs" ? `00000000-0000-4000-8000-${String(at).padStart(12, "0")}` : undefined;
+      const more = { ...(at === 700 && { colour: "red" }), ...(at === 1_100 && { size: 1 }) };
+      return JSON.stringify({ uuid, attributes: { kind: "product", sku: `S${at}`, ...more } });
+    });
+    await expect(load(lines.join("\n"), {})).rejects.toMatchObject({
+      message: expect.stringMatching(/"colour".*"size".*Nothing was imported/),
+    });
+    expect(await content()).toEqual(before);
+  });
+
+  it("is accepted by a strict node if its value is unchanged or removed", async () => {
+    const { content, load, tea } = await openShop(true, { note: "old", colour: "red" });
+    await load(`uuid,name,note,colour,area\n${tea},Chai,old,,north\n`, {});
+    expect(await content()).toEqual([
+      { kind: "product", sku: "T1", name: "Chai", price: 280, note: "old", area: "north" },
+    ]);
+  });
+
+  describe.for(["CSV", "NDJSON"] as const)("in an export as %s", (format) => {
+    const STRAY = { note: "old", cents: 1 };
+
+    it("is imported by a strict node as long as it is unedited", async () => {
+      const [shop, empty] = [
+        await openShop(true, STRAY),
+        await openImporting(KINDS, memoryStorage(), { strict: true }),
+      ];
+      const file = await shop.exported(format);
+      await shop.replica.modify(shop.tea, { note: undefined, cents: undefined });
+      for (const { content, load } of [shop, empty]) {
+        expect(await load(file, {})).not.toHaveProperty("warnings");
+        expect(await content()).toEqual(shop.before);
+      }
+    });
+
+    it("is rejected by a strict node once it is edited", async () => {
+      const { exported, load } = await openShop(true, STRAY);
+      const file = (await exported(format)).replace(/(?<=[,"])old\b/, "new");
+      await expect(load(file, {})).rejects.toMatchObject({ message: expect.stringContaining('"note"') });
+    });
+  });
+});
+
+it("reports 30 February in an edited line of an export, and rejects it on a strict node", async () => {
+  const [shop, strict] = [
+    await openShop(false, { listed: "2021-02-20" }),
+    await openShop(true, { listed: "2021-02-20" }),
+  ];
+  const edited = async ({ exported }: typeof shop) => (await exported("NDJSON")).replace("2021-02-20", "2021-02-30");
+  expect((await shop.load(await edited(shop), {})).warnings).toEqual([expect.stringContaining("2021-02-30")]);
+  await expect(strict.load(await edited(strict), {})).rejects.toMatchObject({
+    message: expect.stringContaining("2021-02-30"),
+  });
+  expect(await strict.content()).toEqual(strict.before);
+});

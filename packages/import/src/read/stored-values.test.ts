@@ -1,0 +1,237 @@
+import type { Kinds, Replica, Uuid } from "@concordat/replica";
+import { memoryStorage } from "@concordat/storage";
+import { describe, expect, it } from "vitest";
+import { rowHashesOf } from "../write/cells.js";
+import { withNotes } from "../write/import-notes.js";
+import { RowKey } from "../write/row-key.js";
+import { undoImport } from "../write/undo-import.js";
+import { openImporting, transforming } from "./testing/importing-replica.js";
+
+const toCents = (euros: unknown) => (typeof euros === "number" ? Math.round(euros * 100) : undefined);
+const CENTS = transforming(toCents);
+const LOWER = transforming((text: string) => text.trim().toLowerCase());
+const ESCAPED = transforming((text: string) => text.replaceAll("&", "&amp;"));
+const OFFER = transforming(({ label, price }: { label?: string; price?: number }) =>
+  label === undefined || price === undefined ? undefined : { label: label.trim(), price: toCents(price) },
+);
+
+const KINDS: Kinds = {
+  product: {
+    sku: { type: "string", unique: true },
+    price: { type: CENTS },
+    kilos: { type: transforming((grams: number) => Math.round(grams / 1_000)) },
+    email: { type: LOWER },
+    tags: { type: ESCAPED, merge: "set" },
+    prices: { type: CENTS, merge: "map" },
+    offer: { type: OFFER },
+  },
+};
+const TEA = {
+  ...{ kind: "product", sku: "T1", price: 4.8, kilos: 5_000, email: "a@example.com" },
+  ...{ tags: ["R&D"], prices: { small: 2.5 }, offer: { label: "Spring", price: 3 } },
+};
+const BY_SKU = { kind: "product", key: "sku" };
+
+const openShop = async (settings = {}) => {
+  const shop = await openImporting(KINDS, memoryStorage(), settings);
+  const tea = await shop.replica.create(TEA);
+  return { ...shop, tea, before: await shop.content() };
+};
+
+describe.for(["CSV", "NDJSON"] as const)("an export as %s", (format) => {
+  it("imports into an empty database as it was exported", async () => {
+    const [shop, empty] = [await openShop(), await openImporting(KINDS)];
+    await empty.load(await shop.exported(format), {});
+    expect(await empty.content()).toEqual(shop.before);
+  });
+
+  it("keeps an empty key of a map or an object", async () => {
+    const [shop, empty] = [await openShop(), await openImporting(KINDS)];
+    await shop.replica.create({ kind: "product", prices: { "": 1, large: 2 }, extra: { a: { "": { b: 1 } } } });
+    await empty.load(await shop.exported(format), {});
+    expect(await empty.content()).toEqual(await shop.content());
+  });
+
+  it("reverts its entries to the stored values", async () => {
+    const { before, content, exported, load, replica, tea } = await openShop();
+    const file = await exported(format);
+    await replica.modify(tea, { price: 9, kilos: 9_000, tags: ["x"], prices: { small: 1 }, offer: undefined });
+    await load(file, {});
+    expect(await content()).toEqual(before);
+  });
+
+  it("gets only idempotent transforms in its edited cells", async () => {
+    const { before, content, exported, load } = await openShop();
+    const file = (await exported(format))
+      .replace(/(?<=[,:])480\b/, "490")
+      .replace(/(?<=[,:])5(?=,)/, "6")
+      .replace("a@example", "B@Example")
+      .replace("Spring", format === "CSV" ? '"""Autumn """' : "Autumn ");
+    await load(file, {});
+    const edits = { price: 490, kilos: 6, email: "b@example.com", offer: { label: "Autumn", price: 300 } };
+    expect(await content()).toEqual([{ ...before[0], ...edits }]);
+  });
+
+  it("has its edited cells validated", async () => {
+    const { before, content, exported, load } = await openShop();
+    const file = (await exported(format)).replace(/(?<=[,:])480\b/, "[1]");
+    await expect(load(file, {})).rejects.toMatchObject({ message: expect.stringContaining("price") });
+    expect(await content()).toEqual(before);
+  });
+
+  it("keeps its units in a copied row without a UUID", async () => {
+    const { exported, load, tea, values } = await openShop();
+    const file = (await exported(format)).replace(format === "CSV" ? tea : `"uuid":"${tea}",`, "").replace("T1", "T2");
+    await load(file, {});
+    expect(await values("sku", "price")).toEqual(["T1 480", "T2 480"]);
+  });
+
+  it("warns that an added row is converted", async () => {
+    const { exported, load, replica, values } = await openImporting(KINDS);
+    await replica.create({ kind: "product", price: 4.8, email: "a@example.com" });
+    const added = { email: "B@example.com", kind: "product", price: 6.5 };
+    const file = await exported(format);
+    const header = file.split("\r\n", 1)[0]?.split(",") ?? [];
+    const row =
+      format === "CSV" ? header.map((name) => Object(added)[name]).join() : JSON.stringify({ attributes: added });
+    const { warnings } = await load(`${file}${row}\n`, { key: false });
+    expect(warnings).toEqual([expect.stringMatching(/added to an export.*"price".*6\.5 to 650/)]);
+    expect(await values("price", "email")).toEqual(["480 a@example.com", "650 b@example.com"]);
+  });
+});
+
+it("converts a row that has a UUID but no marks of an export, except for the values that the entry has", async () => {
+  const { load, tea, values } = await openShop();
+  await load(`uuid,price,kilos\n${tea},480,7000\n`, {});
+  expect(await values("price", "kilos")).toEqual(["480 7"]);
+  await load(JSON.stringify({ uuid: tea, attributes: { kind: "product", price: 5 } }), {});
+  expect(await values("price")).toEqual(["500"]);
+});
+
+it.for([true, false])("an undo restores the stored values (history: %s)", async (history) => {
+  const { before, content, load, replica } = await openShop({ history });
+  const { id } = await load("sku,price,kilos,tags,prices.small,offer.price\nT1,9,9000,Q&A,7,8\n", BY_SKU);
+  expect(await content()).toMatchObject([
+    {
+      price: 900,
+      kilos: 9,
+      tags: ["Q&amp;A", "R&amp;D"],
+      prices: { small: 700 },
+      offer: { label: "Spring", price: 800 },
+    },
+  ]);
+  await undoImport(replica, id as Uuid);
+  expect(await content()).toEqual(before);
+});
+
+const editionWith = (price: number, email: string, tag: string): string =>
+  `sku,price,email,tags,prices.small,offer.label,offer.price\nT1,${price},${email},${tag},${price},Sale,${price}\n`;
+const FIRST = editionWith(4.8, "Ada@Example.com", "R&D");
+const SECOND = editionWith(5, "Lovelace@Example.com", "Q&A");
+
+/** Replaces an entry's note with the note of version 1.0, which has the file's own values and key. */
+const noteAsReleased = (replica: Replica, uuid: Uuid, key: string, attributes: Record<string, never>) =>
+  withNotes(replica, async (notes) => {
+    const given = { uuid, attributes, isPart: true, isDerived: true };
+    const note = await notes.of(uuid);
+    const prints = rowHashesOf(notes.rules.of(attributes), uuid, given);
+    note.listed = note.listed.map((row) => ({ ...row, prints }));
+    (await notes.of(new RowKey(replica, {}, [key]).nameOf(given))).means = uuid;
+  });
+
+describe.for(["this version", "version 1.0"])("a list that was imported by %s", (version) => {
+  const openImported = async () => {
+    const shop = await openImporting(KINDS);
+    await shop.load(FIRST, BY_SKU);
+    const uuid = (await shop.replica.list()).entries[0]?.uuid as Uuid;
+    const cells = { kind: "product", sku: "T1", price: 4.8, email: "Ada@Example.com", tags: ["R&D"] };
+    const objects = { prices: { small: 4.8 }, offer: { label: "Sale", price: 4.8 } };
+    if (version === "version 1.0") await noteAsReleased(shop.replica, uuid, "sku", Object({ ...cells, ...objects }));
+    return { ...shop, uuid };
+  };
+
+  it("is unchanged in a second import", async () => {
+    expect(await (await openImported()).load(FIRST, BY_SKU)).toMatchObject({ unchanged: 1 });
+  });
+
+  it("is updated by the next edition", async () => {
+    const [{ content, load }, fresh] = [await openImported(), await openImporting(KINDS)];
+    await fresh.load(SECOND, BY_SKU);
+    expect(await load(SECOND, BY_SKU)).toMatchObject({ updated: 1 });
+    expect(await content()).toEqual(await fresh.content());
+  });
+
+  it("does not overwrite the changes in the database", async () => {
+    const { content, load, replica, uuid } = await openImported();
+    await replica.modify(uuid, { price: 7, email: undefined, tags: [] });
+    const edited = await content();
+    expect(await load(FIRST, BY_SKU)).toMatchObject({ skipped: { changed: 1 } });
+    expect(await content()).toEqual(edited);
+    await load(SECOND, BY_SKU);
+    expect(await content()).toMatchObject([{ price: 700, prices: { small: 500 } }]);
+  });
+});
+
+describe("a key that a validator changes", () => {
+  const open = (type: ReturnType<typeof transforming>) => openImporting({ order: { id: { type, unique: true } } });
+  const PREFIXED = transforming((id: unknown) => `INV-${id}`);
+  const ORDERS = { kind: "order", key: "id" };
+
+  it.for([
+    [LOWER, "Ab", "aB", "ab"],
+    [PREFIXED, "a", "a", "INV-a"],
+    [PREFIXED, "a", "INV-a", "INV-a"],
+  ] as const)("finds its entry again (%#)", async ([type, first, second, stored]) => {
+    const { load, values } = await open(type);
+    await load(`id,state\n${first},open\n`, ORDERS);
+    await load(`id,state\n${second},paid\n`, ORDERS);
+    expect(await values("id", "state")).toEqual([`${stored} paid`]);
+  });
+
+  it("does not find the entry of another row whose stored key it equals", async () => {
+    const { load, values } = await open(CENTS);
+    await load("id,state\n1,open\n", ORDERS);
+    await load("id,state\n100,open\n1,open\n", ORDERS);
+    expect(await values("id")).toEqual(["100", "10000"]);
+  });
+
+  it("does not restore a deleted entry", async () => {
+    const { load, replica } = await open(LOWER);
+    await load("id,state,buyer\nAb,open,Ada\n", ORDERS);
+    await replica.delete((await replica.list()).entries[0]?.uuid as Uuid);
+    expect(await load("id,state,buyer\naB,open,Ada\n", ORDERS)).toMatchObject({ skipped: { deleted: 1 } });
+  });
+
+  it("does not restore a deleted entry that was noted under the file's own key", async () => {
+    const storage = memoryStorage();
+    const file = "id,state,buyer\nAb,open,Ada\n";
+    const earlier = await openImporting({ order: { id: { unique: true } } }, storage);
+    await earlier.load(file, ORDERS);
+    await earlier.replica.delete((await earlier.replica.list()).entries[0]?.uuid as Uuid);
+    await earlier.replica.close();
+    const { load } = await openImporting({ order: { id: { type: LOWER, unique: true } } }, storage);
+    expect(await load(file, ORDERS)).toMatchObject({ skipped: { deleted: 1 } });
+  });
+
+  it("can be the target of a foreign key", async () => {
+    const { links, load } = await open(LOWER);
+    await load("id,state\nAb,open\n", ORDERS);
+    await load("id,to\n1,Ab\n", { kind: "line", key: "id", reference: ["to=order.id"] });
+    expect(await links()).toEqual({ 1: "ab" });
+  });
+});
+
+describe.for([undefined, OFFER])("a column for one member of an object with a default (%#)", (type) => {
+  const kinds: Kinds = {
+    product: { sku: { unique: true }, offer: { ...(type && { type }), default: { label: "None", price: 1 } } },
+  };
+
+  it.for(["new", "existing"])("keeps the other members in a %s entry", async (entry) => {
+    const { content, load, replica } = await openImporting(kinds);
+    if (entry === "existing") await replica.create({ kind: "product", sku: "T1" });
+    const file = "sku,offer.label,offer.price\nT1,Sale,\n";
+    await load(file, BY_SKU);
+    expect((await content())[0]?.offer).toEqual({ label: "Sale", price: type ? 100 : 1 });
+    expect(await load(file, BY_SKU)).toMatchObject({ unchanged: 1 });
+  });
+});

@@ -1,0 +1,23 @@
+import { quoted } from "../cell/cell.js";
+import type { UndeclaredColumn } from "../write/import-request.js";
+
+/** Describes the undeclared columns, with one clause for each kind. */
+export const undeclaredWords = (columns: readonly UndeclaredColumn[]): string[] =>
+  [...new Set(columns.map(({ kind }) => kind))].map((kind) => {
+    const own = columns.filter((one) => one.kind === kind);
+    const names = own.map(({ column, closest }) =>
+      closest === undefined ? quoted(column) : `${quoted(column)} (did you mean ${quoted(closest)}?)`,
+    );
+    const declared = own.find((one) => one.declared?.length)?.declared;
+    const subject = `the kind ${kind} does not declare the ${own.length === 1 ? "column" : "columns"} ${names.join(", ")}`;
+    return declared ? `${subject} (its attributes are ${declared.join(", ")})` : subject;
+  });
+
+export const UNDECLARED_REMEDY = "Rename or remove such columns in the file, or declare them as attributes.";
+
+/** Returns the warnings for the undeclared columns of a file that is imported nevertheless. */
+export const undeclaredWarnings = (columns: readonly UndeclaredColumn[]): string[] =>
+  undeclaredWords(columns).map(
+    (words) =>
+      `${words.replace("t", "T")}. Undeclared values are stored, but applications do not read them. ${UNDECLARED_REMEDY}`,
+  );

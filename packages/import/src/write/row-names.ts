@@ -1,0 +1,89 @@
+import type { Json, JsonObject } from "@concordat/json";
+import type { Attributes } from "@concordat/replica";
+import { type EntryKind, type Mistake, type NameScope, resolveNames } from "@concordat/replica/internal";
+import { misspelt } from "@concordat/replica/text";
+import { exportedBase, filledColumns, isTree } from "./cells.js";
+import type { ImportRow, UndeclaredColumn } from "./import-request.js";
+import { hasEditedValue, isFromExport } from "./stored-row.js";
+
+/** Receives a probable mistake. `strict` does not reject a harmless mistake. */
+export type OnMistake = (mistake: Mistake, isHarmless?: boolean) => void;
+
+/** Judges the attribute names in one batch of rows, and collects the columns that a row's kind does not declare. */
+export class RowNames {
+  readonly undeclared: UndeclaredColumn[] = [];
+  readonly #reported = new Map<EntryKind, Set<string>>();
+
+  constructor(
+    private readonly scope: NameScope,
+    private readonly onMistake: OnMistake,
+  ) {}
+
+  /** Reports the undeclared and the ambiguous names of a row that creates an entry. */
+  judgeNew(row: ImportRow): void {
+    const base = exportedBase(row);
+    // Nothing shows whether a line of an export was edited, unless it can be compared with its entry.
+    if (base === undefined && isFromExport(row)) return;
+    this.judge(row, undefined, (name, json) => (base ? hasEditedValue(base, name, json) : isFilled(row, json)));
+  }
+
+  /**
+   * Reports the undeclared and the ambiguous names of a row.
+   *
+   * @param isWritten returns whether the import stores a new value from the file under this name
+   */
+  judge(
+    row: ImportRow,
+    current: JsonObject | Attributes | undefined,
+    isWritten: (name: string, json: Json) => boolean,
+  ): void {
+    const kind = this.#kindOf(row, current);
+    if (kind === undefined) return;
+    const reported = this.#reported.get(kind) ?? new Set(["kind", ...kind.byStored.keys()]);
+    this.#reported.set(kind, reported);
+    const names = Object.keys(row.attributes).filter((name) => !reported.has(name));
+    if (names.length === 0) return;
+    // The values do not matter here, because `isWritten` has already compared them.
+    const given = names.map((name) => [name, isWritten(name, row.attributes[name] as Json) ? {} : undefined]);
+    const held = current && Object.fromEntries(Object.keys(current).map((name) => [name, true]));
+    const write = { kind, current: held, conditions: row.attributes, isExport: isFromExport(row) };
+    const { mistakes, warnings } = resolveNames(this.scope, Object.fromEntries(given), write);
+    for (const warning of warnings) this.onMistake(warning, true);
+    for (const mistake of mistakes) {
+      const column = mistake.attribute ?? "";
+      reported.add(column);
+      if (mistake.name === "undeclared_attribute") this.undeclared.push(undeclaredColumn(kind, column, row));
+      this.onMistake(mistake);
+    }
+  }
+
+  #kindOf({ attributes }: ImportRow, current: JsonObject | Attributes | undefined): EntryKind | undefined {
+    const { byName, unnamed } = this.scope.kinds;
+    const name = attributes.kind || current?.kind || unnamed;
+    return typeof name === "string" ? byName.get(name) : undefined;
+  }
+}
+
+const isFilled = ({ isPart }: ImportRow, json: Json): boolean =>
+  json !== null && !(isPart && isTree(json) && Object.keys(filledColumns(json, true)).length === 0);
+
+/**
+ * A column is most likely meant for a similarly spelled attribute that has no column. A single undeclared column may
+ * also be meant for the only such attribute, whatever its name.
+ */
+const undeclaredColumn = (kind: EntryKind, column: string, { attributes }: ImportRow): UndeclaredColumn => {
+  const declared = [...kind.attributes.values()];
+  const lacking = declared.filter(({ name, stored }) => ![name, stored].some((one) => Object.hasOwn(attributes, one)));
+  const required = lacking.filter(({ rules }) => rules.required);
+  const others = Object.keys(attributes).filter(
+    (name) => name !== column && name !== "kind" && !kind.attributes.has(name) && !kind.byStored.has(name),
+  );
+  const closest =
+    kind.attributes.get(column)?.stored ??
+    misspelt(column, namesOf(lacking)) ??
+    (others.length === 0 ? [lacking, required].find(({ length }) => length === 1)?.[0]?.name : undefined) ??
+    misspelt(column, namesOf(declared));
+  return { kind: kind.name, column, ...(closest === undefined ? { declared: namesOf(declared) } : { closest }) };
+};
+
+const namesOf = (attributes: readonly { readonly name: string }[]): string[] => attributes.map(({ name }) => name);

@@ -1,0 +1,145 @@
+import { isJsonObject, type Json, type JsonObject, mapMembers, valueFromJson, valueToJson } from "@concordat/json";
+import type { AttributeSchema, Schema, Value } from "@concordat/replica";
+import { exceptUnchanged } from "@concordat/replica/portable";
+import { storedWhole } from "@concordat/replica/portable/internal";
+import { type Base, exportedBase, isTree, memberOf, withColumns } from "./cells.js";
+import type { ImportRow } from "./import-request.js";
+import { WITHIN } from "./places.js";
+import { isEqual, textOf } from "./print.js";
+
+/** A row whose values have the form that their validators store. Keys, comparisons and notes use that form. */
+export interface StoredRow extends ImportRow {
+  /** The file's own values, for the attributes that a validator has changed. */
+  readonly given?: JsonObject | undefined;
+}
+
+/** What is known about the entry that a row is written to. */
+export interface RowTarget {
+  /** The entry's attributes, if the row has been matched with an entry. */
+  readonly current?: JsonObject | undefined;
+  /** The defaults of the entry's kind, by stored name. */
+  readonly defaults?: JsonObject | undefined;
+  /** Whether the row is a line of an export, and the entry has not been modified since that export. */
+  readonly isAsExported?: boolean | undefined;
+}
+
+/** Returns whether a row has the marks of an export, so that validators have already transformed its values. */
+export const isFromExport = ({ isStored, base, since, state, hiddenValues, isAddition }: Partial<ImportRow>): boolean =>
+  isStored ?? (base ?? since ?? state ?? hiddenValues ?? isAddition) !== undefined;
+
+/** Returns whether an attribute's values pass through a validator, which may transform them. */
+export const hasValidator = ({ type, merge = "register" }: AttributeSchema = {}): boolean =>
+  type !== undefined && typeof type !== "string" && typeof merge === "string" && merge !== "counter";
+
+/**
+ * Applies the validators' transforms to a row, as a write would. A row from an export gets only idempotent transforms,
+ * and only where it may have been edited. A value that a validator rejects stays as it is, so that the write reports it.
+ */
+export const storedRow = (schema: Schema, row: ImportRow, target: RowTarget): StoredRow => {
+  let stored: JsonObject | undefined;
+  let given: JsonObject | undefined;
+  for (const name in schema) {
+    const rules = schema[name];
+    const json = hasValidator(rules) ? memberOf(row.attributes, name) : undefined;
+    if (rules === undefined || json === undefined || json === null) continue;
+    const converted = storedJson(row, name, json, rules, target);
+    if (isEqual(json, converted)) continue;
+    stored = { ...(stored ?? row.attributes), [name]: converted };
+    given = { ...given, [name]: json };
+  }
+  return stored ? { ...row, attributes: stored, given } : row;
+};
+
+/** Returns a row with the values that the file has. */
+export const givenRow = (row: StoredRow): StoredRow =>
+  row.given ? { ...row, attributes: { ...row.attributes, ...row.given }, given: undefined } : row;
+
+/**
+ * Returns the default that a row's columns for the members of an object start from, if the entry has no such object. An
+ * export that had the object describes all of it.
+ */
+export const startingDefault = (row: ImportRow, name: string, { defaults }: RowTarget): Json | undefined => {
+  const [json, start] = [memberOf(row.attributes, name), memberOf(defaults, name)];
+  if (!row.isPart || !isTree(json) || !isTree(start)) return undefined;
+  if (!isFromExport(row)) return start;
+  const base = exportedBase(row);
+  return base === undefined || wasFilled(base, name, json) ? undefined : start;
+};
+
+/** Returns whether an exported CSV row has a value in an attribute's cells that the export did not have there. */
+export const hasEditedValue = (base: Base, cell: string, json: Json): boolean => {
+  if (json === null || base(cell, json)) return false;
+  if (isTree(json))
+    return Object.keys(json).some((key) => hasEditedValue(base, cell + WITHIN + key, json[key] as Json));
+  return !(isJsonObject(json) && base(cell, json.$object));
+};
+
+/** Returns whether the validator of the attribute `name` would change a row's stored value again. */
+export const isTransformedAgain = (schema: Schema, row: StoredRow, name: string, target: RowTarget): boolean => {
+  const json = row.attributes[name] ?? null;
+  return !isEqual(json, storedJson(row, name, json, schema[name] ?? {}, target));
+};
+
+const storedJson = (row: ImportRow, name: string, json: Json, rules: AttributeSchema, target: RowTarget): Json => {
+  const base = exportedBase(row);
+  if (row.state !== undefined || (base && !hasEditedValue(base, name, json))) return json;
+  const held = memberOf(target.current, name) ?? startingDefault(row, name, target);
+  const hasColumns = row.isPart === true && isTree(json);
+  const whole = hasColumns ? withColumns(held, json) : json;
+  const heldValue = (): Value | undefined => (held === undefined ? undefined : valueFromJson(held, name));
+  const isExport = isFromExport(row);
+  const convertPart = exceptUnchanged(heldValue, rules.merge ?? "register", isExport ? "idempotent" : undefined);
+  let output = convertJson(whole, (value) =>
+    storedWhole(value, rules, (type, part, key) =>
+      base && isExportedPart(base, name, rules, part as Value, key) ? part : convertPart(type, part, key),
+    ),
+  );
+  // A division with rounding looks idempotent for small numbers, because it turns both 5 and 0 into 0. The numbers in
+  // an export therefore change only if they were edited, and the transform leaves the entry's own value alone.
+  const isEdited = base !== undefined || target.isAsExported === true;
+  if (isExport && !isEqual(output, whole) && !(isEdited && (held === undefined || isStable(held, rules))))
+    output = withGivenNumbers(whole, output);
+  return row.isPart ? inColumns(json, output) : output;
+};
+
+/** Converts a JSON value. A value that cannot be read or stored is returned as it is, for the write to reject. */
+const convertJson = (json: Json, convert: (value: Value) => Value | undefined): Json => {
+  try {
+    const value = valueFromJson(json, "");
+    const output = convert(value);
+    return output === undefined || output === value ? json : valueToJson(output);
+  } catch {
+    return json;
+  }
+};
+
+const isStable = (json: Json, rules: AttributeSchema): boolean =>
+  isEqual(
+    json,
+    convertJson(json, (value) => storedWhole(value, rules)),
+  );
+
+/** Returns whether an element of a set, or the value of a map's `key`, is unchanged since the export. */
+const isExportedPart = (base: Base, name: string, { merge }: AttributeSchema, part: Value, key?: string): boolean => {
+  const json = valueToJson(part);
+  const member = merge === "set" ? textOf(json) : key;
+  return member !== undefined && !hasEditedValue(base, name + WITHIN + member, json);
+};
+
+const wasFilled = (base: Base, cell: string, json: Json): boolean =>
+  base(cell) ||
+  (isTree(json) && Object.keys(json).some((key) => wasFilled(base, cell + WITHIN + key, json[key] as Json)));
+
+const withGivenNumbers = (given: Json | undefined, output: Json): Json => {
+  if (typeof given === "number" && typeof output === "number") return given;
+  if (Array.isArray(given) && Array.isArray(output))
+    return given.length === output.length ? output.map((one, at) => withGivenNumbers(given[at], one)) : output;
+  return isTree(output) ? mapMembers(output, (one, key) => withGivenNumbers(memberOf(given, key), one)) : output;
+};
+
+/** Distributes a converted value over the cells of a CSV row. An object in a single cell is wrapped in `$object`. */
+const inColumns = (cells: Json, output: Json | undefined): Json => {
+  if (cells === null || output === undefined) return null;
+  if (!isTree(cells)) return isTree(output) ? { $object: output } : output;
+  return isTree(output) ? mapMembers(cells, (cell, key) => inColumns(cell, memberOf(output, key))) : cells;
+};
