@@ -46,6 +46,18 @@ test("a search reads little more than its matches, on every page and in both dir
   expect((await node.replica.explain({ search: "entry", limit: 20 })).index).toBeUndefined();
 });
 
+test("the index finds a number in the digits of another script, as a scan does", async () => {
+  const node = await open(600);
+  const uuids = [];
+  for (const title of ["4072", "४०७२", "٤٠٧٢", 4072]) uuids.push(await node.replica.create({ title }));
+  expect(await found(node, "۴۰۷۲")).toEqual(uuids.sort());
+  await build(node);
+  for (const search of ["4072", "४०७२", "۴۰۷۲"]) {
+    expect((await node.replica.explain({ search })).index).toBe("search");
+    expect(await found(node, search)).toEqual(uuids);
+  }
+});
+
 test("no index is built for explain, a narrow condition, short words or a single search", async () => {
   const node = await open(600, { attributes: { title: { index: true } } });
   for (let round = 0; round < 10; round += 1) {
