@@ -1,5 +1,7 @@
 export {
+  type DateValue,
   type Entry,
+  type FileValue,
   type KindAttributes,
   type KindChanges,
   type KindEntry,

@@ -16,6 +16,7 @@ export {
 export { encodeValue } from "@concordat/protocol";
 /** @internal */
 export { expectMembers, expectOnlyOptions, ofAttribute, uuidArgument } from "./api/arguments.js";
+export type { DateValue } from "./api/date-value.js";
 export type {
   /** @internal */
   AttributeChange,
@@ -36,6 +37,7 @@ export {
   type KnownKindRules,
   kindNamed,
 } from "./api/entry-kinds.js";
+export type { FileValue } from "./api/file-value.js";
 /** @internal */
 export { storedValue } from "./api/given-value.js";
 /** @internal */

@@ -16,8 +16,21 @@ export type FileDescriptor = {
 
 /** The value of an attribute with `type: "file"`. It has `bytes` on a node, and `size` and `sha256` on a client. */
 export type FileValue =
-  | (StoredFile & { readonly size?: never; readonly sha256?: never })
-  | (FileDescriptor & { readonly bytes?: never });
+  // The members are written out, so that an application's declaration files need no other name for a narrowed file.
+  | {
+      readonly name: string;
+      readonly type: string;
+      readonly bytes: Uint8Array;
+      readonly size?: never;
+      readonly sha256?: never;
+    }
+  | {
+      readonly name: string;
+      readonly type: string;
+      readonly size: number;
+      readonly sha256: string;
+      readonly bytes?: never;
+    };
 
 export const isStoredFile = (value: unknown): boolean =>
   isRecord(value) &&

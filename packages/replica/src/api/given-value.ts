@@ -4,13 +4,22 @@ import { isRecord } from "./is-record.js";
 
 /**
  * A value that can be written. Dates are stored as strings. Arrays and objects may contain `null`, as in JSON. Object
- * members that are `undefined` are omitted.
+ * members that are `undefined` are omitted. The members of an interface are checked only at run time.
  */
 export type GivenValue =
   | Value
   | GivenDate
   | readonly (GivenValue | null)[]
-  | { readonly [key: string]: GivenValue | null | undefined };
+  | { readonly [key: string]: GivenValue | null | undefined }
+  | InterfaceValue;
+
+/** An interface satisfies no index signature. This type accepts it, but no function, collection, promise or pattern. */
+type InterfaceValue = object & {
+  readonly [Symbol.hasInstance]?: never;
+  readonly [Symbol.iterator]?: never;
+  readonly [Symbol.toStringTag]?: never;
+  readonly [Symbol.match]?: never;
+};
 
 /**
  * Converts dates to strings, and copies byte arrays from another realm into this one. Returns `given` itself if nothing

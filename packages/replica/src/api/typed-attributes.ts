@@ -74,7 +74,7 @@ type MergedOf<R, E, None = never> = R extends { readonly merge: "counter" }
   : R extends { readonly merge: DefinedKind }
     ? E
     : R extends { readonly validate: infer V }
-      ? Narrowed<V, WholeOf<R, E, None>>
+      ? Validated<R, V, WholeOf<R, E, None>>
       : WholeOf<R, E, None>;
 
 type WholeOf<R, E, None> = R extends { readonly merge: "set" }
@@ -84,9 +84,14 @@ type WholeOf<R, E, None> = R extends { readonly merge: "set" }
     : E;
 
 /**
- * Narrows a type by a validator, for example to a union of strings. Dates keep their type, because they are stored as
- * strings.
+ * The type `T` of an attribute with the validator `V`. Dates keep their type. The result includes the type of reads, so
+ * that a value that was read can always be written back.
  */
+type Validated<R, V, T> = R extends { readonly type: "date" }
+  ? T
+  : Narrowed<V, T> | Narrowed<V, WholeOf<R, ElementOf<R>, never>>;
+
+/** Narrows a type by a validator, for example to a union of strings. */
 type Narrowed<V, T> = [Value] extends [InputOf<V>]
   ? T
   : InputOf<V> extends T
@@ -148,6 +153,9 @@ type Supplied = { readonly default: unknown } | { readonly initial: string };
 export type NewKindAttributes<K> = {
   readonly [N in keyof K as Needed<K[N]> extends true ? N : never]: GivenOf<K[N]>;
 } & { readonly [N in keyof K as Needed<K[N]> extends true ? never : N]?: GivenOf<K[N]> | undefined };
+
+/** Some values of an entry, in the form of a read or of a write. `undefined` stands for no value. */
+export type KindValues<K> = { readonly [N in keyof K]?: ShownOf<K[N]> | GivenOf<K[N]> | undefined };
 
 /** The changes that `modify` accepts for a kind. `undefined` removes a value that is not required. */
 export type KindChanges<K> = {
