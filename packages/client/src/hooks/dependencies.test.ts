@@ -1,0 +1,57 @@
+import { expect, test } from "vitest";
+import { nextDependencies, RestartLoop } from "./dependencies.js";
+
+const isUnchanged = (one: unknown, other: unknown): boolean => {
+  const former = nextDependencies(undefined, [one]);
+  return nextDependencies(former, [other]) === former;
+};
+
+class Filter {
+  readonly status = "open";
+}
+
+test("dates, bytes, arrays and plain objects are compared by content, and other objects by identity", () => {
+  const distinct = (): unknown[] => [
+    ...[0, "0", undefined, null, Number.NaN, new Date(0), new Date(1), new Date(Number.NaN), new Uint8Array([0])],
+    ...[[], [0], [[0]], [[], 0], [["a", 0]], {}, { a: 0 }, { b: 0 }, { a: undefined }, { a: { in: [new Date(0)] } }],
+  ];
+  for (const [at, one] of distinct().entries())
+    expect(distinct().map((other) => isUnchanged(one, other))).toEqual(distinct().map((_, other) => other === at));
+  expect([isUnchanged({ a: 1, b: 2 }, { b: 2, a: 1 }), isUnchanged(new Filter(), new Filter())]).toEqual([true, false]);
+});
+
+test("a copy of a value that was modified in place is a change", () => {
+  const [day, ids] = [new Date(0), ["a"]];
+  const former = nextDependencies(undefined, [day, ids]);
+  day.setUTCDate(2);
+  ids.push("b");
+  expect(nextDependencies(former, [new Date(day), ids])).not.toBe(former);
+  expect(nextDependencies(former, [day, [...ids]])).not.toBe(former);
+});
+
+test("a circular object and a longer list are handled", () => {
+  const circular: Record<string, unknown> = {};
+  circular.self = circular;
+  expect([isUnchanged(circular, circular), isUnchanged(circular, {})]).toEqual([true, false]);
+  expect(nextDependencies(nextDependencies(undefined, [1]), [1, 2])).toHaveLength(2);
+});
+
+/** Returns the causes that are reported for renders, which are given as their value, their result and their time. */
+const causesIn = (renders: readonly (readonly [number, number, number])[]): number[] => {
+  const loop = new RestartLoop();
+  return renders.flatMap(
+    ([value, result, nowMs]) =>
+      loop.observeRender(nextDependencies(loop.dependencies, ["db", value]), result, nowMs) ?? [],
+  );
+};
+
+const TIMES = Array.from({ length: 40 }, (_, at) => at);
+
+test("the current time is reported once, even if two renders fall into each millisecond", () => {
+  expect(causesIn(TIMES.map((at) => [at >> 1, at, at >> 1]))).toEqual([1]);
+});
+
+test("a user's changes are not reported, even if they outrun the results or coincide with some", () => {
+  expect(causesIn(TIMES.map((at) => [at, 0, at]))).toEqual([]);
+  expect(causesIn(TIMES.map((at) => [at >> 1, at, at]))).toEqual([]);
+});
