@@ -19,7 +19,13 @@ const resolveDir = fileURLToPath(new URL(".", import.meta.url));
 const MOUNTS = {
   vue: `
     import { createApp, h, ref } from "vue";
+    import TaskForm from "./TaskForm.vue";
     import Tasks from "./Tasks.vue";
+    globalThis.mountForm = (db, first) => {
+      const entry = ref(first);
+      createApp(() => h(TaskForm, { db, entry: entry.value })).mount(document.body);
+      return (next) => void (entry.value = next);
+    };
     globalThis.mount = (client, area) => {
       const db = ref(client);
       createApp(() => h(Tasks, { db: db.value, area })).mount(document.body);
@@ -27,7 +33,13 @@ const MOUNTS = {
   svelte: `
     import { mount } from "svelte";
     import { proxy } from "svelte/internal/client";
+    import TaskForm from "./TaskForm.svelte";
     import Tasks from "./Tasks.svelte";
+    globalThis.mountForm = (db, entry) => {
+      const props = proxy({ db, entry });
+      mount(TaskForm, { target: document.body, props });
+      return (next) => void (props.entry = next);
+    };
     globalThis.mount = (db, area) => void mount(Tasks, { target: document.body, props: proxy({ db, area }) });`,
 };
 
@@ -63,10 +75,8 @@ describe.skipIf(!hasChromium)("the guide's components", () => {
     await site.stop();
   });
 
-  it.for(Object.entries(MOUNTS))("for %s follow the server, and keep and save an edit", async ([area, contents]) => {
-    const { task } = site.a.db.kinds;
+  const openPage = async (area: string, contents: string) => {
     site.areas.set(area, [area]);
-    const uuid = await task.create({ area, title: "Tea" });
     const options = { bundle: true, format: "esm", write: false, logLevel: "error" } as const;
     const { outputFiles } = await build({ ...options, stdin: { contents, resolveDir }, plugins: [guideComponents] });
     const page = await browser.newPage();
@@ -76,8 +86,35 @@ describe.skipIf(!hasChromium)("the guide's components", () => {
     await page.addScriptTag({ type: "module", content: outputFiles[0]?.text ?? "" });
     await page.waitForFunction("globalThis.mount !== undefined");
     const tab = await new Tab(page, ...site.addLine(area)).open();
-    await page.evaluate(`mount(clients[${JSON.stringify(tab.url)}], "${area}")`);
     const titles = () => page.evaluate('[...document.querySelectorAll("input")].map(({ value }) => value).sort()');
+    return { page, tab, db: `clients[${JSON.stringify(tab.url)}]`, errors, titles };
+  };
+
+  it.for(Object.entries(MOUNTS))("for %s edit the entry that the page selects", async ([name, contents]) => {
+    const { task } = site.a.db.kinds;
+    const area = `${name} form`;
+    const [tea, milk] = [await task.create({ area, title: "Tea" }), await task.create({ area, title: "Milk" })];
+    const { db, errors, page, tab, titles } = await openPage(area, contents);
+    await tab.isSynced();
+    await page.evaluate(`${db}.kinds.task.get("${tea}").then((tea) => { globalThis.select = mountForm(${db}, tea); })`);
+    await expect.poll(titles).toEqual(["Tea"]);
+    const selectMilk = () => page.evaluate(`${db}.kinds.task.get("${milk}").then(select)`);
+    await selectMilk();
+    await expect.poll(titles).toEqual(["Milk"]);
+
+    // A new object for the same entry must not discard the unsaved edit.
+    await page.fill("input", "Oat milk");
+    await selectMilk();
+    await page.click("button:enabled");
+    await expect.poll(async () => (await task.get(milk))?.attributes.title).toBe("Oat milk");
+    expect([(await task.get(tea))?.attributes.title, errors]).toEqual(["Tea", []]);
+  });
+
+  it.for(Object.entries(MOUNTS))("for %s follow the server, and keep and save an edit", async ([area, contents]) => {
+    const { task } = site.a.db.kinds;
+    const uuid = await task.create({ area, title: "Tea" });
+    const { db, errors, page, titles } = await openPage(area, contents);
+    await page.evaluate(`mount(${db}, "${area}")`);
     await expect.poll(titles).toEqual(["Tea"]);
 
     await task.modify(uuid, { title: "Black tea" });
