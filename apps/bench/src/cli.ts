@@ -89,6 +89,26 @@ bench
   );
 
 bench
+  .command("sale")
+  .description("Compare the CPU time of one sale in a transaction, through the sync route and in a pull with SQLite.")
+  .action(async () => {
+    const { compareSales } = await import("./sqlite/compare-sales.js");
+    process.stdout.write(`${await compareSales()}\n`);
+  });
+
+bench
+  .command("startup")
+  .description("Measure the CPU time of short commands, with and without their code cache.")
+  .argument(
+    "[program...]",
+    "Other `concordat` scripts to measure in turn, such as the cli.cjs of an installed release.",
+  )
+  .action(async (programs: readonly string[]) => {
+    const { measureStartup } = await import("./daemon/measure-startup.js");
+    process.stdout.write(`${await measureStartup(programs)}\n`);
+  });
+
+bench
   .command("hubs")
   .description("Compare a hub's CPU time for one sale between fleets of different sizes.")
   .option("--sites <numbers>", "The numbers of sites.", "10,100")
@@ -173,9 +193,9 @@ bench
 bench
   .command("till")
   .description("Measure a till's first screen and a payment in Chromium, on the first day and after a week.")
-  .argument("[version]", "The commit or built checkout to compare with. The default is 0.10.0.", "7339533d")
+  .argument("[version]", "A commit or a built checkout to compare with.")
   .option("--chromium <path>", "The browser in which to measure.", "/usr/bin/chromium")
-  .action(async (version: string, { chromium }: { readonly chromium: string }) => {
+  .action(async (version: string | undefined, { chromium }: { readonly chromium: string }) => {
     const { measureTill } = await import("./client/measure-till.js");
     process.stdout.write(await measureTill(chromium, version));
   });

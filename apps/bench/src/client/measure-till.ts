@@ -12,6 +12,7 @@ import { serve } from "@hono/node-server";
 import type { BrowserContext } from "playwright-core";
 import { benchmarkOf } from "../against/built-checkout.js";
 import { median } from "../report/measurement.js";
+import { markdownTable } from "../report/table.js";
 import { bundleClient, threadClockOf, withBrowser } from "./browser.js";
 import { kinds, TILL_SCRIPT } from "./till-page.js";
 
@@ -44,11 +45,12 @@ interface Shop {
 }
 
 /**
- * Measures a till on its first day and after a week, with this client and with the client of another version. Returns a
- * table with the medians of the CPU time of the page's main thread. The four tills take turns.
+ * Measures a till on its first day and after a week, with this client and optionally with the client of another
+ * version. Returns a table with the medians of the CPU time of the page's main thread. The tills take turns.
  */
-export const measureTill = async (browserPath: string, version: string): Promise<string> => {
-  const clients = [await bundleClient(pathToFileURL(benchmarkOf(version))), await bundleClient()];
+export const measureTill = async (browserPath: string, version: string | undefined): Promise<string> => {
+  const clients = [await bundleClient()];
+  if (version !== undefined) clients.push(await bundleClient(pathToFileURL(benchmarkOf(version))));
   const tills = clients.flatMap((client, at) =>
     [0, SALES_OF_WEEK].map(
       (earlierSales): Till => ({ area: `till-${at}-${earlierSales}`, client, earlierSales, samplesByStep: new Map() }),
@@ -142,14 +144,11 @@ const visit = async ({ browser, url }: Shop, { area }: Till, calls: readonly str
   }
 };
 
-const formatTable = (tills: readonly Till[], version: string): string => {
-  const rows = [...(tills[0]?.samplesByStep.keys() ?? [])].map((step) => {
-    const timesMs = tills.map(({ samplesByStep }) => median(samplesByStep.get(step) ?? []));
-    const [, theirWeekMs = 0, firstDayMs = 0, weekMs = 0] = timesMs;
-    const ratios = [weekMs / theirWeekMs, weekMs / firstDayMs].map((ratio) => ratio.toFixed(2));
-    return [step, ...timesMs.map((ms) => `${ms.toFixed(0)} ms`), ...ratios];
-  });
-  const columns = [version, "This version"].flatMap((name) => [`${name}, first day`, `${name}, week`]);
-  const header = ["", ...columns, `Week, compared with ${version}`, "Week, compared with the first day"];
-  return [header, header.map(() => "---"), ...rows].map((cells) => `| ${cells.join(" | ")} |\n`).join("");
+const formatTable = (tills: readonly Till[], version: string | undefined): string => {
+  const rows = [...(tills[0]?.samplesByStep.keys() ?? [])].map((step) => [
+    step,
+    ...tills.map(({ samplesByStep }) => `${median(samplesByStep.get(step) ?? []).toFixed(0)} ms`),
+  ]);
+  const others = version === undefined ? [] : [`${version}, first day`, `${version}, after a week`];
+  return `${markdownTable(["Step", "First day", "After a week", ...others], rows)}\n`;
 };

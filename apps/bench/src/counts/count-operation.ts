@@ -53,17 +53,20 @@ export const countOperation = async (operation: Operation, session: Session): Pr
   const { result } = await session.post("Profiler.takePreciseCoverage");
 
   const callsByFunction = new Map<string, number>();
+  let functionCount = 0;
   for (const { url, functions } of result.filter(({ url }) => url.startsWith("file:")))
     for (const { functionName, ranges } of functions) {
       const calls = ranges[0]?.count ?? 0;
       const name = functionName || "(anonymous)";
       add("calls", calls);
+      // A function that runs less often than once for two items belongs to the setup or to a checkpoint.
+      if (2 * calls >= items) functionCount += 1;
       for (const { count } of ranges) add("blocks", count);
       if (url.includes("/lmdb/") && SEARCHES.includes(name)) add("searches", calls);
       callsByFunction.set(name, (callsByFunction.get(name) ?? 0) + calls / items);
     }
   const perItem = Object.entries(totals).map(([name, total]) => [name, Number((total / items).toFixed(1))]);
-  return { counts: Object.fromEntries(perItem), callsByFunction };
+  return { counts: { functions: functionCount, ...Object.fromEntries(perItem) }, callsByFunction };
 };
 
 const noWork = () => ({

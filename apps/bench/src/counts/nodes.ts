@@ -28,7 +28,7 @@ export class Nodes {
   constructor(
     readonly ports: { readonly clock: Clock; readonly random: Random },
     private readonly storageIn: (directory: string) => ReplicaOptions["storage"],
-    private readonly onMessage: () => void,
+    private readonly onMessage: () => void = () => undefined,
   ) {}
 
   async open<K extends Kinds>(kinds: K, options?: Pick<ReplicaOptions, "area">): Promise<Node<KindReplica<K>>> {

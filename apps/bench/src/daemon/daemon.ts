@@ -5,7 +5,11 @@ import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
 import { freePort } from "../../../node/test/testing/free-port.js";
 
-const CLI = join(dirname(createRequire(import.meta.url).resolve("@concordat/node/package.json")), "dist", "cli.cjs");
+export const CLI = join(
+  dirname(createRequire(import.meta.url).resolve("@concordat/node/package.json")),
+  "dist",
+  "cli.cjs",
+);
 
 export class Daemon {
   readonly #directory: string;

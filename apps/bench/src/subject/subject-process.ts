@@ -24,6 +24,7 @@ const SUBJECTS = {
   "raw-lmdb": () => import("./raw-lmdb.js"),
   "raw-tls": () => import("./raw-tls.js"),
   reports: () => import("../sqlite/chain-reports.js"),
+  sales: () => import("../sqlite/sale-layers.js"),
   shops: () => import("../fleet/shops.js"),
 };
 
