@@ -1,10 +1,7 @@
-// Bundles the `concordat` command and stores a V8 code cache for it. This removes most of the run time of short
-// commands, and two fifths of the daemon's startup time.
-import { execFileSync } from "node:child_process";
+// Bundles the `concordat` command into a few files, for which `apps/node/src/code-cache.ts` keeps V8 code caches.
 import { createHash } from "node:crypto";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
 import { lazyBuiltins } from "./lazy-builtins.mjs";
 import { nodeCheck } from "./refuse-old-node.mjs";
@@ -14,7 +11,11 @@ import { root, workspaceSources } from "./workspace-sources.mjs";
  * The names of frequently used commands and options, in groups. Each group gets its own small bundle, which loads
  * faster.
  */
-const QUICK = [["--help", "-h", "status", "entry", "conflicts", "pause", "resume"], ["configtest"]];
+const QUICK = [
+  ["--help", "-h", "--version", "-V"],
+  ["status", "entry", "conflicts", "pause", "resume"],
+  ["configtest"],
+];
 
 const COMMON = {
   bundle: true,
@@ -49,8 +50,6 @@ export const buildCommand = async (dist, plugins = []) => {
   });
   // Existing scripts may still call the command by its former path.
   writeFileSync(join(dist, "cli.js"), '#!/usr/bin/env node\nimport "./cli.cjs";\n', { mode: 0o755 });
-  const compile = fileURLToPath(new URL("compile-command.mjs", import.meta.url));
-  execFileSync(process.execPath, [compile, dist, all.name, JSON.stringify(quick)], { stdio: "ignore" });
   return all.inputs;
 };
 
@@ -67,15 +66,15 @@ const bundle = async (dist, plugins, words) => {
     plugins: [...plugins, ...(words ? [onlyCommands(words)] : []), withoutHttp2, lazyBuiltins, workspaceSources],
   });
   const text = `(function(exports,require,module){${asciiOf(outputFiles[0].text)}\n})`;
-  // V8 matches a code cache to its source only by length, so put a hash of the source in the file name.
+  // The hash gives each build its own code cache, so that two installed versions do not keep replacing one cache.
   const name = `command-${createHash("sha256").update(text).digest("hex").slice(0, 12)}`;
   writeFileSync(join(dist, `${name}.cjs`), text);
   return { name, inputs: Object.keys(metafile.inputs) };
 };
 
 /**
- * Escapes all non-ASCII characters. `apps/node/src/cli.ts` reads the bundle as Latin-1, which V8 loads faster, and only
- * ASCII is the same in both encodings. esbuild leaves non-ASCII characters in regular expressions and comments, where
+ * Escapes all non-ASCII characters. The command reads the bundle as Latin-1, which V8 loads faster, and only ASCII is
+ * the same in both encodings. esbuild leaves non-ASCII characters in regular expressions and comments, where
  * escapes are equivalent.
  */
 const asciiOf = (text) => {

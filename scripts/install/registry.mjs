@@ -108,9 +108,6 @@ export const testRegistry = async ({ follow, newProgram, env, repository }) => {
     const { version } = JSON.parse(readFileSync(join(clone, "package.json"), "utf8"));
     const commit = (await git("rev-parse", "--short=8", "HEAD")).trim();
     equal(await follow(program, "npx", "--no", "--", "concordat", "--version"), `${version}+${commit}\n`);
-    const bundles = readdirSync(join(program, "node_modules/concordat/packages/concordat/dist"));
-    const codeCaches = bundles.filter((name) => name.includes(process.version));
-    deepEqual(codeCaches, []);
     for (const name of STANDALONE) await runExample(name);
 
     // The workflow makes the later releases. After a fix in two packages, only those packages, the two bundles and

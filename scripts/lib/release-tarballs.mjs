@@ -1,20 +1,14 @@
 // A published version can never be replaced, so a release packs and checks all its tarballs before it publishes any.
 import { execFileSync } from "node:child_process";
-import { mkdtempSync, readdirSync, rmSync } from "node:fs";
+import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, posix } from "node:path";
-import { fileURLToPath } from "node:url";
 import { pnpm } from "./pnpm.mjs";
 import { packConcordat } from "./staged-package.mjs";
 import { publicPackages, tarballName, withDependencies } from "./workspace.mjs";
 
 /** @typedef {{ name: string, version: string, dependencies?: Record<string, string>, [field: string]: unknown }} Manifest */
 /** @typedef {{ path: string, manifest: Manifest, files: string[] }} Tarball */
-
-const root = fileURLToPath(new URL("../..", import.meta.url));
-
-/** Matches the V8 code cache of a command, which loads only on the exact Node.js version that built it. */
-const CODE_CACHE = /\.cjs\.v\d/;
 
 /**
  * Packs the built packages into a temporary folder, which is removed when the process exits. Each tarball comes after
@@ -25,8 +19,6 @@ const CODE_CACHE = /\.cjs\.v\d/;
 export const packRelease = () => {
   const directory = mkdtempSync(join(tmpdir(), "concordat-release-"));
   process.on("exit", () => rmSync(directory, { recursive: true, force: true }));
-  for (const dist of ["packages/concordat/dist", "apps/node/dist"])
-    for (const name of readdirSync(join(root, dist))) if (CODE_CACHE.test(name)) rmSync(join(root, dist, name));
 
   const packages = publicPackages();
   // A package has more direct and indirect dependencies than any of its dependencies has.
@@ -61,7 +53,6 @@ export const findTarballFaults = (tarballs) => {
     ...["LICENSE", "README.md", ...listPaths([bin, exports, man])]
       .filter((path) => !files.some((file) => matchesPath(file, path)))
       .map((path) => `${name} lacks ${path}.`),
-    ...files.filter((path) => CODE_CACHE.test(path)).map((path) => `${name} contains the code cache ${path}.`),
     ...Object.entries(dependencies)
       .filter(([dependency, range]) => dependency.startsWith("@concordat/") && range !== ranges.get(dependency))
       .map(([dependency, range]) => `${name} depends on ${dependency}@${range}, which is not part of this release.`),

@@ -1,10 +1,9 @@
 #!/usr/bin/env node
 
 // The build emits this file as CommonJS, which Node.js starts about 9 ms faster than an ES module.
-import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
-import { Script } from "node:vm";
+import { compileWithCache } from "./code-cache.js";
 
 /** The name of the bundle that contains all commands. The build defines this constant. */
 declare const ALL_COMMANDS: string;
@@ -15,24 +14,20 @@ const [, , word = ""] = process.argv;
 const name = Object.hasOwn(QUICK_COMMANDS, word) ? QUICK_COMMANDS[word] : ALL_COMMANDS;
 const file = join(__dirname, `${name}.cjs`);
 
-/**
- * Reads the V8 code cache that the build produced. Returns `undefined` if there is no cache for this Node.js version.
- */
-const readCompiled = (): Buffer | undefined => {
-  try {
-    return readFileSync(`${file}.${process.version}-${process.arch}`);
-  } catch {
-    return undefined;
-  }
-};
+const { script, save } = compileWithCache(file);
+// A command that fails runs other functions than one that succeeds.
+const saveOnExit = (exitCode: number): void => save(`${word} ${exitCode}`);
+process.on("exit", saveOnExit);
 
-const compiled = readCompiled();
-const script = new Script(readFileSync(file, "latin1"), {
-  filename: file,
-  ...(compiled && { cachedData: compiled }),
-});
 const command = { exports: {} as typeof import("./command.js") };
 script.runInThisContext()(command.exports, createRequire(file), command);
 
-// The build puts the web UI next to this file.
-void command.exports.runCommandLine({ uiDirectory: join(__dirname, "ui/") });
+void command.exports.runCommandLine({
+  // The build puts the web UI next to this file.
+  uiDirectory: join(__dirname, "ui/"),
+  // The server then changes a flag of V8, and other processes would reject any cache that it made afterwards.
+  onServerReady: () => {
+    process.off("exit", saveOnExit);
+    save("server");
+  },
+});

@@ -12,7 +12,7 @@ export type { ProgramOptions };
  * Creates the CLI program. A usage error throws Commander's error instead of exiting the process.
  *
  * @param word the first argument. If it names a command other than `completion`, only that command is loaded. If it is
- * `--help`, `-h` or `--version`, no command is loaded.
+ * an option that shows the help or the version, no command is loaded.
  */
 export const createProgram = async (options: ProgramOptions, word = ""): Promise<Command> => {
   // The typed `Command` infers the options of each command from its declaration.
@@ -43,7 +43,7 @@ export const createProgram = async (options: ProgramOptions, word = ""): Promise
 
 const firstSentence = (description: string): string => description.replace(/(?<=\.) [A-Z].*/s, "");
 
-const WITHOUT_COMMANDS: ReadonlySet<string> = new Set(["--help", "-h", "--version"]);
+const WITHOUT_COMMANDS: ReadonlySet<string> = new Set(["--help", "-h", "--version", "-V"]);
 
 const commandsFor = (word: string): readonly LoadCommand[] => {
   if (WITHOUT_COMMANDS.has(word)) return [];

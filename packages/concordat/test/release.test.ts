@@ -113,16 +113,14 @@ describe("the first release", { timeout: 600_000 }, () => {
 
   it("publishes nothing if any package is faulty (npm 11)", async () => {
     const entryPoint = join(clone, "packages/cli/dist/index.js");
-    fs.renameSync(entryPoint, `${entryPoint}.cjs.v20`);
+    fs.renameSync(entryPoint, `${entryPoint}.aside`);
     const { hasFailed, stderr } = await release(11);
-    fs.renameSync(`${entryPoint}.cjs.v20`, entryPoint);
-    expect(stderr).toMatch(/@concordat\/cli lacks dist\/index\.js.*\n@concordat\/cli contains the code cache/);
+    fs.renameSync(`${entryPoint}.aside`, entryPoint);
+    expect(stderr).toMatch(/@concordat\/cli lacks dist\/index\.js/);
     expect([hasFailed, registry.published.size, await git("tag")]).toEqual([true, 0, ""]);
   });
 
   it("stops when the registry reports a failure (npm 10)", async () => {
-    for (const dist of ["packages/concordat/dist", "apps/node/dist"])
-      fs.writeFileSync(join(clone, dist, "command.cjs.v20.19.0-x64"), "");
     registry.failsAt = 2;
     const { hasFailed, stderr } = await release(10, "--trust", "owner/repository");
     expect([hasFailed, registry.published.size], stderr).toEqual([true, 2]);
@@ -139,14 +137,13 @@ describe("the first release", { timeout: 600_000 }, () => {
     expect(await git("status", "--porcelain")).toBe("");
   });
 
-  it("publishes each package after its dependencies, with its repository and without code caches", () => {
+  it("publishes each package after its dependencies, with its repository", () => {
     const later = new Set(registry.published.keys());
-    for (const [name, { manifest, tarball }] of registry.published) {
+    for (const [name, { manifest }] of registry.published) {
       later.delete(name);
       expect(Object.keys(manifest.dependencies ?? {}).filter((dependency) => later.has(dependency))).toEqual([]);
       expect(manifest, name).toHaveProperty("repository.url", "git+https://github.com/owner/repository.git");
       expect(manifest, name).toHaveProperty("readme", expect.stringMatching(/^# /m));
-      expect(String(execFileSync("tar", ["-tzf", "-"], { input: tarball })), name).not.toContain(".cjs.v");
     }
   });
 

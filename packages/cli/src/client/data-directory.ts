@@ -21,7 +21,8 @@ export const isDataDirectory = (path: string): boolean => {
   try {
     isDirectory = statSync(path).isDirectory();
     if (!isDirectory) return false;
-    const names = readdirSync(path).filter((name) => name !== "lost+found");
+    // The data directory is often the home directory of the node's user, where every command keeps its code cache.
+    const names = readdirSync(path).filter((name) => name !== "lost+found" && name !== ".cache");
     return names.length === 0 || (names.some((name) => DATA_FILE.test(name)) && !names.includes("server.toml"));
   } catch (error) {
     // The attempt to connect will explain that the directory belongs to another user.

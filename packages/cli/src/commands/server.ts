@@ -3,12 +3,13 @@ import type { Daemon, DaemonAddresses, Logger } from "@concordat/daemon";
 import { loadConfig } from "@concordat/daemon/files";
 import type { StorageError } from "@concordat/storage";
 import { EXIT_CODE, type ExitCode } from "@concordat/system";
+import type { ProgramOptions } from "../command-list.js";
 import { outliveReaders } from "../terminal/standard-output.js";
 import { declareRootNeeds, defineCommand } from "./command-context.js";
 import { limitHeapGrowth } from "./heap-growth.js";
 import { serverSignals } from "./server-signals.js";
 
-export const addServer = (program: Command): void => {
+export const addServer = (program: Command, { onServerReady }: ProgramOptions): void => {
   const command = program
     .command("server")
     .description(
@@ -48,6 +49,7 @@ export const addServer = (program: Command): void => {
       terminal.json ? JSON.stringify({ ready: true, ...daemon.addresses }) : readyLine(daemon.addresses),
     );
     void tellReady(logger);
+    onServerReady?.();
     void limitHeapGrowth();
     const exitCode = await Promise.race([
       signals.stopped.then((signal) => logStopSignal(logger, signal)),
