@@ -92,7 +92,12 @@ const findCorrections = (item: Item, amendments: readonly Operation[]): Correcti
   const [{ attribute, code, entry, operations }] = item;
   if (entry && attribute) add(entry, [attribute]);
   const suspects = attribute || BLAMELESS.includes(code) || item.length === 1 ? [] : operations;
-  for (const { changes, op, uuid } of writesOf({ operations: [...suspects, ...amendments] }))
+  // A value that nobody has written again stays in its operation, because `allows` may insist on each step.
+  const later = item.slice(1).flatMap(writesOf);
+  for (const { changes, op, uuid } of writesOf({ operations: suspects }))
+    for (const name of op === "modify" ? Object.keys(changes) : [])
+      if (later.some((one) => one.uuid === uuid && Object.hasOwn(one.changes, name))) add(uuid, [name]);
+  for (const { changes, op, uuid } of writesOf({ operations: amendments }))
     if (op === "modify") add(uuid, Object.keys(changes));
   // A form may have saved other attributes together with the correction. With a counter, it can move only as a whole.
   for (const { changes, uuid } of item.flatMap((one) => loneEditOf(one.operations) ?? []).filter(changesCounter))

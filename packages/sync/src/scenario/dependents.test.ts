@@ -122,3 +122,22 @@ describe.for(CLIENT_RELEASES)("with release %s", (release) => {
     },
   );
 });
+
+test("a retry keeps the steps of a transaction whose values no dependent transaction has corrected", async () => {
+  const { db, onServer, world } = await strictServer();
+  let isAvailable = false;
+  // A new task must begin without a code.
+  const allows = ({ before, after }: { before: unknown; after: { attributes: object } | undefined }) =>
+    isAvailable && (before !== undefined || Object(after?.attributes).code === undefined);
+  world.grant("ann", ["north"], { allows });
+  const { result: uuid } = await db.transact(async ({ kinds }) => {
+    const created = await kinds.task.create({ area: "north", title: "Tea" });
+    await kinds.task.modify(created, { code: "T1" });
+    return created;
+  });
+  await db.kinds.comment.create({ task: uuid });
+  await db.sync();
+  isAvailable = true;
+  await retryAll(db);
+  expect([itemSizesOf(db), (await onServer(uuid))?.code]).toEqual([[], "T1"]);
+});
