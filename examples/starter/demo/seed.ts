@@ -50,7 +50,8 @@ export const seedChain = async (tx: Transaction): Promise<void> => {
 const seedDay = async (tx: Transaction, cashier: Cashier, day: string, lines: readonly Line[]): Promise<void> => {
   for (const line of lines.filter(() => randomInt(3) === 0)) {
     const paidAt = new Date(startOfDay(day, TIME_ZONE).getTime() + randomInt(8 * HOUR_MS, 18 * HOUR_MS));
-    const payment = { method: randomInt(3) === 0 ? "cash" : "card", paymentTill: cashier.till, paidAt } as const;
+    const method = randomInt(3) === 0 ? "cash" : "card";
+    const payment = { method, paymentTill: cashier.till, paidAt, paidOn: day } as const;
     await tx.kinds.order.modify(await placeOrder(tx, cashier, [line]), {
       ...payment,
       status: "paid",

@@ -1,5 +1,6 @@
 #!/bin/sh
-# Makes the root certificate for one computer's Caddy. The certificate is valid only for that computer's host name.
+# Makes the root certificate for one computer's Caddy. The certificate is valid only for that computer's host name,
+# and for no IP address.
 set -eu
 
 if [ $# -ne 2 ]; then
@@ -17,5 +18,6 @@ fi
 umask 077
 mkdir -p "$directory"
 openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 7300 -subj "/CN=Root for $host" \
-  -addext "keyUsage=critical,keyCertSign" -addext "nameConstraints=permitted;DNS:$host" \
+  -addext "keyUsage=critical,keyCertSign" \
+  -addext "nameConstraints=critical,permitted;DNS:$host,excluded;IP:0.0.0.0/0.0.0.0,excluded;IP:::/::" \
   -keyout "$directory/root.key" -out "$directory/root.crt"

@@ -14,8 +14,9 @@ interface Report {
 }
 
 /** Keeps a report up to date. A failure replaces the figures, so that outdated figures never look current. */
-export const useReport = (lastDay: string): Report => {
+export const useReport = (lastDay: string): Report & { reload: () => void } => {
   const [report, setReport] = useState<Report>({});
+  const [reloadCount, setReloadCount] = useState(0);
   useEffect(() => {
     let isCurrent = true;
     const refresh = async (): Promise<void> => {
@@ -29,9 +30,14 @@ export const useReport = (lastDay: string): Report => {
     return () => {
       isCurrent = false;
     };
-  }, [lastDay]);
-  return report;
+  }, [lastDay, reloadCount]);
+  return { ...report, reload: () => setReloadCount(reloadCount + 1) };
 };
+
+export const writeOff = (day: string, shop: string, problem: string): Promise<Response> =>
+  request(["write-off", day, shop, problem].map(encodeURIComponent).join("/"), "POST");
+
+export const finishRestore = (): Promise<Response> => request("finish-restore", "POST");
 
 /** Saves a day's lines. The file's name warns the accountant if sales may be missing. */
 export const downloadLines = async ({ day, isComplete }: DayReport): Promise<void> => {
@@ -46,10 +52,10 @@ const loadReport = async (lastDay: string): Promise<Report> => ({
   days: await (await request(`report/${lastDay}`)).json(),
 });
 
-const request = async (path: string): Promise<Response> => {
+const request = async (path: string, method = "GET"): Promise<Response> => {
   const token = await login.getToken();
   if (!token) throw new Error("Your session has ended. Sign in again.");
-  const options = { headers: { Authorization: `Bearer ${token}` }, signal: AbortSignal.timeout(60_000) };
+  const options = { method, headers: { Authorization: `Bearer ${token}` }, signal: AbortSignal.timeout(60_000) };
   const response = await fetch(`/api/${path}`, options).catch(() => undefined);
   if (response?.ok) return response;
   const reason = (await response?.text()) || "Headquarters cannot be reached.";

@@ -7,13 +7,14 @@ import { sumBy, type Takings } from "../shared/takings.ts";
 import { Action, Actions } from "../ui/actions.tsx";
 import { TakingsCards } from "../ui/takings-cards.tsx";
 import { downloadLines, login, useReport } from "./api.ts";
+import { Arrivals } from "./arrivals.tsx";
 import { Chart } from "./chart.tsx";
-import { Arrivals, Rejections, Shops } from "./sections.tsx";
+import { Rejections, Shops } from "./sections.tsx";
 
 export const App = () => {
   const [day, setDay] = useState(() => dayOf(new Date(), Intl.DateTimeFormat().resolvedOptions().timeZone));
   const [lastDay, setLastDay] = useState(day);
-  const { days, problem } = useReport(lastDay);
+  const { days, problem, reload } = useReport(lastDay);
   const report = days?.find((report) => report.day === day);
 
   const selectDay = (next: string): void => {
@@ -55,7 +56,7 @@ export const App = () => {
           <>
             <TakingsCards title={report.isComplete ? "All shops" : "All shops, so far"} takings={sumShops(report)} />
             <div className="sections">
-              <Arrivals report={report} />
+              <Arrivals report={report} onChange={reload} />
               <Chart days={days} selected={day} onSelect={selectDay} />
               <Rejections days={days} />
               <Shops report={report} />
@@ -69,5 +70,6 @@ export const App = () => {
 
 const sumShops = ({ shops }: DayReport): Omit<Takings, "count"> => {
   const sum = (figure: keyof Takings): number => sumBy(shops, ({ takings }) => takings[figure]);
-  return { cents: sum("cents"), cash: sum("cash"), card: sum("card"), refunds: sum("refunds") };
+  const refunds = { cashRefunds: sum("cashRefunds"), cardRefunds: sum("cardRefunds") };
+  return { cents: sum("cents"), cash: sum("cash"), card: sum("card"), ...refunds };
 };

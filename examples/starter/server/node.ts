@@ -33,6 +33,7 @@ export const openNode = async (settings: NodeSettings): Promise<Node> => {
     directory,
     kinds,
     area: "area",
+    strict: true,
     history: true,
     backup,
     log,

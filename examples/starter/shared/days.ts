@@ -1,10 +1,21 @@
 // A day is a string such as "2026-03-29". It begins and ends in a shop's time zone, whatever the zone of the device is.
 import { Temporal } from "temporal-polyfill";
 
+export const DAY_MS = 86_400_000;
+
 export const dayOf = (instant: Date, timeZone: string): string =>
   Temporal.Instant.fromEpochMilliseconds(instant.getTime()).toZonedDateTimeISO(timeZone).toPlainDate().toString();
 
-export const addDays = (day: string, days: number): string => Temporal.PlainDate.from(day).add({ days }).toString();
+/** Formats an instant as in "2026-03-29T18:30:00+02:00". */
+export const formatInstant = (instant: Date, timeZone: string): string =>
+  Temporal.Instant.fromEpochMilliseconds(instant.getTime()).toString({ timeZone, smallestUnit: "second" });
+
+export const addDays = (day: string, days: number): string =>
+  new Date(Date.parse(day) + days * DAY_MS).toISOString().slice(0, 10);
+
+export const earliest = (day: string, ...others: string[]): string => [day, ...others].sort().at(0) ?? day;
+
+export const latest = (day: string, ...others: string[]): string => [day, ...others].sort().at(-1) ?? day;
 
 /** Returns `count` consecutive days, oldest first. */
 export const daysUntil = (lastDay: string, count: number): string[] =>
@@ -13,10 +24,10 @@ export const daysUntil = (lastDay: string, count: number): string[] =>
 export const startOfDay = (day: string, timeZone: string): Date =>
   new Date(Temporal.PlainDate.from(day).toZonedDateTime(timeZone).epochMilliseconds);
 
-/** Returns the query condition for the instants of a day, which has 23 or 25 hours when the clocks change. */
-export const during = (day: string, timeZone: string): { gte: Date; lt: Date } => ({
+/** Returns the query condition for the instants of some days. A day has 23 or 25 hours when the clocks change. */
+export const during = (day: string, timeZone: string, lastDay = day): { gte: Date; lt: Date } => ({
   gte: startOfDay(day, timeZone),
-  lt: startOfDay(addDays(day, 1), timeZone),
+  lt: startOfDay(addDays(lastDay, 1), timeZone),
 });
 
 export const isDay = (text: string): boolean =>

@@ -12,6 +12,8 @@ export const describeWrites = (writes: readonly RejectedWrite[]): string => {
   const ofKind = (kind: string) =>
     writes.filter((write) => write.kind === kind).map(({ op, changes }) => ({ op, ...v.parse(Changes, changes) }));
 
+  if (ofKind("cashUp").length > 0 && ofKind("line").length === 0) return "A cash-up";
+
   // Sales that depend on each other are rejected together.
   const orders = ofKind("order");
   const sales = orders.filter(({ op }) => op === "create").map(({ cents }) => formatMoney(cents));
@@ -22,5 +24,5 @@ export const describeWrites = (writes: readonly RejectedWrite[]): string => {
   if (order?.status === "refunded") return "A refund";
   const [transfer] = ofKind("transfer");
   if (transfer) return `A transfer to ${transfer.to}`;
-  return ofKind("cashUp").length > 0 ? "A cash-up" : "A change";
+  return ofKind("stock").length > 0 ? "A change of stock" : "A change";
 };

@@ -5,6 +5,14 @@ const time = new Intl.DateTimeFormat(undefined, { weekday: "short", hour: "numer
 
 export const formatMoney = (cents: number): string => money.format(cents / 100);
 
+/** Reads an amount such as "120.50" or "120,5". Refunds can make the counted cash negative. */
+export const parseMoney = (text: string): number | undefined =>
+  /^-?\d+([.,]\d\d?)?$/.test(text.trim()) ? Math.round(100 * Number(text.replace(",", "."))) : undefined;
+
+/** Describes the counted cash minus the expected cash. */
+export const formatDifference = (cents: number): string =>
+  cents === 0 ? "The cash is correct." : `The cash is ${formatMoney(Math.abs(cents))} ${cents < 0 ? "short" : "over"}.`;
+
 export const formatTime = (date: Date): string => time.format(date);
 
 const FULL_DAY: Intl.DateTimeFormatOptions = { weekday: "long", day: "numeric", month: "long" };

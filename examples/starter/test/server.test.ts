@@ -6,13 +6,16 @@ import { openTestShop } from "./test-shop.ts";
 
 const ENV = { DATA_DIR: "data", BACKUP_DIR: "backups", AUDIENCE: "till-sync", VITE_ISSUER: "https://example.com" };
 
-test("a retired till is locked out, and keeps its unsent sales", async () => {
-  const { node, ann } = await openTestShop();
-  await ann.orderTwoTeas("paid");
-  await node.kinds.till.modifyAll({ code: "north-1" }, { retiredOn: "2026-03-29" });
-  await expect(ann.db.sync()).rejects.toMatchObject({ code: "unauthorized" });
-  expect(ann.db.status().unsent).toBe(1);
-});
+test.each([{ retiredOn: "2026-03-29" }, { isLocked: true }])(
+  "a till with %j keeps its unsent sales",
+  async (change) => {
+    const { node, ann } = await openTestShop();
+    await ann.orderTwoTeas("paid");
+    await node.kinds.till.modifyAll({ code: "north-1" }, change);
+    await expect(ann.db.sync()).rejects.toMatchObject({ code: "unauthorized" });
+    expect(ann.db.status().unsent).toBe(1);
+  },
+);
 
 test("a till's account works only in its shop, and the owner's account only for reports", async () => {
   const { node } = await openTestShop();

@@ -28,7 +28,7 @@ test("a transfer arrives once, even if a restored shop sends it again", async ()
 
 test("a transfer arrives once, even if a restored headquarters books it again", async () => {
   const { node, stockIn } = await sendThreeTeas();
-  const restored = await openReplica({ storage: memoryStorage(), kinds, area: "area" });
+  const restored = await openReplica({ storage: memoryStorage(), kinds, area: "area", strict: true });
   onTestFinished(() => restored.close());
   await restored.restore({ backup: Readable.from(await buffer(node.backup())) });
   for (const headquarters of [node, restored]) {
@@ -46,4 +46,23 @@ test("a transfer arrives, even if only the sender's half of its booking has surv
   await node.kinds.transfer.modifyAll({ status: "sent" }, survivingHalf);
   void bookTransfers(node);
   await expect.poll(() => stockIn("south")).toBe(3);
+});
+
+test("a till does not sell from the entry that collects the transfers", async () => {
+  const { node, tea, ann, syncTills, stockIn } = await openTestShop();
+  await node.kinds.stock.deleteAll({ area: "north" });
+  await node.kinds.stock.create({ area: "north", product: tea, source: "transfers", quantity: 5 });
+  await syncTills();
+  await ann.orderTwoTeas("paid");
+  await syncTills();
+  expect(await node.kinds.stock.count({ source: "transfers", quantity: 5 })).toBe(1);
+  expect(await stockIn("north")).toBe(3);
+});
+
+test("a closed shop receives no transfers", async () => {
+  const { node, tea, ann, syncTills } = await openTestShop();
+  await node.kinds.shop.modifyAll({ code: "south" }, { closedOn: "2026-01-31" });
+  await ann.db.transact((tx) => sendStock(tx, { area: "north", to: "south", product: tea, quantity: 3 }));
+  await syncTills();
+  expect(ann.db.status().rejected).toMatchObject([{ reason: "South Quay has closed." }]);
 });

@@ -1,5 +1,6 @@
 import type { RejectedTransaction } from "concordat/client";
 import { describeWrites } from "../shared/describe-writes.ts";
+import { explainRejection } from "../shared/rejections.ts";
 
 /** Explains a rejected transaction to the cashier, and decides whether it is safe to send again. */
 export const describeRejection = (rejected: RejectedTransaction) => {
@@ -13,11 +14,11 @@ export const describeRejection = (rejected: RejectedTransaction) => {
     };
   const title = `${subject} was not recorded`;
   // A retry keeps the condition from `expect`, and would fail in the same way.
-  if (rejected.code === "version_mismatch")
+  if (rejected.code === "version_mismatch" && !rejected.writes.some(({ kind }) => kind === "cashUp"))
     return {
       title,
       advice: "Another till has already dealt with this order. Check that no money has changed hands twice.",
       canRetry: false,
     };
-  return { title, advice: `${rejected.message} Try again once the cause has been fixed.`, canRetry: true };
+  return { title, advice: `${explainRejection(rejected)} Try again once the cause has been fixed.`, canRetry: true };
 };

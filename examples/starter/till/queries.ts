@@ -2,9 +2,7 @@
 import type { Uuid } from "concordat/client";
 import { useLiveQuery } from "concordat/client/react";
 import { useEffect, useState } from "react";
-import { dayOf } from "../shared/days.ts";
-import { sumTakings, type Takings, takingsQueries } from "../shared/takings.ts";
-import { useSession } from "./session.ts";
+import { type Session, useSession } from "./session.ts";
 
 export const useStatus = () => {
   const { db } = useSession();
@@ -16,12 +14,14 @@ export const useShops = () => {
   return useLiveQuery(() => db.kinds.shop.live(), [db])?.entries.map((shop) => shop.attributes) ?? [];
 };
 
+export type ProductFilter = { readonly isActive?: true };
+
 /** Returns the first products that match. A large catalogue is searched instead of scrolled. */
-export const useProducts = (search: string) => {
+export const useProducts = (search: string, where: ProductFilter) => {
   const { db } = useSession();
-  const follow = () =>
-    db.kinds.product.live({ search, searchIn: ["name", "category", "sku"], orderBy: ["category", "name"], limit: 100 });
-  return useLiveQuery(follow, [db, search], { keepPrevious: true })?.entries;
+  const searchIn = ["name", "category", "sku"] as const;
+  const follow = () => db.kinds.product.live({ where, search, searchIn, orderBy: ["category", "name"], limit: 100 });
+  return useLiveQuery(follow, [db, search, where.isActive], { keepPrevious: true })?.entries;
 };
 
 /** Returns a function that gives the shop's stock of these products. A sale recomputes no other product's stock. */
@@ -34,22 +34,22 @@ export const useStock = (products: readonly Uuid[]) => {
   return (product: Uuid): number => byProduct.get(product) ?? 0;
 };
 
-/** Returns a day's takings of one till, or of the whole shop if `till` is omitted. */
-export const useTakings = (day: string, till?: string): Takings | undefined => {
-  const { db, shop } = useSession();
-  const queries = takingsQueries(shop, day);
-  const payments = useLiveQuery(() => db.kinds.order.liveTotals(queries.payments), [db, shop, day]);
-  const refunds = useLiveQuery(() => db.kinds.order.liveTotals(queries.refunds), [db, shop, day]);
-  return payments && refunds && sumTakings({ payments, refunds }, till);
-};
-
-/** Returns the shop's current day, even if the screen stays open overnight. */
-export const useToday = (): string => {
-  const { shop } = useSession();
-  const [now, setNow] = useState(() => new Date());
+/**
+ * Runs a function that needs several queries, and runs it again after each order or cash-up. It also runs every minute,
+ * because the screen may stay open overnight.
+ */
+export const useOrderRead = <T>(read: (session: Session) => Promise<T>): T | undefined => {
+  const session = useSession();
+  const { db } = session;
+  const orders = useLiveQuery(() => db.kinds.order.liveTotals({ of: "cents", by: "status" }), [db]);
+  const cashUps = useLiveQuery(() => db.kinds.cashUp.liveTotals({}), [db]);
+  const [result, setResult] = useState<T>();
   useEffect(() => {
-    const timer = setInterval(() => setNow(new Date()), 60_000);
+    if (!orders || !cashUps) return;
+    const refresh = (): void => void read(session).then(setResult);
+    refresh();
+    const timer = setInterval(refresh, 60_000);
     return () => clearInterval(timer);
-  }, []);
-  return dayOf(now, shop.timeZone);
+  }, [read, session, orders, cashUps]);
+  return result;
 };

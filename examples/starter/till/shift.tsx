@@ -1,10 +1,11 @@
 import { useLiveQuery } from "concordat/client/react";
 import { ChevronRight } from "lucide-react";
 import { useEffect, useState } from "react";
+import { registerTablet } from "../shared/tablets.ts";
 import { Action, Actions } from "../ui/actions.tsx";
+import { Dialog } from "../ui/dialog.tsx";
 import { Welcome } from "../ui/welcome.tsx";
 import { App } from "./app.tsx";
-import { Dialog } from "./parts/dialog.tsx";
 import { SessionContext } from "./session.ts";
 import { signOut, type Tablet } from "./sign-in.ts";
 
@@ -15,10 +16,16 @@ export const Shift = ({ db, code }: Tablet) => {
   const cashiers = useLiveQuery(() => db.kinds.cashier.live({ orderBy: "name" }), [db])?.entries;
   const [name, setName] = useState(() => localStorage.getItem("cashier") ?? "");
   useEffect(() => localStorage.setItem("cashier", name), [name]);
-  if (!tills || !shops || !cashiers) return null;
+  const till = tills?.[0]?.attributes;
+  const shop = shops?.find(({ attributes }) => attributes.code === till?.area)?.attributes;
 
-  const till = tills[0]?.attributes;
-  const shop = shops.find(({ attributes }) => attributes.code === till?.area)?.attributes;
+  // Headquarters must hear of a new tablet while that tablet is still online from its first download.
+  const area = shop?.code;
+  useEffect(() => {
+    if (area) void db.transact((tx) => registerTablet(tx, { shop: area, till: code }));
+  }, [db, area, code]);
+
+  if (!tills || !shops || !cashiers) return null;
   if (!till || !shop) return <FirstDownload db={db} code={code} />;
 
   if (cashiers.some(({ attributes }) => attributes.name === name)) {
@@ -76,7 +83,7 @@ const SignOut = ({ db, code }: Tablet) => {
         <Dialog title={`Sign out "${code}"?`} onClose={() => setIsOpen(false)}>
           <p>This erases the shop's data from the tablet. Nobody can sell here until a manager signs in again.</p>
           <Actions>
-            <Action look="danger" work={() => signOut(db)}>
+            <Action look="danger" work={() => signOut({ db, code })}>
               Sign out
             </Action>
           </Actions>

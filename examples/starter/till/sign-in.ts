@@ -2,6 +2,7 @@
 import { type Client, openClient } from "concordat/client";
 import type { User } from "oidc-client-ts";
 import { type Kinds, kinds } from "../shared/kinds.ts";
+import { releaseTablet } from "../shared/tablets.ts";
 import { Login } from "../ui/login.ts";
 
 export interface Tablet {
@@ -20,15 +21,23 @@ export const openTablet = async (): Promise<Tablet | undefined> => {
   // Unsent sales exist only on this device, so ask the browser not to evict them.
   void navigator.storage.persist();
   // The node that serves this page is the device's home node. A second node could apply a sale a second time.
-  const db = await openClient({ url: "/sync", user: code, kinds, accessToken: (options) => login.getToken(options) });
+  const accessToken = (options: { refresh: boolean }) => login.getToken(options);
+  const db = await openClient({ url: "/sync", user: code, kinds, accessToken, strict: true });
   return { db, code };
 };
 
 /** Revokes the till's token, and erases the shop's data from the tablet. */
-export const signOut = async (db: Client<Kinds>): Promise<void> => {
-  const { unsent, rejected } = db.status();
+export const signOut = async ({ db, code }: Tablet): Promise<void> => {
+  const { unsent, rejected, problem } = db.status();
   if (unsent + rejected.length > 0)
     throw new Error("Some sales exist only on this tablet. Let the till send them, and review the rejected ones.");
+  // A till that is locked out cannot tell headquarters, so the owner has to write its tablet off.
+  const shop = (await db.kinds.till.first({ where: { code } }))?.attributes.area;
+  if (shop && problem?.code !== "unauthorized") {
+    await db.sync();
+    await db.transact((tx) => releaseTablet(tx, { shop, till: code }));
+    await db.sync();
+  }
   await login.signOut(() => db.close({ erase: true }));
 };
 

@@ -2,13 +2,14 @@ import { formatMoney } from "../shared/format.ts";
 import type { Takings } from "../shared/takings.ts";
 
 export const TakingsCards = ({ title, takings }: { title: string; takings: Omit<Takings, "count"> }) => {
-  const figures = { [title]: takings.cents, Cash: takings.cash, Card: takings.card, Refunds: takings.refunds };
+  const { cents, cash, card, cashRefunds, cardRefunds } = takings;
+  const figures = { [title]: cents, Cash: cash, Card: card, "Cash refunds": cashRefunds, "Card refunds": cardRefunds };
   return (
     <dl className="takings">
-      {Object.entries(figures).map(([label, cents]) => (
+      {Object.entries(figures).map(([label, amount]) => (
         <div key={label}>
           <dt>{label}</dt>
-          <dd>{formatMoney(cents)}</dd>
+          <dd>{formatMoney(amount)}</dd>
         </div>
       ))}
     </dl>

@@ -1,6 +1,7 @@
-// Follows "Run a real chain" from the tarballs, with the commands that the page prints. Two tills sell through a change
-// of cashier, an expired token, an upgrade, a replaced shop and a restored headquarters. The owner's page must then
-// equal the test's own ledger. Each computer is a directory, and each host name leads to a port on loopback.
+// Follows "Run a real chain" from the tarballs, with the commands that the page prints. The chain starts with the
+// starter of version 1.0.0. Two tills sell through a change of cashier, an upgrade to the current starter, an expired
+// token, a replaced shop and a restored headquarters. The owner's page must then equal the test's own ledger. Each
+// computer is a directory, and each host name leads to a port on loopback.
 import { spawnSync } from "node:child_process";
 import { chmod, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
@@ -10,9 +11,10 @@ import type { Browser, Page } from "playwright-core";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { hasChromium, launchChromium } from "../../../apps/node/test/testing/chromium.js";
 import { freePort } from "../../../apps/node/test/testing/free-port.js";
+import { writeReleasedStarter } from "../../../scripts/testing/released-starter.mjs";
 import { ChainComputer } from "./testing/chain-computer.js";
 import { editFile, PATIENCE, StarterProject, TIME_ZONE } from "./testing/starter-project.js";
-import { cashUp, openDevice, openTill, see, sell, signIn, tap } from "./testing/starter-screens.js";
+import { cashUp, openDevice, openTill, review, see, sell, signIn, tap } from "./testing/starter-screens.js";
 
 const PAGE = await readFile(new URL("../../../docs/getting-started/real-chain.md", import.meta.url), "utf8");
 const [TILL_URL, OWNER_URL] = ["https://till.north.internal/", "https://hq.example.com/"];
@@ -122,6 +124,9 @@ it.runIf(hasPrograms)(
     const start = block("Start a computer");
 
     await atWorkstation(block("Prepare your workstation"));
+    await atWorkstation("git tag current && git rm -rq demo owner server shared test till ui");
+    writeReleasedStarter(project.directory);
+    await atWorkstation('git checkout current deploy && git add . && git commit -m "Use version 1.0.0" && git push');
     await atWorkstation(block("Set up headquarters"));
     await install(hq);
     expect(await at(hq, "systemd-analyze verify deploy/*.service 2>&1")).toBe("");
@@ -129,7 +134,7 @@ it.runIf(hasPrograms)(
     const priceList = join(hq.root, "root/products.csv");
     await writeFile(priceList, block("Import a price list"));
     await at(hq, block("Import a price list", 1));
-    const invitation = findInvitation(await at(hq, block("Add a shop")));
+    const invitation = findInvitation(await at(hq, block("Add a shop").replaceAll("date +", "date -d yesterday +")));
     await atWorkstation(block("Add a shop", 1).replace("cj1_…", invitation), north);
     await install(north);
     await expect(at(north, `VITE_ISSUER=${issuer.plainUrl} npm start`)).rejects.toThrow("demonstration issuer");
@@ -166,6 +171,12 @@ it.runIf(hasPrograms)(
       await at(north, "npx concordat unsent --wait 3m");
     };
     await sellAtBoth("Online · all sent");
+    const yesterday = new Date(Date.now() - 86_400_000);
+    const weekday = yesterday.toLocaleDateString("en-US", { weekday: "long", timeZone: TIME_ZONE });
+    for (const till of tills) {
+      await tap(till, "Cash-up", weekday, "Confirm");
+      for (const text of ["Cashed up", "Online · all sent"]) await see(till, text);
+    }
 
     // The cashier changes while the node is down, and both cashiers' sales are in one queue.
     await at(north, "systemctl stop chain");
@@ -175,6 +186,7 @@ it.runIf(hasPrograms)(
     await sellAtBoth("2 unsent");
 
     // The upgrade starts that node again.
+    await atWorkstation("git read-tree --reset -u current");
     await editFile(join(project.directory, "till/screens/sell.tsx"), "Tap a product", "Scan a product");
     await project.applyTutorialDiffs();
     await atWorkstation('git commit -am "Sell to take away" && git push');
@@ -220,6 +232,12 @@ it.runIf(hasPrograms)(
     await at(hq, block("Replace headquarters", 2));
     const products = await at(hq, "npx concordat entry list --kind product");
     expect(products.match(/(?<="cents": ?)\d+/g)?.sort()).toEqual(["310", "450", "800"]);
+    const owner = await openDevice(browser, OWNER_URL);
+    await signIn(owner, "owner");
+    await see(owner, "Headquarters was restored from a backup");
+    await review(owner, "owner-restored");
+    await tap(owner, "Finish the restore", "Confirm");
+    await see(owner, "Waiting for 2 of 2 tills");
 
     // The tills cash up while the shop is cut off.
     await untilSent();
@@ -229,8 +247,6 @@ it.runIf(hasPrograms)(
     await tap(window, "Sales", "1 × Carrot cake", "Refund");
     for (const till of tills) await cashUp(till);
     for (const till of tills) await see(till, "Online · all sent");
-    const owner = await openDevice(browser, OWNER_URL);
-    await signIn(owner, "owner");
     for (const text of ["Waiting for 2 of 2 tills", "North Street · Counter", "North Street · Window"])
       await see(owner, text);
     await at(north, `npx concordat resume ${world.origin}`);
@@ -239,14 +255,26 @@ it.runIf(hasPrograms)(
     const paidBy = (method: string): number =>
       ledger.filter((sale) => sale.method === method).reduce((sum, sale) => sum + sale.total_cents, 0);
     const [cash, card, refunds] = [paidBy("cash"), paidBy("card"), cake.total_cents];
-    expect(await owner.getByRole("cell").allInnerTexts()).toEqual(
-      [cash, card, refunds, cash + card - refunds].map(euros),
-    );
+    const cells = [euros(cash), `${euros(card)} ${euros(refunds)} refunded`, euros(cash + card - refunds)];
+    expect((await owner.getByRole("cell").allTextContents()).map((text) => text.trim())).toEqual(cells);
     const [download] = await Promise.all([owner.waitForEvent("download"), tap(owner, "Export CSV")]);
     const rows = parse(await readFile(await download.path()), { bom: true, columns: true, cast: true });
     expect(rows).toMatchObject([...ledger, { ...cake, total_cents: -refunds }]);
 
-    // A retired till is locked out, and its tablet cannot become another till without a sign-out.
+    await owner.getByLabel("Day", { exact: true }).fill(yesterday.toLocaleDateString("sv", { timeZone: TIME_ZONE }));
+    for (const text of ["Every till's cash-up matches", "0 receipts"]) await see(owner, text);
+
+    // A withdrawn product leaves the tills, and a shop trades until the day on which it closes.
+    await writeFile(priceList, block("Withdraw a product"));
+    await at(hq, block("Close a shop").replace("2027-06-30", "$(date +%F)"));
+    await at(hq, block("Import a price list", 1));
+    await tap(counter, "Stock");
+    await see(counter, "Withdrawn");
+    await tap(counter, "Sell");
+    await see(counter, tea.name);
+    expect(await counter.getByText(cake.name).count()).toBe(0);
+
+    // A lost tablet is locked out, and cannot become another till without a sign-out.
     await at(hq, block("Lock out a lost tablet"));
     await see(window, "This till cannot send its sales");
     await signIn(window, "north-1");

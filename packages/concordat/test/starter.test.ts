@@ -1,6 +1,6 @@
 // Creates a project from the tarballs, and follows the ten-minute tutorial. Two tills sell while their link and then
 // their node are down. Every screen is checked for accessibility.
-import { mkdtemp, rm } from "node:fs/promises";
+import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { beforeAll, expect, it, onTestFinished, vi } from "vitest";
@@ -60,9 +60,13 @@ it.runIf(hasChromium)("headquarters gets each sale once, after outages and an up
   await tap(bob, "Refund");
   for (const text of ["Unpaid", "Refunded", "€5.80"]) await see(bob, text);
   await review(bob, "sales");
-  await tap(ann, "Stock", "Lemonade", "Add one");
+  await tap(ann, "Stock", "Lemonade");
+  await ann.getByLabel("Quantity").fill("2");
   await review(ann, "transfer");
-  await tap(ann, "Send to South Quay");
+  await tap(ann, "Send to South Quay", "Orange juice");
+  await ann.getByLabel("Quantity").fill("12");
+  await tap(ann, "Delivery", "Orange juice", "Waste");
+  await see(ann, "51 in stock");
   await see(ann, "Pending");
   await review(ann, "stock");
   for (const till of [ann, bob]) await see(till, "all sent");
@@ -137,10 +141,15 @@ it.runIf(hasChromium)("headquarters gets each sale once, after outages and an up
 
   // The owner waits for the tills that have not cashed up.
   await tap(ann, "Cash-up", "Today");
+  await ann.getByLabel("Counted cash").fill("13");
+  await see(ann, "The cash is €0.60 short");
   await review(ann, "cash-up-dialog");
-  await tap(ann, "Close");
+  await tap(ann, "Close the day");
+  await ann.getByRole("button", { name: /^Today.*Cashed up/ }).waitFor();
+  await sell(ann, "Lemonade", "Pay later");
+  await tap(ann, "Sales", "1 × Lemonade", "Card", "Cash-up");
+  await see(ann, "Next day");
   await review(ann, "cash-up");
-  await cashUp(ann);
   const owner = await openDevice(browser, urlAt(3));
   await see(owner, "Sign in");
   await review(owner, "owner-welcome");
@@ -149,7 +158,11 @@ it.runIf(hasChromium)("headquarters gets each sale once, after outages and an up
     await see(owner, text);
   await review(owner, "owner-incomplete");
   for (const till of [bob, cleo]) await cashUp(till);
-  await see(owner, "Every till's cash-up matches");
+  await see(owner, "Waiting for 1 of 3 tills");
+  await tap(owner, "Write off");
+  await review(owner, "owner-write-off");
+  await tap(owner, "Confirm");
+  for (const text of ["Final, with 1 write-off", "Written off by", "The cash is €0.60 short"]) await see(owner, text);
   await review(owner, "owner-complete");
 
   await chain.press("q");
@@ -164,16 +177,38 @@ it.runIf(hasChromium)("headquarters gets each sale once, after outages and an up
       .filter(({ changedAt }) => String(changedAt) >= startedAt)
       .map(({ status }) => status)
       .sort(),
-  ).toEqual([...Array(9).fill("paid"), "refunded"]);
+  ).toEqual([...Array(10).fill("paid"), "refunded"]);
   expect(ofKind("order").filter(({ takeaway }) => takeaway)).toHaveLength(1);
   expect(
     ofKind("stock")
       .map(({ quantity }) => quantity)
       .sort(),
-  ).toEqual([34, 38, 38, 39, 39, 39, 39, 40, 40, 40, 40, 40]);
-  expect(ofKind("rejection")).toMatchObject([{ till: "north-2" }]);
+  ).toEqual([34, 37, 38, 39, 39, 39, 39, 40, 40, 40, 40, 51]);
+  // Both the node and the till have reported the payment.
+  expect(ofKind("rejection")).toMatchObject([{ till: "north-2" }, { till: "north-2" }]);
 });
 
 it("the project passes its own tests", async () => {
   expect(await project.run("npm test")).toContain("passed");
+});
+
+it("an attribute with a default breaks no types, whichever kind gets it", async () => {
+  const file = join(project.directory, "shared/kinds.ts");
+  const schema = await readFile(file, "utf8");
+  onTestFinished(() => writeFile(file, schema));
+  await writeFile(file, schema.replace(/^ {2}\w+: \{$/gm, '$& remark: { type: "string", default: "" },'));
+  await project.run("npm run check");
+});
+
+it("a computer's root certificate vouches for no other name, and for no IP address", async () => {
+  await project.run("sh deploy/make-root.sh till.north.internal data/tls");
+  const isTrusted = (name: string) =>
+    project
+      .run(
+        `cd data/tls && openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /O=Test \
+          -addext subjectAltName=${name} -CA root.crt -CAkey root.key -keyout leaf.key -out leaf.crt`,
+      )
+      .then(() => project.run("openssl verify -CAfile data/tls/root.crt data/tls/leaf.crt").then(Boolean, () => false));
+  expect(await isTrusted("DNS:till.north.internal")).toBe(true);
+  for (const name of ["DNS:example.com", "IP:127.0.0.1", "IP:::1"]) expect(await isTrusted(name), name).toBe(false);
 });

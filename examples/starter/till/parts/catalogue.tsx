@@ -16,7 +16,7 @@ import {
 } from "lucide-react";
 import { type ReactNode, useState } from "react";
 import type { Entry } from "../../shared/kinds.ts";
-import { useProducts, useStatus, useStock } from "../queries.ts";
+import { type ProductFilter, useProducts, useStatus, useStock } from "../queries.ts";
 import { SearchField } from "./search-field.tsx";
 
 const ICONS: Record<string, LucideIcon> = {
@@ -36,20 +36,21 @@ const ICONS: Record<string, LucideIcon> = {
 
 interface CatalogueProps {
   layout: "tiles" | "list";
+  where: ProductFilter;
   onScan: (product: Entry<"product">) => void;
   children: (product: Entry<"product">, stock: number) => ReactNode;
 }
 
 /** A search field, and the products that match it. */
-export const Catalogue = ({ layout, onScan, children: render }: CatalogueProps) => {
+export const Catalogue = ({ layout, where, onScan, children: render }: CatalogueProps) => {
   const [search, setSearch] = useState("");
-  const products = useProducts(search);
+  const products = useProducts(search, where);
   const stockOf = useStock(products?.map(({ uuid }) => uuid) ?? []);
   const { hasData } = useStatus();
 
   return (
     <section className="page" aria-label="Catalogue">
-      <SearchField value={search} onChange={setSearch} onScan={onScan} />
+      <SearchField value={search} where={where} onChange={setSearch} onScan={onScan} />
       <ul className={layout}>
         {products?.map((product) => (
           <li key={product.uuid}>{render(product, stockOf(product.uuid))}</li>

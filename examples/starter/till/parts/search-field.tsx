@@ -1,16 +1,18 @@
 import { Search } from "lucide-react";
 import { type Dispatch, type SetStateAction, useEffect, useRef } from "react";
 import type { Entry } from "../../shared/kinds.ts";
+import type { ProductFilter } from "../queries.ts";
 import { useSession } from "../session.ts";
 
 interface SearchFieldProps {
   value: string;
+  where: ProductFilter;
   onChange: Dispatch<SetStateAction<string>>;
   onScan: (product: Entry<"product">) => void;
 }
 
 /** The field for searches and barcodes. A barcode scanner is a keyboard that types an SKU, and then presses Enter. */
-export const SearchField = ({ value, onChange, onScan }: SearchFieldProps) => {
+export const SearchField = ({ value, where, onChange, onScan }: SearchFieldProps) => {
   const { db } = useSession();
   const input = useRef<HTMLInputElement>(null);
 
@@ -32,7 +34,7 @@ export const SearchField = ({ value, onChange, onScan }: SearchFieldProps) => {
 
   const scan = async (): Promise<void> => {
     select();
-    const [product, duplicate] = (await db.kinds.product.query({ where: { sku: value.trim() } })).entries;
+    const [product, duplicate] = (await db.kinds.product.query({ where: { ...where, sku: value.trim() } })).entries;
     // The search results then show the cashier that no product, or more than one, has this SKU.
     if (!product || duplicate) return;
     onScan(product);

@@ -3,12 +3,13 @@ import { useLiveQuery } from "concordat/client/react";
 import { TriangleAlert, Wifi, WifiOff } from "lucide-react";
 import { type ReactNode, useState } from "react";
 import { formatTime } from "../../shared/format.ts";
+import { reportRejections } from "../../shared/rejections.ts";
 import { Action, Actions } from "../../ui/actions.tsx";
+import { Dialog } from "../../ui/dialog.tsx";
 import { describeRejection } from "../describe-rejection.ts";
 import { useStatus } from "../queries.ts";
 import { useSession } from "../session.ts";
 import { login } from "../sign-in.ts";
-import { Dialog } from "./dialog.tsx";
 import { Receipt } from "./receipt.tsx";
 
 /** Shows whether the till reaches its shop's node, and how many transactions exist only on this device. */
@@ -29,7 +30,7 @@ export const Notices = () => {
   return (
     <div className="notices">
       {needsSignIn && (
-        <Notice text="This till cannot send its sales. Ask a manager to sign it in again.">
+        <Notice text="This till cannot send its sales. Unless it has been retired, ask a manager to sign it in again.">
           <Actions>
             <Action look="secondary" work={() => login.signIn()}>
               Sign in
@@ -46,10 +47,14 @@ export const Notices = () => {
 };
 
 const Rejection = ({ transaction }: { transaction: RejectedTransaction }) => {
-  const { db } = useSession();
+  const { db, cashier } = useSession();
   const [isOpen, setIsOpen] = useState(false);
   const { title, advice, canRetry } = describeRejection(transaction);
   const [order] = rejectedWrites(db, "order", transaction);
+  const discard = async (): Promise<void> => {
+    await reportRejections(db, cashier);
+    await db.discard(transaction.id);
+  };
   return (
     <Notice text={`${title}.`}>
       <button type="button" className="secondary" onClick={() => setIsOpen(true)}>
@@ -60,9 +65,10 @@ const Rejection = ({ transaction }: { transaction: RejectedTransaction }) => {
           <small>{formatTime(transaction.madeAt)}</small>
           {order && <StoredReceipt uuid={order.uuid} />}
           <p>{advice}</p>
+          {order && <small>If you discard a payment or a refund, the owner has to write it off.</small>}
           <Actions>
             {canRetry && <Action work={() => db.retry(transaction.id)}>Try again</Action>}
-            <Action look="danger" work={() => db.discard(transaction.id)}>
+            <Action look="danger" work={discard}>
               Discard
             </Action>
           </Actions>

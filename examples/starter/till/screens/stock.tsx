@@ -1,13 +1,13 @@
 import { useLiveQuery } from "concordat/client/react";
-import { Truck } from "lucide-react";
+import { ChevronRight, Truck } from "lucide-react";
 import { useState } from "react";
+import { dayOf } from "../../shared/days.ts";
 import { formatTime } from "../../shared/format.ts";
-import type { Entry } from "../../shared/kinds.ts";
-import { sendStock } from "../../shared/stock.ts";
+import type { Entry, Transaction } from "../../shared/kinds.ts";
+import { adjustStock, sendStock } from "../../shared/stock.ts";
 import { Action, Actions } from "../../ui/actions.tsx";
+import { Dialog } from "../../ui/dialog.tsx";
 import { Catalogue, ProductIcon } from "../parts/catalogue.tsx";
-import { Dialog } from "../parts/dialog.tsx";
-import { Stepper } from "../parts/stepper.tsx";
 import { useShops } from "../queries.ts";
 import { useSession } from "../session.ts";
 
@@ -15,7 +15,7 @@ export const Stock = () => {
   const [selected, setSelected] = useState<Entry<"product">>();
   return (
     <div className="screen">
-      <Catalogue layout="list" onScan={setSelected}>
+      <Catalogue layout="list" where={{}} onScan={setSelected}>
         {(product, stock) => (
           <button type="button" className="row" onClick={() => setSelected(product)}>
             <ProductIcon product={product} />
@@ -23,37 +23,47 @@ export const Stock = () => {
               <b>{product.attributes.name}</b>
               <small>{stock} in stock</small>
             </span>
-            <span className="badge">
-              <Truck /> Transfer
-            </span>
+            {!product.attributes.isActive && <span className="badge">Withdrawn</span>}
+            <ChevronRight />
           </button>
         )}
       </Catalogue>
       <Transfers />
-      {selected && <NewTransfer product={selected} onClose={() => setSelected(undefined)} />}
+      {selected && <ChangeStock product={selected} onClose={() => setSelected(undefined)} />}
     </div>
   );
 };
 
-const NewTransfer = ({ product, onClose }: { product: Entry<"product">; onClose: () => void }) => {
-  const { db, cashier } = useSession();
-  const otherShops = useShops().filter(({ code }) => code !== cashier.shop);
-  const [quantity, setQuantity] = useState(1);
-  const { name } = product.attributes;
+const ChangeStock = ({ product, onClose }: { product: Entry<"product">; onClose: () => void }) => {
+  const { db, shop } = useSession();
+  const today = dayOf(new Date(), shop.timeZone);
+  const otherShops = useShops().filter(({ code, closedOn = today }) => code !== shop.code && today <= closedOn);
+  const [text, setText] = useState("1");
+
+  const withQuantity = (write: (tx: Transaction, quantity: number) => Promise<void>) => async () => {
+    if (!/^[1-9]\d{0,5}$/.test(text)) throw new Error("Enter the quantity as a whole number, such as 12.");
+    await db.transact((tx) => write(tx, Number(text)));
+  };
+  const adjust = (sign: 1 | -1) =>
+    withQuantity((tx, quantity) => adjustStock(tx, shop.code, product.uuid, sign * quantity));
   const sendTo = (to: string) =>
-    db.transact((tx) => sendStock(tx, { area: cashier.shop, to, product: product.uuid, quantity }));
+    withQuantity((tx, quantity) => sendStock(tx, { area: shop.code, to, product: product.uuid, quantity }));
 
   return (
-    <Dialog title="Transfer stock" onClose={onClose}>
-      <div className="row">
+    <Dialog title={product.attributes.name} onClose={onClose}>
+      <label className="row">
         <ProductIcon product={product} />
-        <b className="grow">{name}</b>
-        <Stepper name={name} value={quantity} onChange={(value) => setQuantity(Math.max(1, value))} />
-      </div>
+        <b className="grow">Quantity</b>
+        <input inputMode="numeric" size={7} value={text} onChange={(event) => setText(event.target.value)} />
+      </label>
       <Actions onDone={onClose}>
-        {otherShops.map((shop) => (
-          <Action key={shop.code} work={() => sendTo(shop.code)}>
-            Send to {shop.name}
+        <Action work={adjust(+1)}>Delivery</Action>
+        <Action look="danger" work={adjust(-1)}>
+          Waste
+        </Action>
+        {otherShops.map(({ code, name }) => (
+          <Action key={code} look="secondary" work={sendTo(code)}>
+            Send to {name}
           </Action>
         ))}
       </Actions>
@@ -72,7 +82,7 @@ const Transfers = () => {
       <h2>Transfers</h2>
       {transfers.length === 0 && (
         <p className="empty">
-          <Truck /> Tap a product to send it to another shop.
+          <Truck /> Tap a product to enter a delivery, waste or a transfer.
         </p>
       )}
       <ul>

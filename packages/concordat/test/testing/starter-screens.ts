@@ -48,8 +48,10 @@ export const sell = async (till: Page, product: string, method = "Cash"): Promis
   await see(till, "Last sale");
 };
 
-export const cashUp = async (till: Page): Promise<void> => {
-  await tap(till, "Cash-up", "Today", "Confirm");
+export const cashUp = async (till: Page, countedCash = "0"): Promise<void> => {
+  await tap(till, "Cash-up", "Today");
+  await till.getByLabel("Counted cash").fill(countedCash);
+  await tap(till, "Close the day");
   await till.getByRole("button", { name: /^Today.*Cashed up/ }).waitFor();
 };
 

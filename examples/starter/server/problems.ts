@@ -1,0 +1,126 @@
+// Decides what keeps a shop's day open. These functions read nothing but their arguments.
+import { addDays, dayOf } from "../shared/days.ts";
+import { formatCount, formatMoney } from "../shared/format.ts";
+import type { Receipt } from "../shared/receipts.ts";
+import { lastDayOf } from "../shared/tablets.ts";
+import { sumBy, sumTakings } from "../shared/takings.ts";
+import type { ShopRecords } from "./shop-records.ts";
+
+export interface Problem {
+  /** Identifies the problem in a write-off. It is absent if the problem cannot be written off. */
+  readonly key?: string;
+  /** The code of the till, unless the problem concerns the whole shop. */
+  readonly till?: string;
+  readonly text: string;
+  readonly remedy: string;
+}
+
+/** A till resends the last six days, so a gap can affect only the days before those. */
+const RESENT_DAY_COUNT = 5;
+
+/** Returns the tills that were in service on a day, or that were used although they were not. */
+export const findTills = (records: ShopRecords, day: string, receipts: readonly Receipt[]): string[] => {
+  const { entry, tills, cashUps, rejections } = records;
+  const codes = [
+    ...tills.filter((till) => till.firstDay <= day && day <= (lastDayOf(till, entry) ?? day)).map(({ code }) => code),
+    ...findTablets(records, day).map(({ attributes }) => attributes.till),
+    ...receipts.map(({ till }) => till),
+    ...cashUps.filter((one) => one.day === day).map(({ till }) => till),
+    ...rejections.filter((one) => one.receipts.some((receipt) => receipt.day === day)).map(({ till }) => till),
+  ];
+  return [...new Set(codes)].sort();
+};
+
+/** Returns the problems of a day, including those that have been written off. */
+export const findProblems = (records: ShopRecords, day: string, receipts: readonly Receipt[]): Problem[] => {
+  const tills = findTills(records, day, receipts);
+  const problems: Problem[] = tills.flatMap((till) => {
+    const arrived = receipts.filter((receipt) => receipt.till === till);
+    return [findMissingCashUps, findMissingReceipts, findRejectedReceipts, findGaps]
+      .flatMap((find) => find(records, day, till, arrived))
+      .map((problem) => ({ ...problem, till }));
+  });
+  if (tills.length > 0 && !records.entry)
+    problems.push({ text: "The shop's entry is missing.", remedy: "Add the shop again, with the same code." });
+  return problems;
+};
+
+export const tabletKeyOf = (uuid: string): string => `tablet ${uuid}`;
+
+export const rejectionKeyOf = (till: string, receipt: string): string => `rejection ${till} ${receipt}`;
+
+type Finder = (records: ShopRecords, day: string, till: string, arrived: readonly Receipt[]) => Problem[];
+
+const findTablets = ({ tablets }: ShopRecords, day: string) =>
+  tablets.filter(({ attributes: { firstDay, lastDay = day } }) => firstDay <= day && day <= lastDay);
+
+const findMissingCashUps: Finder = (records, day, till, arrived) => {
+  const cashUps = records.cashUps.filter((one) => one.till === till && one.day >= day);
+  const tablets = findTablets(records, day).filter(({ attributes }) => attributes.till === till);
+  const silent = tablets.filter(({ attributes }) => !cashUps.some(({ device }) => device === attributes.device));
+  const text = arrived.length === 0 ? "Nothing has arrived." : `No cash-up has arrived, only ${formatTally(arrived)}.`;
+  if (silent.length > 0)
+    return silent.map(({ uuid, createdAt }) => {
+      const since = dayOf(new Date(createdAt.ts / 1_000), records.shop.timeZone);
+      const which = `The till has had several tablets. The tablet that was registered on ${since} has not cashed up.`;
+      return {
+        key: tabletKeyOf(uuid),
+        text: tablets.some(({ attributes }) => attributes.device !== tablets[0]?.attributes.device) ? which : text,
+        remedy: "Cash up on the tablet, and let it sync. If the tablet was lost, cleared or retired, write it off.",
+      };
+    });
+  if (cashUps.some((one) => (one.from ?? one.day) <= day)) return [];
+  const remedy = "Cash up at the till, and let it sync. If the till cannot close this day, write the day off.";
+  return [{ key: `cash-up ${till} ${day}`, text, remedy }];
+};
+
+const findMissingReceipts: Finder = ({ cashUps, rejections }, day, till, arrived) => {
+  const ofTill = cashUps.filter((one) => one.till === till);
+  const ofDay = ofTill.filter((one) => one.day === day).sort((a, b) => a.madeAt.getTime() - b.madeAt.getTime());
+  const key = `receipts ${till} ${day}`;
+  const remedy = "Wait until the shop has sent everything. If the orders were deleted or lost, write them off.";
+
+  // A cash-up of version 1.0 has only a count and a total, and the till could sell after it.
+  const last = ofDay.at(-1);
+  if (last && ofDay.every(({ receipts }) => !receipts)) {
+    const isEqual = last.count === arrived.length && last.cents === sumTakings(arrived).cents;
+    const isSurpassed = last.count < arrived.length && ofTill.some((one) => one.receipts && one.day > day);
+    const counted = `${formatCount(last.count, "receipt")} for ${formatMoney(last.cents)}`;
+    const text = `The till has counted ${counted}, but headquarters has ${formatTally(arrived)}.`;
+    return isEqual || isSurpassed ? [] : [{ key, text, remedy: `Cash up at the till again. ${remedy}` }];
+  }
+
+  const listed = new Map(ofDay.flatMap(({ receipts = {} }) => Object.entries(receipts)));
+  for (const { id, cents } of arrived) if (listed.get(id) === cents) listed.delete(id);
+  // findRejectedReceipts reports these.
+  for (const rejection of rejections.filter((one) => one.till === till))
+    for (const receipt of rejection.receipts) if (receipt.day === day && !receipt.hasArrived) listed.delete(receipt.id);
+  const missing = [...listed.values()].map((cents) => ({ cents }));
+  if (missing.length === 0) return [];
+  return [{ key, text: `Headquarters lacks ${formatTally(missing)} that the till has counted.`, remedy }];
+};
+
+const findRejectedReceipts: Finder = ({ rejections }, day, till) => {
+  const problems = new Map<string, Problem>();
+  for (const { receipts, subject, reason } of rejections.filter((one) => one.till === till))
+    for (const { id } of receipts.filter((receipt) => receipt.day === day && !receipt.hasArrived)) {
+      const key = rejectionKeyOf(till, id);
+      const remedy = 'Tap "Review" at the till, and try again. If that is impossible, write it off.';
+      if (!problems.has(key)) problems.set(key, { key, text: `${subject} was rejected. ${reason}`, remedy });
+    }
+  return [...problems.values()];
+};
+
+const findGaps: Finder = ({ gaps, shop }, day, till) =>
+  gaps
+    .map((gap) => ({ ...gap, foundOn: dayOf(gap.foundAt, shop.timeZone) }))
+    .filter((gap) => gap.till === till && day <= addDays(gap.foundOn, -RESENT_DAY_COUNT))
+    .map(({ key, foundOn }) => ({
+      key: `gap ${key}`,
+      text: `On ${foundOn}, the shop's computer lacked old sales that the till could not send again.`,
+      remedy:
+        "Restore the shop's newest backup if you have one. Then compare the day with your records, and write it off.",
+    }));
+
+const formatTally = (receipts: readonly { cents: number }[]): string =>
+  `${formatCount(receipts.length, "receipt")} for ${formatMoney(sumBy(receipts, ({ cents }) => cents))}`;

@@ -1,0 +1,57 @@
+// A rejected transaction vanishes from the till's data, although money may have changed hands.
+import type { Client, RejectedWrite, RejectionCode } from "concordat/client";
+import * as v from "valibot";
+import { describeWrites } from "./describe-writes.ts";
+import type { Kinds } from "./kinds.ts";
+import type { Cashier } from "./orders.ts";
+import { plausibleTime, readTill } from "./tablets.ts";
+
+const REASONS: Partial<Record<RejectionCode, string>> = {
+  version_mismatch: "Another till had already dealt with the order.",
+  invalid_change: "The till and the shop's computer ran different releases.",
+  entry_invalid: "The shop's computer did not accept one of the values.",
+  entry_not_found: "The order, a product or its stock had been deleted.",
+  check_failed: "The shop's computer failed while checking it.",
+  not_allowed: "This till was not allowed to do that.",
+};
+
+/** Explains a rejection to a cashier or the owner. `reason` is the sentence from server/check-write.ts, if any. */
+export const explainRejection = ({ code, reason }: { code: string; reason?: string | undefined }): string =>
+  reason ?? REASONS[code as RejectionCode] ?? `The shop's computer could not store it (${code}).`;
+
+/** Begins the `transaction` of a `rejection` entry that a till has written. */
+export const REPORTED_BY_TILL = "till ";
+
+/**
+ * Tells headquarters about this till's rejected transactions. Call it before a cash-up, and before you discard one. The
+ * shop's node reports them too, but its report is lost if that computer fails. A till sends its own writes again.
+ */
+export const reportRejections = (db: Client<Kinds>, cashier: Cashier): Promise<unknown> =>
+  db.transact(async (tx) => {
+    for (const rejected of db.status().rejected) {
+      const id = `${REPORTED_BY_TILL}${cashier.till} ${rejected.id} `;
+      const writes = rejected.writes.filter(({ kind }) => kind === "order" || kind === "line");
+      if (writes.length === 0 || (await tx.kinds.rejection.count({ transaction: { startsWith: id } })) > 0) continue;
+      await tx.kinds.rejection.create({
+        area: cashier.shop,
+        // A till forgets its report after a week, and the next report needs another key.
+        transaction: `${id}${Date.now()}`,
+        till: cashier.till,
+        rejectedAt: plausibleTime(await readTill(tx, cashier)),
+        subject: describeWrites(writes),
+        reason: explainRejection(rejected),
+        writes: JSON.stringify(writes),
+      });
+    }
+  });
+
+const RegisterChange = v.object({ value: v.unknown() });
+
+/** Converts a write from the client protocol, which sends each new value as `{ value }`. */
+export const unwrapValues = (write: RejectedWrite): RejectedWrite => {
+  const changes = Object.entries(write.changes).map(([name, change]) => [
+    name,
+    v.is(RegisterChange, change) ? change.value : change,
+  ]);
+  return { ...write, changes: Object.fromEntries(changes) };
+};
