@@ -62,6 +62,12 @@ export const CAMPAIGNS = {
     count: 1_000,
     ...fromSources("packages/concordat/test/same-call/cli.ts"),
   },
+  starter: {
+    about: "Weeks of trading with the starter, whose complete days must equal a ledger",
+    count: 500,
+    builds: [],
+    script: (range) => ["scripts/campaigns/starter-ledger.mjs", ...seedFlags("--first", range)],
+  },
   mutants: {
     about: "Deliberate bugs that the tests must detect. Further words select mutants.",
     script: () => ["scripts/mutants.mjs"],

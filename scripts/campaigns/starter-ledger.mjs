@@ -1,0 +1,41 @@
+// Runs seeds of the starter's ledger test, which is in scripts/testing/starter-ledger.
+// It bundles the starter and the packages from their sources, so it needs no build.
+import { spawnSync } from "node:child_process";
+import { join } from "node:path";
+import { build } from "esbuild";
+import { importedBuiltins } from "../bundle/imported-builtins.mjs";
+import { root, workspaceSources } from "../bundle/workspace-sources.mjs";
+import { newestNode } from "../lib/newest-node.mjs";
+import { writeReleasedStarter } from "../testing/released-starter.mjs";
+
+/** A seed allocates much, and keeps little. */
+const V8_OPTIONS = ["--max-semi-space-size=64", "--single-threaded-gc"];
+
+const modules = join(root, "packages/concordat/node_modules");
+const [released, outfile] = ["released", "cli.mjs"].map((name) => join(modules, ".cache/starter-ledger", name));
+writeReleasedStarter(released);
+
+const library = {
+  name: "library",
+  setup: ({ onResolve }) => {
+    onResolve({ filter: /^concordat(\/|$)/ }, () => ({
+      path: join(root, "scripts/testing/starter-ledger/library.mjs"),
+    }));
+    onResolve({ filter: /^released-starter\// }, ({ path }) => ({ path: join(released, path.replace(/^[^/]+/, "")) }));
+  },
+};
+
+await build({
+  entryPoints: [join(root, "scripts/testing/starter-ledger/cli.mjs")],
+  outfile,
+  nodePaths: [modules],
+  tsconfigRaw: {},
+  bundle: true,
+  format: "esm",
+  platform: "node",
+  target: "node20",
+  logLevel: "warning",
+  plugins: [library, importedBuiltins, workspaceSources],
+});
+const { status } = spawnSync(newestNode(), [...V8_OPTIONS, outfile, ...process.argv.slice(2)], { stdio: "inherit" });
+process.exitCode = status ?? 1;

@@ -1,0 +1,149 @@
+// Headquarters, the shops' nodes and the tablets, in memory. Data moves only when a step moves it.
+import assert from "node:assert/strict";
+import { Readable } from "node:stream";
+import { buffer } from "node:stream/consumers";
+import { memoryClientStorage, openClient } from "@concordat/client";
+import { channelPair } from "@concordat/protocol";
+import { openReplica } from "@concordat/replica";
+import { memoryStorage } from "@concordat/storage";
+import { kinds as releasedKinds } from "released-starter/shared/kinds.ts";
+import { turns } from "../../../apps/whole-application/src/world/test-clock.ts";
+import { createOwnerApi } from "../../../examples/starter/server/owner-api.ts";
+import { ownerRights, tillRights } from "../../../examples/starter/server/rights.ts";
+import { createTillRoute } from "../../../examples/starter/server/shop.ts";
+import { kinds } from "../../../examples/starter/shared/kinds.ts";
+import { clock } from "./time.mjs";
+
+/** The schema of a release that the nodes have rolled back, and that the tablets still run. */
+const NEXT_KINDS = { ...kinds, line: { ...kinds.line, note: { type: "string" } } };
+
+/** The errors with which a sync may fail for a while. */
+const TEMPORARY_PROBLEMS = ["unauthorized", "server_busy"];
+
+const neverConnect = (signal) => new Promise((_, reject) => signal.addEventListener("abort", reject));
+
+export class Chain {
+  headquarters = { origin: "repl://headquarters" };
+  shops = [];
+  kinds = kinds;
+
+  constructor(random) {
+    this.random = random;
+  }
+
+  async open(node, storage = memoryStorage()) {
+    await node.db?.close();
+    const { kinds, random } = this;
+    node.storage = storage;
+    node.db = await openReplica({ storage, kinds, area: "area", strict: true, clock, random, onDiscard: drain });
+    if (node === this.headquarters) {
+      this.api = createOwnerApi(node.db, async () => ({
+        user: "owner",
+        ...(await ownerRights(node.db, { roles: ["owner"] })),
+      }));
+      return this.#listShops();
+    }
+    node.route = createTillRoute(node.db, node.code, async ({ headers }) => {
+      const till = headers.get("x-till");
+      const rights = await tillRights(node.db, node.code, { till });
+      return rights && { ...rights, user: till };
+    });
+  }
+
+  async addShop(shop) {
+    this.shops.push(Object.assign(shop, { origin: `repl://${shop.code}`, isLinked: true }));
+    this.#listShops();
+    await this.replaceComputer(shop);
+  }
+
+  async replaceComputer(shop) {
+    await this.open(shop);
+    await this.#copy(shop);
+  }
+
+  async deployNextRelease() {
+    this.kinds = NEXT_KINDS;
+    for (const node of [this.headquarters, ...this.shops]) await this.open(node, node.storage);
+  }
+
+  backUp() {
+    return buffer(this.headquarters.db.backup());
+  }
+
+  async restore(backup) {
+    await this.open(this.headquarters);
+    const outcome = await this.headquarters.db.restore({ backup: Readable.from(backup), discardLocalChanges: true });
+    assert.equal(outcome.kind, "restored");
+    await this.open(this.headquarters, this.headquarters.storage);
+  }
+
+  /** Replicates in both directions. */
+  async replicate(shop) {
+    if ((await this.#pull(shop, this.headquarters)) === "refresh-required") await this.#copy(shop);
+    assert.match(await this.#pull(this.headquarters, shop), /applied|up-to-date/);
+  }
+
+  /** Opens a tablet's page. The page of version 1.0.0 is used while `tablet.isReleased` is set. */
+  async openPage(tablet) {
+    await tablet.db?.close();
+    tablet.storage ??= memoryClientStorage();
+    tablet.db = await openClient({
+      url: "http://localhost/sync",
+      user: tablet.till.code,
+      kinds: tablet.isReleased ? releasedKinds : NEXT_KINDS,
+      storage: tablet.storage,
+      autoSync: false,
+      strict: true,
+      ports: { clock, random: this.random },
+      fetch: (url, init) =>
+        tablet.till.shop.route(new Request(url, { ...init, headers: { ...init.headers, "x-till": tablet.till.code } })),
+    });
+  }
+
+  /** Returns whether the sync has succeeded. */
+  sync({ db }) {
+    const tolerate = (error) => (TEMPORARY_PROBLEMS.includes(error.code) ? false : Promise.reject(error));
+    return db.sync().then(() => true, tolerate);
+  }
+
+  async close() {
+    for (const { db } of [this.headquarters, ...this.shops]) await db?.close();
+  }
+
+  #listShops() {
+    const partnerOf = ({ origin, code }) => ({
+      origin,
+      type: "mutual-pull",
+      automaticRefresh: false,
+      connect: neverConnect,
+      calls: true,
+      site: { reads: ["all", code], writes: [code], gives: [] },
+    });
+    this.headquarters.db.setPartners(this.shops.map(partnerOf));
+  }
+
+  async #pull(consumer, supplier) {
+    const connect = async () => dial(consumer, supplier);
+    return (await consumer.db.pullFrom(await connect(), { connect })).kind;
+  }
+
+  async #copy(shop) {
+    const { origin } = this.headquarters;
+    let connections = 0;
+    // The link's own connection is left waiting, so that only the refresh connects.
+    const connect = async (signal) => (connections++ === 0 ? neverConnect(signal) : dial(shop, this.headquarters));
+    const remove = shop.db.addPartner({ origin, type: "pull", automaticRefresh: false, connect });
+    await turns(2);
+    assert.equal((await shop.db.refresh({ from: origin }).finally(remove)).kind, "refreshed");
+  }
+}
+
+const dial = (consumer, supplier) => {
+  const [near, far] = channelPair({ partners: [supplier.origin, consumer.origin] });
+  void supplier.db.accept(far);
+  return near;
+};
+
+const drain = async (entries) => {
+  for await (const entry of entries) assert.fail(`A node has discarded ${JSON.stringify(entry)}.`);
+};

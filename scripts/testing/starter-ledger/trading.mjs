@@ -1,0 +1,249 @@
+// One seed's chain, with everything that its cashiers, its owner and its administrator can do.
+import assert from "node:assert/strict";
+import * as releasedOrders from "released-starter/shared/orders.ts";
+import * as releasedTakings from "released-starter/shared/takings.ts";
+import { DAY_MS, turns } from "../../../apps/whole-application/src/world/test-clock.ts";
+import { exportLines } from "../../../examples/starter/server/export-lines.ts";
+import { reportDays } from "../../../examples/starter/server/report.ts";
+import { findHold } from "../../../examples/starter/server/restore.ts";
+import { addDays, dayOf } from "../../../examples/starter/shared/days.ts";
+import * as orders from "../../../examples/starter/shared/orders.ts";
+import { reportRejections } from "../../../examples/starter/shared/rejections.ts";
+import { registerTablet } from "../../../examples/starter/shared/tablets.ts";
+import { cashUp } from "../../../examples/starter/shared/takings.ts";
+import { describeRejection } from "../../../examples/starter/till/describe-rejection.ts";
+import { Chain } from "./chain.mjs";
+import { Ledger } from "./ledger.mjs";
+import { clock, time, withWrongClock } from "./time.mjs";
+
+const TIME_ZONE = "Europe/Berlin";
+const PRODUCT = { sku: "1", name: "Loaf" };
+
+const findWaitingWrite = async (db) => (await db.conflicts()).conflicts.find(({ kind }) => kind === "waiting")?.id;
+
+export class Trading {
+  ledger = new Ledger();
+  tills = [];
+  /** Every tablet that still has its storage, including the lost ones. */
+  tablets = [];
+  /** The backup that headquarters was restored from, until the restore's procedure is finished. */
+  restoredFrom = undefined;
+  #checked = {};
+
+  /** @param log Records a step for the replay, and counts its first argument. */
+  constructor(chance, random, log) {
+    Object.assign(this, { chance, log, chain: new Chain(random), firstDay: this.today });
+  }
+
+  get today() {
+    return dayOf(new Date(time.nowMs), TIME_ZONE);
+  }
+
+  get kinds() {
+    return this.chain.headquarters.db.kinds;
+  }
+
+  async start() {
+    await this.chain.open(this.chain.headquarters);
+    await findHold(this.chain.headquarters.db);
+    this.product = await this.kinds.product.create({ ...PRODUCT, category: "Bakery", cents: 400 });
+  }
+
+  async openShop(code, tillCount, isReleased = () => false) {
+    const shop = { code, name: code, timeZone: TIME_ZONE };
+    const tills = Array.from({ length: tillCount }, (_, at) => ({ code: `${code}-${at + 1}`, shop }));
+    await this.kinds.shop.create(shop);
+    for (const till of tills)
+      await this.kinds.till.create({ area: code, code: till.code, name: till.code, firstDay: this.today });
+    await this.chain.addShop(shop);
+    this.tills.push(...tills);
+    for (const till of tills) await this.signIn(till, isReleased());
+  }
+
+  async signIn(till, isReleased = false) {
+    const cashier = { name: "Ann", shop: till.shop.code, till: till.code };
+    const finalDaysAtSignIn = new Set(this.ledger.finalDays.keys());
+    till.tablet = { till, cashier, isReleased, isOnline: true, clockErrorMs: 0, finalDaysAtSignIn };
+    this.tablets.push(till.tablet);
+    await this.loadPage(till.tablet);
+  }
+
+  async loadPage(tablet) {
+    await this.chain.openPage(tablet);
+    if (!tablet.db.status().hasData) assert(await this.chain.sync(tablet), "A new tablet cannot download its data.");
+    if (!tablet.isReleased) await this.#transact(tablet, (tx) => registerTablet(tx, tablet.cashier));
+    await this.sync(tablet);
+  }
+
+  async sync(tablet) {
+    if (tablet.isOnline) await this.chain.sync(tablet);
+  }
+
+  async sell(tablet, { note, isPaid = true } = {}) {
+    const { placeOrder, payOrder } = tablet.isReleased ? releasedOrders : orders;
+    const [cents, quantity] = [10 * (1 + this.chance.below(90)), 1 + this.chance.below(3)];
+    const line = { ...PRODUCT, product: this.product, cents, quantity, ...(note && { note }) };
+    const method = this.chance.pick(["cash", "card"]);
+    const order = await this.#transact(tablet, async (tx) => {
+      const uuid = await placeOrder(tx, tablet.cashier, [line]);
+      if (isPaid) await payOrder(tx, tablet.cashier, uuid, method);
+      return uuid;
+    });
+    if (order && isPaid) await this.#record(tablet, "sale", order, cents * quantity, method);
+  }
+
+  /** Takes the payment for an open order, or refunds a paid order. Another till may do the same meanwhile. */
+  async settle(tablet, status) {
+    const { entries } = await tablet.db.kinds.order.query({ where: { status }, orderBy: "changedAt" });
+    if (entries.length === 0 || tablet.isReleased) return;
+    const { uuid, attributes } = entries.at(-1);
+    const isDone = await this.#transact(tablet, async (tx) => {
+      if (status === "open") await orders.payOrder(tx, tablet.cashier, uuid, "card");
+      else await orders.refundOrder(tx, tablet.cashier, uuid);
+      return true;
+    });
+    if (isDone && status === "open") await this.#record(tablet, "sale", uuid, attributes.cents, "card");
+    else if (isDone) await this.#record(tablet, "refund", uuid, -attributes.cents, attributes.method);
+  }
+
+  /** Cashes up the day of the tablet's clock, and any earlier day that the till asks for. */
+  async cashUp(tablet, day = dayOf(new Date(time.nowMs + tablet.clockErrorMs), TIME_ZONE)) {
+    const { db, cashier, till } = tablet;
+    if (!tablet.isReleased) await withWrongClock(tablet.clockErrorMs, () => reportRejections(db, cashier));
+    const close = tablet.isReleased ? releasedTakings.cashUp : cashUp;
+    try {
+      await this.#transact(tablet, (tx) => close(tx, cashier, till.shop, day, 0));
+    } catch (error) {
+      if (/has already closed/.test(error.message)) return;
+      const [, earlier] = /has receipts on (\S+)\. Cash up/.exec(error.message) ?? assert.fail(error);
+      await this.cashUp(tablet, earlier);
+      return this.cashUp(tablet, day);
+    }
+    till.closedDays = [...(till.closedDays ?? []), day];
+    tablet.closedDays = [...(tablet.closedDays ?? []), day];
+    // The cash-up has taken over the receipts that a wrong clock had dated in the future.
+    for (const receipt of this.ledger.receipts.filter((one) => one.tablet.till === till && one.day > day))
+      if ((await this.#dayOnTablet(tablet, receipt)) === day) receipt.redatings.push({ tablet, day });
+  }
+
+  /** Does what the till advises for each rejected transaction. */
+  async reviewRejections(tablet) {
+    const { db, cashier } = tablet;
+    if (tablet.isReleased) return;
+    for (const rejected of db.status().rejected) {
+      if (describeRejection(rejected).canRetry) {
+        this.log("a retry", tablet.till.code, rejected.code, rejected.message);
+        await db.retry(rejected.id);
+        continue;
+      }
+      this.log("a discarded rejection", tablet.till.code, rejected.code);
+      await reportRejections(db, cashier);
+      await db.discard(rejected.id);
+      for (const receipt of this.ledger.receipts)
+        if (receipt.tablet === tablet && rejected.writes.some(({ uuid }) => uuid === receipt.order))
+          receipt.mayBeDiscarded = true;
+    }
+  }
+
+  async #transact(tablet, work) {
+    const ifRetired = (error) => (/last day was/.test(error.message) ? {} : Promise.reject(error));
+    return (await withWrongClock(tablet.clockErrorMs, () => tablet.db.transact(work)).catch(ifRetired)).result;
+  }
+
+  async #record(tablet, type, order, cents, method) {
+    const receipt = { id: `${type} ${order}`, type, order, tablet, cents, method, redatings: [] };
+    const { today } = this;
+    const day = tablet.isReleased ? today : await this.#dayOnTablet(tablet, receipt);
+    const isClosedBy = ({ closedDays = [] }) => closedDays.some((closed) => closed >= today);
+    if (tablet.clockErrorMs === 0 && !isClosedBy(tablet.till)) assert.equal(day, today, "A receipt has a wrong day.");
+    if (day > today) this.log("a receipt for a later day", day);
+    // After a rejection or a lost computer, a till can take the same payment again. Only one of them can count.
+    for (const one of this.ledger.receipts)
+      if (one.id === receipt.id && one.tablet.till === tablet.till) one.isRepeated = true;
+    // A page of version 1.0.0 does not close its day.
+    this.ledger.add({ ...receipt, day, mayBeLate: tablet.isReleased && isClosedBy(tablet) });
+  }
+
+  async #dayOnTablet({ db }, { type, order }) {
+    return (await db.kinds.order.get(order))?.attributes[type === "sale" ? "paidOn" : "refundedOn"];
+  }
+
+  /** Checks every day until tomorrow. The page depends only on the data at headquarters, and on the date. */
+  async check() {
+    const { db } = this.chain.headquarters;
+    const state = () => JSON.stringify([db.token(), db.status().waitingWrites, this.today]);
+    if (this.#checked.state !== state()) {
+      const lastDay = addDays(this.today, 1);
+      const reports = await reportDays(db, lastDay, (Date.parse(lastDay) - Date.parse(this.firstDay)) / DAY_MS + 1);
+      const files = [];
+      for (const report of reports) files.push(report.isComplete && (await exportLines(db, report)));
+      this.#checked = { state: state(), reports, files };
+    }
+    const { reports, files } = this.#checked;
+    for (const receipt of this.ledger.receipts.filter(({ redatings }) => redatings.length > 0)) {
+      const day = await this.#dayOnTablet({ db }, receipt);
+      if (receipt.redatings.some((one) => one.day === day)) receipt.day = day;
+    }
+    for (const [at, report] of reports.entries()) {
+      assert(!(report.isComplete && this.restoredFrom), `${report.day} is complete during a restore.`);
+      assert(!(report.isComplete && report.day > this.today), `${report.day} is complete before it has begun.`);
+      this.ledger.check(report, files[at]);
+    }
+    return reports;
+  }
+
+  /** Writes a problem off, which is right only if money was really lost or is really in doubt. */
+  async writeOff(day, shop, { key, till: code, text }) {
+    const till = this.tills.find((one) => one.code === code);
+    const [type, ...rest] = key.split(" ");
+    const device = type === "tablet" && (await this.kinds.tablet.get(rest[0])).attributes.device;
+    const covers = {
+      tablet: ({ tablet }) => tablet.db.device.id === device || tablet.deviceId === device,
+      rejection: ({ id }) => key.endsWith(`${code} ${id}`),
+      gap: ({ tablet }) => tablet.till === till,
+    }[type];
+    const isDiscarded = this.ledger.receipts.some((one) => one.mayBeDiscarded && key.endsWith(one.id));
+    assert(till.hasLostData || isDiscarded, `The owner has to write off "${text}" for ${code} on ${day}.`);
+
+    this.log(`a write-off (${type})`, day, key);
+    const path = ["/write-off", ...[day, shop, key].map(encodeURIComponent)].join("/");
+    const response = await this.chain.api.request(path, { method: "POST" });
+    assert.equal(response.status, 204, await response.text());
+    const coversDay = (receipt) => receipt.tablet.till === till && receipt.day === day;
+    this.ledger.writeOffs.push({ key, covers: covers ?? coversDay, day: type === "tablet" ? this.today : "9999" });
+  }
+
+  async restoreHeadquarters(backup) {
+    // A day that was closed after the backup is forgotten, unless the shops have received its entries.
+    const keysOf = async (db) =>
+      (await db.kinds.closedDay.query()).entries.map(({ attributes: { day, area } }) => `${day} ${area}`);
+    const before = await keysOf(this.chain.headquarters.db);
+    await this.chain.restore(backup);
+    const kept = new Set();
+    for (const { db } of [this.chain.headquarters, ...this.chain.shops])
+      for (const key of await keysOf(db)) kept.add(key);
+    for (const key of before.filter((one) => !kept.has(one))) this.ledger.finalDays.delete(key.split(" ")[0]);
+    this.restoredFrom = backup;
+  }
+
+  /** Follows "Replace headquarters" in the manual. */
+  async finishRestore() {
+    const { chain } = this;
+    const { db } = chain.headquarters;
+    for (const _ of ["before the approval", "after the approval"]) {
+      for (const shop of chain.shops) await chain.replicate(shop);
+      await this.check();
+      // Accepting one write can resolve others.
+      for (let id = await findWaitingWrite(db); id; id = await findWaitingWrite(db))
+        await db.resolveConflict(id, { action: "keep-loser" });
+    }
+    while (db.status().waitingWrites) {
+      clock.fire((ms) => ms <= 5_000);
+      await turns(1);
+    }
+    const response = await chain.api.request("/finish-restore", { method: "POST" });
+    assert.equal(response.status, 204, await response.text());
+    this.restoredFrom = undefined;
+    this.#checked = {};
+  }
+}
