@@ -52,6 +52,15 @@ describe.for(["CSV", "NDJSON"] as const)("an export as %s", (format) => {
     expect(await empty.content()).toEqual(await shop.content());
   });
 
+  it("is undone without history even if a counter has many digits", async () => {
+    const kinds: Kinds = { disk: { bytes: { merge: "counter" } } };
+    const [source, empty] = [await openImporting(kinds), await openImporting(kinds)];
+    await source.replica.create({ kind: "disk", bytes: 2 ** 40 });
+    const { id } = await empty.load(await source.exported(format), {});
+    await undoImport(empty.replica, id as Uuid);
+    expect(await empty.content()).toEqual([]);
+  });
+
   it("reverts its entries to the stored values", async () => {
     const { before, content, exported, load, replica, tea } = await openShop();
     const file = await exported(format);
