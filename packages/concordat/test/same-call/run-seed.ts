@@ -45,7 +45,10 @@ export const runSeed = async (seed: number): Promise<Failure[]> => {
     const world = new World(`${seed} ${name}`, schema, folder, (line) => lines.push(line));
     try {
       await scenario(world);
+      await world.close();
       expectSame("warnings", world.warnings, [], () => "the warnings about ordinary calls");
+      if (scenario !== probableMistake)
+        expectSame("unhandled rejections", world.unhandledRejections, [], () => "the errors of ordinary calls");
     } catch (error) {
       const isDifference = error instanceof Difference;
       failures.push({

@@ -18,8 +18,9 @@ export class World {
   readonly dice: Dice;
   /** Whether the databases have the option `strict`. It must not change the result of an ordinary call. */
   readonly isStrict: boolean;
-  /** The probable mistakes that the databases have warned about, and any unhandled rejections. */
+  /** The probable mistakes that the databases have warned about. */
   readonly warnings: string[] = [];
+  readonly unhandledRejections: string[] = [];
   readonly #closers: (() => unknown)[] = [];
 
   /** @param trace receives a line for each step. */
@@ -31,13 +32,7 @@ export class World {
   ) {
     this.dice = new Dice(name);
     this.isStrict = this.dice.chance(0.5);
-    // A client has no log, and writes its warnings to the console.
-    const { warn } = console;
-    Object.assign(console, { warn: (message: string) => this.warnings.push(message) });
-    this.onClose(() => Object.assign(console, { warn }));
-    const onUnhandled = (error: unknown): void => void this.warnings.push(`Unhandled rejection: ${error}`);
-    process.on("unhandledRejection", onUnhandled);
-    this.onClose(() => setImmediate().then(() => process.off("unhandledRejection", onUnhandled)));
+    this.#captureProcessOutput();
   }
 
   /** Opens an application's node that has the drawn schema and the groups. */
@@ -98,6 +93,20 @@ export class World {
 
   async close(): Promise<void> {
     for (const close of this.#closers.splice(0)) await close();
+  }
+
+  /** Collects the warnings of clients, which have no log, and the rejections that would otherwise end the process. */
+  #captureProcessOutput(): void {
+    const [{ warn }, listeners] = [console, process.listeners("unhandledRejection")];
+    Object.assign(console, { warn: (message: string) => this.warnings.push(message) });
+    process.removeAllListeners("unhandledRejection");
+    process.on("unhandledRejection", (error) => this.unhandledRejections.push(String(error)));
+    this.onClose(async () => {
+      await setImmediate();
+      Object.assign(console, { warn });
+      process.removeAllListeners("unhandledRejection");
+      for (const listener of listeners) process.on("unhandledRejection", listener);
+    });
   }
 }
 

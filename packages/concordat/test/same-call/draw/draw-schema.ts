@@ -62,7 +62,8 @@ const drawAttribute = (dice: Dice, name: string): Attribute => {
 const drawConstraint = (dice: Dice, typeName: TypeName, merge: Attribute["merge"]): KindAttribute => {
   const { conditions, valid } = TYPES[typeName];
   const isRegister = merge === "register";
-  const withDefault = typeName === "file" ? {} : { default: isRegister ? dice.pick(valid) : EMPTY_VALUES[merge] };
+  if (typeName === "file") return {};
+  const withDefault = { default: isRegister ? dice.pick(valid) : EMPTY_VALUES[merge] };
   return dice.pick([
     {},
     {},

@@ -3,7 +3,7 @@ import type { Answer, Query } from "../model/calls.js";
 import { isOperation } from "../model/changed-value.js";
 import { normalForm } from "../model/matching.js";
 import { attributeOf } from "../model/schema.js";
-import { canonical, leavesOf, mapValues, type Values } from "../model/values.js";
+import { canonical, isSame, leavesOf, mapValues, type Values } from "../model/values.js";
 import type { Step } from "../session.js";
 import { asReplica, type World } from "../world.js";
 import { httpClientOf, type Send } from "./http-client.js";
@@ -37,10 +37,15 @@ export const openServerNode = async (world: World): Promise<Interface> => {
     name: "server node",
     node,
     prepare: (step) => {
-      const { kind, uuid, values = {} } = step.call;
+      const { kind, method, uuid, values = {} } = step.call;
       const hasValidator = (name: string) => attributeOf(world.schema, kind, name).hasValidator;
       if (!step.isAccepted && Object.keys(values).some(hasValidator)) return undefined;
-      const sent = mapValues(values, (value, name) => (hasValidator(name) ? step.after.stored(uuid)[name] : value));
+      const stored = step.after.stored(uuid);
+      // An empty set or map has no stored value, and needs no validator.
+      const sent = mapValues(values, (value, name) => {
+        if (!hasValidator(name)) return value;
+        return stored[name] === undefined && method !== "modify" ? value : stored[name];
+      });
       // Without the validator, the server node does not know that the attribute allows `null`.
       const hasNull = Object.keys(sent).some((name) => hasValidator(name) && leavesOf(sent[name]).includes(null));
       return hasNull ? undefined : prepareRequest(world, send, step, sent);
@@ -66,10 +71,16 @@ const prepareRequest = (world: World, send: Send, { before, call }: Step, values
 
   const current = method === "modify" && uuid ? before.read(uuid) : {};
   const mayPatch = method === "modify" && operations.length === 0 && !needsWrapper({ current, values });
-  const op = mayPatch && dice.chance(0.6) ? "patch" : method;
-  const nameField = dice.pick(["name", "storedName"] as const);
+  // HTTP does not return defaults, so it converts a value that equals a default. A patch omits the unchanged parts.
+  const isDefault = (name: string): boolean => before.stored(uuid)[name] === undefined && current[name] !== undefined;
+  const hasDefault = Object.keys(values).some((name) => attributeOf(schema, kind, name).isNotIdempotent && isDefault(name));
+  if (hasDefault && !mayPatch) return undefined;
+  const op = hasDefault || (mayPatch && dice.chance(0.6)) ? "patch" : method;
+  // `save` takes only declared names.
+  const nameField = op === "save" ? "name" : dice.pick(["name", "storedName"] as const);
   const changes = Object.entries(values).flatMap(([name, value]) => {
     const json = toMergePatch(op === "patch" ? current[name] : undefined, value);
+    if (op === "patch" && isDefault(name) && isSame(value, current[name])) return [];
     // A complete entry omits the attributes that have no value.
     if (value === undefined && method !== "modify") return [];
     return [[attributeOf(schema, kind, name)[nameField], op === "patch" || value === undefined ? json : toJson(value)]];

@@ -37,9 +37,10 @@ export const importRows = (
     column === "uuid" ? column : column.replace(/^\w+/, (name) => attributeOf(world.schema, kind, name)[nameField]);
   const renamed = rows.map((row) => Object.fromEntries(Object.entries(row).map(([name, v]) => [rename(name), v])));
   const text = format === "csv" ? toCsv(renamed) : JSON.stringify(renamed.map(toJson));
-  // A string that looks like an array needs `--text`.
-  const looksLikeArray = (cell: unknown): boolean => typeof cell === "string" && cell.startsWith("[");
-  const textColumns = Object.keys(renamed[0] ?? {}).filter((name) => renamed.some((row) => looksLikeArray(row[name])));
+  // A column whose first string looks like a number needs `--text` if other strings follow.
+  const textColumns = Object.values(world.schema[kind])
+    .filter(({ merge, name, typeName }) => rows[1]?.[name] !== undefined && typeName === "string" && merge === "register")
+    .map((attribute) => attribute[nameField]);
   return importFile(asReplica(node), world.writeFile(`rows.${format}`, text), {
     kind,
     replace: options.replace,
@@ -56,6 +57,10 @@ const toCsv = (rows: readonly Values[]): string =>
 const toCell = (value: unknown): string => {
   if (value instanceof Date) return value.toISOString();
   if (value instanceof Uint8Array) return `\\x${Buffer.from(value).toString("hex")}`;
-  if (Array.isArray(value) || isPlainObject(value)) return toCell(JSON.stringify(toJson(value)));
-  return typeof value === "string" ? `"${value.replaceAll('"', '""')}"` : String(value);
+  if (Array.isArray(value) || isPlainObject(value)) return quote(JSON.stringify(toJson(value)));
+  if (typeof value !== "string") return String(value);
+  // A cell that is valid JSON is read as JSON, so such a string needs the quotes of JSON too.
+  return quote(value.startsWith("[") ? JSON.stringify(value) : value);
 };
+
+const quote = (text: string): string => `"${text.replaceAll('"', '""')}"`;

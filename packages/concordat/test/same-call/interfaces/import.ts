@@ -36,6 +36,8 @@ const rowOf = ({ before, call: { kind, method, uuid, values = {} }, isAccepted }
   const row: Record<string, unknown> = {};
   for (const [name, value] of Object.entries(values)) {
     const attribute = attributeOf(before.schema, kind, name);
+    // An export has no defaults, so a file does not write them back.
+    if (attribute.isNotIdempotent && before.stored(uuid)[name] === undefined && isSame(value, current[name])) continue;
     const isRecord =
       ["settings", "withDefaults", "priced"].includes(attribute.typeName) && attribute.merge === "register";
     const cells = format === "csv" && isRecord ? memberCellsOf(name, current[name], value) : { [name]: value };

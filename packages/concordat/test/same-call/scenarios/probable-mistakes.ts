@@ -58,7 +58,7 @@ const ON_NODE: Readonly<Record<string, Mistake>> = {
   "30 February over HTTP": (situation) => patch(situation, { due: IMPOSSIBLE_DATE }),
   "failed call without await": ({ node, uuid }) =>
     node.transact(async ({ kinds }) => {
-      void kinds.item.modify(uuid, { code: 5 });
+      void kinds.item.modify("00000000-0000-4000-8000-000000000000", { code: "b" });
       await kinds.item.modify(uuid, { code: "b" });
     }),
 };
