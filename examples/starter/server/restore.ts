@@ -10,9 +10,19 @@ export type Hold = "restored" | "waiting-writes";
 /** A restore gives the database a new server UUID, which no `database` entry has until the owner confirms it. */
 export const findHold = async (db: Database): Promise<Hold | undefined> => {
   const { serverUuid, waitingWrites } = db.status();
-  if ((await db.kinds.database.count()) === 0) await confirmDatabase(db, "The first start");
+  if ((await db.kinds.database.count()) === 0 && (await isOriginal(db))) await confirmDatabase(db, "The first start");
   if (waitingWrites) return "waiting-writes";
   return (await db.kinds.database.count({ serverUuid })) === 0 ? "restored" : undefined;
+};
+
+/**
+ * Judges a database that has no `database` entry, as after a restore of the very first backup, or of a backup from
+ * version 1.0. The database is the original if it is new, or if it has created a till under its present server UUID.
+ */
+const isOriginal = async (db: Database): Promise<boolean> => {
+  const { serverUuid, ruv } = db.status();
+  if ([...ruv.keys()].every((server) => server === serverUuid)) return true;
+  return (await db.kinds.till.query()).entries.some(({ createdAt }) => createdAt.server === serverUuid);
 };
 
 /** Records that this database has everything that the shops can return. */

@@ -183,18 +183,21 @@ test("a till that is added after its first day was complete does not change that
   expect(await owner.read(TUESDAY)).toMatchObject({ corrections: [{ takenOn: MONDAY, cents: 600 }] });
 });
 
-test("a restored headquarters calls no day complete until the owner has finished the restore", async () => {
-  const { node, owner, closeDay } = await openAfterSale();
-  await closeDay(MONDAY);
-  await owner.read(MONDAY);
-  const restored = await openReplica({ storage: memoryStorage(), kinds, area: "area", strict: true });
-  onTestFinished(() => restored.close());
-  await restored.restore({ backup: Readable.from(await buffer(node.backup())) });
-  const page = openOwnerPage(restored);
-  expect(await page.read(MONDAY)).toMatchObject({ isComplete: false, hold: "restored" });
-  await page.post("finish-restore");
-  expect(await page.read(MONDAY)).toMatchObject({ isComplete: true, cents: 600 });
-});
+test.each(["before", "after"])(
+  "a restore from %s the first report completes no day until it is finished",
+  async (time) => {
+    const { node, owner, closeDay } = await openAfterSale();
+    await closeDay(MONDAY);
+    if (time === "after") await owner.read(MONDAY);
+    const restored = await openReplica({ storage: memoryStorage(), kinds, area: "area", strict: true });
+    onTestFinished(() => restored.close());
+    await restored.restore({ backup: Readable.from(await buffer(node.backup())) });
+    const page = openOwnerPage(restored);
+    expect(await page.read(MONDAY)).toMatchObject({ isComplete: false, hold: "restored" });
+    await page.post("finish-restore");
+    expect(await page.read(MONDAY)).toMatchObject({ isComplete: true, cents: 600 });
+  },
+);
 
 test("a discount is a row of its own, and times are in the shop's time zone", async () => {
   const { node, order, owner } = await openAfterSale();
