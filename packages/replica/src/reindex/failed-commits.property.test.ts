@@ -35,7 +35,7 @@ const ignoreFullDisk = (error: { code?: string }) => {
   return undefined;
 };
 
-test.for(["kinds", "attributes"])("queries equal a scan while commits fail, with %s", { timeout: 120_000 }, (form) =>
+test.for(["kinds", "attributes"])("queries equal a scan while commits fail, with %s", (form) =>
   fc.assert(
     fc.asyncProperty(
       fc.tuple(schemas, schemas, schemas),
