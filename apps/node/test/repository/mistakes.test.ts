@@ -1,5 +1,5 @@
-import { expect, it } from "vitest";
 import { MISTAKES } from "@concordat/replica/internal";
+import { expect, it } from "vitest";
 import { textOfFile } from "../testing/repository-files.js";
 
 it("docs/reference/strict-mode.md lists exactly the mistakes of the code, with their error codes", () => {

@@ -1,4 +1,4 @@
-import { type Kinds, unindexedKindsOf } from "../api/entry-kinds.js";
+import { type EntryKinds, unindexedKindsOf } from "../api/entry-kinds.js";
 import type { Mistakes } from "../api/mistakes.js";
 import { isSameGiven } from "../api/same-given.js";
 import { describedBy } from "../constraint/constraints.js";
@@ -8,11 +8,10 @@ import { ROWS_DESCRIPTION } from "../database/meta.js";
 /** Warns about each default that differs from the default with which the database was last opened. */
 export const warnOfChangedDefaults = async (
   { store }: Database,
-  declared: Kinds,
+  { byName }: EntryKinds,
   mistakes: Mistakes,
 ): Promise<void> => {
   const { kinds = {} } = describedBy(await ROWS_DESCRIPTION.read(store));
-  const { byName } = unindexedKindsOf(declared);
   for (const [kind, former] of unindexedKindsOf(kinds).byName)
     for (const { default: now, name, stored } of byName.get(kind)?.attributes.values() ?? []) {
       const before = former.byStored.get(stored)?.default;
