@@ -62,6 +62,17 @@ describe.runIf(hasChromium)("importing a file in the web UI", () => {
     await page.getByText(/created 3 entries/).waitFor();
   });
 
+  it("warns about a column that the kind does not declare", async () => {
+    const kinds = { product: { sku: { type: "string", unique: true }, cents: { type: "integer" } } } as const;
+    const replica = await openReplica({ storage: memoryStorage(), kinds });
+    onTestFinished(() => replica.close());
+    await replica.kinds.product.create({ sku: "T1", cents: 280 });
+    const page = await open(replica, "/import?kind=product");
+    await choose(page, "prices.csv", "sku,price\nT1,290\n");
+    await page.getByText(/does not declare the column "price" \(did you mean "cents"\?\)/).waitFor();
+    expect(await barriersOnAnyScreen(page)).toEqual([]);
+  });
+
   it("does not allow importing a file with a rejected row, and accepts the corrected file", async () => {
     const replica = await openReplica({ storage: memoryStorage(), attributes: { name: { required: true } } });
     onTestFinished(() => replica.close());
