@@ -58,8 +58,8 @@ export const App = () => {
             <div className="sections">
               <Arrivals report={report} onChange={reload} />
               <Chart days={days} selected={day} onSelect={selectDay} />
-              <Rejections days={days} />
               <Shops report={report} />
+              <Rejections days={days} />
             </div>
           </>
         )}

@@ -23,8 +23,8 @@ export const Arrivals = ({ report, onChange }: Props) => {
       </p>
       {hold && <p>Follow "Replace headquarters" in the manual until every shop has returned its data.</p>}
       {hold === "restored" && (
-        <Decision label="Finish the restore" work={finishRestore} onDone={onChange}>
-          Is every shop online, including any shop that opened after the backup? Have all of their writes arrived?
+        <Decision label="Finish the restore" look="secondary" work={finishRestore} onDone={onChange}>
+          <p>Is every shop online, including any shop that opened after the backup? Have all their writes arrived?</p>
         </Decision>
       )}
       <ul className="items">
@@ -66,9 +66,16 @@ const Problems = ({ shop, report: { day }, onChange }: Props & { shop: ShopRepor
         <small>{remedy}</small>
       )}
       {key && !decision && (
-        <Decision label="Write off" work={() => writeOff(day, shop.code, key)} onDone={onChange}>
-          {nameOf(shop, till)}: {text} The day can then become final without the missing money. A receipt that arrives
-          afterwards is a correction on an open day.
+        <Decision label="Write off" look="quiet" work={() => writeOff(day, shop.code, key)} onDone={onChange}>
+          <p>
+            <b>{nameOf(shop, till)}</b>
+            <br />
+            {text}
+          </p>
+          <p>
+            The day can then become final without the missing money. A receipt that arrives afterwards is a correction
+            on an open day.
+          </p>
         </Decision>
       )}
     </li>
@@ -76,22 +83,23 @@ const Problems = ({ shop, report: { day }, onChange }: Props & { shop: ShopRepor
 
 interface DecisionProps {
   label: string;
+  look: "secondary" | "quiet";
   work: () => Promise<unknown>;
   onDone: () => void;
   children: ReactNode;
 }
 
 /** A button that asks before it records a decision. */
-const Decision = ({ label, work, onDone, children }: DecisionProps) => {
+const Decision = ({ label, look, work, onDone, children }: DecisionProps) => {
   const [isOpen, setIsOpen] = useState(false);
   return (
     <>
-      <button type="button" className="secondary" onClick={() => setIsOpen(true)}>
+      <button type="button" className={look} onClick={() => setIsOpen(true)}>
         {label}
       </button>
       {isOpen && (
         <Dialog title={`${label}?`} onClose={() => setIsOpen(false)}>
-          <p>{children}</p>
+          {children}
           <p>You cannot undo this decision.</p>
           <Actions onDone={onDone}>
             <Action look="danger" work={() => work().then(() => setIsOpen(false))}>

@@ -199,6 +199,20 @@ test.each(["before", "after"])(
   },
 );
 
+test("a day stays open if a restored shop lacks sales that its tills have forgotten", async () => {
+  const { node, ann, owner, syncTills, closeDay } = await openAfterSale();
+  const backup = await buffer(node.backup());
+  await ann.orderTwoTeas("paid");
+  await syncTills();
+  begin("2026-03-12");
+  await syncTills();
+  await node.restore({ backup: Readable.from(backup), discardLocalChanges: true });
+  await owner.post("finish-restore");
+  await syncTills();
+  await closeDay("2026-03-12");
+  expect(await owner.read(MONDAY)).toMatchObject({ isComplete: false, waitingFor: ["north-1"] });
+});
+
 test("a discount is a row of its own, and times are in the shop's time zone", async () => {
   const { node, order, owner } = await openAfterSale();
   await node.kinds.order.modify(order, { cents: 540 });

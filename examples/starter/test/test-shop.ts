@@ -27,10 +27,12 @@ export const openTestShop = async () => {
   /** Signs a tablet with an empty storage in. */
   const openTill = async (name: string, till: string) => {
     const cashier = { name, shop: "north", till };
-    const route = createTillRoute(node, "north", async () => {
+    const rightsOf = async () => {
       const rights = await tillRights(node, "north", { till });
       return rights && { ...rights, user: till };
-    });
+    };
+    // This node has no partner from which lost writes could return.
+    const route = createTillRoute(node, "north", rightsOf, { replicationTimeoutMs: 0 });
     const db = await openClient({
       url: "http://localhost/sync",
       user: till,

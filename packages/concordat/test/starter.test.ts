@@ -148,7 +148,7 @@ it.runIf(hasChromium)("headquarters gets each sale once, after outages and an up
   await ann.getByRole("button", { name: /^Today.*Cashed up/ }).waitFor();
   await sell(ann, "Lemonade", "Pay later");
   await tap(ann, "Sales", "1 × Lemonade", "Card", "Cash-up");
-  await see(ann, "Next day");
+  await see(ann, "1 receiptNext day€3.40");
   await review(ann, "cash-up");
   const owner = await openDevice(browser, urlAt(3));
   await see(owner, "Sign in");

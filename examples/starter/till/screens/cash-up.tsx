@@ -14,6 +14,8 @@ import { type Session, useSession } from "../session.ts";
 /** The till must still hold all orders of these days. See the window in server/shop.ts. */
 const DAY_COUNT = 6;
 
+const SHORT_DAY = { weekday: "short", day: "numeric", month: "short" } as const;
+
 type TillDay = Awaited<ReturnType<typeof readDays>>[number];
 
 /** Returns the recent days, and any other open day that has receipts, newest first. */
@@ -29,7 +31,7 @@ const readDays = async ({ db, cashier }: Session) => {
     const takings = sumTakings(await readDueReceipts(db, state, cashier.till, day));
     const counted = state.cashUps.find((one) => one.day === day && one.countedCents !== undefined)?.countedCents;
     const status: keyof typeof STATUSES = isClosed(state, day) ? "closed" : day > today ? "future" : "open";
-    days.push({ day, title: day === today ? "Today" : formatDay(day), takings, counted, status });
+    days.push({ day, title: day === today ? "Today" : formatDay(day, SHORT_DAY), takings, counted, status });
   }
   return days;
 };
@@ -101,7 +103,8 @@ const CloseDay = ({ day, takings, onDone }: { day: string; takings: Takings; onD
       <label className="row">
         <span className="grow">
           <b>Counted cash</b>
-          <small>Without the float. Expected: {formatMoney(expected)}</small>
+          <small>Without the float</small>
+          <small>Expected: {formatMoney(expected)}</small>
         </span>
         <input inputMode="decimal" size={7} value={text} onChange={(event) => setText(event.target.value)} />
       </label>
