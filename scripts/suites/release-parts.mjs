@@ -13,6 +13,8 @@ export const RELEASE_PARTS = {
   "application-seeds": ["campaign.mjs", "application", "--count", "100"],
   "strict-seeds": ["campaign.mjs", "strict", "--count", "30"],
   "moves-seeds": ["campaign.mjs", "moves", "--count", "30"],
+  "same-call-seeds": ["campaign.mjs", "same-call", "--count", "200"],
+  "starter-seeds": ["campaign.mjs", "starter", "--count", "100"],
   mutants: ["campaign.mjs", "mutants"],
   installations: ["test-install.mjs"],
   platforms: ["test-platforms.mjs"],

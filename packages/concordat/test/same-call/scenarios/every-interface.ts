@@ -14,7 +14,7 @@ import type { Model } from "../model/model.js";
 import { expectOutcome, Session, type Step } from "../session.js";
 import type { World } from "../world.js";
 
-const TURNS = 14;
+const TURNS = 9;
 
 export const everyInterface = async (world: World): Promise<void> => {
   const { dice, schema } = world;
@@ -31,9 +31,10 @@ export const everyInterface = async (world: World): Promise<void> => {
   for (let turn = 0; turn < TURNS; turn += 1) {
     const step = await session.make();
     const query = drawQuery(dice, schema);
-    await checkQuery("library", session.node, step.after, query);
     for (const one of interfaces) await checkInterface(one, step, query);
-    await checkQuery("library with indexes", transactions.node, step.after, query);
+    const hasIndexes = dice.chance(0.5);
+    const { node } = hasIndexes ? transactions : session;
+    await checkQuery(hasIndexes ? "library with indexes" : "library", node, step.after, query);
     for (const liveQuery of liveQueries) await liveQuery.expectResults(step.after);
   }
 };

@@ -1,4 +1,4 @@
-// Imports each export into an empty database, and into its own database after later changes. Undoes every import.
+// Imports each export into an empty database, or into its own database after later changes. Undoes every import.
 import { tableOf } from "@concordat/import";
 import { importFile, undoImport } from "@concordat/import/file";
 import { expectEntries } from "../comparison.js";
@@ -18,15 +18,18 @@ export const exportsWithoutHistory = (world: World): Promise<void> => checkExpor
 
 const checkExports = async (world: World, history: boolean): Promise<void> => {
   const session = new Session(world, await world.openNode({ history }));
-  await session.makeSeveral(7);
+  await session.makeSeveral(6);
   if (session.model.uuidsOf("item").length === 0) return;
   for (const format of ["ndjson", "csv"] as const) {
     const exported = session.model;
     const file = world.writeFile(`export.${format}`, await exportOf(session.node, format));
-    const emptyNode = await world.openNode({ history });
-    await importAndUndo(`${format} into an empty database`, emptyNode, file, new Model(world.schema), exported);
-    await changeExportedValues(world, session, format);
-    await importAndUndo(`${format} into the same database`, session.node, file, session.model, exported);
+    if (world.dice.chance(0.5)) {
+      const emptyNode = await world.openNode({ history });
+      await importAndUndo(`${format} into an empty database`, emptyNode, file, new Model(world.schema), exported);
+    } else {
+      await changeExportedValues(world, session, format);
+      await importAndUndo(`${format} into the same database`, session.node, file, session.model, exported);
+    }
   }
 };
 

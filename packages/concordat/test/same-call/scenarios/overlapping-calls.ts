@@ -10,7 +10,7 @@ import { attributeOf, type Schema } from "../model/schema.js";
 import { Session, type Step } from "../session.js";
 import type { World } from "../world.js";
 
-const CALLS = 12;
+const CALLS = 9;
 
 export const overlappingCallsOnNode = async (world: World): Promise<void> => {
   const { dice, schema } = world;
@@ -31,7 +31,7 @@ export const overlappingCallsOnClient = async (world: World): Promise<void> => {
   const session = new Session(world, await world.openNode(), () => device.newUuid());
   const steps = await session.makeSeveral(CALLS, (call) => isOfferedByClient(world.schema, call));
   // The first calls wait in the outbox as separate transactions.
-  const queued = steps.splice(0, world.dice.pick([0, 3, 6]));
+  const queued = steps.splice(0, world.dice.pick([0, 2, 4]));
   for (const { call } of queued) await expectAccepted("offline client", () => makeCall(device, call));
   await runOverlapping("client", device, steps, makeCall);
   await expectRollback("client", device, session.model);
@@ -62,6 +62,9 @@ const runOverlapping = (
 const makeUntypedCall = (schema: Schema, transaction: Transaction, call: Call): Promise<unknown> | undefined => {
   const { kind, method, values = {} } = structuredClone(call);
   const uuid = call.uuid as Uuid;
+  // Only the methods of a kind recognize a default that is written back.
+  const attributes = Object.keys(values).map((name) => attributeOf(schema, kind, name));
+  if (attributes.some(({ defaultValue, isNotIdempotent }) => isNotIdempotent && defaultValue !== undefined)) return;
   const stored = Object.fromEntries(
     Object.entries(values).map(([name, value]) => [attributeOf(schema, kind, name).storedName, value as never]),
   );

@@ -1,0 +1,47 @@
+import { MERGE_KINDS } from "@concordat/crdt";
+import type { KindAttribute } from "@concordat/replica";
+import { expect, it } from "vitest";
+import { STATED_RULES } from "../../../replica/src/api/schema.js";
+import { VALUE_TYPES } from "../../../replica/src/api/value-type.js";
+import { drawSchema } from "./draw/draw-schema.js";
+import { TYPES } from "./model/value-types.js";
+import { runSeed } from "./run-seed.js";
+
+const SEEDS = Array.from({ length: 30 }, (_, index) => index + 1);
+
+/** The compiler rejects this object if an option is missing. Only the library itself sets `isListed`. */
+const OPTIONS = {
+  belongs: true,
+  default: true,
+  fixed: true,
+  format: true,
+  history: true,
+  index: true,
+  indexWith: true,
+  initial: true,
+  merge: true,
+  ordered: true,
+  reference: true,
+  required: true,
+  stored: true,
+  type: true,
+  unique: true,
+  uniqueWith: true,
+  validate: true,
+} satisfies Record<Exclude<keyof KindAttribute, "isListed">, true>;
+
+it.each(SEEDS)("every interface agrees with the model of the manual in seed %i", async (seed) => {
+  expect((await runSeed(seed)).map(({ report }) => report).join("\n")).toBe("");
+});
+
+it("the seeds draw every attribute option, every type and every built-in merge type", () => {
+  const attributes = SEEDS.flatMap((seed) => Object.values(drawSchema(seed)).flatMap((kind) => Object.values(kind)));
+  const missing = (all: readonly unknown[], drawn: readonly unknown[]) => all.filter((one) => !drawn.includes(one));
+  const options = attributes.flatMap(({ indexRules, rules }) => Object.keys({ ...rules, ...indexRules }));
+  const types = attributes.flatMap(({ rules, typeName }) => [rules.type, `drawn ${typeName}`]);
+  const merges = attributes.map(({ merge }) => merge);
+
+  expect(missing([...Object.keys(OPTIONS), ...STATED_RULES], options)).toEqual([]);
+  expect(missing([...VALUE_TYPES, ...Object.keys(TYPES).map((name) => `drawn ${name}`)], types)).toEqual([]);
+  expect(missing(MERGE_KINDS, merges)).toEqual([]);
+});
