@@ -116,7 +116,7 @@ export const CAMPAIGNS = {
     options: SHOP_OPTIONS,
   },
   soak: {
-    about: "Runs of the chain of shops for 20 minutes, in which memory must level off",
+    about: "Runs of the chain of shops for 20 minutes, in which no node may leak memory or files",
     count: 1,
     tests: endToEnd("chaos/shops"),
     env: ({ first, count }) => ({

@@ -3,12 +3,17 @@
  * faults and the procedures that its mutant needs, and counts only if its failure matches `symptom`.
  */
 
-const inChain = (faults, procedures) => ({
+const inChain = (faults, procedures, settings) => ({
   promise: "chain of shops",
   suite: "apps/node/test/chaos/shops/shops.test.ts",
   test: "every copy of the sales agrees with the ledger",
   isInCommand: true,
-  env: { CONCORDAT_CHAOS_FAULTS: faults, CONCORDAT_CHAOS_PROCEDURES: procedures, CONCORDAT_CHAOS_SECONDS: "25" },
+  env: {
+    CONCORDAT_CHAOS_FAULTS: faults,
+    CONCORDAT_CHAOS_PROCEDURES: procedures,
+    CONCORDAT_CHAOS_SECONDS: "25",
+    ...settings,
+  },
 });
 
 export const mutants = [
@@ -51,5 +56,18 @@ export const mutants = [
     find: "if (await compactVerify(",
     replace: "if (compactVerify(",
     symptom: /a token with the wrong signature/,
+  },
+  {
+    ...inChain("page-reload", "retention", {
+      CONCORDAT_CHAOS_SOAK: "true",
+      CONCORDAT_CHAOS_SECONDS: "60",
+      CONCORDAT_CHAOS_SEED: "2",
+    }),
+    name: "the sync route keeps 32 KiB of every request, which a soak run must notice",
+    file: "packages/sync/src/exchange.ts",
+    find: "const push = new Push(context, request, rights);",
+    replace:
+      "(globalThis.leaked ??= []).push(new Array(4_096).fill(0)); const push = new Push(context, request, rights);",
+    symptom: /A node leaks/,
   },
 ];

@@ -19,9 +19,25 @@ const LEEWAY_MS = 60_000;
  * @param earlyTokens Tokens for each tablet's user from before the first sale.
  */
 export const audit = async (chain: Chain, plan: Plan, earlyTokens: ReadonlyMap<Tablet, Tokens>): Promise<void> => {
+  const { openNodes } = chain;
+  const tablets = openNodes.flatMap((node) => chain.tabletsAt(node));
+  await awaitAgreement(chain, plan);
+  for (const { receivedAreas, settings } of chain.tablets)
+    expect([...receivedAreas], `the areas that ${settings.name} has received`).toEqual([settings.area]);
+  await checkSqlView(chain);
+  if (findArchiver(plan)) await checkArchive(chain);
+  await Promise.all(openNodes.map((node) => checkHealth(chain, node)));
+  await Promise.all(tablets.map((tablet) => checkTokens(chain, tablet, earlyTokens.get(tablet) as Tokens)));
+  await Promise.all(tablets.map((tablet) => tablet.close()));
+  await Promise.all(openNodes.map((node) => node.stop()));
+  for (const backup of chain.backups) await checkBackup(chain, backup);
+};
+
+/** Waits until the paid sales are archived, and every node and tablet equals the ledger. Nobody may sell meanwhile. */
+export const awaitAgreement = async (chain: Chain, plan: Plan): Promise<void> => {
   const { ledger, openNodes, timeline } = chain;
   const tablets = openNodes.flatMap((node) => chain.tabletsAt(node));
-  const archiver = plan.procedures.find(({ name }) => name === "retention")?.target;
+  const archiver = findArchiver(plan);
   if (archiver) await timeline.pass(RETENTION_KEEP_MS);
   await timeline.until("the nodes and the tablets agree with the ledger", async () => {
     for (const hub of chain.hubs) await acceptWaitingWrites(hub);
@@ -36,16 +52,10 @@ export const audit = async (chain: Chain, plan: Plan, earlyTokens: ReadonlyMap<T
       );
   });
   timeline.record("the nodes and the tablets agree with the ledger");
-  for (const { receivedAreas, settings } of chain.tablets)
-    expect([...receivedAreas], `the areas that ${settings.name} has received`).toEqual([settings.area]);
-  await checkSqlView(chain);
-  if (archiver) await checkArchive(chain);
-  await Promise.all(openNodes.map((node) => checkHealth(chain, node)));
-  await Promise.all(tablets.map((tablet) => checkTokens(chain, tablet, earlyTokens.get(tablet) as Tokens)));
-  await Promise.all(tablets.map((tablet) => tablet.close()));
-  await Promise.all(openNodes.map((node) => node.stop()));
-  for (const backup of chain.backups) await checkBackup(chain, backup);
 };
+
+const findArchiver = ({ procedures }: Plan): string | undefined =>
+  procedures.find(({ name }) => name === "retention")?.target;
 
 /** Runs a pass now, instead of waiting up to a minute for the next scheduled pass. */
 const archiveRemainingSales = async (hub: ChainNode): Promise<void> => {

@@ -1,4 +1,5 @@
 import { appendFileSync, mkdirSync } from "node:fs";
+import { fileURLToPath } from "node:url";
 import type { ConflictJson } from "@concordat/http-api/json";
 import { type CommandResult, runProcess } from "../../testing/command.js";
 import { DaemonProcess } from "../../testing/daemon.js";
@@ -10,6 +11,7 @@ import type { Timeline } from "./timeline.js";
 /** `RestartSec` in the packaged systemd unit. */
 const RESTART_DELAY_MS = 2_000;
 const REPEAT_DELAY_MS = 5_000;
+const MEMORY_PROBE = fileURLToPath(new URL("memory-probe.cjs", import.meta.url));
 
 export interface NodeSettings {
   readonly name: string;
@@ -24,6 +26,8 @@ export interface NodeSettings {
   /** The exit code after a graceful stop, which is 143 in Next.js. The default is 0. */
   readonly stopExitCode?: number;
   readonly usesPostgres?: boolean;
+  /** Whether the node reports its memory to `memoryFile` after each SIGUSR2. */
+  readonly hasMemoryProbe: boolean;
 }
 
 /** Returns the name of the link between a node and its tablets. */
@@ -58,10 +62,18 @@ export class ChainNode {
     return this.settings.application ? "settings.json" : "server.toml";
   }
 
+  get memoryFile(): string {
+    return `${this.settings.directory}.memory`;
+  }
+
   async start(): Promise<void> {
-    const { application = this.command, directory, usesPostgres } = this.settings;
+    const { application = this.command, directory, hasMemoryProbe, usesPostgres } = this.settings;
     if (this.timeline.hasEnded) throw new Error(`${this.name} was not started, because the run has ended.`);
-    const started = new DaemonProcess(directory, [], {}, [], application);
+    const probe = {
+      NODE_OPTIONS: `--require ${JSON.stringify(MEMORY_PROBE)}`,
+      CONCORDAT_CHAOS_MEMORY_FILE: this.memoryFile,
+    };
+    const started = new DaemonProcess(directory, [], hasMemoryProbe ? probe : {}, [], application);
     this.#process = started;
     const exited = started.exited().finally(() => appendFileSync(`${directory}.log`, started.stderr));
     try {
@@ -92,7 +104,7 @@ export class ChainNode {
       throw new Error(`${this.name} did not stop cleanly, ${running.lastWords}`);
   }
 
-  signal(signal: "SIGSTOP" | "SIGCONT"): void {
+  signal(signal: "SIGSTOP" | "SIGCONT" | "SIGUSR2"): void {
     this.#process?.signal(signal);
   }
 

@@ -109,13 +109,14 @@ const startEmbeddedShop = async (setup: Setup, hub: ChainNode, nextShop: string 
 };
 
 const addNode = async (
-  { chain, installation }: Setup,
+  { chain, installation, plan }: Setup,
   name: string,
   more?: Partial<NodeSettings>,
 ): Promise<ChainNode> => {
   const syncPort = await freePort();
   const syncUrl = `http://127.0.0.1:${await chain.network.expose(wifi({ name }), syncPort)}/sync`;
-  const settings = { name, directory: join(chain.directory, name), syncPort, syncUrl, ...more };
+  const directory = join(chain.directory, name);
+  const settings = { name, directory, syncPort, syncUrl, hasMemoryProbe: plan.isSoak, ...more };
   const node = new ChainNode(settings, installation.command, chain.timeline);
   chain.nodes.push(node);
   return node;

@@ -18,12 +18,14 @@ export interface PlannedFault extends FaultChoices {
 /** The choices that a seed makes. The timing of a run is not reproducible. */
 export interface Plan {
   readonly seed: number;
+  readonly isSoak: boolean;
   /** Whether the embedded shop runs in a production build of Next.js. */
   readonly usesNext: boolean;
   readonly switchAfterMs: number;
   /** The longest pause between two transactions of one seller. */
   readonly salePauseMsMax: number;
   readonly procedures: readonly { readonly name: ProcedureName; readonly target: string }[];
+  readonly faultNames: readonly FaultName[];
   readonly faults: Iterator<PlannedFault, never>;
 }
 
@@ -46,13 +48,14 @@ export const createPlan = (seed: number, { faults = "all", isSoak, procedures }:
   if (faultNames.length === 0) throw new Error(`A soak run cannot use the faults "${faults}". Choose other faults.`);
   return {
     seed,
+    isSoak,
     usesNext: !isSoak && seed % 4 !== 1,
     // With the shorter time, an ordinary fault makes a shop switch to the other hub.
     switchAfterMs: random.oneIn(2) ? 6_000 : 600_000,
-    // A light load lets several runs share a machine. A soak run needs more, because V8's compiled code and its young
-    // generation grow throughout the first few thousand transactions.
+    // A light load lets several runs share a machine. A soak run needs more, so that a leak adds up.
     salePauseMsMax: isSoak ? 3_000 : 12_000,
     procedures: chosen.map((name) => ({ name, target: random.pick(PROCEDURES[name].targets) })),
+    faultNames,
     faults: dealFaults(random, faultNames, isSoak ? 15_000 : 3_000),
   };
 };

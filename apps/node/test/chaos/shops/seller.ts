@@ -22,11 +22,18 @@ export abstract class Seller {
   transactionCount = 0;
   protected readonly busy = new Mutex();
   #isPaused = false;
+  #hasStarted = false;
 
   constructor(readonly settings: SellerSettings) {}
 
-  /** Sells until the run ends. */
-  async run(): Promise<never> {
+  /** Begins to sell, or continues after a pause, until the run ends. */
+  start(): void {
+    this.resume();
+    if (!this.#hasStarted) this.settings.timeline.watch(this.#run());
+    this.#hasStarted = true;
+  }
+
+  async #run(): Promise<never> {
     const { pauseMsMax, random, timeline } = this.settings;
     for (;;) {
       await timeline.pass(random.below(pauseMsMax));

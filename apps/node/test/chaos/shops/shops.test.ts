@@ -22,7 +22,7 @@ import { signIn, startIssuer, type Tokens } from "./issuer.js";
 import { CLERKS, openChain } from "./open-chain.js";
 import { createPlan, type Plan } from "./plan.js";
 import { WAL_ARCHIVING } from "./procedures.js";
-import { expectLevelUsage, measureUsage } from "./resource-usage.js";
+import { runSoak } from "./soak.js";
 import type { Tablet } from "./tablet.js";
 import { Timeline } from "./timeline.js";
 import { runTradingDay } from "./trading-day.js";
@@ -84,15 +84,14 @@ const run = async (chain: Chain, plan: Plan): Promise<void> => {
   const earlyTokens = new Map<Tablet, Tokens>();
   for (const tablet of chain.tablets) earlyTokens.set(tablet, await signIn(chain.issuer, tablet.settings.name));
 
-  const [faultCount, ...usages] = await Promise.all([
-    runTradingDay(chain, plan, durationMs),
-    ...(isSoak ? chain.nodes.map((node) => measureUsage(chain, node, durationMs)) : []),
-  ]);
-  for (const { memoryMiB, name, openFiles } of usages)
-    say(`${name} used ${memoryMiB.join(", ")} MiB of memory, and had ${openFiles.join(", ")} open files.`);
+  const { faultCount, growths } = isSoak
+    ? await runSoak(chain, plan, durationMs)
+    : { faultCount: await runTradingDay(chain, plan, durationMs), growths: [] };
+  for (const { description } of growths) say(description);
 
   await audit(chain, plan, earlyTokens);
-  usages.forEach(expectLevelUsage);
+  const leaks = growths.filter(({ isLevel }) => !isLevel).map(({ description }) => description);
+  if (leaks.length > 0) throw new Error(`A node leaks. ${leaks.join(" ")}`);
   const transactions = chain.sellers.reduce((sum, { transactionCount }) => sum + transactionCount, 0);
   say(
     `Seed ${plan.seed} passed${plan.usesNext ? " with Next.js" : ""}: ${transactions} transactions, ${faultCount} faults, ${chain.backups.length} backups, ${steps}.`,

@@ -50,7 +50,7 @@ export const runTradingDay = async (chain: Chain, plan: Plan, durationMs: number
     await passUntil(durationMs);
     isOpen = false;
   };
-  for (const seller of sellers) timeline.watch(seller.run());
+  for (const seller of sellers) seller.start();
   await Promise.all([runProcedures(), ...Array.from({ length: OVERLAPPING_FAULTS }, causeFaults)]);
   await Promise.all(sellers.map((seller) => seller.pause()));
   timeline.record("the faults and the sales have ended");
