@@ -6,6 +6,11 @@ import { lmdbStorage } from "@concordat/storage-lmdb";
 import { expect, it, onTestFinished } from "vitest";
 import { loadRelease } from "../released/released-bundle.js";
 
+interface Libraries {
+  readonly replica: { readonly openReplica: typeof openReplica };
+  readonly lmdb: { readonly lmdbStorage: typeof lmdbStorage };
+}
+
 const NUMBERS = ["4072", "४०७२", "٤٠٧٢", "۴۰۷۲"];
 
 const titlesFound = async (replica: Replica, search: string) =>
@@ -24,10 +29,11 @@ const buildIndex = (replica: Replica): Promise<void> =>
 it("after 1.0.0 has built a text index, a search finds the same entries with an index as with a scan", async () => {
   const folder = await mkdtemp(join(tmpdir(), "concordat-test-"));
   onTestFinished(() => rm(folder, { recursive: true, force: true }));
-  const released = await loadRelease("efee69a");
+  const released = await loadRelease<Libraries>("efee69a");
   const old: Replica = await released.replica.openReplica({ storage: released.lmdb.lmdbStorage(folder) });
   await old.transact(async (tx) => {
-    for (const title of [...NUMBERS, ...Array.from({ length: 600 }, (_, at) => `House ${at}`)]) await tx.create({ title });
+    for (const title of [...NUMBERS, ...Array.from({ length: 600 }, (_, at) => `House ${at}`)])
+      await tx.create({ title });
   });
   await buildIndex(old);
   expect(await titlesFound(old, "4072")).toEqual(["4072"]);
