@@ -1,5 +1,7 @@
 import {
   type AttributeState,
+  type ChangeId,
+  compareChangeIds,
   counterValue,
   type ElementKey,
   elementBytes,
@@ -55,14 +57,18 @@ const valueOfOneType = (state: AttributeState, kind: DeclaredMerge): Value | und
  * Splits an attribute into the part that this version of the application can read, and the part that does not match the
  * application's schema. A write preserves the second part, as if another node had written it concurrently. Returns
  * `undefined` if everything is readable.
+ *
+ * @param own the change that is being written. It can replace its own register value, even one of the wrong type.
  */
 export const partedFor = (
   state: AttributeState,
   rules: AttributeSchema,
+  own?: ChangeId,
 ): { readonly seen: AttributeState; readonly left: AttributeState } | undefined => {
   if (isDefinedKind(rules.merge)) return undefined;
   const fits = (value: Value | undefined): boolean => value === undefined || fitsType(value, rules);
-  const isSeen = ({ value }: Version): boolean => fits(value && readValue(value));
+  const isSeen = ({ changeId, value }: Version): boolean =>
+    fits(value && readValue(value)) || (own !== undefined && compareChangeIds(changeId, own) === 0);
   const versions = state.register ? versionsOf(state.register) : [];
   const unfit = PARTED_TYPES.filter((kind) => state[kind] && !fits(visibleValue({ [kind]: state[kind] }, undefined)));
   if (unfit.length === 0 && versions.every(isSeen)) return undefined;

@@ -59,3 +59,15 @@ for (const { entry, first, history, merge, writes } of cases)
     expect(differences).toEqual([]);
     expect((await db.verify()).problems).toEqual([]);
   });
+
+test("a transaction can correct its own value of the wrong type", async () => {
+  const db = await openReplica({ storage: memoryStorage(), kinds: { item: { code: { type: "string" } } } });
+  onTestFinished(() => db.close());
+  const uuid = await db.kinds.item.create({ code: "a" });
+  await db.transact(async ({ kinds: { item } }) => {
+    await item.modify(uuid, { code: 5 as never });
+    await item.modify(uuid, { code: "b" });
+  });
+  expect(await db.kinds.item.get(uuid)).toMatchObject({ attributes: { code: "b" } });
+  expect((await db.verify()).problems).toEqual([]);
+});

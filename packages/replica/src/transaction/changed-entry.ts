@@ -187,7 +187,7 @@ const writeValue = (
   }
   const stored = (write === replacedAttribute ? storedWhole : storedChange)(change, rules, convert);
   // An application replaces only the values that its version of the schema can read.
-  const parts = state && kind && rules && partedFor(state, rules);
+  const parts = state && kind && rules && partedFor(state, rules, changeId);
   const written = writeAs(parts?.seen ?? state, stored, { changeId, merge, held, hidden: hidden.get(name) });
   if (stored !== undefined) expectKnown(nameInKind(kind, name), state, merge);
   if (parts === undefined) return written;
