@@ -116,7 +116,9 @@ export class Model {
       if (name === undefined) continue;
       const keys = this.uuidsOf("item").flatMap((uuid) => {
         const values = this.stored(uuid);
-        return partsOf(attribute, values[name]).map((part) => canonical([part, others.map((other) => values[other])]));
+        const keyOf = (part: unknown): string => canonical([part, ...others.map((other) => values[other])]);
+        // The Unicode forms of a string are the same key. See `unique` in docs/reference/configuration.md.
+        return [...new Set(partsOf(attribute, values[name]).map((part) => keyOf(part).normalize()))];
       });
       if (new Set(keys).size < keys.length) reject();
     }
