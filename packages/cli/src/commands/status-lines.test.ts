@@ -80,3 +80,18 @@ it("prints each remedy once per partner, and prints times in the local time zone
   expect(text).toContain(near?.message);
   expect(text).not.toContain("T12:00:00");
 });
+
+it("shows the progress of an index build", () => {
+  const plain = (text: string): string => text;
+  const status = {
+    verdict: "Healthy.",
+    health: "ok",
+    totals: { liveEntries: 50_000, tombstones: 0, recordBytes: 1 },
+    indexBuild: { entries: 12_000, entriesEstimate: 50_000 },
+    startedAt: new Date(0).toISOString(),
+    partners: [],
+    refusedConnections: [],
+  } as unknown as NodeStatus;
+  const lines = statusLines(status, { bold: plain, dim: plain, good: plain, bad: plain }, 60_000);
+  expect(lines).toContain("building indexes · 12,000 of about 50,000 entries");
+});
