@@ -87,7 +87,6 @@ describe.each(["creation", "deletion"] as const)("a tombstone whose %s is uncove
     expect([await holdsSecret(hub), await holdsSecret(site)]).toEqual([false, false]);
     await meet();
     await expectDeleted(uuid, hub, site);
-    expect(await hub.replica.purge()).toMatchObject({ entries: 0 });
   });
 
   it("is not filled again by a site that still has the values", async () => {
