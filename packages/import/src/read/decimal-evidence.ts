@@ -36,7 +36,8 @@ export const dependsOnSign = (cell: string): boolean => {
 
 /** Describes a cell whose value would be decided by `evidence` from another column, and advises the flags. */
 export const borrowedDecimalFault = (cell: string, evidence: DecimalEvidence): readonly [string, string] => [
-  `has the ambiguous number ${quoted(cell)}, and only ${quoted(evidence.cell)} in column ${quoted(evidence.column)} suggests a decimal comma, but that cell could be a list`,
+  `has the ambiguous number ${quoted(cell)}, and only ${quoted(evidence.cell)} in column ` +
+    `${quoted(evidence.column)} suggests a decimal comma, but that cell could be a list`,
   [
     "To read the file with decimal commas:  --decimal comma",
     `To keep the lists as strings:  --decimal point ${textOption(evidence.column)}`,
@@ -45,7 +46,8 @@ export const borrowedDecimalFault = (cell: string, evidence: DecimalEvidence): r
 
 /** Returns the note for a comma-separated file whose decimal comma was detected. */
 export const listNote = ({ cell, column }: DecimalEvidence): string =>
-  `${quoted(cell)} in column ${column} is read as a number with a decimal comma. If it is a list, add ${textOption(column)}`;
+  `${quoted(cell)} in column ${column} is read as a number with a decimal comma. ` +
+  `If it is a list, add ${textOption(column)}`;
 
 export const textOption = (column: string): string => `--text ${optionValue(column, JSON.stringify(column))}`;
 

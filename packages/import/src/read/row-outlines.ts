@@ -39,7 +39,7 @@ export class RowOutlines {
     const { outcomes } = answer;
     const areNew = outcomes.every((outcome) => outcome === "created");
     if (isOutlined && !areNew) {
-      // The node accepts an undeclared name in a row that leaves its value unchanged, so a new row must repeat the name.
+      // The node accepts an undeclared name with an unchanged value, so a new row must repeat the name.
       const isRepeated = batch.some(
         ({ outlined }, at) => outcomes[at] !== "created" && this.#firstSenders.has(outlined),
       );

@@ -9,7 +9,8 @@ export const undeclaredWords = (columns: readonly UndeclaredColumn[]): string[] 
       closest === undefined ? quoted(column) : `${quoted(column)} (did you mean ${quoted(closest)}?)`,
     );
     const declared = own.find((one) => one.declared?.length)?.declared;
-    const subject = `the kind ${kind} does not declare the ${own.length === 1 ? "column" : "columns"} ${names.join(", ")}`;
+    const noun = own.length === 1 ? "column" : "columns";
+    const subject = `the kind ${kind} does not declare the ${noun} ${names.join(", ")}`;
     return declared ? `${subject} (its attributes are ${declared.join(", ")})` : subject;
   });
 
@@ -19,5 +20,6 @@ export const UNDECLARED_REMEDY = "Rename or remove such columns in the file, or 
 export const undeclaredWarnings = (columns: readonly UndeclaredColumn[]): string[] =>
   undeclaredWords(columns).map(
     (words) =>
-      `${words.replace("t", "T")}. Undeclared values are stored, but applications do not read them. ${UNDECLARED_REMEDY}`,
+      `${words.replace(/^t/, "T")}. Undeclared values are stored, but applications do not read them. ` +
+      UNDECLARED_REMEDY,
   );

@@ -56,7 +56,9 @@ export class ImportWarnings {
       const [from, to] = [json, attributes[name]].map((one) => shortened(textOf(one)));
       this.add(
         topic,
-        `This row was added to an export, so the validator of ${quoted(name)} converts its ${from} to ${to}. The exported rows have stored values, which are not converted. In added rows, write the values as the application accepts them.`,
+        `This row was added to an export, so the validator of ${quoted(name)} converts its ${from} to ${to}. ` +
+          "The exported rows have stored values, which are not converted. " +
+          "In added rows, write the values as the application accepts them.",
         operation,
       );
     }

@@ -33,7 +33,7 @@ export const hasValidator = ({ type, merge = "register" }: AttributeSchema = {})
 
 /**
  * Applies the validators' transforms to a row, as a write would. A row from an export gets only idempotent transforms,
- * and only where it may have been edited. A value that a validator rejects stays as it is, so that the write reports it.
+ * and only where it may have been edited. A value that a validator rejects stays as it is, for the write to report.
  */
 export const storedRow = (schema: Schema, row: ImportRow, target: RowTarget): StoredRow => {
   let stored: JsonObject | undefined;
