@@ -7,9 +7,9 @@ const WRITABLE_BY_OTHERS = 0o022;
 const STICKY = 0o1000;
 
 /**
- * Returns the real path of the user's cache directory for Concordat, and creates the directory if it is missing. Returns
- * `undefined` if another user could write to the directory, or could replace it. The environment alone proves nothing,
- * because `sudo -E` passes an ordinary user's variables to root.
+ * Returns the real path of the user's cache directory for Concordat, and creates the directory if it is missing.
+ * Returns `undefined` if another user could write to the directory, or could replace it. The environment alone proves
+ * nothing, because `sudo -E` passes an ordinary user's variables to root.
  *
  * @throws if a directory cannot be examined or created.
  */

@@ -6,7 +6,9 @@ const PRELUDE = `
 interface Settings { theme: string; since?: Date; sizes: number[]; parent: Settings | null }
 interface Address { street: string }
 type Validator<Input, Output = Input> = {
-  readonly "~standard": { version: 1; vendor: string; validate(value: unknown): {}; types?: { input: Input; output: Output } };
+  readonly "~standard": {
+    version: 1; vendor: string; validate(value: unknown): {}; types?: { input: Input; output: Output };
+  };
 };
 declare const validator: <Input, Output = Input>() => Validator<Input, Output>;
 declare const settings: Settings;

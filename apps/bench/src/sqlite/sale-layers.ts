@@ -20,7 +20,8 @@ type Layer = (numbers: readonly number[]) => Promise<number>;
 const TABLES = `
   pragma journal_mode = wal; pragma synchronous = full; pragma foreign_keys = on;
   create table products (id text primary key, title text not null, stock int);
-  create table orders (id text primary key, area text, number int, placedAt text not null, cents int, unique (number, area));
+  create table orders (id text primary key, area text, number int, placedAt text not null, cents int,
+    unique (number, area));
   create table lines (id text primary key, area text, orderId text not null references orders on delete cascade,
     product text not null references products, quantity int);
   create index ordersByArea on orders (area); create index ordersByTime on orders (placedAt);
