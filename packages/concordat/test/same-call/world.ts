@@ -64,7 +64,11 @@ export class World {
   /** Opens a client of `node` that syncs only when it is told to. */
   async openDevice(node: Node, kinds: Kinds = kindsOf(this.schema, false)): Promise<Device> {
     const rights = { user: "ann", reads: AREAS, writes: AREAS, kinds: Object.keys(kinds) };
-    const sync = createSync(node as unknown as KindReplica<Kinds>, { rightsOf: () => rights, onWarning() {}, onRejection() {} });
+    const sync = createSync(node as unknown as KindReplica<Kinds>, {
+      rightsOf: () => rights,
+      onWarning() {},
+      onRejection() {},
+    });
     const client = await openClient({
       url: "http://localhost/sync",
       user: rights.user,

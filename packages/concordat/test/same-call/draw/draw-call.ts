@@ -2,7 +2,7 @@ import type { Uuid } from "@concordat/replica";
 import type { Call } from "../model/calls.js";
 import type { Model } from "../model/model.js";
 import { AREAS, type Attribute, attributeOf, keyNamesOf } from "../model/schema.js";
-import { filterValues, type Values } from "../model/values.js";
+import { filterValues, isPlainObject, type Values } from "../model/values.js";
 import type { Dice } from "./dice.js";
 import { drawWhere } from "./draw-query.js";
 import { drawChange, drawValue } from "./draw-value.js";
@@ -47,7 +47,10 @@ export class CallDrawer {
 
   /** Draws a change to one attribute of an item, or of any item if `uuid` is omitted. */
   edit(model: Model, uuid?: Uuid): Values {
-    const attribute = this.dice.pick(freeAttributesOf(model));
+    const attributes = freeAttributesOf(model);
+    // The interfaces edit an object in different ways, so objects are drawn more often.
+    const objects = attributes.filter(({ name }) => uuid && isPlainObject(model.read(uuid)[name]));
+    const attribute = this.dice.pick(objects.length > 0 && this.dice.chance(0.4) ? objects : attributes);
     const current = uuid && model.read(uuid)[attribute.name];
     return { [attribute.name]: drawChange(this.dice, attribute, current, this.dice.chance(0.9)) };
   }

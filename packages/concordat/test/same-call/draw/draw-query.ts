@@ -24,8 +24,10 @@ export const drawQuery = (dice: Dice, schema: Schema): Query => {
 /** Draws conditions on items. */
 export const drawWhere = (dice: Dice, schema: Schema): Where => {
   const attributes = Object.values(schema.item).filter(({ name }) => name !== "area");
+  // A validator may convert an operand, so these attributes are drawn more often.
+  const validated = attributes.filter(({ conditions, hasValidator }) => conditions && hasValidator);
   const drawOne = (): Where => {
-    const attribute = dice.pick(attributes);
+    const attribute = dice.pick(validated.length > 0 && dice.chance(0.4) ? validated : attributes);
     return { [attribute.name]: drawCondition(dice, attribute) };
   };
   return dice.pick<() => Where>([
@@ -59,6 +61,6 @@ const drawCondition = (dice: Dice, attribute: Attribute): Condition => {
   const drawOperand = (): unknown => (dice.chance(0.7) ? dice.pick(valid) : drawStored());
   if (conditions === "ranges" && dice.chance(0.3)) return { [dice.pick(["gt", "gte", "lt", "lte"])]: drawStored() };
   if (typeName === "string" && dice.chance(0.3)) return { [dice.pick(["startsWith", "contains"])]: drawStored() };
-  if (dice.chance(0.35)) return { in: [drawOperand(), ...dice.several(3, drawOperand)] };
+  if (dice.chance(0.35)) return { in: [drawOperand(), ...dice.several(8, drawOperand)] };
   return { [dice.pick(["eq", "eq", "ne"])]: drawOperand() };
 };

@@ -1,6 +1,7 @@
 import type { KindAttribute } from "@concordat/replica";
 import { AREAS, type Attribute, type Schema } from "../model/schema.js";
 import { TYPES, type TypeName } from "../model/value-types.js";
+import { isPlainObject } from "../model/values.js";
 import { Dice } from "./dice.js";
 
 const TYPE_NAMES = Object.keys(TYPES) as TypeName[];
@@ -64,6 +65,8 @@ const drawConstraint = (dice: Dice, typeName: TypeName, merge: Attribute["merge"
   const isRegister = merge === "register";
   if (typeName === "file") return {};
   const withDefault = { default: isRegister ? dice.pick(valid) : EMPTY_VALUES[merge] };
+  // A patch of one member must start from the default object.
+  if (isRegister && valid.every(isPlainObject) && dice.chance(0.6)) return withDefault;
   return dice.pick([
     {},
     {},

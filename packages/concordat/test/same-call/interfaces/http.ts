@@ -73,7 +73,9 @@ const prepareRequest = (world: World, send: Send, { before, call }: Step, values
   const mayPatch = method === "modify" && operations.length === 0 && !needsWrapper({ current, values });
   // HTTP does not return defaults, so it converts a value that equals a default. A patch omits the unchanged parts.
   const isDefault = (name: string): boolean => before.stored(uuid)[name] === undefined && current[name] !== undefined;
-  const hasDefault = Object.keys(values).some((name) => attributeOf(schema, kind, name).isNotIdempotent && isDefault(name));
+  const hasDefault = Object.keys(values).some(
+    (name) => attributeOf(schema, kind, name).isNotIdempotent && isDefault(name),
+  );
   if (hasDefault && !mayPatch) return undefined;
   const op = hasDefault || (mayPatch && dice.chance(0.6)) ? "patch" : method;
   // `save` takes only declared names.

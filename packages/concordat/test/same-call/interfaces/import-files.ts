@@ -39,7 +39,9 @@ export const importRows = (
   const text = format === "csv" ? toCsv(renamed) : JSON.stringify(renamed.map(toJson));
   // A column whose first string looks like a number needs `--text` if other strings follow.
   const textColumns = Object.values(world.schema[kind])
-    .filter(({ merge, name, typeName }) => rows[1]?.[name] !== undefined && typeName === "string" && merge === "register")
+    .filter(
+      ({ merge, name, typeName }) => rows[1]?.[name] !== undefined && typeName === "string" && merge === "register",
+    )
     .map((attribute) => attribute[nameField]);
   return importFile(asReplica(node), world.writeFile(`rows.${format}`, text), {
     kind,
