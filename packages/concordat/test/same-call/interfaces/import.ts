@@ -1,9 +1,11 @@
+import type { Model } from "../model/model.js";
 import { attributeOf } from "../model/schema.js";
 import { isPlainObject, isSame, type Values } from "../model/values.js";
 import type { Step } from "../session.js";
-import type { World } from "../world.js";
+import type { Node, World } from "../world.js";
 import { type Format, fitsFile, importRows } from "./import-files.js";
 import type { Interface } from "./interface.js";
+import { makeCall } from "./typed-calls.js";
 
 /** The calls that a row with a UUID stands for. A JSON row replaces its entry, and a CSV row changes its columns. */
 const METHODS = { csv: ["create", "modify"], json: ["create", "put"] };
@@ -17,6 +19,7 @@ export const openImports = async (world: World): Promise<Interface> => {
     node,
     prepare: (step) => {
       const { kind, uuid } = step.call;
+      if (removesCounter(step)) return () => changeCounters(node, step.before).then(() => makeCall(node, step.call));
       const files = (["csv", "json"] as const).flatMap((format) => {
         const row = rowOf(step, format);
         return row ? [{ format, row }] : [];
@@ -27,6 +30,22 @@ export const openImports = async (world: World): Promise<Interface> => {
       return () => importRows(world, node, { format, kind, nameField }, [{ uuid, ...row }], { replace: true });
     },
   };
+};
+
+const countersOf = ({ schema }: Model): string[] =>
+  Object.values(schema.item).flatMap(({ merge, name }) => (merge === "counter" ? [name] : []));
+
+const removesCounter = ({ before, call: { method, values = {} } }: Step): boolean =>
+  countersOf(before).some((name) => values[name] === undefined && (method === "put" || Object.hasOwn(values, name)));
+
+/**
+ * Changes each counter and changes it back, because removing an imported counter that has never changed leaves no value
+ * instead of 0. See "Update" in docs/guides/reading-and-writing.md.
+ */
+const changeCounters = async (node: Node, model: Model): Promise<void> => {
+  for (const uuid of model.uuidsOf("item"))
+    for (const name of countersOf(model).filter((one) => model.stored(uuid)[one] !== undefined))
+      for (const increment of [1, -1]) await node.kinds.item.modify(uuid, { [name]: { increment } });
 };
 
 const rowOf = ({ before, call: { kind, method, uuid, values = {} }, isAccepted }: Step, format: Format) => {
