@@ -19,7 +19,7 @@ export const openImports = async (world: World): Promise<Interface> => {
     node,
     prepare: (step) => {
       const { kind, uuid } = step.call;
-      if (removesCounter(step)) return () => changeCounters(node, step.before).then(() => makeCall(node, step.call));
+      if (removesCounter(step)) return () => resetCounters(node, step);
       const files = (["csv", "json"] as const).flatMap((format) => {
         const row = rowOf(step, format);
         return row ? [{ format, row }] : [];
@@ -39,13 +39,16 @@ const removesCounter = ({ before, call: { method, values = {} } }: Step): boolea
   countersOf(before).some((name) => values[name] === undefined && (method === "put" || Object.hasOwn(values, name)));
 
 /**
- * Changes each counter and changes it back, because removing an imported counter that has never changed leaves no value
- * instead of 0. See "Update" in docs/guides/reading-and-writing.md.
+ * Makes a call with 0 in place of each counter that it removes, because removing an imported counter may leave no value.
+ * See "Update" in docs/guides/reading-and-writing.md.
  */
-const changeCounters = async (node: Node, model: Model): Promise<void> => {
-  for (const uuid of model.uuidsOf("item"))
-    for (const name of countersOf(model).filter((one) => model.stored(uuid)[one] !== undefined))
-      for (const increment of [1, -1]) await node.kinds.item.modify(uuid, { [name]: { increment } });
+const resetCounters = async (node: Node, { after, before, call }: Step): Promise<void> => {
+  const { kind, method, values, where } = call;
+  for (const uuid of where ? before.selectOnce(kind, { where }) : [call.uuid]) {
+    const zeros = countersOf(before).filter((name) => after.stored(uuid)[name] === 0 && values?.[name] === undefined);
+    const reset = { ...values, ...Object.fromEntries(zeros.map((name) => [name, 0])) };
+    await makeCall(node, { kind, method: where ? "modify" : method, uuid, values: reset });
+  }
 };
 
 const rowOf = ({ before, call: { kind, method, uuid, values = {} }, isAccepted }: Step, format: Format) => {
