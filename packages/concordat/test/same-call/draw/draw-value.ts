@@ -27,7 +27,7 @@ export const drawChange = (dice: Dice, attribute: Attribute, current: unknown, i
   return { set: optional(value), remove: optional(dice.several(3, () => dice.pick(MAP_KEYS))) };
 };
 
-/** Replaces one member of `current` with that of `value`, if both objects have the member. Otherwise returns `value`. */
+/** Replaces one member of `current` with that of `value`. Returns `value` unless both objects have that member. */
 const withMemberOf = (dice: Dice, current: unknown, value: unknown): unknown => {
   if (!isPlainObject(current) || !isPlainObject(value)) return value;
   const key = dice.pickAny(Object.keys(value).filter((name) => Object.hasOwn(current, name)));

@@ -72,17 +72,18 @@ const prepareRequest = (world: World, send: Send, { before, call }: Step, values
   const current = method === "modify" && uuid ? before.read(uuid) : {};
   const mayPatch = method === "modify" && operations.length === 0 && !needsWrapper({ current, values });
   // HTTP does not return defaults, so it converts a value that equals a default. A patch omits the unchanged parts.
-  const isDefault = (name: string): boolean => before.stored(uuid)[name] === undefined && current[name] !== undefined;
-  const hasDefault = Object.keys(values).some(
-    (name) => attributeOf(schema, kind, name).isNotIdempotent && isDefault(name),
+  const defaults = Object.keys(values).filter(
+    (name) =>
+      attributeOf(schema, kind, name).isNotIdempotent &&
+      before.stored(uuid)[name] === undefined &&
+      current[name] !== undefined,
   );
-  if (hasDefault && !mayPatch) return undefined;
-  const op = hasDefault || (mayPatch && dice.chance(0.6)) ? "patch" : method;
+  if (defaults.some((name) => !mayPatch || isSame(values[name], current[name]))) return undefined;
+  const op = defaults.length > 0 || (mayPatch && dice.chance(0.6)) ? "patch" : method;
   // `save` takes only declared names.
   const nameField = op === "save" ? "name" : dice.pick(["name", "storedName"] as const);
   const changes = Object.entries(values).flatMap(([name, value]) => {
     const json = toMergePatch(op === "patch" ? current[name] : undefined, value);
-    if (op === "patch" && isDefault(name) && isSame(value, current[name])) return [];
     // A complete entry omits the attributes that have no value.
     if (value === undefined && method !== "modify") return [];
     return [[attributeOf(schema, kind, name)[nameField], op === "patch" || value === undefined ? json : toJson(value)]];

@@ -39,8 +39,8 @@ const removesCounter = ({ before, call: { method, values = {} } }: Step): boolea
   countersOf(before).some((name) => values[name] === undefined && (method === "put" || Object.hasOwn(values, name)));
 
 /**
- * Makes a call with 0 in place of each counter that it removes, because removing an imported counter may leave no value.
- * See "Update" in docs/guides/reading-and-writing.md.
+ * Makes a call with 0 in place of each counter that it removes, because removing an imported counter may leave no
+ * value. See "Update" in docs/guides/reading-and-writing.md.
  */
 const resetCounters = async (node: Node, { after, before, call }: Step): Promise<void> => {
   const { kind, method, values, where } = call;
@@ -58,8 +58,9 @@ const rowOf = ({ before, call: { kind, method, uuid, values = {} }, isAccepted }
   const row: Record<string, unknown> = {};
   for (const [name, value] of Object.entries(values)) {
     const attribute = attributeOf(before.schema, kind, name);
-    // An export has no defaults, so a file does not write them back.
-    if (attribute.isNotIdempotent && before.stored(uuid)[name] === undefined && isSame(value, current[name])) continue;
+    // An import transforms a default that is written back.
+    const isDefault = before.stored(uuid)[name] === undefined && isSame(value, current[name]);
+    if (attribute.isNotIdempotent && isDefault) return undefined;
     const isRecord =
       ["settings", "withDefaults", "priced"].includes(attribute.typeName) && attribute.merge === "register";
     const cells = format === "csv" && isRecord ? memberCellsOf(name, current[name], value) : { [name]: value };
