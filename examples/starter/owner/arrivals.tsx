@@ -15,7 +15,7 @@ interface Props {
 export const Arrivals = ({ report, onChange }: Props) => {
   const { shops, isComplete, hold } = report;
   return (
-    <section aria-label="Has everything arrived?">
+    <section className="arrivals" aria-label="Has everything arrived?">
       <h3>Has everything arrived?</h3>
       <p role="status" className="badge verdict" data-state={isComplete ? "done" : "waiting"}>
         {isComplete ? <CircleCheck /> : <TriangleAlert />}

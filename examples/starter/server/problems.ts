@@ -111,8 +111,11 @@ const findRejectedReceipts: Finder = ({ rejections }, day, till) => {
   return [...problems.values()];
 };
 
-const findGaps: Finder = ({ gaps, shop }, day, till) =>
-  gaps
+/** A cash-up from before the gap still lists what the till has forgotten since, so its days are not in doubt. */
+const findGaps: Finder = ({ cashUps, gaps, shop }, day, till) => {
+  const covering = cashUps.filter((one) => one.till === till && (one.from ?? one.day) <= day && day <= one.day);
+  return gaps
+    .filter(({ foundAt }) => !covering.some(({ madeAt }) => madeAt < foundAt))
     .map((gap) => ({ ...gap, foundOn: dayOf(gap.foundAt, shop.timeZone) }))
     .filter((gap) => gap.till === till && day <= addDays(gap.foundOn, -RESENT_DAY_COUNT))
     .map(({ key, foundOn }) => ({
@@ -121,6 +124,7 @@ const findGaps: Finder = ({ gaps, shop }, day, till) =>
       remedy:
         "Restore the shop's newest backup if you have one. Then compare the day with your records, and write it off.",
     }));
+};
 
 const formatTally = (receipts: readonly { cents: number }[]): string =>
   `${formatCount(receipts.length, "receipt")} for ${formatMoney(sumBy(receipts, ({ cents }) => cents))}`;
