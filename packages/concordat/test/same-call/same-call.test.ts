@@ -1,8 +1,7 @@
 import { MERGE_KINDS } from "@concordat/crdt";
 import type { KindAttribute } from "@concordat/replica";
+import { STATED_RULES, VALUE_TYPES } from "@concordat/replica/internal";
 import { expect, it } from "vitest";
-import { STATED_RULES } from "../../../replica/src/api/schema.js";
-import { VALUE_TYPES } from "../../../replica/src/api/value-type.js";
 import { drawSchema } from "./draw/draw-schema.js";
 import { TYPES } from "./model/value-types.js";
 import { runSeed } from "./run-seed.js";

@@ -1,8 +1,8 @@
 import type { Uuid } from "@concordat/crdt";
 import { memoryStorage, type Snapshot, type Storage, type Store } from "@concordat/storage";
 import { afterEach, beforeEach, expect, test } from "vitest";
+import { seededRandom } from "../../../../scripts/testing/seeded-random.js";
 import type { Conflict, Schema } from "../index.js";
-import { seededRandom } from "../testing/seeded-random.js";
 import { restart, type TestNode, testNode } from "../testing/test-topology.js";
 
 const attributes: Schema = { parent: { reference: true }, members: { merge: "set", reference: true } };

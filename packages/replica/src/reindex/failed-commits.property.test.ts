@@ -5,10 +5,10 @@
 import type { Uuid } from "@concordat/crdt";
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { seededRandom } from "../../../../scripts/testing/seeded-random.js";
 import { openReplica, type Replica, type Schema } from "../index.js";
 import { fillingDisk } from "../testing/filling-disk.js";
 import { manualClock } from "../testing/manual-clock.js";
-import { seededRandom } from "../testing/seeded-random.js";
 
 const ACCEPTS_ALL = { "~standard": { version: 1, vendor: "test", validate: (value: unknown) => ({ value }) } } as const;
 

@@ -11,11 +11,11 @@
 import type { ServerUuid, Uuid } from "@concordat/crdt";
 import { faultyStorage, memoryStorage, type Storage } from "@concordat/storage";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { seededRandom } from "../../../../scripts/testing/seeded-random.js";
 import type { PullOutcome } from "../index.js";
 import { cloneOf, goBack, photographDisk } from "../testing/disks.js";
 import { becomes, eventually, statusOf } from "../testing/links.js";
 import { nextSeed } from "../testing/node-seeds.js";
-import { seededRandom } from "../testing/seeded-random.js";
 import {
   closeAll,
   createEntries,

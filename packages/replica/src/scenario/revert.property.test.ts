@@ -3,6 +3,7 @@
 import type { Uuid } from "@concordat/crdt";
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { seededRandom } from "../../../../scripts/testing/seeded-random.js";
 import {
   type AttributeChanges,
   defineKinds,
@@ -23,7 +24,6 @@ import {
   type ModelWrite,
   RevertModel,
 } from "../testing/revert-model.js";
-import { seededRandom } from "../testing/seeded-random.js";
 import { admit, follow, give } from "../testing/sites.js";
 import {
   closeAll,

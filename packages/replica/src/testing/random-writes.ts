@@ -1,4 +1,5 @@
 import type { Uuid } from "@concordat/crdt";
+import { seededRandom } from "../../../../scripts/testing/seeded-random.js";
 import { dateAt } from "../api/date-value.js";
 import type { Attributes } from "../api/entry.js";
 import type { Kinds } from "../api/entry-kinds.js";
@@ -8,7 +9,6 @@ import type { StandardSchema } from "../api/standard-schema.js";
 import type { ApplicationTransaction, EntryKindWriter } from "../transaction/kind-writer.js";
 import { comparableRows } from "./comparable-rows.js";
 import { type ExposedStorage, exposedStorage } from "./raw-rows.js";
-import { seededRandom } from "./seeded-random.js";
 import { admit, follow, give } from "./sites.js";
 import { closeAll, pullOnce, refreshFrom, restart, type TestNode, testNode } from "./test-topology.js";
 

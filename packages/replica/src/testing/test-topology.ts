@@ -2,6 +2,7 @@ import type { Uuid } from "@concordat/crdt";
 import { type Channel, channelPair, ProtocolError } from "@concordat/protocol";
 import { memoryStorage, type Storage } from "@concordat/storage";
 import { expect } from "vitest";
+import { seededRandom } from "../../../../scripts/testing/seeded-random.js";
 import type { Replica, ReplicaOptions, Schema } from "../index.js";
 import {
   openReplica,
@@ -12,7 +13,6 @@ import {
 } from "../index.js";
 import { type ManualClock, manualClock } from "./manual-clock.js";
 import { nextSeed } from "./node-seeds.js";
-import { seededRandom } from "./seeded-random.js";
 import { type Cut, cutAfter } from "./wire.js";
 
 /** A replica that pulls only when the test tells it to, together with its options and its clock. */

@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import type { Random } from "@concordat/replica";
-import { seededRandom } from "../../../../replica/src/testing/seeded-random.js";
+import { seededRandom } from "../../../../../scripts/testing/seeded-random.js";
 
 /** Draws choices that depend only on a name, such as a seed and a scenario. */
 export class Dice {

@@ -1,4 +1,8 @@
-import type { Random } from "../api/ports.js";
+/** The `Random` port of a replica or a client. */
+interface Random {
+  fraction(): number;
+  bytes(length: number): Uint8Array;
+}
 
 /** Creates a deterministic source of randomness, so that a run can be repeated from its seed. */
 export const seededRandom = (seed: number): Random => {
