@@ -3,13 +3,16 @@ import type { Daemon, DaemonAddresses, Logger } from "@concordat/daemon";
 import { loadConfig } from "@concordat/daemon/files";
 import type { StorageError } from "@concordat/storage";
 import { EXIT_CODE, type ExitCode } from "@concordat/system";
-import type { ProgramOptions } from "../command-list.js";
 import { outliveReaders } from "../terminal/standard-output.js";
 import { declareRootNeeds, defineCommand } from "./command-context.js";
 import { limitHeapGrowth } from "./heap-growth.js";
 import { serverSignals } from "./server-signals.js";
 
-export const addServer = (program: Command, { onServerReady }: ProgramOptions): void => {
+interface ServerOptions {
+  readonly onServerReady?: (() => void) | undefined;
+}
+
+export const addServer = (program: Command, { onServerReady }: ServerOptions): void => {
   const command = program
     .command("server")
     .description(
