@@ -36,19 +36,13 @@ export const use${kind} = async ({ kinds: { k${kind} } }: KindReplica<typeof kin
   return entries.map(({ attributes, included }) => [attributes.a3.toFixed(), included.a5?.attributes.a7?.getTime()]);
 };`;
 
-test("type-checking queries on 40 kinds with 20 attributes each requires few type instantiations", async () => {
+/** Type-checks a program together with the library's sources, and returns the number of type instantiations. */
+const countInstantiations = async (lines: readonly string[]): Promise<number> => {
   // The generated test program and the library sources must share a root directory. The system's temporary directory is
   // not used, because on Windows it can be on another drive.
   const folder = await mkdtemp(fileURLToPath(new URL("../../node_modules/concordat-kinds-", import.meta.url)));
-  const index = fileURLToPath(new URL("../index.js", import.meta.url));
-  const numbers = Array.from({ length: KINDS }, (_, kind) => kind);
-  const program = [
-    `import { defineKinds, type KindReplica, type Uuid } from ${JSON.stringify(index)};`,
-    `export const kinds = defineKinds({ ${numbers.map(kindOf).join("\n")} });`,
-    ...numbers.map(programOf),
-  ];
   try {
-    await writeFile(join(folder, "program.mts"), program.join("\n"));
+    await writeFile(join(folder, "program.mts"), lines.join("\n"));
     const config = {
       extends: fileURLToPath(new URL("../../tsconfig.json", import.meta.url)),
       compilerOptions: {
@@ -60,10 +54,22 @@ test("type-checking queries on 40 kinds with 20 attributes each requires few typ
     await writeFile(join(folder, "tsconfig.json"), JSON.stringify(config));
     const compiler = join(dirname(createRequire(import.meta.url).resolve("typescript/package.json")), "bin", "tsc");
     const { stdout } = await promisify(execFile)(process.execPath, [compiler, "-p", folder, "--extendedDiagnostics"]);
-    // The library itself accounts for about a third of the instantiations. An editor checks the rest within half a
-    // second.
-    expect(Number(/Instantiations:\s*(\d+)/.exec(stdout)?.[1])).toBeLessThan(330_000);
+    return Number(/Instantiations:\s*(\d+)/.exec(stdout)?.[1]);
   } finally {
     await rm(folder, { recursive: true });
   }
+};
+
+test("type-checking queries on 40 kinds with 20 attributes each requires few type instantiations", async () => {
+  const index = JSON.stringify(fileURLToPath(new URL("../index.js", import.meta.url)));
+  const numbers = Array.from({ length: KINDS }, (_, kind) => kind);
+  const library = await countInstantiations([`import ${index};`]);
+  const total = await countInstantiations([
+    `import { defineKinds, type KindReplica, type Uuid } from ${index};`,
+    `export const kinds = defineKinds({ ${numbers.map(kindOf).join("\n")} });`,
+    ...numbers.map(programOf),
+  ]);
+  // An application sees only the library's declarations, so the cost of its sources does not count. An editor checks the
+  // rest within half a second.
+  expect(total - library).toBeLessThan(164_500);
 });
