@@ -1,4 +1,5 @@
 // Tests a server whose validators transform values, with a page that does not have those validators.
+import type { Client } from "@concordat/client";
 import * as v from "valibot";
 import { expect, test } from "vitest";
 import { KINDS } from "../testing/board-kinds.js";
@@ -71,4 +72,17 @@ test("a deletion is not too large because of the client's own values", async () 
   await db.kinds.task.deleteAll({ area: "north" });
   await db.sync();
   expect([db.status().rejected, await node.db.kinds.task.count()]).toEqual([[], 0]);
+});
+
+test("a page with the validator does not transform the unedited members of a default again", async () => {
+  const offer = { type: v.object({ label: v.string(), text: quoted }), default: { label: "Old", text: "Hello" } };
+  const kinds = { ...KINDS, task: { ...KINDS.task, offer } } as const;
+  const { device, id } = await oneDevice(1, { replica: { kinds } });
+  const db = (await device.openTab({ kinds })) as unknown as Client<typeof kinds>;
+  await db.sync();
+  const edited = { label: "New", text: "> Hello" };
+  await db.kinds.task.modify(id, { offer: edited });
+  expect((await db.kinds.task.get(id))?.attributes.offer).toEqual(edited);
+  await db.sync();
+  expect((await db.kinds.task.get(id))?.attributes.offer).toEqual(edited);
 });
