@@ -1,6 +1,6 @@
 import type { Model } from "../model/model.js";
 import { attributeOf } from "../model/schema.js";
-import { isPlainObject, isSame, type Values } from "../model/values.js";
+import { isPlainObject, isSame, memberOf, type Values } from "../model/values.js";
 import type { Step } from "../session.js";
 import type { Node, World } from "../world.js";
 import { type Format, fitsFile, importRows } from "./import-files.js";
@@ -61,8 +61,11 @@ const rowOf = ({ before, call: { kind, method, uuid, values = {} }, isAccepted }
     // An import transforms a default that is written back.
     const isDefault = before.stored(uuid)[name] === undefined && isSame(value, current[name]);
     if (attribute.isNotIdempotent && isDefault) return undefined;
+    // The members that have no column come from the default.
+    const omitsMember = Object.keys(attribute.defaultValue ?? {}).some((key) => memberOf(value, key) === undefined);
     const isRecord =
       ["settings", "withDefaults", "priced"].includes(attribute.typeName) && attribute.merge === "register";
+    if (format === "csv" && isRecord && omitsMember) return undefined;
     const cells = format === "csv" && isRecord ? memberCellsOf(name, current[name], value) : { [name]: value };
     if (!cells || !Object.values(cells).every((cell) => fitsFile(format, attribute, cell))) return undefined;
     Object.assign(row, cells);
