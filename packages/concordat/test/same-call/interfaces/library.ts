@@ -25,12 +25,15 @@ export const openLateWrites = async (world: World): Promise<Interface> => {
   return {
     name: "seen",
     node,
-    prepare: ({ before, call: { kind, method, uuid, values = {} } }) => {
+    prepare: ({ call: { kind, method, uuid, values = {} } }) => {
       if (method !== "modify" || uuid === undefined) return undefined;
       // `seen` does not make a counter safe to retry.
       const hasCounter = Object.keys(values).some((name) => attributeOf(world.schema, kind, name).merge === "counter");
-      const deliver = () => node.kinds[kind].modify(uuid, values, { seen: before.read(uuid) });
-      return hasCounter ? deliver : () => deliver().then(deliver);
+      return async () => {
+        const seen = (await node.kinds[kind].get(uuid))?.attributes;
+        await node.kinds[kind].modify(uuid, values, { seen });
+        if (!hasCounter) await node.kinds[kind].modify(uuid, values, { seen });
+      };
     },
   };
 };

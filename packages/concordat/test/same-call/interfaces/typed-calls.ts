@@ -30,6 +30,7 @@ export interface Kind {
   modifyAll(where: unknown, changes: unknown, options?: object): Promise<number>;
   deleteAll(where: unknown, options?: object): Promise<number>;
   expect(uuid: Uuid, values: Values): Promise<void>;
+  get(uuid: Uuid): Promise<Entry | undefined>;
   query(options?: object): Promise<Page>;
   count(where?: Where): Promise<number>;
   totals(options: object): Promise<TotalsRows>;
