@@ -1,4 +1,3 @@
-export { SeededRandom } from "../../../scripts/testing/seeded-random.js";
 export type { RecordedWriter } from "./model/recording-replica.js";
 export type { Action, ActionKind, Deed } from "./schedule/action.js";
 export {
@@ -9,6 +8,7 @@ export {
   type FaultProbabilities,
 } from "./schedule/fault-profile.js";
 export type { Plan } from "./schedule/plan.js";
+export { SeededRandom } from "./seeded-random.js";
 export { type ShrinkOptions, shrinkSchedule } from "./shrink-schedule.js";
 export { type SimulationOptions, type SimulationOutcome, type SimulationReport, simulate } from "./simulate.js";
 export type { Checker } from "./violation.js";

@@ -1,5 +1,5 @@
 import { defineKinds, type Kinds, type KindTransaction, type KindWriter, type Transaction } from "@concordat/replica";
-import type { SeededRandom } from "../../../scripts/testing/seeded-random.js";
+import type { SeededRandom } from "./seeded-random.js";
 import { drawChanges, WORKLOAD_UUIDS, type WorkloadContext } from "./workload.js";
 
 type Note = KindWriter<Kinds, Kinds[string]>;

@@ -1,5 +1,4 @@
 import type { Kinds, Replica, Schema } from "@concordat/replica";
-import { SeededRandom } from "../../../scripts/testing/seeded-random.js";
 import { DEFAULT_KINDS } from "./kinds-workload.js";
 import { SITE_SCHEMA, siteKinds } from "./model/site-schema.js";
 import { SiteWrites } from "./model/site-writes.js";
@@ -21,6 +20,7 @@ import type { FaultKind, FaultProbabilities } from "./schedule/fault-profile.js"
 import { withHistory } from "./schedule/history-plan.js";
 import { drawPlan, type Plan } from "./schedule/plan.js";
 import { withFaultySite, withSites } from "./schedule/site-plan.js";
+import { SeededRandom } from "./seeded-random.js";
 import { type Checker, Violation } from "./violation.js";
 import { DEFAULT_SCHEMA, defaultWorkload, type Workload } from "./workload.js";
 

@@ -7,8 +7,8 @@ import {
   type Schema,
   type Transaction,
 } from "@concordat/replica";
-import type { SeededRandom } from "../../../scripts/testing/seeded-random.js";
 import type { RecordedWriter } from "./model/recording-replica.js";
+import type { SeededRandom } from "./seeded-random.js";
 
 /** The context that a workload receives in each call. */
 export interface WorkloadContext {

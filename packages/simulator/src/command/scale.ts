@@ -1,5 +1,5 @@
-import { SeededRandom } from "../../../../scripts/testing/seeded-random.js";
 import type { Action } from "../schedule/action.js";
+import { SeededRandom } from "../seeded-random.js";
 import { type SimulationOutcome, simulate } from "../simulate.js";
 
 export interface ScaleFigures {

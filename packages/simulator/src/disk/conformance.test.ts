@@ -1,6 +1,6 @@
 import { describeStorage } from "@concordat/storage/testing";
-import { SeededRandom } from "../../../../scripts/testing/seeded-random.js";
 import { Power } from "../node/power.js";
+import { SeededRandom } from "../seeded-random.js";
 import { VirtualTime } from "../world/virtual-time.js";
 import { Disk } from "./disk.js";
 import { DiskFaults } from "./disk-faults.js";

@@ -1,8 +1,8 @@
 import type { Uuid } from "@concordat/crdt";
 import type { AttributeChanges, Entry, KindReplica, Kinds, Replica } from "@concordat/replica";
-import type { SeededRandom } from "../../../../scripts/testing/seeded-random.js";
 import type { ActionOf } from "../schedule/action.js";
 import type { SiteFeatures } from "../schedule/plan.js";
+import type { SeededRandom } from "../seeded-random.js";
 import type { WorkloadContext } from "../workload.js";
 import { labelFor, SiteLedger, type Tally, type WrittenItem } from "./site-ledger.js";
 import { areaOfSite, SiteRights } from "./site-rights.js";

@@ -7,7 +7,7 @@ import {
   joinedBytes,
   type Message,
 } from "@concordat/protocol";
-import { SeededRandom } from "../../../../scripts/testing/seeded-random.js";
+import { SeededRandom } from "../seeded-random.js";
 import type { Way } from "./way.js";
 
 /** The frame that a hostile partner sends instead of the real one. Every receiver must reject it. */

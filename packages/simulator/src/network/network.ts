@@ -1,6 +1,6 @@
 import type { Channel } from "@concordat/protocol";
-import { SeededRandom } from "../../../../scripts/testing/seeded-random.js";
 import { never } from "../node/power.js";
+import { SeededRandom } from "../seeded-random.js";
 import { Connection } from "./connection.js";
 import type { Way } from "./way.js";
 import { type Ambush, type Endpoint, lost, type NetworkContext, type Wire } from "./wire.js";

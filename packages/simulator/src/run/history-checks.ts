@@ -1,10 +1,10 @@
 import type { Attributes, Entry, Replica } from "@concordat/replica";
-import { SeededRandom } from "../../../../scripts/testing/seeded-random.js";
 import { withHiddenValues } from "../model/hidden-values.js";
 import { effectiveOperations, nameOfChange } from "../model/history.js";
 import { isProduct } from "../model/product-ledger.js";
 import type { RecordedWriter } from "../model/recording-replica.js";
 import { valueName } from "../model/value-name.js";
+import { SeededRandom } from "../seeded-random.js";
 import { defaultWorkload, isNothingToDo } from "../workload.js";
 import { JOB } from "./actions/reverts.js";
 import { entriesOf, members, replicaOf } from "./members.js";

@@ -1,5 +1,5 @@
 import type { Where } from "@concordat/replica";
-import { SeededRandom } from "../../../../scripts/testing/seeded-random.js";
+import { SeededRandom } from "../seeded-random.js";
 import { members, replicaOf } from "./members.js";
 import type { World } from "./world.js";
 

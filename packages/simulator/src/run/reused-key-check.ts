@@ -1,7 +1,7 @@
 import type { Uuid } from "@concordat/crdt";
 import type { KindReplica, Kinds } from "@concordat/replica";
-import { SeededRandom } from "../../../../scripts/testing/seeded-random.js";
 import type { SimulatedNode } from "../node/simulated-node.js";
+import { SeededRandom } from "../seeded-random.js";
 import { members, replicaOf } from "./members.js";
 import { refreshNode } from "./replace-content.js";
 import { SETTINGS } from "./settings.js";

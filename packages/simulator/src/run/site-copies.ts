@@ -1,5 +1,5 @@
-import { SeededRandom } from "../../../../scripts/testing/seeded-random.js";
 import { SimulatedNode } from "../node/simulated-node.js";
+import { SeededRandom } from "../seeded-random.js";
 import { nodeContext } from "./node-context.js";
 import type { World } from "./world.js";
 

@@ -1,5 +1,5 @@
-import type { SeededRandom } from "../../../../scripts/testing/seeded-random.js";
 import type { Way } from "../network/way.js";
+import type { SeededRandom } from "../seeded-random.js";
 import type { Action, ActionKind, ActionOf } from "./action.js";
 import { drawAct } from "./draw-acts.js";
 import { type ActKind, ALL_ACTS, ALL_KINDS, type FaultKind, type TroubleKind } from "./fault-profile.js";

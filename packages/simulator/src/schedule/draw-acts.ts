@@ -1,4 +1,4 @@
-import type { SeededRandom } from "../../../../scripts/testing/seeded-random.js";
+import type { SeededRandom } from "../seeded-random.js";
 import type { ActionKind, LaterAction } from "./action.js";
 import { drawDeletionRace } from "./deletion-races.js";
 import type { ActKind } from "./fault-profile.js";

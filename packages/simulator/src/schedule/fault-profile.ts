@@ -1,4 +1,4 @@
-import type { SeededRandom } from "../../../../scripts/testing/seeded-random.js";
+import type { SeededRandom } from "../seeded-random.js";
 
 /**
  * The fault classes, covering networks, disks, clocks and operator responses. Each row contains the name, the fraction

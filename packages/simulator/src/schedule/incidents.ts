@@ -1,4 +1,4 @@
-import type { SeededRandom } from "../../../../scripts/testing/seeded-random.js";
+import type { SeededRandom } from "../seeded-random.js";
 import type { Action, ActionKind } from "./action.js";
 import type { Plan, SiteIncident } from "./plan.js";
 

@@ -1,4 +1,4 @@
-import type { SeededRandom } from "../../../../scripts/testing/seeded-random.js";
+import type { SeededRandom } from "../seeded-random.js";
 import { ALL_ACTS, type FaultKind, probabilitiesOf } from "./fault-profile.js";
 import { drawIncident } from "./incidents.js";
 import type { Plan } from "./plan.js";

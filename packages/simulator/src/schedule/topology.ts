@@ -1,4 +1,4 @@
-import type { SeededRandom } from "../../../../scripts/testing/seeded-random.js";
+import type { SeededRandom } from "../seeded-random.js";
 
 /** A link between two partners, including the direction in which they pull. */
 export interface Edge {

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { SeededRandom } from "../../../../scripts/testing/seeded-random.js";
+import { SeededRandom } from "../seeded-random.js";
 import { VirtualTime } from "./virtual-time.js";
 
 test("virtual time runs events in time order, breaks ties by scheduling order, and skips cancelled events", () => {

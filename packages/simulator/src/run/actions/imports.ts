@@ -13,11 +13,11 @@ import {
 } from "@concordat/import/write";
 import { attributesToJson, type Json, type JsonObject } from "@concordat/json";
 import type { Replica } from "@concordat/replica";
-import { SeededRandom } from "../../../../../scripts/testing/seeded-random.js";
 import { recordingWriter } from "../../model/recording-replica.js";
 import { type ChangedPlace, watchedReplica } from "../../model/watched-replica.js";
 import type { SimulatedNode } from "../../node/simulated-node.js";
 import type { ActionOf } from "../../schedule/action.js";
+import { SeededRandom } from "../../seeded-random.js";
 import { defaultWorkload, WORKLOAD_UUIDS } from "../../workload.js";
 import { workloadEntriesOf } from "../members.js";
 import type { World } from "../world.js";

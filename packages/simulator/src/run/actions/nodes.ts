@@ -1,11 +1,11 @@
 import { ReplicaError } from "@concordat/replica";
-import { SeededRandom } from "../../../../../scripts/testing/seeded-random.js";
 import { isForRoom } from "../../disk/disk-faults.js";
 import { storedStates } from "../../disk/stored-states.js";
 import { writeThroughKinds } from "../../kinds-workload.js";
 import { recordingWriter } from "../../model/recording-replica.js";
 import type { SimulatedNode } from "../../node/simulated-node.js";
 import type { ActionOf } from "../../schedule/action.js";
+import { SeededRandom } from "../../seeded-random.js";
 import { isNothingToDo, NEXT_SCHEMA } from "../../workload.js";
 import { recordedContentProblem } from "../content-problems.js";
 import { restartAfterDiskError } from "../disk-failures.js";

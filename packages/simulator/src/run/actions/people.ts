@@ -1,8 +1,8 @@
 import { type Entry, mergeKindOf, type Transaction } from "@concordat/replica";
-import { SeededRandom } from "../../../../../scripts/testing/seeded-random.js";
 import { recordingWriter } from "../../model/recording-replica.js";
 import type { KeptBackup, SimulatedNode } from "../../node/simulated-node.js";
 import type { ActionOf } from "../../schedule/action.js";
+import { SeededRandom } from "../../seeded-random.js";
 import { bringBack, isNothingToDo, NEXT_SCHEMA, racedUuid, WORKLOAD_UUIDS } from "../../workload.js";
 import { workloadEntriesOf } from "../members.js";
 import { joinDomain, restoreBackup } from "../replace-content.js";

@@ -6,11 +6,11 @@ import {
   type Replica,
   type Transaction,
 } from "@concordat/replica";
-import { SeededRandom } from "../../../../../scripts/testing/seeded-random.js";
 import type { Product, ProductWrite } from "../../model/product-ledger.js";
 import { labelFor } from "../../model/site-ledger.js";
 import type { SimulatedNode } from "../../node/simulated-node.js";
 import type { ActionOf } from "../../schedule/action.js";
+import { SeededRandom } from "../../seeded-random.js";
 import { isNothingToDo } from "../../workload.js";
 import { entriesOf } from "../members.js";
 import type { World } from "../world.js";

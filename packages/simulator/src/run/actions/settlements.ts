@@ -1,10 +1,10 @@
 import type { Conflict, ConflictResolution } from "@concordat/replica";
-import { SeededRandom } from "../../../../../scripts/testing/seeded-random.js";
 import { storedStates } from "../../disk/stored-states.js";
 import { isProduct } from "../../model/product-ledger.js";
 import type { Rewrites } from "../../model/rewrites.js";
 import type { SimulatedNode } from "../../node/simulated-node.js";
 import type { ActionOf } from "../../schedule/action.js";
+import { SeededRandom } from "../../seeded-random.js";
 import { isNothingToDo } from "../../workload.js";
 import type { World } from "../world.js";
 

@@ -1,5 +1,5 @@
-import { SeededRandom } from "../../../../../scripts/testing/seeded-random.js";
 import type { SimulatedNode } from "../../node/simulated-node.js";
+import { SeededRandom } from "../../seeded-random.js";
 import { partition } from "../actions/links.js";
 import { expectEqual } from "../equal-nodes.js";
 import { verify } from "../final-checks.js";

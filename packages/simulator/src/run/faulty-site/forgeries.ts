@@ -1,10 +1,10 @@
 import { type AttributeState, type ChangeId, deletedEntry, type EntryState, writtenRegister } from "@concordat/crdt";
 import { encodeValue } from "@concordat/protocol";
 import { isWriterOf } from "@concordat/replica";
-import type { SeededRandom } from "../../../../../scripts/testing/seeded-random.js";
 import { storedRecords } from "../../disk/stored-states.js";
 import { areaOfSite } from "../../model/site-rights.js";
 import type { SimulatedNode } from "../../node/simulated-node.js";
+import type { SeededRandom } from "../../seeded-random.js";
 import { members } from "../members.js";
 import { SETTINGS } from "../settings.js";
 import type { World } from "../world.js";
