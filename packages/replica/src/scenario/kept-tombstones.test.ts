@@ -161,6 +161,17 @@ describe("an erased entry", () => {
     expect((await hub.replica.get(uuid))?.attributes).toEqual({ area: "shop", ...VALUES, town: "Bonn", phone: "123" });
   });
 
+  it("is not reported as a loss by a node that still has its values, and takes a new copy", async () => {
+    const { hub, second, uuid, pass } = await openChain("creation");
+    await hub.replica.modify(uuid, { town: "Bonn" });
+    await refreshFrom(second, hub);
+    await hub.replica.delete(uuid);
+    await pass(8);
+    expect([await holdsSecret(hub), await holdsSecret(second)]).toEqual([false, true]);
+    expect(await refreshFrom(second, hub)).toMatchObject({ kind: "refreshed", discarded: 0 });
+    await expectDeleted(uuid, hub, second);
+  });
+
   it("is no longer offered as the target of a reference conflict", async () => {
     const { hub, uuid, pass } = await openChain("creation");
     await hub.replica.create({ customer: uuid });
