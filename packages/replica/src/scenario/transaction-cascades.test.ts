@@ -60,6 +60,51 @@ const WRITES: Record<string, (all: Kinds, albums: Albums) => Promise<unknown>> =
   },
 };
 
+describe("the children of a parent that one transaction moves and deletes", () => {
+  const openFolders = async () => {
+    const { all, hq } = await openAlbums();
+    const top = await all.folder.create({ area: "north" });
+    const middle = await all.folder.create({ parent: top });
+    const bottom = await all.folder.create({ parent: middle });
+    const areasOf = (...uuids: Uuid[]) =>
+      Promise.all(uuids.map(async (uuid) => (await all.folder.get(uuid))?.attributes.area));
+    return { areasOf, bottom, hq, middle, top };
+  };
+
+  test("move, including a child that the transaction has created", async () => {
+    const { areasOf, bottom, hq, middle, top } = await openFolders();
+    const added = await transact(hq, async ({ folder }) => {
+      const child = await folder.create({ parent: top });
+      await folder.modify(top, { area: "south" });
+      await folder.delete(top);
+      return child;
+    });
+    expect(await areasOf(top, middle, bottom, added)).toEqual([undefined, "south", "south", "south"]);
+  });
+
+  test("move if the parent only follows its own parent", async () => {
+    const { areasOf, bottom, hq, middle, top } = await openFolders();
+    await transact(hq, async ({ folder }) => {
+      await folder.modify(top, { area: "south" });
+      await folder.delete(middle);
+      await folder.modify(top, { area: "office" });
+    });
+    expect(await areasOf(top, middle, bottom)).toEqual(["office", undefined, "south"]);
+  });
+
+  test("move back if the transaction is reverted", async () => {
+    const { areasOf, bottom, hq, middle, top } = await openFolders();
+    await hq.replica.setHistory({ enabled: true });
+    const { transactionId } = await hq.replica.transact(async (transaction) => {
+      await transaction.modify(top, { area: "south" });
+      await transaction.delete(top);
+    });
+    expect(await areasOf(middle)).toEqual(["south"]);
+    await hq.replica.revert({ transactions: [transactionId ?? ""] });
+    expect(await areasOf(top, middle, bottom)).toEqual(["north", "north", "north"]);
+  });
+});
+
 describe("a transaction reads what it will commit", () => {
   test.each(Object.entries(WRITES))("if it %s", async (_, write) => {
     const albums = await openAlbums();
