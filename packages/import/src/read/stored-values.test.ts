@@ -45,6 +45,16 @@ describe.for(["CSV", "NDJSON"] as const)("an export as %s", (format) => {
     expect(await empty.content()).toEqual(shop.before);
   });
 
+  it("regains no initial value except the area and a required one", async () => {
+    const text = { type: "string", initial: "new" } as const;
+    const kinds: Kinds = { task: { area: text, status: text, stage: { ...text, required: true } } };
+    const [source, empty] = [await openImporting({ task: {} }), await openImporting(kinds)];
+    await source.replica.create({ kind: "task", title: "Old" });
+    await empty.load(await source.exported(format), {});
+    await empty.load("title\nAdded\n", { kind: "task" });
+    expect(await empty.values("title", "area", "stage", "status")).toEqual(["Added new new new", "Old new new "]);
+  });
+
   it("keeps an empty key of a map or an object", async () => {
     const [shop, empty] = [await openShop(), await openImporting(KINDS)];
     await shop.replica.create({ kind: "product", prices: { "": 1, large: 2 }, extra: { a: { "": { b: 1 } } } });
@@ -242,5 +252,30 @@ describe.for([undefined, OFFER])("a column for one member of an object with a de
     await load(file, BY_SKU);
     expect((await content())[0]?.offer).toEqual({ label: "Sale", price: type ? 100 : 1 });
     expect(await load(file, BY_SKU)).toMatchObject({ unchanged: 1 });
+  });
+});
+
+describe("0 for a counter without a value", () => {
+  const kinds: Kinds = { product: { sku: { type: "string", unique: true }, stock: { merge: "counter" } } };
+
+  it.for([
+    ["a key", () => "sku,stock\nT1,0\n", BY_SKU],
+    ["a UUID", (uuid: Uuid) => `uuid,stock\n${uuid},0\n`, {}],
+    ["a whole entry", (uuid: Uuid) => `{"uuid":"${uuid}","attributes":{"kind":"product","sku":"T1","stock":0}}\n`, {}],
+  ] as const)("is stored once by a row with %s", async ([, fileOf, options]) => {
+    const { content, load, replica } = await openImporting(kinds);
+    const file = fileOf(await replica.create({ kind: "product", sku: "T1" }));
+    expect((await load(file, options)).id).toBeDefined();
+    expect(await content()).toEqual([{ kind: "product", sku: "T1", stock: 0 }]);
+    expect((await load(file, options)).id).toBeUndefined();
+  });
+
+  it("is not stored again by an unchanged cell after somebody has removed the counter", async () => {
+    const { content, load, replica } = await openImporting(kinds);
+    await load("sku,stock\nT1,0\n", BY_SKU);
+    for await (const { uuid } of replica.entries()) await replica.modify(uuid, { stock: undefined });
+    const before = await content();
+    expect((await load("sku,stock\nT1,0\n", BY_SKU)).id).toBeUndefined();
+    expect(await content()).toEqual(before);
   });
 });

@@ -40,6 +40,9 @@ export const cellsOf = (schema: Schema, { attributes, isPart }: ImportRow, curre
       cells.push({ name, place: name, path: [], file: canonical(given, name), here: had });
       continue;
     }
+    // A counter at 0 has no place, but still differs from a counter without a value.
+    if (merge === "counter" && given === 0 && had === undefined)
+      cells.push({ name, place: name, path: [], file: 0, here: undefined });
     const file = new Map(placesOf(merge, name, hasColumns ? given : canonical(given, name)));
     const here = new Map(placesOf(merge, name, had));
     for (const place of new Set([...file.keys(), ...(hasColumns ? [] : here.keys())])) {

@@ -132,7 +132,9 @@ export const noteDifference = (
 ): boolean => {
   const { created: life, schema } = after;
   if (before === undefined) [note.makers[life], note.made] = [run, undefined];
-  let isChanged = before === undefined;
+  // A counter at 0 has no place, so the loop does not notice that it has got its first value.
+  const isFirstZero = (name: string): boolean => after.attributes[name] === 0 && before?.attributes[name] === undefined;
+  let isChanged = before === undefined || Object.keys(after.attributes).some(isFirstZero);
   for (const place of new Set([...(before?.here.keys() ?? []), ...after.here.keys()])) {
     const was = before?.here.get(place);
     const is = after.here.get(place);

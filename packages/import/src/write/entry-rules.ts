@@ -1,6 +1,14 @@
 import type { Json, JsonObject } from "@concordat/json";
 import { mapMembers, valueFromJson, valueToJson } from "@concordat/json";
-import { type DeclaredKind, declaredKinds, type Entry, type Replica, type Schema, type Uuid } from "@concordat/replica";
+import {
+  areaAttributeOf,
+  type DeclaredKind,
+  declaredKinds,
+  type Entry,
+  type Replica,
+  type Schema,
+  type Uuid,
+} from "@concordat/replica";
 import { expectComplete, nameScopeOfReplica, resolveNames } from "@concordat/replica/internal";
 import { acceptsText, declaredTypeOf } from "../cell/declared-type.js";
 import type { ImportRow } from "./import-request.js";
@@ -21,6 +29,7 @@ export class EntryRules {
   /** For each kind with renamed attributes, the stored names by declared name. */
   readonly storedNames: ReadonlyMap<string, ReadonlyMap<string, string>>;
   readonly #defaults = new Map<DeclaredKind, JsonObject>();
+  readonly #optionalInitials = new Map<Schema, readonly string[]>();
 
   constructor(private readonly replica: Replica) {
     this.#schemas = new Map(declaredKinds(replica).map((kind) => [kind, { ...kind.schema, ...replica.schema }]));
@@ -105,6 +114,19 @@ export class EntryRules {
         mapMembers(Object.fromEntries(kind.defaults), (value) => valueToJson(value)),
       );
     return kind && this.#defaults.get(kind);
+  }
+
+  /** Returns the attributes that have an `initial` value, but that an entry can do without. An entry needs its area. */
+  optionalInitialsIn(schema: Schema): readonly string[] {
+    let names = this.#optionalInitials.get(schema);
+    if (names === undefined) {
+      const area = areaAttributeOf(this.replica) ?? "area";
+      names = Object.entries(schema).flatMap(([name, { fixed, initial, required }]) =>
+        initial === undefined || required || fixed || name === area ? [] : name,
+      );
+      this.#optionalInitials.set(schema, names);
+    }
+    return names;
   }
 
   /** Returns whether an attribute's settings apply to all entries, rather than to one kind. */

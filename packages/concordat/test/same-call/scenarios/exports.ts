@@ -25,23 +25,12 @@ const checkExports = async (world: World, history: boolean): Promise<void> => {
     const file = world.writeFile(`export.${format}`, await exportOf(session.node, format));
     if (world.dice.chance(0.5)) {
       const emptyNode = await world.openNode({ history });
-      const [empty, imported] = [new Model(world.schema), withInitialValues(exported)];
-      await importAndUndo(`${format} into an empty database`, emptyNode, file, empty, imported);
+      await importAndUndo(`${format} into an empty database`, emptyNode, file, new Model(world.schema), exported);
     } else {
       await changeExportedValues(world, session, format);
       await importAndUndo(`${format} into the same database`, session.node, file, session.model, exported);
     }
   }
-};
-
-/** Every new entry gets the `initial` values that it lacks, even if it comes from an export. */
-const withInitialValues = (exported: Model): Model => {
-  let model = exported;
-  for (const uuid of exported.uuidsOf("item"))
-    for (const { name, rules } of Object.values(exported.schema.item))
-      if (rules.initial !== undefined && exported.stored(uuid)[name] === undefined)
-        model = model.after({ kind: "item", method: "modify", uuid, values: { [name]: rules.initial } }) as Model;
-  return model;
 };
 
 const exportOf = async (node: Node, format: "ndjson" | "csv"): Promise<string> => {
