@@ -59,20 +59,27 @@ const findMissingCashUps: Finder = (records, day, till, arrived) => {
   const tablets = findTablets(records, day).filter(({ attributes }) => attributes.till === till);
   const silent = tablets.filter(({ attributes }) => !cashUps.some(({ device }) => device === attributes.device));
   const text = arrived.length === 0 ? "Nothing has arrived." : `No cash-up has arrived, only ${formatTally(arrived)}.`;
-  if (silent.length > 0)
-    return silent.map(({ uuid, createdAt }) => {
-      const since = dayOf(new Date(createdAt.ts / 1_000), records.shop.timeZone);
-      const which = `The till has had several tablets. The tablet that was registered on ${since} has not cashed up.`;
-      return {
-        key: tabletKeyOf(uuid),
-        text: tablets.some(({ attributes }) => attributes.device !== tablets[0]?.attributes.device) ? which : text,
-        remedy: "Cash up on the tablet, and let it sync. If the tablet was lost, cleared or retired, write it off.",
-      };
-    });
-  if (cashUps.some((one) => (one.from ?? one.day) <= day)) return [];
   const remedy = "Cash up at the till, and let it sync. If the till cannot close this day, write the day off.";
-  return [{ key: `cash-up ${till} ${day}`, text, remedy }];
+  const unclosed = { key: `cash-up ${till} ${day}`, text, remedy };
+  if (silent.length === 0) return cashUps.some((one) => (one.from ?? one.day) <= day) ? [] : [unclosed];
+
+  const problems = silent.map(({ uuid, createdAt }) => {
+    const since = dayOf(new Date(createdAt.ts / 1_000), records.shop.timeZone);
+    const which = `The till has had several tablets. The tablet that was registered on ${since} has not cashed up.`;
+    return {
+      key: tabletKeyOf(uuid),
+      text: tablets.some(({ attributes }) => attributes.device !== tablets[0]?.attributes.device) ? which : text,
+      remedy: "Cash up on the tablet, and let it sync. If the tablet was lost, cleared or retired, write it off.",
+    };
+  });
+  // Only a cash-up closes the till's day. Until then, a tablet that headquarters has not heard of can add receipts.
+  const isWrittenOff = problems.every(({ key }) => records.writeOffs.some(({ problem }) => problem === key));
+  return isWrittenOff && cashUps.length === 0 && admitsTablets(records, day, till) ? [...problems, unclosed] : problems;
 };
+
+/** Returns whether another tablet could be signed in as this till, and trade on the day. */
+const admitsTablets = ({ tills, entry }: ShopRecords, day: string, till: string): boolean =>
+  tills.some((one) => one.code === till && !one.isLocked && day <= (lastDayOf(one, entry) ?? day));
 
 const findMissingReceipts: Finder = ({ cashUps, rejections }, day, till, arrived) => {
   const ofTill = cashUps.filter((one) => one.till === till);

@@ -2,7 +2,7 @@
 import type { RejectedWrite } from "concordat/client";
 import * as v from "valibot";
 import { addDays, dayOf, isDay, startOfDay } from "../shared/days.ts";
-import type { Attributes } from "../shared/kinds.ts";
+import type { Attributes, Entry } from "../shared/kinds.ts";
 import { RECEIPT_TYPES, receiptIdOf, type Shop } from "../shared/receipts.ts";
 import { unwrapValues } from "../shared/rejections.ts";
 import type { Database } from "./node.ts";
@@ -39,7 +39,7 @@ export const readShopRecords = async (db: Database, area: string, from: string, 
     cashUps,
     closedDays,
     tills: await attributesOf(kinds.till.query({ where: { area } })),
-    tablets: (await kinds.tablet.query({ where: { area } })).entries,
+    tablets: await readTablets(db, area),
     rejections: await readRejections(db, shop, from),
     gaps: await attributesOf(kinds.gap.query({ where: { area } })),
     writeOffs: await attributesOf(kinds.writeOff.query({ where: { area } })),
@@ -55,6 +55,18 @@ const readCashUps = async ({ kinds }: Database, area: string, from: string) => {
     cashUps.push(...(await attributesOf(kinds.cashUp.query({ where, orderBy: "day", limit: CASH_UPS_MAX }))));
   }
   return cashUps;
+};
+
+/** Returns a shop's tablets. A tablet that is known only from its successor's entry is registered again first. */
+const readTablets = async ({ kinds }: Database, area: string): Promise<readonly Entry<"tablet">[]> => {
+  const tablets = [...(await kinds.tablet.query({ where: { area } })).entries];
+  for (const { till, predecessors = {} } of tablets.map(({ attributes }) => attributes))
+    for (const [device, firstDay] of Object.entries(predecessors)) {
+      if (tablets.some(({ attributes }) => attributes.till === till && attributes.device === device)) continue;
+      await kinds.tablet.create({ area, till, device, firstDay });
+      tablets.push(...(await kinds.tablet.query({ where: { area, till, device } })).entries);
+    }
+  return tablets;
 };
 
 const readRejections = async (db: Database, shop: Shop, from: string) => {

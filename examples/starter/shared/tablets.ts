@@ -56,9 +56,13 @@ export const registerTablet = async (tx: Transaction, cashier: Till): Promise<Ti
   if (!tx.device || tablet || firstDay > lastDay) return state;
 
   const entry = { area: cashier.shop, till: cashier.till, firstDay };
+  // If the predecessor has cashed up today, its last sales belong to tomorrow.
   if (await hasUnregisteredPredecessor(tx, cashier, tx.device))
-    await tx.kinds.tablet.create({ ...entry, device: "unregistered", lastDay: today });
-  await tx.kinds.tablet.create({ ...entry, device: tx.device.id });
+    await tx.kinds.tablet.create({ ...entry, device: "unregistered", lastDay: addDays(today, 1) });
+  // If the shop's computer fails, a cleared tablet cannot send its registration again, but this tablet can name it.
+  const { entries } = await tx.kinds.tablet.query({ where: { till: cashier.till, lastDay: { present: false } } });
+  const predecessors = Object.fromEntries(entries.map(({ attributes }) => [attributes.device, attributes.firstDay]));
+  await tx.kinds.tablet.create({ ...entry, device: tx.device.id, ...(entries.length > 0 && { predecessors }) });
   return state;
 };
 

@@ -128,6 +128,36 @@ test("a new tablet cannot vouch for its predecessor, whose late sales are correc
   expect(await owner.read(MONDAY)).toMatchObject(final);
 });
 
+test("writing a tablet off does not close the day for a successor that headquarters has not heard of", async () => {
+  const { bob, openTill, owner, closeDay } = await openAfterSale();
+  await closeDay(MONDAY, [bob]);
+  await owner.writeOffAll(MONDAY);
+  expect(await owner.read(MONDAY)).toMatchObject({ isComplete: false, waitingFor: ["north-1"] });
+  const successor = await openTill("Ann", "north-1");
+  await successor.orderTwoTeas("paid");
+  await closeDay(MONDAY, [successor]);
+  expect(await owner.read(MONDAY)).toMatchObject({ isComplete: true, cents: 1_200 });
+});
+
+test("one write-off completes the day of a till that is locked out", async () => {
+  const { node, bob, owner, closeDay } = await openAfterSale();
+  await closeDay(MONDAY, [bob]);
+  await node.kinds.till.modifyAll({ code: "north-1" }, { isLocked: true });
+  await owner.writeOffAll(MONDAY);
+  expect(await owner.read(MONDAY)).toMatchObject({ isComplete: true, cents: 600 });
+});
+
+test("a cleared tablet keeps its day open, even if the shop's computer has lost its registration", async () => {
+  const { node, ann, bob, openTill, owner, closeDay } = await openAfterSale();
+  const backup = await buffer(node.backup());
+  await (await openTill("Ann", "north-2")).orderTwoTeas("paid");
+  const successor = await openTill("Ann", "north-2");
+  await node.restore({ backup: Readable.from(backup), discardLocalChanges: true });
+  await owner.post("finish-restore");
+  await closeDay(MONDAY, [ann, bob, successor]);
+  expect(await owner.read(MONDAY)).toMatchObject({ isComplete: false, waitingFor: ["north-2"] });
+});
+
 test("a tablet that has signed out is not expected, but it must cash up first", async () => {
   const { ann, bob, openTill, owner, closeDay } = await openAfterSale();
   const signOut = () => ann.db.transact((tx) => releaseTablet(tx, ann.cashier));
@@ -229,6 +259,8 @@ test("a new tablet cannot vouch for the day of a page of version 1.0", async () 
   vi.advanceTimersByTime(60_000);
   await closeDay(MONDAY, [await openTill("Ann", "north-1"), bob]);
   expect(await owner.read(MONDAY)).toMatchObject({ isComplete: false, cents: 600, waitingFor: ["north-1"] });
+  // The old page may have cashed up, and then served a late customer.
+  expect((await owner.read(TUESDAY)).waitingFor).toEqual(["north-1", "north-1", "north-2"]);
 });
 
 // The clocks in Berlin go forward on 29 March 2026.
