@@ -114,7 +114,7 @@ const reviewAll = async (trading, tablet) => {
 
 const replaceTablet = async (trading, till) => {
   till.hasLostData = true;
-  Object.assign(till.tablet, { isGone: true, isOnline: false, deviceId: till.tablet.db.device.id });
+  Object.assign(till.tablet, { isGone: true, isOnline: false });
   await trading.signIn(till);
 };
 
@@ -131,10 +131,8 @@ const writeOffAll = async (trading, isDue) => {
   return done.size > 0;
 };
 
-const isOfGoneTablet = async (trading, { key }) => {
-  const entry = key.startsWith("tablet ") && (await trading.kinds.tablet.get(key.split(" ")[1]));
-  return entry && trading.tablets.some(({ isGone, deviceId }) => isGone && deviceId === entry.attributes.device);
-};
+const isOfGoneTablet = async (trading, { key }) =>
+  key.startsWith("tablet ") && (await trading.findTablet(key.split(" ")[1]))?.isGone;
 
 const isCurrent = (_, { tablet }) => !tablet.isReleased;
 

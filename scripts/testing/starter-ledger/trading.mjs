@@ -64,6 +64,7 @@ export class Trading {
     const cashier = { name: "Ann", shop: till.shop.code, till: till.code };
     const finalDaysAtSignIn = new Set(this.ledger.finalDays.keys());
     till.tablet = { till, cashier, isReleased, isOnline: true, clockErrorMs: 0, finalDaysAtSignIn };
+    if (isReleased) till.releasedTablet = till.tablet;
     this.tablets.push(till.tablet);
     await this.loadPage(till.tablet);
   }
@@ -192,13 +193,20 @@ export class Trading {
     return reports;
   }
 
+  /** Returns the tablet that an entry stands for. A tablet that began with version 1.0.0 may never have registered. */
+  async findTablet(uuid) {
+    const { till, device } = (await this.kinds.tablet.get(uuid)).attributes;
+    if (device === "unregistered") return this.tills.find(({ code }) => code === till).releasedTablet;
+    return this.tablets.find(({ db }) => db.device.id === device);
+  }
+
   /** Writes a problem off, which is right only if money was really lost or is really in doubt. */
   async writeOff(day, shop, { key, till: code, text }) {
     const till = this.tills.find((one) => one.code === code);
     const [type, ...rest] = key.split(" ");
-    const device = type === "tablet" && (await this.kinds.tablet.get(rest[0])).attributes.device;
+    const missing = type === "tablet" && (await this.findTablet(rest[0]));
     const covers = {
-      tablet: ({ tablet }) => tablet.db.device.id === device || tablet.deviceId === device,
+      tablet: ({ tablet }) => tablet === missing,
       rejection: ({ id }) => key.endsWith(`${code} ${id}`),
       gap: ({ tablet }) => tablet.till === till,
     }[type];
