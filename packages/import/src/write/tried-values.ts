@@ -1,5 +1,5 @@
 import { Problem } from "@concordat/json";
-import type { Uuid } from "@concordat/replica";
+import type { Schema, Uuid } from "@concordat/replica";
 import type { EntryRules } from "./entry-rules.js";
 import type { ImportRow } from "./import-request.js";
 import { textOf } from "./print.js";
@@ -11,10 +11,17 @@ import { textOf } from "./print.js";
 export class TriedValues {
   readonly #owners = new Map<string, Uuid>();
 
-  /** Records a row's unique values. Throws an `invalid_body` problem if an earlier row has any of these values. */
-  add(rules: EntryRules, uuid: Uuid, row: ImportRow): void {
-    const { attributes } = row;
-    const schema = rules.ofRow(row);
+  /**
+   * Records a row's unique values. Throws an `invalid_body` problem if an earlier row has any of these values.
+   *
+   * @param schema the settings of the row's columns, if some columns have declared names.
+   */
+  add(
+    rules: Pick<EntryRules, "isGlobal" | "of">,
+    uuid: Uuid,
+    { attributes }: ImportRow,
+    schema: Schema = rules.of(attributes),
+  ): void {
     for (const [name, json] of Object.entries(attributes)) {
       const rule = Object.hasOwn(schema, name) ? schema[name] : undefined;
       if (json === null || rule?.unique !== true || "uniqueWith" in rule) continue;
