@@ -95,6 +95,9 @@ export class Model {
     const had = this.stored(uuid);
     const values = mapValues(this.schema[kind], (attribute, name) => {
       const { defaultValue, rules } = attribute;
+      const readsDefault = !isNew && had[name] === undefined && defaultValue !== undefined;
+      // A default is not stored, even if `put` writes it back.
+      if (method === "put" && readsDefault && isSame(changes[name], defaultValue)) return undefined;
       const isWritten = method === "put" || Object.hasOwn(changes, name);
       const written = isWritten
         ? changedValue(attribute, had[name], changes[name], method.startsWith("modify"))
