@@ -34,7 +34,7 @@ export const wholeEntry = (
  * Writes a row's values so that each value is transformed exactly once. The values of an export are already in their
  * stored form, and so are the members that an object has from its default.
  */
-export const writeValues = async <Values extends Readonly<Record<string, AttributeChange>>>(
+export const writeValues = <Values extends Readonly<Record<string, AttributeChange>>>(
   transaction: Transaction,
   uuid: Uuid,
   { row, schema, starts }: ValueSource,
@@ -49,6 +49,7 @@ export const writeValues = async <Values extends Readonly<Record<string, Attribu
     const convert = exceptUnchanged(() => valueFromJson(starts[name] as Json, name), "register");
     return [name, storedWhole(values[name], schema[name], convert)];
   });
-  await write(Object.fromEntries(others) as Values, undefined);
-  return transaction.modify(uuid, Object.fromEntries(stored), { transform: "none" });
+  const writeStored = (): Promise<unknown> =>
+    transaction.modify(uuid, Object.fromEntries(stored), { transform: "none" });
+  return write(Object.fromEntries(others) as Values, undefined).then(writeStored);
 };
