@@ -96,7 +96,9 @@ const readRejection = async (db: Database, { timeZone }: Shop, rejection: Attrib
       const time = new Date(String(changes[at]));
       const stated = String(changes[on] ?? (time.toJSON() && dayOf(time, timeZone)));
       const day = isDay(stated) && stated <= addDays(rejectedOn, 1) ? stated : rejectedOn;
-      const hasArrived = (await db.kinds.order.get(uuid))?.attributes[by] === rejection.till;
+      // A cashier can retry a receipt, or enter it again. If the order has an earlier one, money changed hands twice.
+      const order = (await db.kinds.order.get(uuid))?.attributes;
+      const hasArrived = order?.[by] === rejection.till && !((order[at] ?? time) < time);
       receipts.push({ id: receiptIdOf(type, uuid), day, hasArrived });
     }
   return { ...rejection, rejectedOn, receipts };

@@ -112,6 +112,19 @@ test("a second payment keeps its day open until it is written off, even if the n
   expect(await owner.read(MONDAY)).toMatchObject({ isComplete: true, problems: [{ writeOff: { by: "owner" } }] });
 });
 
+test("a second payment keeps its day open, even if another tablet of the same till took the first", async () => {
+  const { ann, bob, openTill, owner, syncTills, closeDay } = await openAfterSale();
+  const order = await ann.orderTwoTeas("open");
+  await syncTills();
+  await ann.pay(order, "cash");
+  const successor = await openTill("Ann", "north-1");
+  vi.advanceTimersByTime(60_000);
+  await successor.pay(order, "cash");
+  for (const { db } of [ann, successor]) await db.sync();
+  await closeDay(MONDAY, [ann, bob, successor]);
+  expect(await owner.read(MONDAY)).toMatchObject({ isComplete: false, rejections: [{ state: "open" }] });
+});
+
 test("a new tablet cannot vouch for its predecessor, whose late sales are corrections", async () => {
   const { ann, bob, openTill, owner, closeDay } = await openAfterSale();
   await ann.orderTwoTeas("paid");
