@@ -250,10 +250,11 @@ const applyRemedies = async (trading) => {
   const incomplete = reports.filter(({ isComplete }) => !isComplete);
   assert.deepEqual(incomplete, [], "Some days are still incomplete.");
   for (const { shops } of reports) if (shops.some(({ corrections }) => corrections.length > 0)) log("a correction");
-  for (const { id, type, order, tablet, day } of ledger.uncounted()) {
-    const till = (await trading.kinds.order.get(order))?.attributes[type === "sale" ? "paymentTill" : "refundTill"];
+  for (const receipt of ledger.uncounted()) {
+    const { id, tablet, day } = receipt;
+    const hasArrived = (await trading.takenAtMs(chain.headquarters.db, receipt)) === receipt.takenAtMs;
     const isWrittenOff = ledger.writeOffs.some(({ covers }) => covers({ id, tablet, day }));
-    assert(till !== tablet.till.code || day > trading.today, `The receipt ${id} has arrived, but counts on no day.`);
+    assert(!hasArrived || day > trading.today, `The receipt ${id} has arrived, but counts on no day.`);
     assert(isWrittenOff, `The receipt ${id} of ${day} is neither counted nor written off.`);
   }
   // The owner's own routes say the same.

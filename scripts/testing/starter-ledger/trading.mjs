@@ -153,6 +153,7 @@ export class Trading {
 
   async #record(tablet, type, order, cents, method) {
     const receipt = { id: `${type} ${order}`, type, order, tablet, cents, method, redatings: [] };
+    receipt.takenAtMs = await this.takenAtMs(tablet.db, receipt);
     const { today } = this;
     const day = tablet.isReleased ? today : await this.#dayOnTablet(tablet, receipt);
     const isClosedBy = ({ closedDays = [] }) => closedDays.some((closed) => closed >= today);
@@ -163,6 +164,13 @@ export class Trading {
       if (one.id === receipt.id && one.tablet.till === tablet.till) one.isRepeated = true;
     // A page of version 1.0.0 does not close its day.
     this.ledger.add({ ...receipt, day, mayBeLate: tablet.isReleased && isClosedBy(tablet) });
+  }
+
+  /** Returns when a database says that the till took a receipt. The time tells two payments of one order apart. */
+  async takenAtMs(db, { type, order, tablet }) {
+    const [at, by] = type === "sale" ? ["paidAt", "paymentTill"] : ["refundedAt", "refundTill"];
+    const attributes = (await db.kinds.order.get(order))?.attributes;
+    return attributes?.[by] === tablet.till.code ? attributes[at].getTime() : undefined;
   }
 
   async #dayOnTablet({ db }, { type, order }) {
@@ -181,6 +189,9 @@ export class Trading {
       this.#checked = { state: state(), reports, files };
     }
     const { reports, files } = this.#checked;
+    // If the first of two payments has arrived, that payment counts, and the second needs a write-off.
+    for (const receipt of this.ledger.receipts.filter(({ isRepeated }) => isRepeated))
+      if ((await this.takenAtMs(db, receipt)) === receipt.takenAtMs) receipt.isRepeated = false;
     for (const receipt of this.ledger.receipts.filter(({ redatings }) => redatings.length > 0)) {
       const day = await this.#dayOnTablet({ db }, receipt);
       if (receipt.redatings.some((one) => one.day === day)) receipt.day = day;
@@ -232,6 +243,7 @@ export class Trading {
       for (const key of await keysOf(db)) kept.add(key);
     for (const key of before.filter((one) => !kept.has(one))) this.ledger.finalDays.delete(key.split(" ")[0]);
     this.restoredFrom = backup;
+    this.#checked = {};
   }
 
   /** Follows "Replace headquarters" in the manual. */
