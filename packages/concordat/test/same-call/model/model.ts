@@ -47,7 +47,10 @@ export class Model {
   /** Returns the matches of a one-time query or a bulk write, which try again with transformed operands. */
   selectOnce(kind: KindName, selection: Selection): Uuid[] {
     const matches = this.select(kind, selection);
-    if (matches.length > 0) return matches;
+    return matches.length > 0 ? matches : this.selectTransformed(kind, selection);
+  }
+
+  selectTransformed(kind: KindName, selection: Selection): Uuid[] {
     return this.select(kind, { ...selection, where: withTransformedOperands(this.schema[kind], selection.where) });
   }
 

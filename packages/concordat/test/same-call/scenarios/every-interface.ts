@@ -59,5 +59,12 @@ const checkInterface = async (one: Interface, step: Step, query: Query): Promise
 
 const checkQuery = async (name: string, { kinds }: HasKinds, model: Model, query: Query): Promise<void> => {
   const answer = await expectAccepted(`${name}, query`, () => askKind(kinds.item, query));
-  expectAnswer(`${name}, query`, answer, model, query, model.selectOnce("item", query.selection));
+  expectAnswer(
+    `${name}, query`,
+    answer,
+    model,
+    query,
+    model.selectOnce("item", query.selection),
+    model.selectTransformed("item", query.selection),
+  );
 };
