@@ -5,7 +5,7 @@ import { TransactionCalls, unfinishedError } from "./transaction-calls.js";
 
 /** The part of a node's transaction that its calls need. A client has none, and rolls back for every lost failure. */
 export interface CallHost {
-  readonly mistakes: Mistakes | undefined;
+  readonly mistakes?: Mistakes | undefined;
   /** Starts to read what a call will need, while the call waits for its turn. */
   prefetch(given: readonly unknown[]): void;
 }
