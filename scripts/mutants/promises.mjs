@@ -70,7 +70,7 @@ export const mutants = [
     suite: `${SCENARIO}/rollback.test.ts`,
     test: "a refresh passes the entries and values that it drops to onDiscard",
     file: `${REPLICA}/replacement/missing-changes.ts`,
-    find: "mergeEntry(held, expected) !== held",
+    find: "merged !== held",
     replace: "false",
   },
   {
