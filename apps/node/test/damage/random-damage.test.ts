@@ -43,6 +43,7 @@ const runHistory = async (seed: number, topology: Topology, released?: string): 
     for (const node of others) await cluster.pull([node, cluster.partnersOf(node)[0] as EmbeddedNode]);
     await takeSteps(cluster, ledger, random);
     await settle(cluster, ledger);
+    while (await giveUpLostHistory(cluster)) await settle(cluster, ledger);
     await checkEnd(cluster, ledger, hub);
   } catch (cause) {
     throw new Error(`The topology "${topology}" failed after these steps:\n${cluster.trace.join("\n")}\n${cause}`, {
@@ -99,6 +100,20 @@ const settle = async (cluster: ManualCluster, ledger: SalesLedger): Promise<void
       }
     }
   }
+};
+
+/**
+ * Waits until the nodes that lack only history records have given them up, which they do after a grace period. Such a
+ * node can still list its entries. Returns whether there was such a node.
+ */
+const giveUpLostHistory = async ({ nodes }: ManualCluster): Promise<boolean> => {
+  let hasWaited = false;
+  for (const { db } of nodes) {
+    if (db.status().holes === undefined || !(await db.query({}).catch(() => undefined))) continue;
+    await expect.poll(() => db.status().holes).toBeUndefined();
+    hasWaited = true;
+  }
+  return hasWaited;
 };
 
 const checkEnd = async (cluster: ManualCluster, ledger: SalesLedger, hub: EmbeddedNode): Promise<void> => {
