@@ -1,7 +1,7 @@
 import { parseUuid, type Uuid } from "@concordat/crdt";
 import { listedView } from "../view/kind-view.js";
 import { matchesIn } from "./matching.js";
-import { type ParsedQuery, secondReading } from "./parsed-query.js";
+import { laterReadings, type ParsedQuery } from "./parsed-query.js";
 import type { ReferenceTest } from "./parsed-where.js";
 import { includedOf, type QuerySource } from "./query-source.js";
 import { countReference, withTargets } from "./resolve-references.js";
@@ -24,7 +24,10 @@ export class EntrySelector {
     });
     const resolved = { ...query, ...where };
     const found = await source.targetsOf(resolved);
-    if (found.query !== resolved) this.query = secondReading(query, (query.of ?? source.constraints).schema) ?? query;
+    if (found.query !== resolved) {
+      const readings = laterReadings(query, (query.of ?? source.constraints).schema);
+      this.query = readings.find(({ isNormalized }) => isNormalized === found.query.isNormalized) ?? query;
+    }
     return found.uuids;
   }
 

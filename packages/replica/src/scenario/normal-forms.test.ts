@@ -50,6 +50,8 @@ test.for<[object, string[]]>([
   [{ aliases: { in: [{ text: "A" }] } }, ["Ada"]],
   [{ friend: { where: { email: "ADA@x.org" } } }, ["Bob"]],
   [{ price: { in: [5, 700] } }, ["Bob"]],
+  [{ email: "Bob@X.org", price: 700 }, ["Bob"]],
+  [{ email: "Bob@X.org", price: { in: [700] } }, ["Bob"]],
   [{ or: [{ price: 5 }, { tip: 5 }] }, []],
   [{ tip: { ne: 5 } }, ["Ada", "Bob"]],
 ])("queries, live queries and bulk writes agree on %j", async ([given, names]) => {
