@@ -92,13 +92,16 @@ const readRejection = async (db: Database, { timeZone }: Shop, rejection: Attrib
   const receipts = [];
   for (const { uuid, changes } of writes.filter(({ kind }) => kind === "order").map(unwrapValues))
     for (const { type, on, at, by } of RECEIPT_TYPES) {
-      if (!changes[by]) continue;
+      // A cash-up that corrects the date of a wrong clock writes only the day. That day must wait for the receipt too.
+      if (!changes[by] && !changes[on]) continue;
       const time = new Date(String(changes[at]));
       const stated = String(changes[on] ?? (time.toJSON() && dayOf(time, timeZone)));
       const day = isDay(stated) && stated <= addDays(rejectedOn, 1) ? stated : rejectedOn;
       // A cashier can retry a receipt, or enter it again. If the order has an earlier one, money changed hands twice.
       const order = (await db.kinds.order.get(uuid))?.attributes;
-      const hasArrived = order?.[by] === rejection.till && !((order[at] ?? time) < time);
+      const isStored = order?.[by] === rejection.till && !((order[at] ?? time) < time);
+      const awaitsItsDay = !changes[by] && (order?.[on] ?? day) > addDays(dayOf(new Date(), timeZone), 1);
+      const hasArrived = isStored && !awaitsItsDay;
       receipts.push({ id: receiptIdOf(type, uuid), day, hasArrived });
     }
   return { ...rejection, rejectedOn, receipts };

@@ -98,6 +98,26 @@ test("a rejected sale keeps its day open until it is retried", async () => {
   });
 });
 
+test("a rejected sale with a wrong date keeps the day of its cash-up open", async () => {
+  const { node, tea, ann, owner, closeDay } = await openAfterSale();
+  await closeDay(MONDAY);
+  begin("2030-01-01");
+  await ann.db.transact(async (tx) => {
+    await payOrder(tx, ann.cashier, await placeOrder(tx, ann.cashier, [{ ...TEA, product: tea, quantity: 2 }]), "cash");
+    await sendStock(tx, { area: "north", to: "east", product: tea, quantity: 1 });
+  });
+  begin(TUESDAY);
+  await ann.cashUp(TUESDAY);
+  begin(WEDNESDAY);
+  await ann.db.sync();
+  await closeDay(WEDNESDAY);
+  expect(await owner.read(TUESDAY)).toMatchObject({ isComplete: false, waitingFor: ["north-1"] });
+  await node.kinds.shop.create({ ...NORTH, code: "east" });
+  for (const { id } of ann.db.status().rejected) await ann.db.retry(id);
+  await ann.db.sync();
+  expect(await owner.read(TUESDAY)).toMatchObject({ isComplete: true, cents: 600 });
+});
+
 test("a second payment keeps its day open until it is written off, even if the node forgets it", async () => {
   const { node, ann, bob, owner, syncTills, closeDay } = await openAfterSale();
   const order = await ann.orderTwoTeas("open");
