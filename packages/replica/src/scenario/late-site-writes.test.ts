@@ -7,7 +7,7 @@ import { DAY_MS, purgeAfter, writeAs } from "../testing/history-nodes.js";
 import { openShops } from "../testing/shops.js";
 import { follow, give } from "../testing/sites.js";
 import { pullOnce, type TestNode } from "../testing/test-topology.js";
-import { ownTransaction } from "../transaction/entry-transaction.js";
+import { ownTransaction } from "../transaction/own-transaction.js";
 
 const ORDER = "00000000-0000-4000-8000-000000000001" as Uuid;
 

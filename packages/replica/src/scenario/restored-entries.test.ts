@@ -10,7 +10,7 @@ import { DAY_MS, historyNodes, purgeAfter, writeAs } from "../testing/history-no
 import { openShops } from "../testing/shops.js";
 import { follow, give } from "../testing/sites.js";
 import { expectConverged, heal, pullOnce, restart, SCHEMA, type TestNode } from "../testing/test-topology.js";
-import { ownTransaction } from "../transaction/entry-transaction.js";
+import { ownTransaction } from "../transaction/own-transaction.js";
 
 const JOB = { by: "app job" };
 const YEAR_MICROS = 365 * DAY_MS * 1_000;

@@ -14,7 +14,7 @@ import { actorsAt, DAY_MS, elapseAndPurge, purgeAfter, writeAs } from "../testin
 import { openShops } from "../testing/shops.js";
 import { follow, give } from "../testing/sites.js";
 import { heal, SCHEMA, type TestNode } from "../testing/test-topology.js";
-import { ownTransaction } from "../transaction/entry-transaction.js";
+import { ownTransaction } from "../transaction/own-transaction.js";
 
 const JOB = { by: "app job" };
 const FIXED = "00000000-0000-4000-8000-000000000001" as Uuid;

@@ -9,7 +9,7 @@ import { storedEntryOf } from "../database/rows.js";
 import { backupOf, inPieces } from "../testing/backups.js";
 import { DAY_MS, elapseAndPurge, historyNodes } from "../testing/history-nodes.js";
 import { expectConverged, heal, restart, type TestNode } from "../testing/test-topology.js";
-import { ownTransaction } from "../transaction/entry-transaction.js";
+import { ownTransaction } from "../transaction/own-transaction.js";
 
 const PAGE = "00000000-0000-4000-8000-000000000001" as Uuid;
 

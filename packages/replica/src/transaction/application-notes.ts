@@ -13,7 +13,7 @@ import { localNotesFrom, nameOfLocalNoteKey } from "../database/key-space.js";
 import { readLocalNotes } from "../database/local-notes.js";
 import { pagesOf, withSnapshot } from "../database/snapshot-reads.js";
 import { visibleState } from "../merge-type/visible-state.js";
-import { ownTransaction } from "./entry-transaction.js";
+import { ownTransaction } from "./own-transaction.js";
 
 /**
  * Stores strings in this node's database, in the same commit as a transaction's writes. Notes are invisible to readers,

@@ -4,7 +4,8 @@ import type { Transaction } from "../api/transaction.js";
 import { visibleCopy } from "../batch/write-attribute.js";
 import { storedEntryLimits } from "../database/rows.js";
 import { stateOfText } from "../read/neutral-record.js";
-import { type EntryTransaction, ownTransaction } from "./entry-transaction.js";
+import type { EntryTransaction } from "./entry-transaction.js";
+import { ownTransaction } from "./own-transaction.js";
 
 /**
  * Recovers changes that a refresh or restore has discarded, from the `state` of an entry that `onDiscard` received.

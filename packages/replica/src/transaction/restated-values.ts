@@ -5,7 +5,7 @@ import { withRemovalStamp } from "../batch/removal-stamp.js";
 import { withPlainValue, writeKey } from "../merge-type/merge-type-writes.js";
 import { visibleState } from "../merge-type/visible-state.js";
 import { visibleValue } from "../merge-type/visible-value.js";
-import { ownTransaction } from "./entry-transaction.js";
+import { ownTransaction } from "./own-transaction.js";
 
 /** A register, or some elements of a set, or some keys of a map. */
 export type AttributePart =

@@ -8,7 +8,7 @@ import { gatedReads } from "../testing/gated-reads.js";
 import { manualClock } from "../testing/manual-clock.js";
 import { notesIn } from "./application-notes.js";
 import { wasRolledBack } from "./client-writes.js";
-import { readAhead } from "./entry-transaction.js";
+import { readAhead } from "./own-transaction.js";
 import { checkTransaction } from "./stage-transaction.js";
 import { LOOKS } from "./transaction-calls.js";
 

@@ -8,7 +8,7 @@ import type { Schema } from "../api/schema.js";
 import { AREA } from "../api/site.js";
 import type { Transaction } from "../api/transaction.js";
 import { ownOf } from "../view/kind-view.js";
-import { findTransaction } from "./entry-transaction.js";
+import { findTransaction } from "./own-transaction.js";
 
 /** The schema in which HTTP requests and imports look up the names of attributes. */
 export interface NameScope {

@@ -6,7 +6,7 @@ import { transactionIdOf } from "../../database/record-uuid.js";
 import { uuidsIn } from "../../database/rows.js";
 import { countedRowsOf } from "../../merge-type/client-counts.js";
 import { countNameOf } from "../../merge-type/compensations.js";
-import { ownTransaction } from "../../transaction/entry-transaction.js";
+import { ownTransaction } from "../../transaction/own-transaction.js";
 import { isActedBy } from "../record/actor.js";
 import { type HistoryLog, isUndoneAt, withHistoryLog } from "./history-log.js";
 
