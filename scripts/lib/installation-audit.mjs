@@ -3,7 +3,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { npm } from "./npm.mjs";
 
-/** Matches the heading of a bundled package in the notices of the library (`pg 8.1.0`) or the web UI (`## pg - 8.1.0`). */
+/**
+ * Matches the heading of a bundled package in the notices of the library (`pg 8.1.0`) or the web UI (`## pg - 8.1.0`).
+ */
 const NOTICE_HEADING = /^(?:## )?((?:@[\w.-]+\/)?[a-z][\w.-]*) (?:- )?(\d+\.\d+\.\d+\S*)(?: \(.*\))?$/gm;
 
 /**

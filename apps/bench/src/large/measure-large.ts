@@ -86,7 +86,9 @@ const sell = async (db: Hub, orders: number): Promise<void> => {
     });
 };
 
-/** Scrapes until the metrics include the first count of conflicts, and adds the duration of each scrape to `scrapes`. */
+/**
+ * Scrapes until the metrics include the first count of conflicts, and adds the duration of each scrape to `scrapes`.
+ */
 const scrapeUntilCounted = async (monitor: ReturnType<typeof createMonitoring>, scrapes: Duration[]): Promise<void> => {
   let metrics = "";
   const scrape = async (): Promise<void> => {

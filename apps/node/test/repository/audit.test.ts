@@ -24,7 +24,9 @@ beforeAll(async () => {
 
 afterAll(() => rm(folder, { recursive: true, force: true }));
 
-/** Audits the sample tarball against a registry that has only the bulk endpoint, and returns whether the audit passes. */
+/**
+ * Audits the sample tarball against a registry that has only the bulk endpoint, and returns whether the audit passes.
+ */
 const passesAudit = async (status: number, advisories: object, settings: Record<string, string> = {}) => {
   const registry = createServer((request, response) => {
     request.resume();

@@ -26,7 +26,9 @@ export const MISTAKES = {
   ignored_condition: "invalid_argument",
   /** A bulk write on the client has options, which are ignored. */
   ignored_option: "invalid_argument",
-  /** A call on a node's transaction has failed without being awaited. `strict` rolls back with that call's own error. */
+  /**
+   * A call on a node's transaction has failed without being awaited. `strict` rolls back with that call's own error.
+   */
   unawaited_failure: undefined,
   /** A default has changed since the last startup. `strict` does not reject it, because it may be intended. */
   changed_default: undefined,

@@ -50,7 +50,9 @@ export const normalized: ConvertPart = (type, part) => {
   return stable === once || issuesOf(type, stable).length === 0 ? stable : part;
 };
 
-/** Returns `once` if a second transform has left it unchanged, or else `given`. Objects are compared member by member. */
+/**
+ * Returns `once` if a second transform has left it unchanged, or else `given`. Objects are compared member by member.
+ */
 const stablePartsOf = (given: unknown, once: unknown, twice: unknown): unknown => {
   if (isSameGiven(once as Value, twice)) return once;
   if (!isRecord(given) || !isRecord(once) || !isRecord(twice)) return given;

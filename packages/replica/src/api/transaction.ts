@@ -98,8 +98,8 @@ export interface HiddenOptions {
  */
 export interface TransformOptions {
   /**
-   * Limits the transforms of validators. `"idempotent"` still trims a string, but does not convert euros to cents again.
-   * `"none"` stores the values as they are. The values are validated in both cases.
+   * Limits the transforms of validators. `"idempotent"` still trims a string, but does not convert euros to cents
+   * again. `"none"` stores the values as they are. The values are validated in both cases.
    *
    * @internal
    */

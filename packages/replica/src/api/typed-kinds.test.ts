@@ -69,7 +69,7 @@ test("type-checking queries on 40 kinds with 20 attributes each requires few typ
     `export const kinds = defineKinds({ ${numbers.map(kindOf).join("\n")} });`,
     ...numbers.map(programOf),
   ]);
-  // An application sees only the library's declarations, so the cost of its sources does not count. An editor checks the
-  // rest within half a second.
+  // An application sees only the library's declarations, so the cost of its sources does not count. An editor checks
+  // the rest within half a second.
   expect(total - library).toBeLessThan(164_500);
 });

@@ -134,13 +134,17 @@ export class OrderedApi<Target> {
     readonly kind?: { readonly name: string },
   ) {}
 
-  /** Vue does not wrap an object with its own tag in a reactive proxy, through which private fields are inaccessible. */
+  /**
+   * Vue does not wrap an object with its own tag in a reactive proxy, through which private fields are inaccessible.
+   */
   get [Symbol.toStringTag](): string {
     return "ConcordatTransaction";
   }
 }
 
-/** Returns a subclass of `OrderedApi` that passes the methods `names` to its implementation, in the order of the calls. */
+/**
+ * Returns a subclass of `OrderedApi` that passes the methods `names` to its implementation, in the order of the calls.
+ */
 export const orderedApiOf = <Target>(names: readonly string[]): typeof OrderedApi<Target> => {
   class Ordered extends OrderedApi<Target> {}
   for (const name of names) {

@@ -23,7 +23,8 @@ export interface Growth {
 
 /**
  * Sells under faults for `durationMs`, and measures every node before and after the last third. Before each
- * measurement, the sales pause and retention archives the paid ones, so that the nodes have the same live data both times.
+ * measurement, the sales pause and retention archives the paid ones, so that the nodes have the same live data both
+ * times.
  */
 export const runSoak = async (
   chain: Chain,
