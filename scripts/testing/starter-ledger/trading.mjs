@@ -173,8 +173,11 @@ export class Trading {
     return attributes?.[by] === tablet.till.code ? attributes[at].getTime() : undefined;
   }
 
-  async #dayOnTablet({ db }, { type, order }) {
-    return (await db.kinds.order.get(order))?.attributes[type === "sale" ? "paidOn" : "refundedOn"];
+  /** Returns the day of a receipt in a database, unless the order has another till's payment or refund there. */
+  async #dayOnTablet({ db }, { type, order, tablet }) {
+    const [on, by] = type === "sale" ? ["paidOn", "paymentTill"] : ["refundedOn", "refundTill"];
+    const attributes = (await db.kinds.order.get(order))?.attributes;
+    return attributes?.[by] === tablet.till.code ? attributes[on] : undefined;
   }
 
   /** Checks every day until tomorrow. The page depends only on the data at headquarters, and on the date. */
