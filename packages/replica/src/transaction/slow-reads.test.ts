@@ -2,6 +2,7 @@ import { setImmediate } from "node:timers/promises";
 import type { Uuid } from "@concordat/crdt";
 import { memoryStorage, type Storage } from "@concordat/storage";
 import { expect, onTestFinished, test } from "vitest";
+import { seededRandom } from "../../../../scripts/testing/seeded-random.js";
 import { defineKinds, type KindReplica, openReplica } from "../index.js";
 import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
 import { gatedReads } from "../testing/gated-reads.js";
@@ -55,6 +56,31 @@ test.each(Object.entries(USES))(
     await use(replica, order);
   },
 );
+
+test("a transaction keeps every creation of a prefetched entry, in whichever order its reads end", async () => {
+  for (let seed = 1; seed <= 100; seed += 1) {
+    const random = seededRandom(seed);
+    let isSlow = false;
+    const storage = withDelayedReads(async () => {
+      for (let turns = isSlow ? 4 ** Math.floor(4 * random.fraction()) : 0; turns > 0; turns -= 1) await setImmediate();
+    });
+    const replica = await openReplica({ storage });
+    onTestFinished(() => replica.close());
+    const [other, uuid] = [await replica.create({ name: "other" }), await replica.create({ name: "first" })];
+    await replica.delete(uuid);
+    await replica.transact((tx) => tx.create({ name: "second" }, { uuid, again: true }));
+
+    isSlow = true;
+    const { result } = await replica.transact(async (tx) => {
+      const [, entry] = await Promise.all([tx.get(other), tx.get(uuid)]);
+      if (entry) await tx.modify(uuid, { name: "third" });
+      return entry;
+    });
+    isSlow = false;
+    expect(result?.attributes, `seed ${seed}`).toEqual({ name: "second" });
+    expect((await replica.get(uuid))?.attributes, `seed ${seed}`).toEqual({ name: "third" });
+  }
+});
 
 /** Returns a storage that awaits `delay` before each lookup and each snapshot, like a server that is restarting. */
 const withDelayedReads = (delay: () => Promise<void>): Storage => {
