@@ -128,6 +128,8 @@ const measureAt = async (fleet: Fleet, sites: number, busyShare: number): Promis
   const busyRestart = await measureRestart(fleet, busyShare);
 
   await fleet.sellEverywhere();
+  // Some traffic of those sales follows later. In the idle window, it would be subtracted from the other figures.
+  await wait(HEARTBEAT_MS);
   const idle = await measured(fleet, async () => undefined, HEARTBEAT_MS);
   const sellInTurn = async (): Promise<void> => {
     for (const name of fleet.names.slice(0, WRITERS)) await fleet.sell([name]);
