@@ -1,5 +1,5 @@
-// Runs random histories of writes, partitions, interrupted pulls, purges and real damage to LMDB files. A seed fixes the
-// clock, the UUIDs and the steps. It does not fix LMDB's checkpoints, so a repeated run can hit another row.
+// Runs random histories of writes, partitions, interrupted pulls, purges and real damage to LMDB files. A seed fixes
+// the clock, the UUIDs and the steps. It does not fix LMDB's checkpoints, so a repeated run can hit another row.
 
 import { afterAll, expect, it } from "vitest";
 import { Random } from "../fuzz/random.js";

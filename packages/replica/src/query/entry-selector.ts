@@ -13,8 +13,8 @@ export class EntrySelector {
   constructor(private query: ParsedQuery) {}
 
   /**
-   * Returns the UUIDs of all matches. If they match only after `askTwice` has converted the operands, later calls use the
-   * converted operands too.
+   * Returns the UUIDs of all matches. If they match only after `askTwice` has converted the operands, later calls use
+   * the converted operands too.
    */
   async all(source: QuerySource, counted = { references: 0 }): Promise<readonly Uuid[]> {
     const { query } = this;

@@ -7,7 +7,9 @@ import { EntryTransaction } from "./entry-transaction.js";
 import { currentIn } from "./family-writes.js";
 import type { OrderedApi } from "./ordered-calls.js";
 
-/** Returns the implementation behind a `Transaction`, or `undefined` if an application has implemented the interface. */
+/**
+ * Returns the implementation behind a `Transaction`, or `undefined` if an application has implemented the interface.
+ */
 export const findTransaction = (transaction: Transaction | EntryTransaction): EntryTransaction | undefined => {
   const found = (transaction as Partial<OrderedApi<unknown>> | undefined)?.implementation ?? transaction;
   return found instanceof EntryTransaction ? found : undefined;
