@@ -628,6 +628,9 @@ importers:
       '@concordat/identity':
         specifier: workspace:*
         version: link:../identity
+      '@concordat/postgres-bridge':
+        specifier: workspace:*
+        version: link:../postgres-bridge
       '@concordat/protocol':
         specifier: workspace:*
         version: link:../protocol
@@ -882,6 +885,18 @@ importers:
       '@concordat/storage':
         specifier: workspace:~
         version: link:../storage
+
+  packages/postgres-bridge:
+    dependencies:
+      '@concordat/crdt':
+        specifier: workspace:~
+        version: link:../crdt
+      '@concordat/replica':
+        specifier: workspace:~
+        version: link:../replica
+      '@concordat/storage-postgres':
+        specifier: workspace:~
+        version: link:../storage-postgres
 
   packages/protocol:
     dependencies:

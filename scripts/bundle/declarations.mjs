@@ -22,6 +22,7 @@ const ENTRY_POINTS = {
   sync: "concordat/http",
   "http-api": "concordat/http",
   identity: "concordat/parts",
+  "postgres-bridge": "concordat/postgres",
   protocol: "concordat/parts",
   "storage-postgres": "concordat/postgres",
 };

@@ -15,5 +15,6 @@ export const readmeExample = (readme, checkout) => {
   const typescript = language === "ts" ? source : undefined;
   const { transformSync } = createRequire(join(checkout, "package.json"))("esbuild");
   const code = typescript ? transformSync(typescript, { loader: "ts" }).code : source;
-  return { packages: names.split(" "), code, typescript, output };
+  const others = /^npm install (?!@concordat\/)(.+)$/m.exec(readme)?.[1].split(" ") ?? [];
+  return { packages: [...names.split(" "), ...others], code, typescript, output };
 };

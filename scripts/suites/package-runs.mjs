@@ -24,6 +24,7 @@ const SHARING = [
   "packages/daemon",
   "packages/http-api",
   "packages/import",
+  "packages/postgres-bridge",
   "packages/simulator",
   "packages/sync",
   "packages/ui-server",

@@ -72,7 +72,10 @@ it.for(libraries)("the example in the README of %s prints the documented output"
   const cwd = await mkdtemp(join(tmpdir(), "concordat-readme-"));
   onTestFinished(() => rm(cwd, { recursive: true }));
   await mkdir(join(cwd, "node_modules/@concordat"), { recursive: true });
-  for (const one of example.packages) await symlink(folderOf(one), join(cwd, "node_modules", one), "junction");
+  for (const one of example.packages) {
+    const folder = packages.has(one) ? folderOf(one) : installedFolder(one);
+    await symlink(folder, join(cwd, "node_modules", one), "junction");
+  }
   const port = String(await freePort());
   await writeFile(join(cwd, "example.mjs"), example.code.replaceAll("8444", port));
 

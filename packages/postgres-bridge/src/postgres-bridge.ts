@@ -35,8 +35,8 @@ export interface PostgresBridge {
  *
  * @example
  * ```ts
- * import type { Replica } from "concordat";
- * import { type PostgresBridgeOptions, postgresBridge } from "concordat/postgres";
+ * import type { Replica } from "@concordat/replica";
+ * import { type PostgresBridgeOptions, postgresBridge } from "@concordat/postgres-bridge";
  *
  * export const copyChanges = async (db: Replica, pool: PostgresBridgeOptions["pool"]) => {
  *   const bridge = postgresBridge({
