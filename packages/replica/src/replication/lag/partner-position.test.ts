@@ -28,38 +28,38 @@ const state = (seen: Readonly<Record<string, number>>, sequence: number): Databa
 
 test("a partner's own changes are never counted as missing on that partner, even if its last request predates them", () => {
   const position = new PartnerPosition();
-  position.acknowledged({ server: THEM, ruv: ruv({ [US]: 5 }), sequence: 3 }, state({ [US]: 5 }, 3));
-  position.shown(THEM, ruv({ [US]: 5, [THEM]: 7 }), state({ [US]: 5 }, 3));
+  position.observeAcknowledged({ server: THEM, ruv: ruv({ [US]: 5 }), sequence: 3 }, state({ [US]: 5 }, 3));
+  position.observeShown(THEM, ruv({ [US]: 5, [THEM]: 7 }), state({ [US]: 5 }, 3));
   const after = state({ [US]: 5, [THEM]: 7 }, 4);
-  position.committed(after);
+  position.observeCommit(after);
   expect(position.behindBy(after, 1_000_000)).toEqual({ seconds: 0, changes: 0 });
   expect(position.acknowledgedRuv).toEqual(ruv({ [US]: 5, [THEM]: 7 }));
   // A request reflects only the changes that the partner had when it sent the request.
-  position.acknowledged({ server: THEM, ruv: ruv({ [US]: 5, [THEM]: 6 }), sequence: 3 }, after);
+  position.observeAcknowledged({ server: THEM, ruv: ruv({ [US]: 5, [THEM]: 6 }), sequence: 3 }, after);
   expect(position.behindBy(after, 1_000_000)).toEqual({ seconds: 0, changes: 0 });
 });
 
 test("receiving a partner's own changes does not imply that the partner has any other changes", () => {
   const position = new PartnerPosition();
-  position.acknowledged({ server: THEM, ruv: ruv({}), sequence: 0 }, state({}, 0));
-  position.shown(THEM, ruv({ [THEM]: 7 }), state({}, 0));
+  position.observeAcknowledged({ server: THEM, ruv: ruv({}), sequence: 0 }, state({}, 0));
+  position.observeShown(THEM, ruv({ [THEM]: 7 }), state({}, 0));
   const after = state({ [THEM]: 7, [OTHERS]: 400_000 }, 2);
-  position.committed(after);
+  position.observeCommit(after);
   expect(position.behindBy(after, 1_400_000)).toEqual({ seconds: 1, changes: 2 });
 });
 
 test("a connected partner is not notified of its own changes, and they are not counted as missing later", () => {
   const position = new PartnerPosition();
   const after = state({ [THEM]: 7 }, 1);
-  position.acknowledged({ server: THEM, ruv: ruv({}), sequence: 0 }, state({}, 0));
-  position.shown(THEM, ruv({ [THEM]: 7 }), state({}, 0));
-  position.committed(after);
+  position.observeAcknowledged({ server: THEM, ruv: ruv({}), sequence: 0 }, state({}, 0));
+  position.observeShown(THEM, ruv({ [THEM]: 7 }), state({}, 0));
+  position.observeCommit(after);
   expect(position.shownBy(THEM)).toEqual(ruv({ [THEM]: 7 }));
   expect(position.shownBy(OTHERS)).toEqual(ruv({}));
-  position.disconnected();
+  position.observeDisconnect();
   expect(position.shownBy(THEM)).toEqual(ruv({}));
-  position.committed(after);
+  position.observeCommit(after);
   expect(position.behindBy(after, 1_000_000)).toEqual({ seconds: 0, changes: 0 });
-  position.acknowledged({ server: OTHERS, ruv: ruv({}), sequence: 0 }, after);
+  position.observeAcknowledged({ server: OTHERS, ruv: ruv({}), sequence: 0 }, after);
   expect(position.behindBy(after, 1_000_000)).toEqual({ seconds: 1, changes: 1 });
 });

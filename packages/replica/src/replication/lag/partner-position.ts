@@ -16,23 +16,38 @@ const NOTHING: Ruv = PartedRuv.EMPTY;
 
 /**
  * Tracks which changes this node and a partner are missing from each other, based on the partner's version vectors.
+ *
+ * The partner sends its vector in two roles. As a supplier, it *shows* the vector at the start of a stream. As a
+ * consumer, it *acknowledges* a vector with each request. Either vector can be the newer one.
  */
 export class PartnerPosition {
-  /** The partner's latest version vector. It is kept only while the partner has changes that this node lacks. */
-  #theirs: Ruv = new Map();
+  /** The vector that arrived last, in either role. It is `undefined` until the partner has sent one. */
   #lastReceived: Ruv | undefined;
+  /** Equal to `#lastReceived` until this node is known to have all of those changes, and empty afterwards. */
+  #theirs: Ruv = new Map();
+  /** The changes in `#theirs` that this node lacked at the last comparison. A local commit does not update them. */
+  #missingHere: Backlog = NO_BACKLOG;
   /** The time up to which the partner has `server`'s changes, inferred without seeing the partner's version vector. */
   #shownToHave: { readonly server: ServerUuid; readonly micros: number } | undefined;
-  #missingHere: Backlog = NO_BACKLOG;
+  /**
+   * The vector that the partner last showed, with the partner's server UUID at that time. After a disconnection, the
+   * vector still counts for the status, but no longer decides which changes are sent.
+   */
   #shown: { readonly server: ServerUuid; readonly ruv: Ruv; readonly isConnected: boolean } | undefined;
+  /** The partner's last acknowledgement. Its sequence number does not decrease while the server UUID is the same. */
   #acknowledged: Acknowledgement | undefined;
+  /**
+   * All changes that the partner is known to have. This is the acknowledged vector, raised by the shown vector if both
+   * came from the same server UUID. It is set exactly if `#acknowledged` is set.
+   */
   #has: Ruv | undefined;
+  /** This node's changes that `#has` does not cover, as of the last commit. It is always empty for a site. */
   #missingThere: Backlog = NO_BACKLOG;
 
   /** @param isSite whether the partner is a site, whose backlog is tracked by `SiteBacklog` instead. */
   constructor(private readonly isSite = false) {}
 
-  #received(theirs: Ruv, ours: Ruv): void {
+  #observeVector(theirs: Ruv, ours: Ruv): void {
     this.#theirs = theirs;
     this.#lastReceived = theirs;
     this.#missingHere = nextBacklog(this.#missingHere, ours, theirs);
@@ -51,12 +66,13 @@ export class PartnerPosition {
    * partner that had only some of those changes would have replied with its version vector. So if the partner is known
    * to have any of them, it must have all of them. See docs/internals/recovery.md.
    */
-  metWithoutNews(server: ServerUuid, micros: number): void {
+  observeNoNews(server: ServerUuid, micros: number): void {
     if ((this.#lastReceived?.get(server)?.seen ?? 0) > 0) this.#shownToHave = { server, micros };
   }
 
-  shown(server: ServerUuid, theirs: Ruv, { ruv }: DatabaseState): void {
-    this.#received(theirs, ruv);
+  /** Records the version vector at the start of the partner's stream. */
+  observeShown(server: ServerUuid, theirs: Ruv, { ruv }: DatabaseState): void {
+    this.#observeVector(theirs, ruv);
     this.#shown = { server, ruv: theirs, isConnected: true };
     this.#learn(ruv);
   }
@@ -73,11 +89,12 @@ export class PartnerPosition {
    * Stops relying on the partner's last version vector, because the partner's disk may be rolled back before the next
    * connection.
    */
-  disconnected(): void {
+  observeDisconnect(): void {
     if (this.#shown) this.#shown = { ...this.#shown, isConnected: false };
   }
 
-  caughtUp(): void {
+  /** Records that this node has all of the partner's changes. */
+  observeCaughtUp(): void {
     this.#theirs = new Map();
     this.#missingHere = NO_BACKLOG;
   }
@@ -89,19 +106,21 @@ export class PartnerPosition {
     return oldestOf(this.#missingHere);
   }
 
-  acknowledged(confirmed: Acknowledgement, { ruv, head }: DatabaseState): void {
+  /** Records the changes that the partner's request confirms. */
+  observeAcknowledged(confirmed: Acknowledgement, { ruv, head }: DatabaseState): void {
     const before = this.#acknowledged;
     const sequence =
       before?.server === confirmed.server ? Math.max(before.sequence, confirmed.sequence) : confirmed.sequence;
     this.#acknowledged = { ...confirmed, sequence };
     this.#learn(ruv);
-    this.#received(confirmed.ruv, ruv);
+    this.#observeVector(confirmed.ruv, ruv);
     // The partner has everything up to the head of the feed, even if it received some of those changes from other
     // nodes.
     if (this.#missingThere.size === 0) this.#acknowledged = { ...confirmed, sequence: head.sequence };
   }
 
-  committed({ ruv }: Pick<DatabaseState, "ruv">): void {
+  /** Records that this node has stored changes, which the partner may lack. */
+  observeCommit({ ruv }: Pick<DatabaseState, "ruv">): void {
     if (this.#has && !this.isSite) this.#missingThere = nextBacklog(this.#missingThere, this.#has, ruv);
   }
 
@@ -114,7 +133,7 @@ export class PartnerPosition {
     if (this.#acknowledged === undefined) return;
     const { server, ruv } = this.#acknowledged;
     this.#has = PartedRuv.of(ruv).with(claimedRows(ruv, this.#shownAs(server)));
-    this.committed({ ruv: ours });
+    this.observeCommit({ ruv: ours });
   }
 
   #shownAs(server: ServerUuid): Ruv {
