@@ -4,10 +4,12 @@ import {
   alignedRuv,
   countRowsOutside,
   differingRows,
+  differingRowsEndingWith,
   emptyRuvOver,
   NO_LINEAGE,
   newestRows,
   newestSeen,
+  newestSeenEndingWith,
   newPackedRow,
   PartedRuv,
   packedRowsFor,
@@ -134,6 +136,9 @@ describe("a packed version vector", () => {
         for (const other of family) {
           const expected = [...one.map].filter(([server, mine]) => textOf(mine) !== textOf(other.map.get(server)));
           expect(sorted(differingRows(one.ruv, other.ruv))).toEqual(sorted(expected));
+          expect(sorted(differingRowsEndingWith(one.ruv, other.ruv, suffixOf(3)))).toEqual(
+            sorted(expected.filter(([server]) => server.endsWith(suffixOf(3)))),
+          );
         }
       }
     });
@@ -155,6 +160,7 @@ describe("a packed version vector", () => {
       expect(newestSeen(ruv, (server) => server.endsWith(suffixOf(3)))).toBe(
         Math.max(0, ...ofNode.map(([, { seen }]) => seen)),
       );
+      expect(newestSeenEndingWith(ruv, suffixOf(3))).toBe(Math.max(0, ...ofNode.map(([, { seen }]) => seen)));
       const { count, newestPurged } = ruvSummary(ruv);
       expect([count, newestPurged]).toEqual([
         times.length,

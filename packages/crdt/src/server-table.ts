@@ -151,6 +151,12 @@ export class ServerTable implements ServerList {
       if (this.#lastWordOf(index) === lastWord && this.at(index)?.endsWith(suffix)) yield index;
   }
 
+  /** Returns those of `indexes` that `indexesEndingWith` would yield. */
+  filterEndingWith(indexes: readonly number[], suffix: string): number[] {
+    const lastWord = lastWordOfSuffix(suffix);
+    return indexes.filter((index) => this.#lastWordOf(index) === lastWord && this.at(index)?.endsWith(suffix));
+  }
+
   #lastWordOf(index: number): number {
     return this.#words[(index + 1) * UUID_WORDS - 1] as number;
   }
