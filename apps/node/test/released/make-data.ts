@@ -14,6 +14,7 @@ import { makeBridge } from "./make-bridge.js";
 import { makeCluster } from "./make-cluster.js";
 import { concordat, runConcordat, startServer, stopServer } from "./make-commands.js";
 import type { MadeDatabase } from "./make-database.js";
+import { makeErasedTombstone } from "./make-erased.js";
 import { makeFiles } from "./make-files.js";
 import { makeFixedAreas } from "./make-fixed-areas.js";
 import { makeHistory } from "./make-history.js";
@@ -72,6 +73,9 @@ const showNode = async (directory: string, deleted: readonly string[]): Promise<
     await stopServer(server);
   }
 };
+
+write("erased.json", await makeErasedTombstone(folder("erased-nodes")));
+archive("erased-nodes");
 
 write("fixed.json", await makeFixedAreas(folder("fixed-nodes")));
 archive("fixed-nodes");

@@ -11,6 +11,7 @@ export const RELEASES = [
   "b2a832b",
   "7339533",
   "efee69a",
+  "8eb6811",
 ] as const;
 
 /**
@@ -39,6 +40,9 @@ export const BRIDGE_RELEASES = RELEASES.slice(RELEASES.indexOf("7339533"));
 
 /** The releases with fixed areas, whose clients store each kind separately. Each of them has a fixture with both. */
 export const FIXED_AREA_RELEASES = RELEASES.slice(RELEASES.indexOf("efee69a"));
+
+/** The releases that erase the values of a tombstone that cannot be purged. Each of them has a fixture with one. */
+export const ERASURE_RELEASES = RELEASES.slice(RELEASES.indexOf("8eb6811"));
 
 /** The releases from before sites, outbound-only nodes and the shared schema. */
 export const EARLY_RELEASES = RELEASES.slice(0, RELEASES.indexOf("700e82c"));
