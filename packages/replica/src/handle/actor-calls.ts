@@ -45,7 +45,7 @@ export const actorCalls = (services: ActorServices, actor: string): ActorCalls =
   };
   /** Runs `start` once the unique constraints of `kind`, or of all kinds, can be checked. */
   const whenIndexed = <T>(kind: string | undefined, start: () => Promise<T>): Promise<T> =>
-    (services.closing.aborted ? undefined : services.schema.uniqueBuild.delayOf(kind))?.then(start) ?? start();
+    (services.closing.aborted ? undefined : services.schema.indexes.uniqueBuild.delayOf(kind))?.then(start) ?? start();
   /** Runs one write in its own transaction. The caller has copied the arguments, because the transaction starts later. */
   const write = async <T>(work: (transaction: ApplicationTransaction) => T | Promise<T>, kind?: string): Promise<T> => {
     const alone: typeof work = (transaction) => {

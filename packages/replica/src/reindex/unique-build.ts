@@ -5,7 +5,7 @@ import { parentRuleFor } from "../areas/parents.js";
 import { allows } from "../database/damage-state.js";
 import type { ReplicaContext } from "../database/replica-context.js";
 
-interface BuildContext extends Pick<ReplicaContext, "database" | "log"> {
+export interface BuildContext extends Pick<ReplicaContext, "database" | "log"> {
   readonly entryKinds: EntryKinds | undefined;
   readonly rules: "own" | "domain";
 }
