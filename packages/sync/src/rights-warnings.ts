@@ -1,0 +1,92 @@
+import type { Replica } from "@concordat/replica";
+import type { EntryKind } from "@concordat/replica/portable";
+import { misspelt } from "@concordat/replica/text";
+import type { Layout } from "./request/user-rights.js";
+
+/** The top level of the rights, or one of their grants, after `UserRights` has validated it. */
+interface GivenGrant {
+  readonly reads: readonly string[];
+  readonly writes?: readonly string[] | undefined;
+  readonly kinds: readonly string[];
+  readonly allows?: unknown;
+}
+
+interface GivenRights extends GivenGrant {
+  readonly grants?: readonly GivenGrant[] | undefined;
+}
+
+/** Warns once about each mistake that keeps valid rights from doing what their author meant. */
+export class RightsWarnings {
+  readonly #warned = new Set<string>();
+  readonly #checkedKinds = new WeakSet<EntryKind>();
+
+  constructor(
+    private readonly replica: Replica,
+    private readonly onWarning: (message: string) => void,
+  ) {}
+
+  observe(rights: GivenRights, layout: Layout): void {
+    for (const grant of [rights, ...(rights.grants ?? [])]) {
+      this.#checkRules(grant, rights);
+      this.#checkAreas(grant);
+      this.#checkKinds(grant, layout);
+    }
+  }
+
+  /** An application may spread its session into its rights, so only functions that look like a rule are reported. */
+  #checkRules(grant: GivenGrant, rights: GivenRights): void {
+    if (grant === rights && rights.allows !== undefined) return;
+    for (const [name, member] of Object.entries(grant)) {
+      if (typeof member !== "function" || member === rights.allows || !resemblesAllows(name)) continue;
+      const place = grant === rights ? "in the rights" : "inside a grant";
+      this.#warn(
+        `${name} ${place}`,
+        `The function "${name}" ${place} is never called, so it rejects no write. Return it as "allows" at the top level of the rights, where it checks the writes of all grants.`,
+      );
+    }
+  }
+
+  #checkAreas(grant: GivenGrant): void {
+    for (const access of ["reads", "writes"] as const)
+      for (const area of grant[access] ?? [])
+        if (area.includes("*"))
+          this.#warn(
+            "wildcard",
+            `The area ${JSON.stringify(area)} in "${access}" matches only entries with exactly that area, because a user's rights have no wildcards. List every area by its name. See docs/guides/sharing.md.`,
+          );
+  }
+
+  #checkKinds(grant: GivenGrant, layout: Layout): void {
+    for (const name of grant.kinds) {
+      const kind = layout.kinds.byName.get(name);
+      if (kind === undefined || this.#checkedKinds.has(kind)) continue;
+      this.#checkedKinds.add(kind);
+      // A site puts a new entry without an area into its own area.
+      if (canHaveArea(kind, layout) || this.replica.status().site !== undefined) continue;
+      this.#warn(
+        `kind ${name}`,
+        `The kind "${name}" is granted, but declares no area, so the entries that are created on this node reach no user. Declare ${layout.areaAttribute}: { type: "string", index: true } in that kind, or let it belong to a kind that has an area.`,
+      );
+    }
+  }
+
+  #warn(mistake: string, message: string): void {
+    if (this.#warned.has(mistake)) return;
+    this.#warned.add(mistake);
+    this.onWarning(`createSync: ${message}`);
+  }
+}
+
+/** The first letter rules out other words that are only two edits away, such as "follows". */
+const resemblesAllows = (name: string): boolean => /^[al]/i.test(name) && misspelt(name, ["allows"]) !== undefined;
+
+/** Returns whether a kind or one of its ancestors declares the area attribute. */
+const canHaveArea = (kind: EntryKind, { areaAttribute, kinds }: Layout): boolean => {
+  const declarations = new Set([kinds.every, kind]);
+  for (const declaration of declarations)
+    for (const { name, rules, stored } of declaration?.attributes.values() ?? []) {
+      if (stored === areaAttribute) return true;
+      if (rules.belongs) declarations.add(kinds.byName.get(declaration?.targets.get(name) ?? ""));
+    }
+  return false;
+};

@@ -1,0 +1,57 @@
+import { defineKinds } from "@concordat/replica";
+import { expect, onTestFinished, test } from "vitest";
+import { KINDS } from "../testing/board-kinds.js";
+import { SyncWorld } from "../testing/sync-world.js";
+
+const kinds = defineKinds({
+  ...KINDS,
+  renamed: { team: { type: "string", stored: "area" } },
+  reply: { comment: { reference: "comment", belongs: "cascade" } },
+  memo: { task: { reference: "task" } },
+  page: { memo: { reference: "memo", belongs: "cascade" } },
+});
+const rule = () => false;
+const grant = { reads: ["north"], writes: ["north"], kinds: ["task"] };
+
+/** Returns the warnings that the requests of two users with these rights cause. Each request has to succeed. */
+const warningsFor = async (rights: object, { isSite = false } = {}) => {
+  const world = new SyncWorld({ replica: { kinds, area: "area" } });
+  onTestFinished(() => world.close());
+  const hub = await world.addNode();
+  await hub.db.kinds.project.create({ area: "north" });
+  const node = isSite ? await world.addNode({ site: { reads: ["north"], writes: ["north"] } }) : hub;
+  for (const user of ["ann", "bob", "ann"]) {
+    world.grant(user, ["north"], rights);
+    expect((await node.post(user, {})).status).toBe(200);
+  }
+  return world.logged;
+};
+
+test.for<[string, object, string]>([
+  ["allows inside a grant", { grants: [{ ...grant, allows: rule }] }, '"allows"'],
+  ["a second rule inside a grant", { allows: () => true, grants: [{ ...grant, allows: rule }] }, '"allows"'],
+  ["a misspelt rule inside a grant", { grants: [{ ...grant, allow: rule }] }, '"allow"'],
+  ["the function allow", { allow: rule }, '"allow"'],
+  ["the function alows", { alows: rule }, '"alows"'],
+  ["the function allowed", { allowed: rule }, '"allowed"'],
+  ["the function Allows", { Allows: rule }, '"Allows"'],
+  ["a wildcard in reads", { reads: ["*"] }, '"*"'],
+  ["a pattern in a grant's writes", { grants: [{ ...grant, writes: ["shop-*"] }] }, '"shop-*"'],
+  ["a kind without an area", { kinds: ["task", "memo"] }, '"memo"'],
+  ["a child of a kind without an area", { grants: [{ reads: ["north"], kinds: ["page"] }] }, '"page"'],
+])("the route warns once about %s", async ([, rights, named]) => {
+  expect(await warningsFor(rights)).toEqual([expect.stringContaining(named)]);
+});
+
+test.for<[string, object]>([
+  ["a session in the rights", { allowed: true, allow: ["*"], save: rule, reload: rule, follows: rule, all: rule }],
+  ["a session's function next to a rule", { allow: () => true, allows: rule }],
+  ["a grant that repeats the rule of the top level", { allows: rule, grants: [{ ...grant, allows: rule }] }],
+  ["kinds that rename or inherit their area", { kinds: ["renamed", "comment", "reply"] }],
+])("the route does not warn about %s", async ([, rights]) => {
+  expect(await warningsFor(rights)).toEqual([]);
+});
+
+test("a site does not warn about a kind without an area, because it gives new entries its own area", async () => {
+  expect(await warningsFor({ kinds: ["memo"] }, { isSite: true })).toEqual([]);
+});
