@@ -50,6 +50,7 @@ it.each(pages)("the limits stated in %s match the code", (page) => {
   const figures = [...text.matchAll(STATED_FIGURE)];
   expect(figures, "a figure before each comment").toHaveLength(text.split("<!-- = ").length - 1);
   for (const [, figure = "", unit = "", constant = ""] of figures) {
-    expect.soft(Number(figure.replaceAll(",", "")) * (UNITS[unit] ?? 1), constant).toBe(numberOf(constant));
+    const factor = (UNITS[unit] ?? 1) * (constant.endsWith("_MICROS") ? 1_000 : 1);
+    expect.soft(Number(figure.replaceAll(",", "")) * factor, constant).toBe(numberOf(constant));
   }
 });
