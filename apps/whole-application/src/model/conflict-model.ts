@@ -18,13 +18,25 @@ export interface WaitingWrite {
  * a child that is no longer in its areas, or has created an entry again that has been outside them. A site
  * also returns the changes of a lost hub, which wait if they are in an area that the site only reads.
  */
-export const predictsWaiting = (ledger: Ledger, { held, offered, site, uuid }: WaitingWrite): boolean => {
+export const predictsWaiting = (ledger: Ledger, write: WaitingWrite): boolean => {
+  if (fetchesEntry(ledger, write)) return true;
+  const { held, offered, site, uuid } = write;
   const { createdOn, creations, hasOutlivedHub, reparentedOn } = ledger.entry(uuid);
   const isForeign = (area: string): boolean => !site.rights.writes.includes(area);
   if (hasOutlivedHub) return ledger.areasOf(uuid).some(isForeign);
   if (createdOn.has(site.name) && creations > 1) return ledger.areasOf(uuid).some(isForeign);
   if (held === undefined || offered === undefined) return false;
   return parentUuidOf(offered) !== parentUuidOf(held) && reparentedOn.has(site.name) && isForeign(areaOf(held));
+};
+
+/** Returns whether a site has made or relayed a move of another area's entry into an area that the site reads. */
+const fetchesEntry = (ledger: Ledger, { held, offered, site: { name, rights }, uuid }: WaitingWrite): boolean => {
+  const { deletions, hasRelayedMove, movedOn } = ledger.entry(uuid);
+  // A conflict does not show the area of a deleted entry.
+  const areasOf = (row: Row | undefined): string[] => (row ? [areaOf(row)] : deletions > 0 ? ledger.areasOf(uuid) : []);
+  const sources = areasOf(held).filter((area) => !rights.writes.includes(area));
+  const targets = areasOf(offered).filter((area) => rights.reads.includes(area));
+  return (hasRelayedMove || movedOn.has(name)) && sources.some((from) => targets.some((to) => to !== from));
 };
 
 /**

@@ -65,7 +65,8 @@ const observeCache = async ({ ledger }: RunContext, tablet: Tablet): Promise<voi
   for (const fact of ledger.facts.values()) {
     if (fact.field !== "image" || fact.author !== tablet.name) continue;
     const { image, line } = findRow(rows, fact.uuid)?.fields ?? {};
-    if (fact.executions > 0 || fact.isStray) fact.isEvicted ||= image !== fact.id;
+    const mayDrop = tablet.hasRunReleased || tablet.deletionTargets.has(fact.uuid);
+    if (fact.executions > 0 || fact.isStray) fact.isEvicted ||= mayDrop && image !== fact.id;
     else fact.isOutOfWindow ||= tablet.server.hasWindow && !findRow(rows, line);
   }
 };
