@@ -60,6 +60,21 @@ describe("a site", () => {
     expect(await shown(north, order)).toEqual({ area: "north", quantity: 1, hits: 5 });
   });
 
+  it("repeating a revert restores the newest of the edits that have raced with the earlier reverts", async () => {
+    const { hq, north, sync } = await open();
+    const order = await hq.replica.create({ area: "north", quantity: 1 });
+    const transactions = [await writeAs(hq, "job", (tx) => tx.modify(order, { quantity: 99 }))];
+    await sync();
+    for (const quantity of [2, 3, 4]) {
+      await north.replica.modify(order, { quantity });
+      for (const { clock } of [hq, north]) clock.advance(1_000);
+      await hq.replica.revert({ transactions });
+      await sync();
+    }
+    await hq.replica.revert({ transactions });
+    expect((await shown(hq, order))?.quantity).toBe(4);
+  });
+
   it("a site reverts a write to a restored entry whose original it has given away", async () => {
     const { hq, north, sync } = await open();
     const order = await hq.replica.create({ area: "north", quantity: 1, hits: 5 });
