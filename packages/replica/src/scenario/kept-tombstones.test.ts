@@ -161,6 +161,37 @@ describe("an erased entry", () => {
     expect((await hub.replica.get(uuid))?.attributes).toEqual({ area: "shop", ...VALUES, town: "Bonn", phone: "123" });
   });
 
+  it.each(["copies first", "gives first", "has lost the right to write", "has seen the entry leave"])(
+    "comes back whole with the late update of a site that %s",
+    async (situation) => {
+      const { hub, site, uuid, meet, pass } = await openChain("creation");
+      await hub.replica.modify(uuid, { town: "Bonn" });
+      await meet();
+      await site.replica.modify(uuid, { phone: "123" });
+      if (situation === "has seen the entry leave") {
+        await hub.replica.modify(uuid, { area: "depot" });
+        await follow(site, hub);
+        await hub.replica.modify(uuid, { area: "shop" });
+      }
+      await hub.replica.delete(uuid);
+      await pass(30);
+      await pass(30);
+      expect(await holdsSecret(hub)).toBe(false);
+      if (situation === "has lost the right to write") admit(hub, [site], () => ({ ...RIGHTS(), writes: ["all"] }));
+      if (situation === "gives first") await give(site, hub);
+      await meet();
+      const { conflicts } = await hub.replica.conflicts();
+      expect(conflicts).toMatchObject([{ kind: "deletion" }]);
+      await hub.replica.resolveConflict(conflicts[0]?.id as string, { action: "keep-loser" });
+      expect((await hub.replica.get(uuid))?.attributes).toEqual({
+        area: "shop",
+        ...VALUES,
+        town: "Bonn",
+        phone: "123",
+      });
+    },
+  );
+
   it("is not reported as a loss by a node that still has its values, and takes a new copy", async () => {
     const { hub, second, uuid, pass } = await openChain("creation");
     await hub.replica.modify(uuid, { town: "Bonn" });
