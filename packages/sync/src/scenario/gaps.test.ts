@@ -170,6 +170,28 @@ test.for([
   expect(gapsOf(node)).toMatchObject(expected);
 });
 
+test.for([true, false])(
+  "a later restore names no sale that was resent during a gap (in the backup: %s)",
+  async (isKept) => {
+    const { world, node, db } = await oneDevice(1);
+    const restore = await node.backUp();
+    const sell = () => db.kinds.task.create(TASK).then(() => db.sync());
+    await sell();
+    world.nowMs += OVER_SIX_DAYS_MS;
+    await sell().then(sell);
+    await restore();
+    await db.sync().then(db.sync);
+    await db.kinds.task.create(TASK);
+    world.nowMs += OVER_SIX_DAYS_MS;
+    const restoreAgain = isKept ? await node.backUp() : restore;
+    await db.sync();
+    await restoreAgain();
+    await db.sync();
+    expect(await node.db.kinds.task.count()).toBe(isKept ? 4 : 2);
+    expect(gapsOf(node)).toMatchObject([{ first: 1, last: 1 }, ...(isKept ? [] : [{ last: 0 }])]);
+  },
+);
+
 const LATE_TOTALS = [1, 2, 3, 4].flatMap((shared) =>
   [1, -1].flatMap((sign) => [false, true].map((isNew) => ({ isNew, shared, sign }))),
 );
