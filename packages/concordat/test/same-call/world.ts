@@ -47,7 +47,7 @@ export class World {
   async openEmptyNode(options: Partial<ReplicaOptions>): Promise<Node> {
     const ignore = (): void => {};
     const warn = (event: string, message: string): void => {
-      if (event === "probable_mistake") this.warnings.push(message);
+      if (event === "probable_mistake") this.#observeWarning(message);
     };
     const replica = await openReplica({
       storage: memoryStorage(),
@@ -99,10 +99,16 @@ export class World {
     for (const close of this.#closers.splice(0)) await close();
   }
 
+  /** A transform that is not idempotent causes a warning even in an ordinary call. No other attribute may cause it. */
+  #observeWarning(message: string): void {
+    const [, name = ""] = /The validator of "(\w+)" changes its own output/.exec(message) ?? [];
+    if (!this.schema.item[name]?.isNotIdempotent) this.warnings.push(message);
+  }
+
   /** Collects the warnings of clients, which have no log, and the rejections that would otherwise end the process. */
   #captureProcessOutput(): void {
     const [{ warn }, listeners] = [console, process.listeners("unhandledRejection")];
-    Object.assign(console, { warn: (message: string) => this.warnings.push(message) });
+    Object.assign(console, { warn: (message: string) => this.#observeWarning(message) });
     process.removeAllListeners("unhandledRejection");
     process.on("unhandledRejection", (error) => this.unhandledRejections.push(String(error)));
     this.onClose(async () => {

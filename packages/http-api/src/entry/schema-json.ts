@@ -17,8 +17,8 @@ export type SchemaJson = v.InferOutput<typeof schemaShape>;
 export type AttributeRulesJson = SchemaJson["attributes"][string];
 
 /**
- * Converts the schema to JSON, with the attributes in their declared order. Validators are omitted, because they are
- * functions and have no name.
+ * Converts the schema to JSON, with the attributes in their declared order. Validators are only marked, because they
+ * are functions and have no name.
  */
 export const schemaToJson = (replica: Replica): SchemaJson => {
   const sorted = (kind: string | undefined, attributes: SchemaJson["attributes"]): SchemaJson["attributes"] => {
@@ -49,7 +49,7 @@ const kindToJson = (
 
 const rulesToJson = ({ merge = "register", type, ...rules }: AttributeSchema): AttributeRulesJson => ({
   merge: typeof merge === "string" ? merge : merge.name,
-  ...(typeof type === "string" && { type }),
+  ...(typeof type === "string" ? { type } : type && { hasValidator: true }),
   ...(rules.format && { format: rules.format }),
   ...Object.fromEntries(RULES.filter((rule) => rules[rule] === true).map((rule) => [rule, true])),
   ...(rules.belongs && { belongs: true }),

@@ -15,6 +15,14 @@ const attributeRulesShape = shape({
     v.pipe(v.string(), v.description("The declared name, if it differs from the stored name. Writes accept both.")),
   ),
   type: v.exactOptional(v.string()),
+  hasValidator: v.exactOptional(
+    v.pipe(
+      v.boolean(),
+      v.description(
+        "True if the type is a validator, which may transform values. A node that sends this field accepts `basis`.",
+      ),
+    ),
+  ),
   format: v.exactOptional(
     v.pipe(v.string(), v.description("`day` if the values are dates without a time, such as 2026-02-01.")),
   ),

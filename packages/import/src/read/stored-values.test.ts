@@ -279,3 +279,72 @@ describe("0 for a counter without a value", () => {
     expect(await content()).toEqual(before);
   });
 });
+
+describe.for(["CSV", "NDJSON"] as const)("an export as %s in an older application", (format) => {
+  type Line = { name: string; status: string };
+  const known = ({ name, status }: Line) => ({ name: name.toLowerCase(), status: status === "paid" ? status : "open" });
+  const kindsWith = (convert: (line: Line) => unknown): Kinds => ({
+    order: {
+      line: { type: transforming(convert) },
+      bySize: { type: transforming(convert), merge: "map" },
+      lines: { type: transforming((lines: Line[]) => lines.map(convert)) },
+    },
+  });
+  const orderWith = (line: object) => ({ kind: "order", line, bySize: { small: line }, lines: [line, line] }) as never;
+  const line = { name: "cake", status: "void", note: "no nuts" };
+
+  const open = async () => {
+    const [newer, older] = [await openImporting(kindsWith((same) => same)), await openImporting(kindsWith(known))];
+    const uuid = await newer.replica.create(orderWith(line));
+    return { ...older, uuid, file: await newer.exported(format) };
+  };
+
+  it("keeps the newer members and values in an empty database, even next to an edit", async () => {
+    const { content, file, load } = await open();
+    await load(file.replaceAll("cake", "PIE"), {});
+    expect(await content()).toEqual([orderWith({ ...line, name: "pie" })]);
+  });
+
+  it("keeps them when it reverts or edits an entry, but strips a changed member", async () => {
+    const { content, exported, file, load, replica, uuid } = await open();
+    await load(file, {});
+    await replica.modify(uuid, orderWith({ name: "tea", status: "paid" }));
+    await load(file, { replace: true });
+    expect(await content()).toEqual([orderWith(line)]);
+    await load((await exported(format)).replaceAll("cake", "PIE"), {});
+    expect(await content()).toEqual([orderWith({ ...line, name: "pie" })]);
+    await load((await exported(format)).replaceAll("no nuts", "nuts"), {});
+    expect(await content()).toEqual([orderWith({ name: "pie", status: "void" })]);
+  });
+});
+
+describe.for(["CSV", "NDJSON"] as const)("the warning about an unconverted cell in %s", (format) => {
+  it.for([
+    [/(?<=[,:])480\b/, "5.2", ['"price"']],
+    [/(?<=[,:])300\b/, "5.2", ['"offer"']],
+    [/(?<=[,:])250\b/, "5.2", ['"prices"']],
+    [/(?<=[,:])5(?=,)/, "6", ['"kilos"']],
+    ["Spring", "Autumn", []],
+    ["a@example", "B@Example", []],
+  ] as const)("after replacing %s with %s names %j", async ([from, to, names]) => {
+    const { exported, load } = await openShop({ strict: true });
+    const { warnings = [] } = await load((await exported(format)).replace(from, to), {});
+    expect(warnings).toEqual(names.map((name) => expect.stringContaining(name)));
+  });
+
+  it("does not appear when an unedited export reverts an entry", async () => {
+    const { exported, load, replica, tea } = await openShop();
+    const file = await exported(format);
+    await replica.modify(tea, { price: 9 });
+    expect((await load(file, {})).warnings ?? []).toEqual([]);
+  });
+});
+
+it("columns can switch a union away from its default", async () => {
+  const type = transforming((given: object) => (Object.keys(given).length === 2 ? given : undefined));
+  const payment = { type, default: { by: "cash", float: 1 } };
+  const { content, load, replica } = await openImporting({ product: { sku: { unique: true }, payment } });
+  await replica.create({ kind: "product", sku: "T1" });
+  await load("sku,payment.by,payment.fee\nT1,bank,2\nT2,bank,2\n", BY_SKU);
+  expect((await content()).map((one) => one.payment)).toEqual(Array(2).fill({ by: "bank", fee: 2 }));
+});

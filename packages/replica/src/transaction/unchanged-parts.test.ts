@@ -1,15 +1,18 @@
 import { memoryStorage } from "@concordat/storage";
-import { expect, it, onTestFinished } from "vitest";
+import fc from "fast-check";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { z } from "zod";
-import { openReplica } from "../open-replica.js";
+import { openReplica, SILENT_LOG } from "../index.js";
 
 const escaped = z.string().transform((text) => text.replaceAll("&", "&amp;"));
+const cents = z.number().transform((euros) => euros * 100);
 const line = z.object({ text: escaped, quantity: z.number() });
 
 /** Stores `first`, applies `edit` to the stored value, writes the edited value back, and returns the result. */
 const afterEdit = async <T>(type: z.ZodType, first: T, edit: (stored: T) => T, merge?: "set"): Promise<unknown> => {
   const replica = await openReplica({
     storage: memoryStorage(),
+    log: { ...SILENT_LOG },
     kinds: { note: { value: { type, merge: merge ?? "register" } } },
   });
   onTestFinished(() => replica.close());
@@ -55,4 +58,106 @@ it("recomputes a property that the transform derives from an edited property", a
     quantity: 3,
     total: 15,
   });
+});
+
+it("converts an edited member even if converting an unchanged member again would exceed its limit", async () => {
+  const limited = z.number().max(1_000).pipe(cents);
+  const type = z.object({ price: limited, tip: limited });
+  expect(await afterEdit(type, { price: 5, tip: 1 }, (stored) => ({ ...stored, tip: 2 }))).toEqual({
+    price: 500,
+    tip: 200,
+  });
+});
+
+/** Stores `first` as another version of the application would, and then writes `edited` through `type`. */
+const overStored = async (type: z.ZodType, first: unknown, edited: unknown, merge = "register"): Promise<unknown> => {
+  const storage = memoryStorage();
+  const open = (type: z.ZodType) =>
+    openReplica({ storage, log: { ...SILENT_LOG }, kinds: { note: { value: { type, merge: merge as "register" } } } });
+  const other = await open(z.unknown());
+  const uuid = await other.kinds.note.create({ value: first as never });
+  await other.close();
+  const replica = await open(type);
+  onTestFinished(() => replica.close());
+  await replica.kinds.note.modify(uuid, { value: edited as never });
+  return (await replica.kinds.note.get(uuid))?.attributes.value;
+};
+
+describe("an older application", () => {
+  const item = z.object({ quantity: z.number() });
+  const noted = (quantity: number, note: string) => ({ quantity, note });
+
+  it.for<[string, z.ZodType, (value: unknown) => unknown, string?]>([
+    ["a register", item, (value) => value],
+    ["a nested object", z.object({ item }), (value) => ({ item: value })],
+    ["an array", z.array(item), (value) => [noted(1, "first"), value, { quantity: 1 }]],
+    ["a tuple", z.tuple([z.string(), item]), (value) => ["x", value]],
+    ["a map", item, (value) => ({ cake: value, tea: noted(1, "b") }), "map"],
+    ["a set", item, (value) => [value], "set"],
+  ])("keeps an unknown member in %s only if it is passed back unchanged", async ([, type, wrap, merge]) => {
+    const write = (value: unknown) => overStored(type, wrap(noted(1, "a")), wrap(value), merge);
+    expect(await write({ ...noted(2, "a"), added: true })).toEqual(wrap(noted(2, "a")));
+    expect(await write(noted(2, "b"))).toEqual(wrap({ quantity: 2 }));
+    expect(await write(noted(2, "first"))).toEqual(wrap({ quantity: 2 }));
+    expect(await write({ quantity: 1 })).toEqual(wrap({ quantity: 1 }));
+  });
+
+  it("keeps an unknown member and a converted member while it replaces a value that it rejects", async () => {
+    const type = z.object({ size: z.enum(["small"]), price: cents });
+    const edited = { size: "small", price: 480, note: "a" };
+    expect(await overStored(type, { ...edited, size: "huge" }, edited)).toEqual(edited);
+  });
+
+  it("strips the members of the variant that an edit leaves", async () => {
+    const type = z.union([z.object({ by: z.literal("bank"), iban: z.string() }), z.object({ by: z.literal("cash") })]);
+    expect(await overStored(type, { by: "bank", iban: "x" }, { by: "cash", iban: "x" })).toEqual({ by: "cash" });
+  });
+
+  it("does not duplicate an element of an array that was stored unsorted", async () => {
+    const type = z.array(z.string()).transform((texts) => texts.toSorted());
+    expect(await overStored(type, ["c", "a", "b"], ["c", "a"])).toEqual(["a", "c"]);
+  });
+
+  type Arrange = <Line extends { quantity: number }>(lines: Line[]) => Line[];
+
+  it.for<[string, Arrange]>([
+    ["keeps the order", (lines) => lines],
+    ["sorts", (lines) => lines.toSorted((one, other) => one.quantity - other.quantity)],
+    ["numbers", (lines) => lines.map((one, position) => ({ ...one, position }))],
+    ["filters", (lines) => lines.filter(({ quantity }) => quantity > 0)],
+  ])("leaves the unedited members with their own elements if the validator %s", async ([, arrange]) => {
+    const withTotal = <Line extends { quantity: number }>(one: Line) => ({ ...one, total: one.quantity * 5 });
+    const older = item.extend({ price: cents, status: z.enum(["open"]).catch("open"), total: z.number() });
+    const type = z.array(older.transform(withTotal)).transform(arrange);
+    const stored = fc.record({
+      quantity: fc.integer({ min: 1, max: 2 }),
+      price: fc.constantFrom(1, 100, 10_000),
+      status: fc.constantFrom("open", "void"),
+      note: fc.constantFrom("a", "b", "c"),
+    });
+    const edits = fc.array(fc.record({ line: stored.map(withTotal), quantity: fc.nat(2), rank: fc.nat(5) }));
+    await fc.assert(
+      fc.asyncProperty(edits, async (all) => {
+        const first = arrange(all.map(({ line }) => line));
+        const kept = all.filter(({ rank }) => rank > 0).sort((one, other) => one.rank - other.rank);
+        const edited = kept.map(({ line, quantity }) => ({ ...line, quantity }));
+        const result = (await overStored(type, first, edited)) as typeof first;
+        const textsOf = (lines: typeof first) => lines.map((one) => Object.entries(one).sort().join()).sort();
+        expect(textsOf(result)).toEqual(textsOf(arrange(edited.map(withTotal))));
+      }),
+    );
+  });
+});
+
+it("warns once about a transform that a copy would repeat, and does not reject it under strict", async () => {
+  const warn = vi.fn();
+  const kinds = { product: { price: { type: cents }, name: { type: z.object({ en: z.string().trim() }) } } };
+  const replica = await openReplica({ storage: memoryStorage(), kinds, strict: true, log: { ...SILENT_LOG, warn } });
+  onTestFinished(() => replica.close());
+  const { product } = replica.kinds;
+  const original = await product.get(await product.create({ price: 5, name: { en: " Tea " } }));
+  await product.create({ ...original?.attributes });
+  expect(warn.mock.calls.map(([, , fields]) => fields)).toEqual([
+    { mistake: "repeated_transform", kind: "product", attribute: "price" },
+  ]);
 });

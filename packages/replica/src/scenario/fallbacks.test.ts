@@ -1,0 +1,71 @@
+// An operand that a validator replaces with a fallback, or clamps, does not stand for its replacement.
+import { memoryStorage } from "@concordat/storage";
+import * as v from "valibot";
+import { expect, onTestFinished, test } from "vitest";
+import { z } from "zod";
+import { listEntries, openReplica, type StandardSchema } from "../index.js";
+
+const choice = z.enum(["open", "paid"]);
+const status = z.string().trim().toLowerCase().pipe(choice).catch("open");
+const stars = z.coerce.number().transform((given) => Math.max(1, Math.min(5, Math.round(given))));
+
+test.for<[string, StandardSchema, unknown, unknown, boolean]>([
+  ["Zod's catch", status, "void", "open", false],
+  ["Valibot's fallback", v.fallback(v.picklist(["open", "paid"]), "open"), "void", "open", false],
+  ["a fallback in a transform", z.string().transform((text) => (text === "a" ? text : "other")), "b", "other", false],
+  ["a fallback for a long string", z.string().max(30).catch("long"), "x".repeat(31), "long", false],
+  ["a fallback of another type", z.number().catch(0), "many", 0, false],
+  ["a boolean fallback", z.boolean().catch(true), "maybe", true, false],
+  ["a fallback that resembles a number", z.enum(["1.0"]).catch("1.0"), "1.1", "1.0", false],
+  ["a member's fallback", z.object({ status }), { status: "void" }, { status: "open" }, false],
+  ["an element's fallback", z.object({ all: z.array(status) }), { all: ["void"] }, { all: ["open"] }, false],
+  ["an object's fallback", z.object({ choice }).catch({ choice: "open" }), { other: 1 }, { choice: "open" }, false],
+  ["an upper limit", v.pipe(v.number(), v.toMaxValue(5)), 6, 5, false],
+  ["a lower limit", stars, 0, 1, false],
+  ["a limit after coercion", stars, "9", 5, false],
+  ["another spelling of the fallback", status, " OPEN ", "open", true],
+  [
+    "that spelling in an object",
+    z.object({ status }).catch({ status: "open" }),
+    { status: "OPEN" },
+    { status: "open" },
+    true,
+  ],
+  ["a coerced fallback", z.coerce.number().catch(0), "0.0", 0, true],
+  ["a coerced boolean", z.coerce.boolean(), "yes", true, true],
+  ["rounding to the limit", stars, 5.4, 5, true],
+  ["rounding to hundreds", z.number().transform((given) => Math.round(given / 100) * 100), 30, 0, true],
+  ["a remainder", z.number().transform((given) => given % 2), 3, 1, true],
+  ["removed punctuation", z.string().transform((text) => text.replace(/\D/g, "")), "1-2", "12", true],
+])("every condition and a removal agree on %s", async ([, type, given, written, isMatch]) => {
+  const kinds = { order: { value: { type, index: true }, tags: { type, merge: "set" } } } as const;
+  const db = await openReplica({ storage: memoryStorage(), kinds, strict: true });
+  onTestFinished(() => db.close());
+  const [{ order }, operand, stored, count] = [db.kinds, given as never, written as never, Number(isMatch)];
+  const uuid = await order.create({ value: stored, tags: [stored] });
+
+  const equal = { value: { eq: operand } };
+  for (const where of [equal, { value: { in: [operand] } }, { or: [equal] }, { tags: { eq: operand } }]) {
+    expect(await order.count(where), JSON.stringify(where)).toBe(count);
+    for await (const { entries } of order.live({ where })) {
+      expect(entries).toHaveLength(count);
+      break;
+    }
+  }
+  expect(await order.count({ value: { ne: operand } })).toBe(1 - count);
+  if (typeof given !== "object") {
+    const condition = { kind: "compare", name: "value", operator: "eq", operand } as const;
+    expect((await listEntries(db, { kind: "order", condition })).entries).toHaveLength(count);
+  }
+  await order.modify(uuid, { tags: { remove: [operand] } });
+  expect((await order.get(uuid))?.attributes.tags ?? []).toHaveLength(1 - count);
+  expect(await order.deleteAll(equal)).toBe(count);
+});
+
+test("a bound is coerced, but not clamped", async () => {
+  const db = await openReplica({ storage: memoryStorage(), kinds: { review: { stars: { type: stars } } } });
+  onTestFinished(() => db.close());
+  await db.kinds.review.create({ stars: 5 });
+  const count = (operator: string) => db.kinds.review.count({ stars: { [operator]: "9" } });
+  expect([await count("lt"), await count("gte")]).toEqual([1, 0]);
+});
