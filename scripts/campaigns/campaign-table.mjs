@@ -85,6 +85,13 @@ export const CAMPAIGNS = {
     tests: ["@concordat/sync", "outbox-model.property"],
     env: ({ first, count }) => ({ FC_SEED: first, CONCORDAT_PROPERTY_RUNS: count }),
   },
+  reassignments: {
+    about: "Histories of the field-service application in the guide on sharing",
+    count: 200,
+    builds: [],
+    tests: ["@concordat/sync", "field-service"],
+    env: ({ first, count }) => ({ CONCORDAT_FIELD_SEED: first, CONCORDAT_FIELD_SEEDS: count }),
+  },
   clients: {
     about: "Histories of `concordat test-client`, for the TypeScript client and the Python example",
     count: 50,
