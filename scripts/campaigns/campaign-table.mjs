@@ -62,6 +62,11 @@ export const CAMPAIGNS = {
     count: 1_000,
     ...fromSources("packages/concordat/test/same-call/cli.ts"),
   },
+  counters: {
+    about: "Histories of one stock counter against a ledger, with compact counters off, on and enabled halfway",
+    count: 1_000,
+    ...fromSources("packages/sync/test/counters-cli.ts"),
+  },
   starter: {
     about: "Weeks of trading with the starter, whose complete days must equal a ledger",
     count: 500,

@@ -29,6 +29,7 @@ export const REPLICA_MEMBERS = {
     "renewServerUuid",
     "raiseServerLimit",
     "enableChecksums",
+    "enableCompactCounters",
     "acknowledgeLoss",
     "close",
   ],

@@ -20,7 +20,8 @@ export const lostUpdates = (tombstone: Tombstone): ReadonlyMap<string, Attribute
     const unknown = unseenAttribute(state, known);
     if (unknown === undefined || !hasUnseenValue(state, known)) continue;
     lost ??= new Map();
-    lost.set(name, unknown);
+    // A client's row also includes the increments that the deletion had seen, so it means nothing on its own.
+    lost.set(name, state.counter?.clients ? state : unknown);
   }
   return lost;
 };

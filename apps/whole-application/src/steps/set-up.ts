@@ -19,6 +19,7 @@ export const setUp = async (world: World): Promise<void> => {
     }
   }
   for (const node of nodes) await node.open();
+  if (run.has("compact") && !run.has("released")) await hubs[0].db.enableCompactCounters({ force: true });
   await createEntries(world);
   if (hubs[1]) await refresh({ consumer: hubs[1], supplier: hubs[0] }, { discardLocalChanges: true });
   else run.events.add("seeds with a single hub");

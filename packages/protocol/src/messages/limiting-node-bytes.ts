@@ -1,3 +1,4 @@
+import { PAGED_SERVERS_MAX } from "../limits.js";
 import { decodeValue, encodeValue } from "../messagepack/value.js";
 import type { LimitingNode } from "./message.js";
 import { areTexts } from "./rules-bytes.js";
@@ -8,16 +9,21 @@ import { areTexts } from "./rules-bytes.js";
  */
 export const LIMITING_NODE_BYTES_MAX = 4_096;
 
-/** Encodes `Hello.limitedBy` as an opaque value. */
+/**
+ * Encodes `Hello.limitedBy` as an opaque value. A missing feature takes the place of the limit, so that earlier versions
+ * ignore the report.
+ */
 export const limitingNodeBytes = (node: LimitingNode | undefined): Uint8Array | undefined =>
-  node && encodeValue([node.origin, node.serversMax, node.via]);
+  node && encodeValue([node.origin, node.lacks ?? node.serversMax, node.via]);
 
 /** Decodes `Hello.limitedBy`, or returns `undefined` if the bytes are invalid. */
 export const limitingNodeIn = (bytes: Uint8Array): LimitingNode | undefined => {
   try {
-    const [origin, serversMax, via] = decodeValue(bytes) as readonly unknown[];
-    const isCount = typeof serversMax === "number" && Number.isSafeInteger(serversMax) && serversMax > 0;
-    return typeof origin === "string" && isCount && areTexts(via) ? { origin, serversMax, via } : undefined;
+    const [origin, limit, via] = decodeValue(bytes) as readonly unknown[];
+    if (typeof origin !== "string" || !areTexts(via)) return undefined;
+    if (limit === "compact-counters") return { origin, serversMax: PAGED_SERVERS_MAX, lacks: limit, via };
+    const isCount = typeof limit === "number" && Number.isSafeInteger(limit) && limit > 0;
+    return isCount ? { origin, serversMax: limit, via } : undefined;
   } catch {
     return undefined;
   }

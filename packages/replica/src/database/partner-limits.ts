@@ -1,4 +1,4 @@
-import type { LimitingNode } from "@concordat/protocol";
+import { type LimitingNode, PAGED_SERVERS_MAX } from "@concordat/protocol";
 import type { Operation, Snapshot } from "@concordat/storage";
 import { jsonRow } from "./meta.js";
 
@@ -15,12 +15,26 @@ export const PARTNER_REPORTS =
 /** The full nodes among the partners that enforce fixed areas. */
 export const ENFORCING_PARTNERS = jsonRow<readonly string[]>("partners-with-fixed-areas");
 
+/** The partners that read compact counters. Earlier versions must not see these partners' reports. */
+export const COUNTER_PARTNERS = jsonRow<readonly (readonly [origin: string, CounterSupport])[]>(
+  "partners-with-compact-counters",
+);
+
+/** What is known about a partner that reads compact counters. */
+export interface CounterSupport {
+  /** A node behind the partner that does not read them. */
+  readonly report?: LimitingNode | undefined;
+  /** Set if the partner is a site that has the setting, and this node did not have it. */
+  readonly isAhead?: true | undefined;
+}
+
 /** What a partner's version supports, according to its last hello message. */
 export interface PartnerLimit {
   /** The partner's limit on the size of version vectors, if it is lower than this node's. */
   readonly serversMax?: number | undefined;
   readonly report?: LimitingNode | undefined;
   readonly enforcesFixedAreas?: true | undefined;
+  readonly compactCounters?: CounterSupport | undefined;
 }
 
 /**
@@ -31,6 +45,7 @@ export interface PartnerLimit {
 export class PartnerLimits {
   readonly #byOrigin = new Map<string, PartnerLimit>();
   #limiting: readonly LimitingNode[] | undefined;
+  #withoutCompactCounters: readonly LimitingNode[] | undefined;
   #isStored = true;
 
   static async read(snapshot: Snapshot): Promise<PartnerLimits> {
@@ -41,6 +56,8 @@ export class PartnerLimits {
       limits.#byOrigin.set(origin, { serversMax });
     for (const origin of (await ENFORCING_PARTNERS.read(snapshot)) ?? [])
       limits.#byOrigin.set(origin, { ...limits.#byOrigin.get(origin), enforcesFixedAreas: true });
+    for (const [origin, compactCounters] of (await COUNTER_PARTNERS.read(snapshot)) ?? [])
+      limits.#byOrigin.set(origin, { ...limits.#byOrigin.get(origin), compactCounters });
     return limits;
   }
 
@@ -59,6 +76,25 @@ export class PartnerLimits {
     return this.#limiting;
   }
 
+  /** The known nodes that cannot read compact counters, nearest first. They include the nodes with lower limits. */
+  get withoutCompactCounters(): readonly LimitingNode[] {
+    this.#withoutCompactCounters ??= [...this.#byOrigin]
+      .flatMap(([origin, { compactCounters, report }]) =>
+        compactCounters
+          ? (report ?? compactCounters.report ?? [])
+          : { origin, serversMax: PAGED_SERVERS_MAX, lacks: "compact-counters", via: [] },
+      )
+      .sort((one, other) => one.via.length - other.via.length);
+    return this.#withoutCompactCounters;
+  }
+
+  /** The sites that had compact counters when this node did not have them. */
+  get sitesAhead(): readonly string[] {
+    const origins: string[] = [];
+    for (const [origin, { compactCounters }] of this.#byOrigin) if (compactCounters?.isAhead) origins.push(origin);
+    return origins;
+  }
+
   /** Returns whether the partner at `origin` has sent a hello since this node began tracking raised limits. */
   has(origin: string): boolean {
     return this.#byOrigin.has(origin);
@@ -70,6 +106,7 @@ export class PartnerLimits {
     if (limit === undefined) this.#byOrigin.delete(origin);
     else this.#byOrigin.set(origin, limit);
     this.#limiting = undefined;
+    this.#withoutCompactCounters = undefined;
     this.#isStored = false;
   }
 
@@ -84,7 +121,9 @@ export class PartnerLimits {
     const lower: [string, number][] = [];
     const reports: [string, LimitingNode?][] = [];
     const enforcing: string[] = [];
-    for (const [origin, { enforcesFixedAreas, report, serversMax }] of this.#byOrigin) {
+    const counting: [string, CounterSupport][] = [];
+    for (const [origin, { compactCounters, enforcesFixedAreas, report, serversMax }] of this.#byOrigin) {
+      if (compactCounters) counting.push([origin, compactCounters]);
       if (enforcesFixedAreas) enforcing.push(origin);
       if (serversMax) lower.push([origin, serversMax]);
       else reports.push(report ? [origin, report] : [origin]);
@@ -93,6 +132,7 @@ export class PartnerLimits {
       LOWER_LIMITS.write(lower.length === 0 ? undefined : lower),
       PARTNER_REPORTS.write(reports.length === 0 ? undefined : reports),
       ENFORCING_PARTNERS.write(enforcing.length === 0 ? undefined : enforcing),
+      COUNTER_PARTNERS.write(counting.length === 0 ? undefined : counting),
     ];
   }
 }

@@ -1,0 +1,74 @@
+// These tests assign and remove a counter in an entry that two nodes have created.
+import { describe, expect, onTestFinished, test } from "vitest";
+import { defineKinds, type KindReplica } from "../index.js";
+import { closeAll, expectConverged, heal, type TestNode, topology } from "../testing/test-topology.js";
+
+const kinds = defineKinds({ stock: { quantity: { merge: "counter" } } });
+
+const stockOf = ({ replica }: TestNode) => (replica as unknown as KindReplica<typeof kinds>).kinds.stock;
+
+describe.each([false, true])("an entry that was created twice (compact counters: %s)", (isCompact) => {
+  /** Both creations start at 70, and both store totals of the same till, which has sold 6 items. */
+  const createTwice = async () => {
+    const nodes = await topology(["a", "b"], { attributes: {}, kinds });
+    onTestFinished(() => closeAll(nodes));
+    const [a, b] = nodes as [TestNode, TestNode];
+    if (isCompact) await a.replica.enableCompactCounters();
+    const uuid = await stockOf(a).create({});
+    await stockOf(a).delete(uuid);
+    await heal(nodes);
+    const sell = (node: TestNode, count: number) =>
+      stockOf(node).modify(uuid, { quantity: { by: "till", step: count, total: -count } });
+    for (const node of nodes) await stockOf(node).create({ quantity: 70 }, { uuid, again: true });
+    await sell(a, 2);
+    await sell(b, 6);
+    const expectStock = async (quantity: number | undefined): Promise<void> => {
+      await heal(nodes);
+      for (const node of nodes)
+        for (const entry of [await stockOf(node).get(uuid), await node.replica.get(uuid)])
+          expect(entry?.attributes.quantity).toBe(quantity);
+      await expectConverged(nodes);
+    };
+    await expectStock(64);
+    return { a, b, expectStock, sell, uuid };
+  };
+
+  test.each([50, undefined])(
+    "has the value %s after that write, and then counts only later sales",
+    async (quantity) => {
+      const { a, b, expectStock, sell, uuid } = await createTwice();
+      await stockOf(a).modify(uuid, { quantity });
+      await expectStock(quantity);
+      await sell(b, 6);
+      await expectStock(quantity);
+      await sell(b, 14);
+      await expectStock((quantity ?? 0) - 8);
+      expect((await a.replica.conflicts()).conflicts).toEqual([]);
+    },
+  );
+
+  test("keeps an earlier increment that a stocktake had not seen", async () => {
+    const { a, b, expectStock, uuid } = await createTwice();
+    await stockOf(b).modify(uuid, { quantity: { increment: 5 } });
+    a.clock.advance(1_000);
+    await stockOf(a).modify(uuid, { quantity: 50 });
+    await expectStock(55);
+  });
+
+  test("cancels the sales once if two nodes assign the same number", async () => {
+    const { a, b, expectStock, sell, uuid } = await createTwice();
+    for (const node of [a, b]) await stockOf(node).modify(uuid, { quantity: 50 });
+    await expectStock(50);
+    await sell(a, 7);
+    await expectStock(49);
+  });
+
+  test("applies sales and a stocktake in the order of one transaction", async () => {
+    const { a, expectStock, uuid } = await createTwice();
+    await (a.replica as unknown as KindReplica<typeof kinds>).transact(async ({ kinds: { stock } }) => {
+      for (const quantity of [{ by: "till", step: 7, total: -7 }, 50, { by: "till", step: 9, total: -9 }])
+        await stock.modify(uuid, { quantity });
+    });
+    await expectStock(48);
+  });
+});

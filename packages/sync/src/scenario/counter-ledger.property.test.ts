@@ -1,0 +1,8 @@
+import { expect, test } from "vitest";
+import { runSeed, SWITCHES } from "../testing/counters/run-seed.js";
+
+const SEEDS = [1, 2, 3, 4, 5, 6, 7, 8, 21, 40];
+
+test.each(SEEDS)("seed %i: every node's stock equals the ledger, with and without compact counters", async (seed) => {
+  for (const compact of SWITCHES) expect(await runSeed(seed, compact)).toBeUndefined();
+});

@@ -1,0 +1,29 @@
+import type { Uuid } from "@concordat/replica";
+
+interface Stocktake {
+  readonly voucher: Uuid;
+  /** The assigned number, or `undefined` if the counter was removed. */
+  readonly quantity: number | undefined;
+  /** The vouchers that the node had when it made the assignment. */
+  readonly seen: ReadonlySet<Uuid>;
+}
+
+/**
+ * Computes a node's stock from the vouchers that the node has. The stock is the latest stocktake, plus every amount
+ * that this stocktake had not seen. The ledger knows nothing about how counters are stored.
+ */
+export class StockLedger {
+  readonly amounts = new Map<Uuid, number>();
+  readonly stocktakes: Stocktake[] = [];
+  /** The vouchers of the tills' sales that have not been reverted. No incident may lose one. */
+  readonly sales = new Set<Uuid>();
+  /** The quantity before the first stocktake, without any voucher. */
+  initial = 0;
+
+  quantityWith(vouchers: ReadonlySet<Uuid>): number {
+    const last = this.stocktakes.findLast(({ voucher }) => vouchers.has(voucher));
+    let quantity = last ? (last.quantity ?? 0) : this.initial;
+    for (const voucher of vouchers) if (!last?.seen.has(voucher)) quantity += this.amounts.get(voucher) ?? 0;
+    return quantity;
+  }
+}
