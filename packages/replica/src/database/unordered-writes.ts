@@ -1,0 +1,51 @@
+import type { Loss } from "../api/replica-status.js";
+import { chooseUnlisted, type StoredLoss, withLoss } from "./losses.js";
+
+/** One loss lists this many attributes. Further attributes are only counted and logged. */
+const LISTED_MAX = 100;
+
+/** A site's report truncates long messages. */
+const NAMED_MAX = 3;
+
+export type UnorderedWrite = NonNullable<Loss["unorderedWrites"]>[number];
+
+/**
+ * Adds a write to the losses. Any client can cause such findings, so they share one loss until it is acknowledged.
+ *
+ * @param createLoss returns the ID and the time for a new loss.
+ */
+export const withUnorderedWrite = (
+  losses: readonly StoredLoss[],
+  write: UnorderedWrite,
+  createLoss: () => Loss,
+): readonly StoredLoss[] => {
+  const open = losses.find(({ isAcknowledged, unorderedWrites }) => unorderedWrites && !isAcknowledged);
+  const isSame = ({ attribute, user, uuid }: UnorderedWrite): boolean =>
+    uuid === write.uuid && attribute === write.attribute && user === write.user;
+  if (open?.unorderedWrites?.some(isSame)) return losses;
+  const all = [...(open?.unorderedWrites ?? []), write];
+  const dropped = all.length > LISTED_MAX ? chooseUnlisted(all, all) : undefined;
+  const unorderedWrites = all.filter((one) => one !== dropped);
+  const unlistedWrites = (open?.unlistedWrites ?? 0) + (dropped ? 1 : 0);
+  const loss = {
+    ...(open ?? createLoss()),
+    message: describeUnorderedWrites(unorderedWrites, unlistedWrites),
+    unorderedWrites,
+    ...(unlistedWrites > 0 && { unlistedWrites }),
+  };
+  return open ? losses.map((one) => (one === open ? loss : one)) : withLoss(losses, loss);
+};
+
+export const describeUnorderedWrites = (writes: readonly UnorderedWrite[], unlistedCount = 0): string => {
+  const named = writes
+    .slice(0, NAMED_MAX)
+    .map(({ attribute, user, uuid }) => `${JSON.stringify(attribute)} of entry ${uuid} (user ${JSON.stringify(user)})`);
+  const moreCount = writes.length + unlistedCount - named.length;
+  return (
+    `A resent write may be out of order in ${named.join(", ")}${moreCount > 0 ? ` and ${moreCount} more` : ""}. ` +
+    "Read the entry, ask the user which value is right, and correct the value if necessary." +
+    (moreCount > 0
+      ? ` The log names every attribute, and the status lists up to ${LISTED_MAX} in "unorderedWrites".`
+      : "")
+  );
+};

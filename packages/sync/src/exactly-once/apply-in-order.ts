@@ -1,0 +1,63 @@
+import type { Transaction } from "@concordat/replica";
+import {
+  describeUnorderedWrites,
+  type FieldName,
+  recordFirstCommit,
+  reportUnordered,
+} from "@concordat/replica/internal";
+import type { UnpackedWrite } from "../request/received-request.js";
+import { applyOperations, type WriteContext } from "../write/apply-operations.js";
+import { UnchangedFields } from "../write/unchanged-fields.js";
+import type { Resend } from "./order-rules.js";
+import { needsOrder, type PlanContext, ResendPlan } from "./resend-plan.js";
+
+export interface OrderContext extends WriteContext, Pick<PlanContext, "isOwnChange"> {
+  /** It is `undefined` if the client is sending the transaction for the first time. */
+  readonly resend: Resend | undefined;
+  /** Starts or continues the wait for other clients, and returns whether it still lasts. */
+  readonly awaitsOthers: () => boolean;
+}
+
+export type OrderOutcome =
+  | { readonly kind: "held" }
+  | {
+      readonly kind: "applied";
+      readonly hasFoundOwnValue: boolean;
+      /** The findings that the transaction stores. Log them once it has been committed. */
+      readonly warnings: readonly string[];
+    };
+
+/**
+ * Applies a client's transaction. If a node has executed the transaction before, it replaces no later write.
+ *
+ * @throws Rejection, SuspectedFork, CheckFailure
+ */
+export const applyInOrder = async (context: OrderContext, write: UnpackedWrite): Promise<OrderOutcome> => {
+  const { resend, rights, transaction } = context;
+  const confirmed = resend?.kind === "confirmed" ? resend : undefined;
+  const plan = resend && (await ResendPlan.create({ ...context, resend }, write.operations, context.held));
+  // Another client's sale may need the missing value, if `allows` reads it.
+  const mayWait = confirmed && !confirmed.hasFoundOwnValue && !confirmed.isArriving;
+  if (plan?.isEarly && mayWait && context.awaitsOthers()) return { kind: "held" };
+  const unchanged = new UnchangedFields(context);
+  await applyOperations(
+    { ...context, held: plan?.held, unchanged },
+    plan ? { ...write, operations: plan.operations } : write,
+  );
+  await unchanged.finish();
+  if (confirmed && write.operations.some(needsOrder)) await recordFirstCommit(transaction, confirmed.first);
+  const doubts = [...(plan?.doubts ?? []), ...(confirmed && !confirmed.hasFoundOwnValue ? unchanged.rejected : [])];
+  const warnings = [...new Set(doubts.map((field) => reportDoubt(transaction, rights.user, field)))];
+  return { kind: "applied", hasFoundOwnValue: unchanged.hasFoundOwnValue, warnings };
+};
+
+/** Stores the finding that a user's resent write may be out of order, and returns the warning for the log. */
+export const reportDoubt = (
+  transaction: Transaction,
+  user: string,
+  { attribute, uuid }: Pick<FieldName, "attribute" | "uuid">,
+): string => {
+  const write = { uuid, attribute, user };
+  reportUnordered(transaction, write);
+  return `createSync: ${describeUnorderedWrites([write])}`;
+};

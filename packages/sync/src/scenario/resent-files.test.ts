@@ -1,0 +1,63 @@
+// Tests two devices that write the same file attribute, and then resend their writes to a restored node in any order.
+import { expect, test } from "vitest";
+import { jpeg, photoWorld, storedFile } from "../testing/photo-world.js";
+
+/** The first device has uploaded a file after the backup, and the second device has seen that file. */
+const setUp = async ({ isAnswered = true } = {}) => {
+  const { world, node, device, db: first, id, addDevice, ...rest } = await photoWorld();
+  const second = await addDevice().open();
+  const restore = await node.backUp();
+  await first.kinds.comment.putFile(id, "photo", jpeg("blurred"));
+  const { intercept } = device;
+  if (!isAnswered) device.intercept = (deliver) => deliver().then(() => Promise.reject(new TypeError("offline")));
+  await first.sync().catch(() => undefined);
+  device.intercept = intercept;
+  world.nowMs += 1_000;
+  await second.sync();
+  const findings = () => node.db.status().losses?.flatMap(({ unorderedWrites = [] }) => unorderedWrites) ?? [];
+  return { ...rest, world, id, first, second, restore, findings };
+};
+
+const HISTORIES = [undefined, "sharp"].flatMap((last) => [1, 2].map((restores) => ({ last, restores })));
+
+test.for(HISTORIES)("the last write holds without a finding: %o", async ({ last, restores }) => {
+  const { world, id, first, second, restore, findings, onNode } = await setUp();
+  const { comment } = second.kinds;
+  await (last ? comment.putFile(id, "photo", jpeg(last)) : comment.deleteFile(id, "photo"));
+  await second.sync();
+  if (restores === 2) await restore().then(() => first.sync());
+  await restore();
+  for (const db of [second, first]) await db.sync();
+  expect([await onNode(), findings(), world.rejections, first.status().rejected]).toEqual([last, [], [], []]);
+});
+
+test.for(["the server", "an offline device"])("a removal by %s holds, with a finding", async (writer) => {
+  const { id, first, second, restore, findings, comments, onNode } = await setUp();
+  await restore();
+  if (writer === "the server")
+    for (const photo of [storedFile("other"), undefined]) await comments.modify(id, { photo });
+  else await second.kinds.comment.deleteFile(id, "photo");
+  for (const db of [second, first]) await db.sync();
+  expect([await onNode(), findings()]).toEqual([undefined, [{ uuid: id, attribute: "image", user: "ann" }]]);
+});
+
+test("an unanswered upload that follows a resent removal is reported", async () => {
+  const { id, first, second, restore, findings } = await setUp({ isAnswered: false });
+  await second.kinds.comment.deleteFile(id, "photo");
+  await second.sync();
+  await restore();
+  for (const db of [second, first]) await db.sync();
+  expect(findings()).toHaveLength(1);
+});
+
+test("a resent removal that `allows` rejects cancels no upload", async () => {
+  const { world, id, first, second, restore, onNode } = await setUp();
+  await second.kinds.comment.deleteFile(id, "photo");
+  await second.sync();
+  await restore();
+  world.grant("ann", ["north"], {
+    allows: ({ after, before }) => !Object(before?.attributes).photo || Boolean(Object(after?.attributes).photo),
+  });
+  for (const db of [second, first]) await db.sync();
+  expect(await onNode()).toBe("blurred");
+});
