@@ -101,3 +101,12 @@ describe("a callback that returns while calls wait for their turn", () => {
     expect(await db.kinds.payment.count()).toBe(0);
   });
 });
+
+test("the stack of a failed condition names the application's function", async () => {
+  const { pay } = await open();
+  const expectOpenInvoice: Call = (tx, id) => condition(tx, id);
+  for (const handle of [undefined, (failing: Promise<unknown>) => failing])
+    await expect(pay(expectOpenInvoice, handle)).rejects.toMatchObject({
+      stack: expect.stringContaining("expectOpenInvoice"),
+    });
+});

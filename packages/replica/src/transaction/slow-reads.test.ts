@@ -82,6 +82,24 @@ test("a transaction keeps every creation of a prefetched entry, in whichever ord
   }
 });
 
+test("consecutive reads overlap, but no read passes a write", async () => {
+  let [waiting, waitingMax] = [0, 0];
+  const storage = withDelayedReads(async () => {
+    waiting += 1;
+    waitingMax = Math.max(waitingMax, waiting);
+    await setImmediate();
+    waiting -= 1;
+  });
+  const replica = await openReplica({ storage, kinds });
+  onTestFinished(() => replica.close());
+  const { result } = await replica.transact(({ kinds: { order } }) => {
+    const count = (times: number) => Promise.all(Array.from({ length: times }, () => order.count({ number: 1 })));
+    return Promise.all([count(3), order.save({ number: 1 }), count(20), order.deleteAll({}), count(2)]);
+  });
+  expect(result).toEqual([[0, 0, 0], expect.any(String), Array(20).fill(1), 1, [0, 0]]);
+  expect(waitingMax).toBeGreaterThanOrEqual(20);
+});
+
 /** Returns a storage that awaits `delay` before each lookup and each snapshot, like a server that is restarting. */
 const withDelayedReads = (delay: () => Promise<void>): Storage => {
   // This wrapper hides the synchronous reads of the memory storage.

@@ -1,0 +1,105 @@
+// Tests that a page with validators writes, validates and retries only the parts that its user has changed.
+import type { Client } from "@concordat/client";
+import type { KindReplica, Kinds } from "@concordat/replica";
+import * as v from "valibot";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { KINDS } from "../testing/board-kinds.js";
+import { oneDevice } from "../testing/one-device.js";
+
+const cents = v.pipe(
+  v.number(),
+  v.transform((euros) => euros * 100),
+);
+const offer = v.object({ label: v.string(), size: v.optional(v.number()), price: cents });
+
+/** Opens a node and a page with one further attribute, `value`, and stores `first` in it. */
+const open = async (onNode: object, first: unknown, onPage = onNode) => {
+  const warn = vi.spyOn(console, "warn").mockReturnValue();
+  onTestFinished(() => warn.mockRestore());
+  const kindsWith = (value: object) => ({ ...KINDS, task: { ...KINDS.task, value } });
+  const { device, id, node } = await oneDevice(1, { replica: { kinds: kindsWith(onNode) } });
+  const db = (await device.openTab({ kinds: kindsWith(onPage) })) as unknown as Client<typeof KINDS>;
+  const write = ({ kinds }: { kinds: { task: Pick<typeof db.kinds.task, "modify"> } }, value: unknown) =>
+    kinds.task.modify(id, { value } as never);
+  const synced = async () => {
+    await db.sync();
+    return (await (node.db as unknown as KindReplica<Kinds>).get(id))?.attributes.value;
+  };
+  await write(node.db, first);
+  await db.sync();
+  return { db, id, node: node.db, synced, write, rejectedId: () => db.status().rejected[0]?.id as string };
+};
+
+test.for<[string, unknown, (part: string) => unknown, unknown]>([
+  ["map", { a: "new" }, (part) => ({ set: { b: part } }), { a: "new", b: "old" }],
+  ["map", { a: "new" }, (part) => ({ a: "new", b: part }), { a: "new", b: "old" }],
+  ["set", ["new"], (part) => ({ add: [part] }), ["new", "old"]],
+  ["set", ["new"], (part) => ["new", part], ["new", "old"]],
+])("an older page validates only what it writes to a %s", async ([merge, first, changeWith, result]) => {
+  const { db, synced, write } = await open({ merge, type: v.string() }, first, { merge, type: v.picklist(["old"]) });
+  await expect(write(db, changeWith("wrong"))).rejects.toMatchObject({ code: "entry_invalid" });
+  await write(db, changeWith("old"));
+  expect(await synced()).toEqual(result);
+});
+
+test("an older page can edit an object that has a newer value in another member", async () => {
+  const rulesWith = (...states: string[]) => ({ type: v.object({ state: v.picklist(states), count: v.number() }) });
+  const { db, synced, write } = await open(rulesWith("old", "new"), { state: "new", count: 1 }, rulesWith("old"));
+  await expect(write(db, { state: "new", count: "two" })).rejects.toMatchObject({ code: "entry_invalid" });
+  await write(db, { state: "new", count: 2 });
+  expect(await synced()).toEqual({ state: "new", count: 2 });
+});
+
+const SHAPES: [string, object, (value: object) => unknown][] = [
+  ["a register", { type: offer }, (value) => value],
+  ["a map", { type: offer, merge: "map" }, (value) => ({ small: value })],
+  ["an array", { type: v.array(offer) }, (value) => [{ label: "Free", price: 0 }, value]],
+];
+
+test.for(SHAPES)("a retry does not convert an untouched member in %s again", async ([name, rules, wrap]) => {
+  const { db, node, rejectedId, synced, write } = await open(rules, wrap({ label: "Old", size: 1, price: 4 }));
+  await write(db, wrap({ label: "Mine", size: 1, price: 400 }));
+  // An element of an array is recognized by its other members.
+  await write(node, wrap({ label: "Old", size: name === "an array" ? 1 : 2, price: 5 }));
+  await db.sync();
+  await db.retry(rejectedId());
+  expect(await synced()).toEqual(wrap({ label: "Mine", size: 1, price: 500 }));
+});
+
+test.for(SHAPES)("an amendment does not convert the retried input in %s twice", async ([, rules, wrap]) => {
+  const { db, node, rejectedId, synced, write } = await open(rules, wrap({ label: "Old", price: 4 }));
+  await write(db, wrap({ label: "Old", price: 6 }));
+  await write(node, wrap({ label: "Theirs", price: 400 }));
+  await db.sync();
+  await db.retry(rejectedId(), (tx) => write(tx, wrap({ label: "Both", price: 600 })));
+  expect(await synced()).toEqual(wrap({ label: "Both", price: 600 }));
+});
+
+test("a retry needs new input for a converted member that somebody else has removed", async () => {
+  const { db, node, rejectedId, synced, write } = await open({ type: offer }, { label: "Old", price: 4 });
+  await write(db, { label: "Mine", price: 400 });
+  await write(node, undefined);
+  await db.sync();
+  await expect(db.retry(rejectedId())).rejects.toMatchObject({ code: "version_mismatch", attribute: "value" });
+  await db.retry(rejectedId(), (tx) => write(tx, { label: "Mine", price: 4 }));
+  expect(await synced()).toEqual({ label: "Mine", price: 400 });
+});
+
+test("a helper that is not awaited does not split a client's transaction", async () => {
+  const { db } = await open({}, 1);
+  const pause = async (microtasks: number) => {
+    for (let left = microtasks; left > 0; left -= 1) await undefined;
+  };
+  for (let delay = 0; delay < 30; delay += 1) {
+    const task = { area: "north", title: `Delay ${delay}` };
+    const done = db.transact(async ({ kinds }) => {
+      const helper = async () => {
+        for (const _ of [1, 2, 3]) await kinds.task.create(task).then(() => pause(2));
+      };
+      helper().catch(() => undefined);
+      await pause(delay);
+    });
+    const [{ status }] = await Promise.allSettled([done]);
+    expect(await db.kinds.task.count(task), task.title).toBe(status === "fulfilled" ? 3 : 0);
+  }
+});
