@@ -55,3 +55,24 @@ test("a user's changes are not reported, even if they outrun the results or coin
   expect(causesIn(TIMES.map((at) => [at, 0, at]))).toEqual([]);
   expect(causesIn(TIMES.map((at) => [at >> 1, at, at]))).toEqual([]);
 });
+
+test.for<[string, () => object, (value: never) => unknown]>([
+  ["a Set", () => new Set(["a"]), (set: Set<string>) => set.add("b")],
+  ["a Map", () => new Map([["a", [1]]]), (map: Map<string, number[]>) => map.get("a")?.push(2)],
+  ["search parameters", () => new URLSearchParams(), (parameters: URLSearchParams) => parameters.set("a", "b")],
+  ["a typed array", () => new Float64Array(1), (numbers: Float64Array) => numbers.fill(1)],
+  ["an instance", () => new Filter(), (filter: Filter) => Object.assign(filter, { status: "done" })],
+])("editing %s inside a dependency is a change", ([, create, edit]) => {
+  const filter = { part: create() };
+  const former = nextDependencies(undefined, [filter]);
+  expect(nextDependencies(former, [{ ...filter }])).toBe(former);
+  edit(filter.part as never);
+  expect(nextDependencies(former, [{ ...filter }])).not.toBe(former);
+  expect(nextDependencies(former, [filter])).not.toBe(former);
+});
+
+test("objects that all refer to each other are visited once", () => {
+  const people = Array.from({ length: 7 }, () => ({ friends: [] as object[] }));
+  for (const { friends } of people) friends.push(...people);
+  expect(nextDependencies(undefined, [people])[0]?.content.length).toBeLessThan(300);
+});

@@ -25,3 +25,27 @@ test("the result equals the next value, and is the former value if nothing has c
     { numRuns: 1_000 },
   );
 });
+
+const objectsIn = (value: unknown): object[] =>
+  typeof value === "object" && value !== null ? [value, ...Object.values(value).flatMap(objectsIn)] : [];
+
+test("an object keeps its identity only if it has the content with which it was returned", () => {
+  fc.assert(
+    fc.property(values, fc.nat(), fc.boolean(), (value, at, isSaved) => {
+      const stored = { edited: [value], other: { a: [1] } };
+      const former = reuseUnchanged(undefined, structuredClone(stored));
+      const rendered = new Map(objectsIn(former).map((one) => [one, fc.stringify(one)]));
+      const parts = objectsIn(former.edited);
+      const part = parts[at % parts.length] as object;
+      if (part instanceof Date) part.setTime(7);
+      else Object.assign(part, { 0: 7 });
+
+      const next = structuredClone(isSaved ? former : stored);
+      const result = reuseUnchanged(former, next);
+      expect(fc.stringify(result)).toBe(fc.stringify(next));
+      for (const one of objectsIn(result)) if (rendered.has(one)) expect(fc.stringify(one)).toBe(rendered.get(one));
+      expect(result.other).toBe(former.other);
+    }),
+    { numRuns: 500 },
+  );
+});
