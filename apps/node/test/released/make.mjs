@@ -78,10 +78,15 @@ const bundle = (entryPoints, outdir, options) =>
 const program = join(work, "program");
 const library = join(work, "library.mjs");
 const exported = ["client", "crdt", "protocol", "replica", "storage", "storage-lmdb", "sync"];
-writeFileSync(
-  library,
-  exported.map((name) => `export * as ${name.replace("storage-", "")} from "@concordat/${name}";\n`).join(""),
-);
+const entryPoints = {
+  ...Object.fromEntries(exported.map((name) => [name.replace("storage-", ""), `@concordat/${name}`])),
+  http: "@concordat/http-api",
+  // The application does not depend on this package directly.
+  imports: join(tree, "packages/import/dist/index.js"),
+  importFile: join(tree, "packages/import/dist/file.js"),
+};
+const exportOf = ([name, path]) => `export * as ${name} from ${JSON.stringify(path)};\n`;
+writeFileSync(library, Object.entries(entryPoints).map(exportOf).join(""));
 // The built command loads its code from adjacent files, so it cannot be bundled directly.
 const commandLine = join(work, "command-line.mjs");
 writeFileSync(

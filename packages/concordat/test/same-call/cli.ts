@@ -5,13 +5,15 @@ import { runSeed } from "./run-seed.js";
 const print = (line: string): void => void process.stdout.write(`${line}\n`);
 
 const text = { type: "string" } as const;
-const { values } = parseArgs({ options: { first: text, seeds: text, seed: text } });
+const { values } = parseArgs({ options: { first: text, seeds: text, seed: text, release: text } });
 const first = Number(values.seed ?? values.first ?? 1);
 const count = Number(values.seeds ?? 1);
 
 const seedsByTopic = new Map<string, number[]>();
+const corrections = new Map<string, number>();
+const onCorrection = (name: string): unknown => corrections.set(name, (corrections.get(name) ?? 0) + 1);
 for (let seed = first; seed < first + count; seed += 1) {
-  for (const { report, topic, trace } of await runSeed(seed)) {
+  for (const { report, topic, trace } of await runSeed(seed, { release: values.release, onCorrection })) {
     seedsByTopic.set(topic, [...(seedsByTopic.get(topic) ?? []), seed]);
     if (values.seed !== undefined) print(`\n${trace()}`);
     print(report);
@@ -19,6 +21,7 @@ for (let seed = first; seed < first + count; seed += 1) {
   if ((seed - first + 1) % 100 === 0) print(`${seed - first + 1} seeds are done.`);
 }
 
+for (const [name, times] of corrections) print(`${String(times).padStart(6)}  intended: ${name}`);
 for (const [topic, seeds] of [...seedsByTopic].sort()) print(`${String(seeds.length).padStart(6)}  ${topic}`);
 const failed = new Set([...seedsByTopic.values()].flat()).size;
 const { system, user } = process.cpuUsage();

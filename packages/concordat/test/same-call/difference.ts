@@ -5,6 +5,7 @@ export class Difference extends Error {
   constructor(
     readonly topic: string,
     detail: string,
+    readonly values?: readonly [actual: unknown, expected: unknown],
   ) {
     super(`${topic}: ${detail}`);
   }
@@ -13,7 +14,8 @@ export class Difference extends Error {
 /** @param subject says what was compared. It is called only if the values differ. */
 export const expectSame = (topic: string, actual: unknown, expected: unknown, subject: () => string): void => {
   const [got, wanted] = [canonical(actual), canonical(expected)];
-  if (got !== wanted) throw new Difference(topic, `${subject()}\n    expected ${wanted}\n    but got  ${got}`);
+  if (got !== wanted)
+    throw new Difference(topic, `${subject()}\n    expected ${wanted}\n    but got  ${got}`, [actual, expected]);
 };
 
 /** Returns the error with which the database has rejected `work`, or `undefined`. Any other error is thrown. */

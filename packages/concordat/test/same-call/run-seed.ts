@@ -1,23 +1,30 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { loadRelease } from "../../../../apps/node/test/released/released-bundle.js";
+import { RELEASES } from "../../../../apps/node/test/released/releases.js";
 import { Difference, expectSame } from "./difference.js";
 import { drawSchema } from "./draw/draw-schema.js";
 import { canonical, mapValues } from "./model/values.js";
+import { type Product, THIS_BUILD } from "./product.js";
 import { everyInterface } from "./scenarios/every-interface.js";
 import { exportsWithHistory, exportsWithoutHistory } from "./scenarios/exports.js";
 import { overlappingCallsOnClient, overlappingCallsOnNode } from "./scenarios/overlapping-calls.js";
 import { probableMistake } from "./scenarios/probable-mistakes.js";
 import { repeatedImports } from "./scenarios/repeated-imports.js";
+import { twoVersions } from "./scenarios/two-versions.js";
 import { World } from "./world.js";
 
-const SCENARIOS: Readonly<Record<string, (world: World) => Promise<void>>> = {
+type Scenario = (world: World) => Promise<void>;
+
+const SCENARIOS: Readonly<Record<string, Scenario>> = {
   "every interface": everyInterface,
   "overlapping calls on a node": overlappingCallsOnNode,
   "overlapping calls on a client": overlappingCallsOnClient,
   "exports with history": exportsWithHistory,
   "exports without history": exportsWithoutHistory,
   "repeated imports": repeatedImports,
+  "two versions": twoVersions,
   "probable mistake": probableMistake,
 };
 
@@ -30,8 +37,20 @@ export interface Failure {
   readonly trace: () => string;
 }
 
-/** Runs every scenario with the schema of a seed. Each scenario ends at its first difference. */
-export const runSeed = async (seed: number): Promise<Failure[]> => {
+interface SeedOptions {
+  /** The fixture to compare with. The default is the last release. */
+  readonly release?: string | undefined;
+  /** Receives the name of the correction for each intended difference from the release. */
+  readonly onCorrection?: (name: string) => void;
+}
+
+/**
+ * Runs every scenario with the schema of a seed, on this build and then with the same calls on a release. Each scenario
+ * ends at its first difference.
+ */
+export const runSeed = async (seed: number, options: SeedOptions = {}): Promise<Failure[]> => {
+  const { onCorrection, release = RELEASES.at(-1) as string } = options;
+  const released = await loadRelease<Product>(release);
   const schema = drawSchema(seed);
   const describeSchema = () =>
     Object.values(schema.item).map(({ indexRules, name, rules, typeName }) => {
@@ -40,29 +59,41 @@ export const runSeed = async (seed: number): Promise<Failure[]> => {
     });
   const folder = mkdtempSync(join(tmpdir(), "concordat-same-call-"));
   const failures: Failure[] = [];
-  for (const [name, scenario] of Object.entries(SCENARIOS)) {
+  /** Returns the outcomes of the scenario's calls, or `undefined` if it has failed. */
+  const run = async (name: string, scenario: Scenario, product: Product, expected?: readonly string[]) => {
+    const title = product === THIS_BUILD ? name : `${name} on ${release}`;
     const lines: (() => string)[] = [];
-    const world = new World(`${seed} ${name}`, schema, folder, (line) => lines.push(line));
+    const world = new World(`${seed} ${name}`, schema, folder, (line) => lines.push(line), product);
     try {
-      await scenario(world);
+      await world.unlessCorrected(world, () => scenario(world));
+      for (const [at, outcome] of world.outcomes.entries())
+        expectSame("error codes", outcome, (expected ?? world.outcomes)[at], () => `the outcome of call ${at}`);
+      for (const correction of world.corrections) onCorrection?.(correction);
       await world.close();
       expectSame("warnings", world.warnings, [], () => "the warnings about ordinary calls");
       if (scenario !== probableMistake)
         expectSame("unhandled rejections", world.unhandledRejections, [], () => "the errors of ordinary calls");
+      return world.outcomes;
     } catch (error) {
       const isDifference = error instanceof Difference;
       failures.push({
-        topic: `${name}: ${isDifference ? error.topic : String(error)}`,
+        topic: `${title}: ${isDifference ? error.topic : String(error)}`,
         report: [
-          `Seed ${seed} fails in "${name}"${world.isStrict ? " with strict" : ""}.`,
+          `Seed ${seed} fails in "${title}"${world.isStrict ? " with strict" : ""}.`,
           `  ${isDifference ? error.message : (error as Error).stack}`,
           `  Replay: npm run campaign same-call -- --seed ${seed}`,
         ].join("\n"),
         trace: () => [...describeSchema(), ...lines.map((line) => line())].join("\n"),
       });
+      return undefined;
     } finally {
       await world.close();
     }
+  };
+  for (const [name, scenario] of Object.entries(SCENARIOS)) {
+    const outcomes = await run(name, scenario, THIS_BUILD);
+    // This build has agreed with the model, so the release differs from the build wherever it differs from the model.
+    if (outcomes) await run(name, scenario, released, outcomes);
   }
   rmSync(folder, { recursive: true });
   return failures;

@@ -29,9 +29,12 @@ const OPTIONS = {
   validate: true,
 } satisfies Record<Exclude<keyof KindAttribute, "isListed">, true>;
 
-it.each(SEEDS)("every interface agrees with the model of the manual in seed %i", async (seed) => {
-  expect((await runSeed(seed)).map(({ report }) => report).join("\n")).toBe("");
-});
+it.each(SEEDS)(
+  "seed %i: every interface agrees with the model of the manual, and with the last release",
+  async (seed) => {
+    expect((await runSeed(seed)).map(({ report }) => report).join("\n")).toBe("");
+  },
+);
 
 it("the seeds draw every attribute option, every type and every built-in merge type", () => {
   const attributes = SEEDS.flatMap((seed) => Object.values(drawSchema(seed)).flatMap((kind) => Object.values(kind)));

@@ -35,6 +35,7 @@ export class Session {
 
   async make(drawn: Call = this.drawer.draw(this.model)): Promise<Step> {
     this.world.trace(() => canonical(drawn));
+    this.world.call = drawn;
     const before = this.model;
     let result: unknown;
     const rejection = await rejectionOf(async () => {
@@ -45,12 +46,14 @@ export class Session {
     const after = before.after(call);
     const step = { call, isAccepted: after !== undefined, before, after: after ?? before, result };
     expectOutcome("library", step, rejection);
+    this.world.observeOutcome("library", rejection);
     if (after && call.where) {
       const { length } = before.selectOnce(call.kind, { where: call.where });
       expectSame(`library, ${call.method}, result`, result, length, () => canonical(call));
     }
     this.model = step.after;
     await expectEntries(`library, ${call.method}`, this.node, this.model);
+    this.world.call = undefined;
     return step;
   }
 

@@ -1,15 +1,16 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
-import { memoryClientStorage, openClient } from "@concordat/client";
-import { type KindReplica, type Kinds, openReplica, type Replica, type ReplicaOptions } from "@concordat/replica";
-import { memoryStorage } from "@concordat/storage";
-import { createSync } from "@concordat/sync";
+import type { KindReplica, Kinds, Replica, ReplicaOptions } from "@concordat/replica";
+import { CORRECTIONS, type Occasion } from "./corrections.js";
+import { Difference } from "./difference.js";
 import { Dice } from "./draw/dice.js";
 import type { Database, Device } from "./interfaces/typed-calls.js";
+import type { Call } from "./model/calls.js";
 import { AREAS, type Schema } from "./model/schema.js";
 import { GROUPS } from "./model/value-types.js";
 import { mapValues } from "./model/values.js";
+import { rememberProduct, THIS_BUILD } from "./product.js";
 
 export type Node = Database & Omit<Replica, keyof Database>;
 
@@ -21,6 +22,12 @@ export class World {
   /** The probable mistakes that the databases have warned about. */
   readonly warnings: string[] = [];
   readonly unhandledRejections: string[] = [];
+  /** The outcome of each call through each interface. It has the error codes, which the model does not know. */
+  readonly outcomes: string[] = [];
+  /** The names of the corrections that have explained a difference of a release. */
+  readonly corrections: string[] = [];
+  /** The write whose effects are being checked. */
+  call: Call | undefined;
   readonly #closers: (() => unknown)[] = [];
 
   /** @param trace receives a line for each step. */
@@ -29,6 +36,7 @@ export class World {
     readonly schema: Schema,
     private readonly folder: string,
     readonly trace: (line: () => string) => void,
+    readonly product = THIS_BUILD,
   ) {
     this.dice = new Dice(name);
     this.isStrict = this.dice.chance(0.5);
@@ -49,8 +57,8 @@ export class World {
     const warn = (event: string, message: string): void => {
       if (event === "probable_mistake") this.#observeWarning(message);
     };
-    const replica = await openReplica({
-      storage: memoryStorage(),
+    const replica = await this.product.replica.openReplica({
+      storage: this.product.storage.memoryStorage(),
       area: "area",
       strict: this.isStrict,
       random: new Dice(`node ${this.dice.random.fraction()}`).random,
@@ -58,22 +66,23 @@ export class World {
       ...options,
     });
     this.onClose(() => replica.close());
+    rememberProduct(replica, this.product);
     return replica as unknown as Node;
   }
 
   /** Opens a client of `node` that syncs only when it is told to. */
   async openDevice(node: Node, kinds: Kinds = kindsOf(this.schema, false)): Promise<Device> {
     const rights = { user: "ann", reads: AREAS, writes: AREAS, kinds: Object.keys(kinds) };
-    const sync = createSync(node as unknown as KindReplica<Kinds>, {
+    const sync = this.product.sync.createSync(node as unknown as KindReplica<Kinds>, {
       rightsOf: () => rights,
       onWarning() {},
       onRejection() {},
     });
-    const client = await openClient({
+    const client = await this.product.client.openClient({
       url: "http://localhost/sync",
       user: rights.user,
       kinds,
-      storage: memoryClientStorage(),
+      storage: this.product.client.memoryClientStorage(),
       autoSync: false,
       strict: this.isStrict,
       fetch: (url, init) => sync(new Request(url, init)),
@@ -82,6 +91,28 @@ export class World {
     this.onClose(() => client.close());
     await client.sync();
     return client as unknown as Device;
+  }
+
+  /** Returns the name of the correction because of which a release may differ. This build may never differ. */
+  correctionFor(occasion: Omit<Occasion, "schema">): string | undefined {
+    if (this.product === THIS_BUILD) return undefined;
+    return CORRECTIONS.find(({ explains }) => explains({ ...occasion, schema: this.schema }))?.name;
+  }
+
+  /** Runs a check, and ignores its difference if a correction explains it. */
+  async unlessCorrected(subject: Pick<Occasion, "call" | "query">, check: () => unknown): Promise<void> {
+    try {
+      await check();
+    } catch (difference) {
+      const { call, query } = subject;
+      const name = difference instanceof Difference && this.correctionFor({ call, query, difference });
+      if (!name) throw difference;
+      this.corrections.push(name);
+    }
+  }
+
+  observeOutcome(name: string, rejection: Error | undefined): void {
+    this.outcomes.push(`${name}: ${rejection ? (rejection as { code?: unknown }).code : "accepted"}`);
   }
 
   /** Writes a file, and returns its path. */

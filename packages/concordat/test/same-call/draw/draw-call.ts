@@ -2,7 +2,7 @@ import type { Uuid } from "@concordat/replica";
 import type { Call } from "../model/calls.js";
 import type { Model } from "../model/model.js";
 import { AREAS, type Attribute, attributeOf, keyNamesOf } from "../model/schema.js";
-import { filterValues, isPlainObject, type Values } from "../model/values.js";
+import { filterValues, isPlainObject, isSame, type Values } from "../model/values.js";
 import type { Dice } from "./dice.js";
 import { drawWhere } from "./draw-query.js";
 import { drawChange, drawValue } from "./draw-value.js";
@@ -20,6 +20,8 @@ export class CallDrawer {
     if (items.length < 2 || dice.chance(0.12)) return this.create(model);
     const uuid = dice.pick(items);
     const kind = "item";
+    const removal = dice.pickAny(respelledRemovalsOf(model, uuid));
+    if (removal && dice.chance(0.3)) return { kind, method: "modify", uuid, values: removal };
     const drawEdit = (): Values => this.edit(model, uuid);
     const readBack = (): Values => filterValues(model.read(uuid), (value) => value !== undefined);
     const where = () => drawWhere(dice, model.schema);
@@ -77,6 +79,14 @@ export class CallDrawer {
     return { kind: "item", method: "save", by: name, values: { ...this.#values(model), [name]: key } };
   }
 }
+
+/** Returns the changes that remove an input from a set that has stored this input in another form. */
+const respelledRemovalsOf = (model: Model, uuid: Uuid): Values[] =>
+  freeAttributesOf(model).flatMap(({ convert, merge, name, valid }) => {
+    const elements = merge === "set" ? ((model.stored(uuid)[name] ?? []) as unknown[]) : [];
+    const inputs = valid.filter((input) => elements.some((one) => isSame(one, convert(input)) && !isSame(one, input)));
+    return inputs.map((input) => ({ [name]: { remove: [input] } }));
+  });
 
 /** Returns the attributes of an item that may get any value of their type. */
 export const freeAttributesOf = ({ schema }: Model): Attribute[] =>

@@ -59,6 +59,9 @@ const drawCondition = (dice: Dice, attribute: Attribute): Condition => {
   if (typeName === "reference" && dice.chance(0.3)) return { where: { name: { eq: dice.pick([...GROUPS.values()]) } } };
   const drawStored = (): unknown => convert(dice.pick(valid));
   const drawOperand = (): unknown => (dice.chance(0.7) ? dice.pick(valid) : drawStored());
+  // In a filter, different elements of a set can satisfy the two bounds.
+  if (conditions === "ranges" && merge !== "set" && dice.chance(0.2))
+    return { [dice.pick(["gt", "gte"])]: drawStored(), [dice.pick(["lt", "lte"])]: drawStored() };
   if (conditions === "ranges" && dice.chance(0.3)) return { [dice.pick(["gt", "gte", "lt", "lte"])]: drawStored() };
   if (typeName === "string" && dice.chance(0.3)) return { [dice.pick(["startsWith", "contains"])]: drawStored() };
   if (dice.chance(0.35)) return { in: [drawOperand(), ...dice.several(8, drawOperand)] };

@@ -1,11 +1,11 @@
-import { createApi } from "@concordat/http-api";
+import { productOf } from "../product.js";
 import { asReplica, type Node } from "../world.js";
 
 /** Sends a request to a path below `/v1`, and returns the response's body. Throws unless the request succeeds. */
 export type Send = (method: string, path: string, body?: unknown) => Promise<string>;
 
 export const httpClientOf = (node: Node): Send => {
-  const api = createApi({ replica: asReplica(node), version: "1.0.0" });
+  const api = productOf(node).http.createApi({ replica: asReplica(node), version: "1.0.0" });
   return async (method, path, body) => {
     const init = { method, headers: { "content-type": "application/json" }, body: JSON.stringify(body) };
     const response = await api.fetch(new Request(`http://localhost/v1${path}`, init));

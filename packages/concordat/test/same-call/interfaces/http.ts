@@ -1,4 +1,3 @@
-import { connect } from "@concordat/replica";
 import type { Answer, Query } from "../model/calls.js";
 import { isOperation } from "../model/changed-value.js";
 import { normalForm } from "../model/matching.js";
@@ -30,7 +29,7 @@ export const openHttp = async (world: World): Promise<Interface> => {
 export const openServerNode = async (world: World): Promise<Interface> => {
   const node = await world.openNode();
   const server = await world.openEmptyNode({ rules: "domain" });
-  world.onClose(connect(asReplica(node), asReplica(server)).disconnect);
+  world.onClose(world.product.replica.connect(asReplica(node), asReplica(server)).disconnect);
   await server.waitFor(node.token());
   const send = httpClientOf(server);
   return {
@@ -90,16 +89,29 @@ const prepareRequest = (world: World, send: Send, { before, call }: Step, values
   });
   const attributes = { ...Object.fromEntries(changes), ...((op === "create" || op === "put") && { kind }) };
 
+  const written = Object.keys(values).map((name) => attributeOf(schema, kind, name));
+  const hasSeen = op === "modify" && dice.chance(0.5);
+  const read = written.flatMap((attribute) => {
+    const value = before.stored(uuid)[attribute.name];
+    return value === undefined ? [] : [[attribute[nameField], toJson(value)]];
+  });
+  // The model does not know the order of a set's elements, so it cannot say which set a removal has seen.
+  const isOrderNeeded = written.some(({ merge, name }) => merge === "set" && values[name] === undefined);
+  const seen = hasSeen && !isOrderNeeded ? Object.fromEntries(read) : undefined;
+  // `seen` does not make a counter safe to retry.
+  const isSentTwice = seen && written.every(({ merge }) => merge !== "counter");
+
   const request = ((): Parameters<Send> => {
     if (op === "save") return ["POST", "/transactions", { operations: [{ op, kind, by, attributes }] }];
-    const body = op === "delete" ? undefined : { attributes };
+    const body = op === "delete" ? undefined : { attributes, seen };
     if (dice.chance(0.3)) return ["POST", "/transactions", { operations: [{ op, uuid, ...body }] }];
     if (op === "modify") return ["POST", `/entries/${uuid}/modify`, body];
     return [op === "create" ? "PUT" : op.toUpperCase(), `/entries/${uuid}`, body];
   })();
-  return () => {
+  return async () => {
     world.trace(() => `  ${JSON.stringify(request)}`);
-    return send(...request);
+    await send(...request);
+    if (isSentTwice) await send(...request);
   };
 };
 

@@ -1,5 +1,5 @@
 // The files that a person or another program writes, from "File formats" in docs/reference/import.md.
-import { type FileImportResult, importFile } from "@concordat/import/file";
+import type { FileImportResult } from "@concordat/import/file";
 import { type Attribute, attributeOf, type KindName } from "../model/schema.js";
 import { isPlainObject, leavesOf, type Values } from "../model/values.js";
 import { asReplica, type Node, type World } from "../world.js";
@@ -43,7 +43,7 @@ export const importRows = (
       ({ merge, name, typeName }) => rows[1]?.[name] !== undefined && typeName === "string" && merge === "register",
     )
     .map((attribute) => attribute[nameField]);
-  return importFile(asReplica(node), world.writeFile(`rows.${format}`, text), {
+  return world.product.importFile.importFile(asReplica(node), world.writeFile(`rows.${format}`, text), {
     kind,
     replace: options.replace,
     ...(options.key && { key: options.key.map(rename) }),

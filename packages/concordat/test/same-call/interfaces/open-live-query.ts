@@ -16,7 +16,7 @@ export class OpenLiveQuery {
   #onResult = (): void => {};
 
   constructor(
-    world: World,
+    private readonly world: World,
     private readonly name: string,
     kind: Kind,
     private readonly query: Query,
@@ -34,6 +34,8 @@ export class OpenLiveQuery {
 
   /** Waits until the latest results equal those of the model. */
   async expectResults(model: Model): Promise<void> {
+    // A result that is known to differ would use up all the pauses.
+    if (this.world.correctionFor({ query: this.query })) return;
     const matches = model.select("item", this.query.selection);
     for (let pauses = 0; ; pauses += 1) {
       if (this.#failure) throw this.#failure;

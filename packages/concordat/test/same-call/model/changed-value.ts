@@ -52,7 +52,8 @@ const changedSet = (attribute: Attribute, had: unknown[], change: unknown, opera
     Array.isArray(inputs)
       ? inputs.map((input) => (had.some((element) => isSame(element, input)) ? input : attribute.convert(input)))
       : reject();
-  const removed = convertAll(operation?.remove);
+  const sought = (operation?.remove ?? []) as unknown[];
+  const removed = convertAll(sought.filter((input) => !attribute.replaced?.includes(input)));
   const kept = operation ? had.filter((element) => !removed.some((other) => isSame(element, other))) : [];
   const elements = asSet([...kept, ...convertAll(operation ? operation.add : change)]);
   return elements.length > 0 ? elements : undefined;

@@ -7,9 +7,9 @@ import { isSame, leavesOf, type Values } from "./values.js";
 
 type Attributes = Readonly<Record<string, Attribute>>;
 
-/** Returns an operand as a write would store it, unless the transform is not idempotent. */
-export const normalForm = ({ convert, isNotIdempotent }: Attribute, operand: unknown): unknown =>
-  isNotIdempotent ? operand : convert(operand);
+/** Returns an operand as a write would store it, unless the transform is not idempotent or replaces it. */
+export const normalForm = ({ convert, isNotIdempotent, replaced }: Attribute, operand: unknown): unknown =>
+  isNotIdempotent || replaced?.includes(operand) ? operand : convert(operand);
 
 /** Compares two strings by code point, or two numbers or dates by value. */
 export const compare = (one: unknown, other: unknown): number =>

@@ -14,6 +14,8 @@ export interface ValueType {
   readonly conditions?: "equality" | "ranges";
   /** Whether converting a stored value would change it again. No valid input is a stored value that would change. */
   readonly isNotIdempotent?: boolean;
+  /** The valid inputs that the validator replaces with a fallback or a limit. As operands, they match nothing. */
+  readonly replaced?: readonly unknown[];
   /** Whether the type has a validator, which only an application's node can run. */
   readonly hasValidator?: boolean;
 }
@@ -182,6 +184,20 @@ const VALIDATED_TYPES = {
     valid: ["open", "paid"],
     invalid: ["", "x"],
     convert: accepting((input) => input === "open" || input === "paid"),
+    conditions: "ranges",
+  }),
+  withFallback: validated({
+    valid: ["open", "paid", " OPEN", "Paid", "void", "lost"],
+    invalid: [5],
+    replaced: ["void", "lost"],
+    convert: (input) => (string(input).trim().toLowerCase() === "paid" ? "paid" : "open"),
+    conditions: "ranges",
+  }),
+  clamped: validated({
+    valid: [1, 3, 5, 5.25, 9, -2],
+    invalid: ["x"],
+    replaced: [9, -2],
+    convert: (input) => Math.max(1, Math.min(5, Math.round(number(input)))),
     conditions: "ranges",
   }),
   nullable: validated({

@@ -31,40 +31,48 @@ export const everyInterface = async (world: World): Promise<void> => {
   for (let turn = 0; turn < TURNS; turn += 1) {
     const step = await session.make();
     const query = drawQuery(dice, schema);
-    for (const one of interfaces) await checkInterface(one, step, query);
+    for (const one of interfaces) await checkInterface(world, one, step, query);
     const hasIndexes = dice.chance(0.5);
     const { node } = hasIndexes ? transactions : session;
-    await checkQuery(hasIndexes ? "library with indexes" : "library", node, step.after, query);
+    await checkQuery(world, hasIndexes ? "library with indexes" : "library", node, step.after, query);
     for (const liveQuery of liveQueries) await liveQuery.expectResults(step.after);
   }
 };
 
-const checkInterface = async (one: Interface, step: Step, query: Query): Promise<void> => {
+const checkInterface = async (world: World, one: Interface, step: Step, query: Query): Promise<void> => {
   const { after: model, call } = step;
   const topic = `${one.name}, ${call.method}`;
   const check: CheckReads = async (moment, reader) => {
     await expectEntries(`${topic}, ${moment}`, reader, model);
-    await checkQuery(`${one.name}, ${moment}`, reader, model, query);
+    await checkQuery(world, `${one.name}, ${moment}`, reader, model, query);
   };
   const write = one.prepare(step);
-  if (write) expectOutcome(one.name, step, await rejectionOf(() => write(check)));
-  else if (step.isAccepted) await expectAccepted(`${topic} in the library`, () => makeCall(one.node, call));
+  if (write) {
+    const rejection = await rejectionOf(() => write(check));
+    expectOutcome(one.name, step, rejection);
+    world.observeOutcome(one.name, rejection);
+  } else if (step.isAccepted) await expectAccepted(`${topic} in the library`, () => makeCall(one.node, call));
   await one.settle?.();
 
   await expectEntries(topic, one.node, model);
   if (one.device) await expectEntries(`${topic}, after the sync`, one.device, model);
   const answer = await expectAccepted(`${one.name}, filter`, async () => one.filter?.(query));
-  if (answer) expectAnswer(`${one.name}, filter`, answer, model, query, model.select("item", query.selection));
+  const matches = model.select("item", query.selection);
+  if (answer)
+    await world.unlessCorrected({ query }, () => expectAnswer(`${one.name}, filter`, answer, model, query, matches));
 };
 
-const checkQuery = async (name: string, { kinds }: HasKinds, model: Model, query: Query): Promise<void> => {
+const checkQuery = async (
+  world: World,
+  name: string,
+  { kinds }: HasKinds,
+  model: Model,
+  query: Query,
+): Promise<void> => {
   const answer = await expectAccepted(`${name}, query`, () => askKind(kinds.item, query));
-  expectAnswer(
-    `${name}, query`,
-    answer,
-    model,
-    query,
+  const [matches, retried] = [
     model.selectOnce("item", query.selection),
     model.selectTransformed("item", query.selection),
-  );
+  ];
+  await world.unlessCorrected({ query }, () => expectAnswer(`${name}, query`, answer, model, query, matches, retried));
 };

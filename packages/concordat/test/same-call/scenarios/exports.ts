@@ -1,6 +1,5 @@
 // Imports each export into an empty database, or into its own database after later changes. Undoes every import.
-import { tableOf } from "@concordat/import";
-import { importFile, undoImport } from "@concordat/import/file";
+
 import { expectEntries } from "../comparison.js";
 import { expectAccepted } from "../difference.js";
 import { freeAttributesOf } from "../draw/draw-call.js";
@@ -9,6 +8,7 @@ import { httpClientOf } from "../interfaces/http-client.js";
 import { Model } from "../model/model.js";
 import { keyNamesOf } from "../model/schema.js";
 import { isPlainObject, isSame } from "../model/values.js";
+import { productOf } from "../product.js";
 import { Session } from "../session.js";
 import { asReplica, type Node, type World } from "../world.js";
 
@@ -40,11 +40,12 @@ const exportOf = async (node: Node, format: "ndjson" | "csv"): Promise<string> =
   const readLines = async function* () {
     yield Buffer.from(lines);
   };
-  for await (const chunk of tableOf(readLines, "point")) chunks.push(chunk);
+  for await (const chunk of productOf(node).imports.tableOf(readLines, "point")) chunks.push(chunk);
   return Buffer.concat(chunks).toString();
 };
 
 const importAndUndo = async (topic: string, node: Node, file: string, before: Model, after: Model): Promise<void> => {
+  const { importFile, undoImport } = productOf(node).importFile;
   const { id } = await expectAccepted(topic, () => importFile(asReplica(node), file));
   await expectEntries(topic, node, after);
   if (id !== undefined) await expectAccepted(`${topic}, undo`, () => undoImport(asReplica(node), id));

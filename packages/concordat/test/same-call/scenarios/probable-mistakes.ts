@@ -1,5 +1,4 @@
 // Makes one of the calls in docs/reference/strict-mode.md. It must warn once by default, and fail with `strict`.
-import { importFile } from "@concordat/import/file";
 import type { Kinds, Uuid } from "@concordat/replica";
 import { expectAccepted, expectSame, rejectionOf } from "../difference.js";
 import { httpClientOf } from "../interfaces/http-client.js";
@@ -34,7 +33,11 @@ const patch = ({ node, uuid }: Situation, attributes: object) =>
   httpClientOf(node)("PATCH", `/entries/${uuid}`, { attributes });
 
 const importCell = ({ node, uuid, world }: Situation, column: string, cell: string) =>
-  importFile(asReplica(node), world.writeFile("mistake.csv", `uuid,${column}\n${uuid},${cell}\n`), { kind: "item" });
+  world.product.importFile.importFile(
+    asReplica(node),
+    world.writeFile("mistake.csv", `uuid,${column}\n${uuid},${cell}\n`),
+    { kind: "item" },
+  );
 
 const ON_BOTH: Readonly<Record<string, Mistake>> = {
   "30 February": ({ database, uuid }) => database.kinds.item.modify(uuid, { due: IMPOSSIBLE_DATE }),

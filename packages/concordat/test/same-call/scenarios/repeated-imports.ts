@@ -1,5 +1,4 @@
 // Imports two editions of a file with a key, as in "Import a monthly list" in docs/guides/import-and-export.md.
-import { undoImport } from "@concordat/import/file";
 import type { Uuid } from "@concordat/replica";
 import { expectEntries } from "../comparison.js";
 import { expectAccepted, expectSame } from "../difference.js";
@@ -16,6 +15,7 @@ import { asReplica, type World } from "../world.js";
 
 export const repeatedImports = async (world: World): Promise<void> => {
   const { dice } = world;
+  const { undoImport } = world.product.importFile;
   const session = new Session(world, await world.openNode({ history: dice.chance(0.5) }));
   const { node } = session;
   const code = attributeOf(world.schema, "item", "code");

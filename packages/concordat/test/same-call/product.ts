@@ -1,0 +1,20 @@
+import * as client from "@concordat/client";
+import * as http from "@concordat/http-api";
+import * as imports from "@concordat/import";
+import * as importFile from "@concordat/import/file";
+import * as replica from "@concordat/replica";
+import * as storage from "@concordat/storage";
+import * as sync from "@concordat/sync";
+
+/** The packages of this build, under the names that the libraries of a released fixture have. */
+export const THIS_BUILD = { client, http, imports, importFile, replica, storage, sync };
+
+/** One version of Concordat. */
+export type Product = typeof THIS_BUILD;
+
+const productsByNode = new WeakMap<object, Product>();
+
+export const rememberProduct = (node: object, product: Product): void => void productsByNode.set(node, product);
+
+/** Returns the version that has opened a node, because the HTTP API and the import accept only their own version. */
+export const productOf = (node: object): Product => productsByNode.get(node) ?? THIS_BUILD;
