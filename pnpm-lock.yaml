@@ -183,6 +183,9 @@ importers:
       '@hono/node-server':
         specifier: 2.1.8
         version: 2.1.8(hono@4.13.19)
+      '@types/pg':
+        specifier: 8.23.1
+        version: 8.23.1
       commander:
         specifier: 14.0.3
         version: 14.0.3
@@ -201,6 +204,9 @@ importers:
       loro-crdt:
         specifier: 1.17.1
         version: 1.17.1
+      pg:
+        specifier: 8.23.1
+        version: 8.23.1
       playwright-core:
         specifier: 1.65.1
         version: 1.65.1
@@ -897,6 +903,10 @@ importers:
       '@concordat/storage-postgres':
         specifier: workspace:~
         version: link:../storage-postgres
+    devDependencies:
+      '@concordat/storage':
+        specifier: workspace:~
+        version: link:../storage
 
   packages/protocol:
     dependencies:

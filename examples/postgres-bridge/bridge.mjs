@@ -2,10 +2,11 @@
 import { postgresBridge } from "concordat/postgres";
 
 /** The kinds that PostgreSQL owns. */
-const PUBLISHED_KINDS = ["product", "delivery"];
+const PUBLISHED_KINDS = ["product", "delivery", "customer", "status"];
 
 /** The kinds that the shops own, with the table and the columns for each. Orders come before their lines. */
 const TABLES = {
+  registration: { name: "registrations", toColumns: ({ email, name }) => ({ email, name }) },
   order: {
     name: "orders",
     toColumns: ({ area, placedAt }, entry) => ({ shop: area, placed_at: placedAt, ...auditColumns(entry) }),
@@ -22,11 +23,12 @@ const TABLES = {
   },
 };
 
-/** The bridge does not need these columns, so your own tables may leave them out. */
+/** The bridge does not need these columns, but the view uses `archived` to withdraw the status of an expired order. */
 const auditColumns = ({ createdAt, isArchived }) => ({ created: createdAt, archived: isArchived });
 
 /** Returns the bridge. It keeps all of its state in the databases, so it can be created any number of times. */
-export const createBridge = (pool) => postgresBridge({ pool, published: PUBLISHED_KINDS, tables: TABLES });
+export const createBridge = (pool, searchPath) =>
+  postgresBridge({ pool, searchPath, published: PUBLISHED_KINDS, tables: TABLES });
 
 /** Copies the pending changes in both directions. */
 export const catchUp = (db, pool) => createBridge(pool).catchUp(db);

@@ -1,4 +1,4 @@
--- PostgreSQL owns products and deliveries. Each row has a permanent UUID, which is also the UUID of its entry.
+-- PostgreSQL owns products, deliveries and customers. Each row has a permanent UUID, which is also that of its entry.
 create table products (
   sku text primary key,
   title text not null,
@@ -13,19 +13,19 @@ create table deliveries (
   quantity integer not null
 );
 
--- The entries that the shops should have. The bridge writes only these attributes.
-create view published as
-  select uuid, 'product' as kind,
-    jsonb_build_object('area', 'all', 'sku', sku, 'title', title, 'cents', cents) as attributes
-  from products
-  union all
-  select uuid, 'delivery', jsonb_build_object('area', shop, 'sku', sku, 'quantity', quantity) from deliveries;
+create table customers (
+  uuid uuid primary key default gen_random_uuid(),
+  email text not null unique,
+  name text
+);
 
 -- The shops own orders and their lines.
 create table orders (
   uuid uuid primary key,
   shop text,
   placed_at timestamptz,
+  status text, -- The office's answer, which the view publishes under status_uuid.
+  status_uuid uuid not null unique default gen_random_uuid(),
   created jsonb not null, -- The ID of the change that created the entry.
   archived boolean not null -- Whether retention has taken the entry out of Concordat.
 );
@@ -39,6 +39,29 @@ create table order_lines (
   created jsonb not null,
   archived boolean not null
 );
+
+-- A shop cannot create a customer, so it sends a registration, which the trigger turns into a customer.
+create table registrations (uuid uuid primary key, email text not null, name text);
+
+create function register() returns trigger language plpgsql set search_path from current as $$
+begin
+  insert into customers (email, name) values (new.email, new.name) on conflict (email) do nothing;
+  return null;
+end $$;
+create trigger register after insert on registrations for each row execute function register();
+
+-- The entries that the shops should have. The bridge writes only these attributes.
+create view published as
+  select uuid, 'product' as kind,
+    jsonb_build_object('area', 'all', 'sku', sku, 'title', title, 'cents', cents) as attributes
+  from products
+  union all
+  select uuid, 'delivery', jsonb_build_object('area', shop, 'sku', sku, 'quantity', quantity) from deliveries
+  union all
+  select uuid, 'customer', jsonb_build_object('area', 'all', 'email', email, 'name', name) from customers
+  union all
+  select status_uuid, 'status', jsonb_build_object('order', uuid, 'name', status)
+  from orders where status is not null and not archived;
 
 -- The join leaves out a line until its order has arrived.
 create view report as
@@ -60,18 +83,29 @@ do $$ begin
   end if;
 end $$;
 
--- The outbox names the entries to publish. NULL stands for all entries. Negative IDs belong to a comparison.
-alter table outbox alter uuid drop not null;
+-- Altering a table waits for its readers, such as pg_dump, and blocks the application meanwhile. It must happen only once.
+do $$ begin
+  -- Wait for the turn of a running bridge, which could otherwise deadlock with the installation.
+  perform pg_advisory_xact_lock('bridge_position'::regclass::oid::bigint);
+  -- The outbox names the entries to publish. NULL stands for all entries. Negative IDs belong to a comparison.
+  if (select attnotnull from pg_attribute where attrelid = 'outbox'::regclass and attname = 'uuid') then
+    alter table outbox alter uuid drop not null;
+  end if;
+  if not exists (
+    select from pg_class join pg_attribute on attrelid = pg_class.oid
+    where pg_class.oid = 'bridge_position'::regclass and relreplident = 'f' and attname = 'view_checks'
+  ) then
+    alter table bridge_position
+      add if not exists owner uuid,
+      add if not exists checkpoint text,
+      add if not exists comparison jsonb,
+      add if not exists view_checks jsonb,
+      -- The table has no primary key, so a publication for all tables would otherwise forbid its updates.
+      replica identity full;
+  end if;
+end $$;
 
-alter table bridge_position
-  add if not exists owner uuid,
-  add if not exists checkpoint text,
-  add if not exists comparison jsonb,
-  add if not exists view_checks jsonb,
-  -- The table has no primary key, so a publication for all tables would otherwise forbid its updates.
-  replica identity full;
-
--- The entries that the bridge has stored in the application's tables.
+-- The entries that the bridge has stored in the application's tables, or has recently deleted from them.
 create table if not exists bridge_rows (
   uuid uuid primary key,
   kind text not null,
@@ -79,6 +113,10 @@ create table if not exists bridge_rows (
   archived boolean not null,
   changed_micros bigint not null default 0
 );
+create index if not exists bridge_rows_parent on bridge_rows (((created ->> 'parent')::uuid))
+  where (created ->> 'parent')::uuid is not null and not archived;
+create index if not exists bridge_rows_deleted on bridge_rows (((created ->> 'deletedMs')::bigint))
+  where (created ->> 'deletedMs')::bigint is not null;
 
 -- The rows that are set aside.
 create table if not exists bridge_rejected (
@@ -95,34 +133,58 @@ create index if not exists bridge_rejected_retry on bridge_rejected (rejected_by
 -- Runs each attempt in a subtransaction, with the caller's rights. Returns each attempt's results or its error.
 create or replace function bridge_try(attempts json) returns table (results text, error text) language plpgsql as $$
 declare
-  attempt json;
-  step json;
+  usual_lock_timeout text := current_setting('lock_timeout');
+  attempt jsonb;
+  step jsonb;
   result jsonb;
   collected jsonb;
 begin
-  for attempt in select json_array_elements(attempts) loop
+  for attempt in select jsonb_array_elements(attempts::jsonb) loop
     collected := '[]';
     begin
       set constraints all deferred;
-      for step in select json_array_elements(attempt) loop
+      for step in select jsonb_array_elements(attempt) loop
+        perform set_config('lock_timeout', coalesce(step->>'lockWaitMs', usual_lock_timeout), true);
         execute step->>'text' into result using convert_from(decode(step->>'value', 'base64'), 'UTF8');
         collected := collected || coalesce(result, '[]');
       end loop;
       set constraints all immediate;
+      perform set_config('lock_timeout', usual_lock_timeout, true);
       results := collected;
       error := null;
     exception
-      when connection_exception or transaction_rollback or lock_not_available or insufficient_resources
+      when connection_exception or transaction_rollback or insufficient_resources
         or operator_intervention or system_error or internal_error then raise;
       when others or assert_failure then
         get stacked diagnostics error = pg_exception_detail;
         results := '[]';
         error := concat_ws('. ', sqlerrm, nullif(error, ''));
+        if sqlstate = '55P03' then
+          if step->>'lockWaitMs' is null then raise; end if;
+          error := 'Locked: another transaction has locked a row. End that transaction, or wait for it.';
+        end if;
+        -- PostgreSQL checks the grant on a sequence only when a row needs a value.
+        if sqlstate = '42501' and sqlerrm like 'permission denied for sequence %' then raise; end if;
         -- If the statement also fails without any rows, as with a missing grant, then no row is at fault.
         execute step->>'text' using null::text;
     end;
     return next;
   end loop;
+end $$;
+
+-- Decides on an entry that is set aside, and on its children. Returns false if the entry needs no decision.
+create or replace function bridge_decide(entry uuid, decision text) returns boolean
+language plpgsql set search_path from current as $$
+begin
+  if decision is null or decision not in ('keep', 'follow') then
+    raise invalid_parameter_value using message = format('The decision must be ''keep'' or ''follow'', but got %L.', decision);
+  end if;
+  perform pg_advisory_xact_lock('bridge_position'::regclass::oid::bigint);
+  update bridge_rejected set retry_at = 'epoch' where uuid = entry and rejected_by = 'postgres';
+  if found then
+    update bridge_rows set created = created || jsonb_build_object('decision', decision) where uuid = entry;
+  end if;
+  return found;
 end $$;
 
 -- Installs the triggers on a table. The query selects the UUIDs of the entries that depend on the row "changed".
@@ -160,6 +222,17 @@ begin
       end
     $body$, uuids, home));
   execute format('revoke all on function %s from public', routine);
+  execute format('insert into %I.outbox (uuid) values (null)', home);
+  -- Replacing a trigger blocks the application, so triggers that work are left alone.
+  if not exists (
+    select from (select source union select relid from pg_partition_tree(source)) as parts (relid)
+    where 2 <> (
+      select count(*) from pg_trigger where tgrelid = relid and tgname in ('bridge_changed', 'bridge_truncated')
+        and tgfoid = routine::regprocedure and tgenabled = 'A'
+    )
+  ) then
+    return;
+  end if;
   execute format(
     'drop trigger if exists bridge_changed on %1$s;
      create trigger bridge_changed after insert or update or delete on %1$s for each row execute function %2$s',
@@ -172,9 +245,10 @@ begin
        alter table %1$s enable always trigger bridge_changed, enable always trigger bridge_truncated',
       part, routine);
   end loop;
-  execute format('insert into %I.outbox (uuid) values (null)', home);
 end $$;
 -- end of generated SQL
 
 call bridge_watch('products');
 call bridge_watch('deliveries');
+call bridge_watch('customers');
+call bridge_watch('orders', 'select changed.status_uuid');

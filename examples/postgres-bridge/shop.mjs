@@ -6,11 +6,14 @@ const sku = { type: "string", required: true, index: true };
 const integer = { type: "integer", required: true };
 
 export const kinds = defineKinds({
-  // PostgreSQL owns these two kinds.
+  // PostgreSQL owns these four kinds.
   product: { area, sku, title: { type: "string" }, cents: integer },
   // The office can redirect a delivery to another shop. Moving entries is experimental.
   delivery: { area: { ...area, fixed: false }, sku, quantity: integer },
+  customer: { area, email: { type: "string", index: true }, name: { type: "string" } },
+  status: { order: { reference: "order", belongs: "cascade" }, name: { type: "string" } },
   // Each shop owns its entries of these kinds.
+  registration: { area, email: { type: "string", required: true }, name: { type: "string" } },
   order: { area, placedAt: { type: "date", required: true, ordered: true } },
   line: { order: { reference: "order", belongs: "cascade" }, sku, quantity: integer, cents: integer },
   // A shop cannot add up its lines instead, because retention deletes old orders.

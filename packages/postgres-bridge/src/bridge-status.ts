@@ -1,9 +1,11 @@
 import { declaredKinds, type Replica } from "@concordat/replica";
-import type { PostgresBridgeOptions } from "./bridge-options.js";
-import { findKind } from "./kind-entries.js";
-import { withConnection } from "./sql-transaction.js";
-import { isOwner, type Progress, readProgress } from "./turn.js";
-import { readViewSources, type UnwatchedTable } from "./view-sources.js";
+import type { BridgeProblem } from "@concordat/replica/internal";
+import { BridgeHealth } from "./bridge-health.js";
+import { withoutLock } from "./sql/sql-transaction.js";
+import { readViewSources, type UnwatchedTable } from "./sql/view-sources.js";
+import type { PostgresBridgeOptions } from "./turn/bridge-options.js";
+import { findKind } from "./turn/kind-entries.js";
+import { isOwner, type Progress, readProgress } from "./turn/turn.js";
 
 /** The result of `PostgresBridge.status`. */
 export interface PostgresBridgeStatus {
@@ -30,33 +32,41 @@ export interface PostgresBridgeStatus {
     /** The number of entries that the comparison had to create, change or delete. */
     readonly differed: number;
   };
+  /** The last time by which both directions had completed a turn on this node, since the node was opened. */
+  readonly lastSuccessAt?: Date;
+  /** The last error of a turn on this node. The bridge has recovered if `lastSuccessAt` is later. */
+  readonly lastError?: { readonly at: Date; readonly message: string };
+  /** Everything that needs an operator's attention, as in the node's health. `status` always sets this field. */
+  readonly problems?: readonly BridgeProblem[];
   /** On standby, how to make this node's bridge the active one. */
   readonly remedy?: string;
 }
 
 /** Reads the status without the bridge's lock, so that it also works while a turn is blocked. */
-export const readStatus = async (
-  db: Replica,
-  { pool, published, tables }: PostgresBridgeOptions,
-): Promise<PostgresBridgeStatus> => {
-  const { progress, toConcordat, setAside, unwatched } = await withConnection(pool, async (sql) => {
-    const count = async (table: string): Promise<number> =>
-      Number((await sql<{ count: string }>(`select count(*) from ${table}`))[0]?.count);
+export const readStatus = async (db: Replica, options: PostgresBridgeOptions): Promise<PostgresBridgeStatus> => {
+  const { published, tables } = options;
+  const { progress, toConcordat, unwatched } = await withoutLock(options, async (sql) => {
+    const stored = await readProgress(sql, options);
+    const [outbox] = await sql.select<{ count: number }>(`select count(*) from ${stored.home}.outbox`);
     return {
-      progress: await readProgress(sql, { pool }),
-      toConcordat: await count("outbox"),
-      setAside: await count("bridge_rejected"),
-      unwatched: published.length > 0 ? (await readViewSources(sql)).unwatched : [],
+      progress: stored,
+      toConcordat: outbox?.count ?? 0,
+      unwatched: published.length > 0 ? (await readViewSources(sql, stored.view)).unwatched : [],
     };
   });
+  const health = BridgeHealth.of(db, options);
+  const { lastError, lastSuccessMs } = health;
   const isActive = await isOwner(db, progress);
   const last = progress.viewChecks?.last;
   return {
     state: isActive ? "active" : "standby",
     owner: progress.owner ?? undefined,
     backlog: { toConcordat, toPostgres: await countUnread(db, Object.keys(tables), progress) },
-    setAside,
+    setAside: progress.setAside,
     unwatched,
+    problems: health.listProblems(isActive ? { ...progress, unwatched } : undefined),
+    ...(lastSuccessMs !== undefined && { lastSuccessAt: new Date(lastSuccessMs) }),
+    ...(lastError && { lastError }),
     ...(last && { lastComparison: { startedAt: new Date(last.startedAtMs), differed: last.differed } }),
     ...(!isActive && {
       remedy: `Server ${progress.owner} owns the bridge. If that node is gone, or if this node has replaced it, call bridge.takeOver(db) once.`,

@@ -1,18 +1,22 @@
-import type { Archive, Replica } from "@concordat/replica";
-import { archiveRows } from "./archive-rows.js";
-import { expectBridgeNode, expectBridgeOptions, type PostgresBridgeOptions } from "./bridge-options.js";
+import { type Archive, type Replica, ReplicaError } from "@concordat/replica";
+import { catchUp, runBridge } from "./bridge-loop.js";
 import { type PostgresBridgeStatus, readStatus } from "./bridge-status.js";
-import { inTransaction } from "./sql-transaction.js";
-import { copyToConcordat } from "./to-concordat.js";
-import { copyToPostgres } from "./to-postgres.js";
-import { becomeOwner, takeTurn } from "./turn.js";
+import { inTransaction } from "./sql/sql-transaction.js";
+import { archiveRows } from "./to-postgres/archive-rows.js";
+import { expectBridgeNode, expectBridgeOptions, type PostgresBridgeOptions } from "./turn/bridge-options.js";
+import { becomeOwner } from "./turn/turn.js";
 
 /** The result of `postgresBridge`. Its methods throw `invalid_argument` if `db` is a site or lacks one of the kinds. */
 export interface PostgresBridge {
   /**
-   * Copies the pending changes in both directions, and retries some of the rows that are set aside. Call it in a loop.
-   * It also runs the comparison of the view when that is due.
-   * If the bridge of another node is active, it copies nothing and resolves with `standby`.
+   * Keeps copying changes in both directions, and resolves once `signal` aborts or `db` closes. After an error, it tries
+   * again with a growing pause. Errors appear in `status`, and in the node's health and log if they persist.
+   */
+  run(db: Replica, options?: { readonly signal?: AbortSignal | undefined }): Promise<void>;
+  /**
+   * Copies the pending changes in both directions, and retries some of the rows that are set aside. It also runs the
+   * comparison of the view when that is due. If the bridge of another node is active, it copies nothing and resolves
+   * with `standby`.
    *
    * An error that is no row's fault, such as a lost connection or a missing grant, stops its own direction. The call
    * rejects with that error once the other direction has caught up. The process may be killed at any time.
@@ -22,7 +26,7 @@ export interface PostgresBridge {
   status(db: Replica): Promise<PostgresBridgeStatus>;
   /** Makes this node's bridge the active one. The former bridge stands by after its current transaction. */
   takeOver(db: Replica): Promise<void>;
-  /** The archive for retention rules. Without it, the bridge would delete the rows of expired entries. */
+  /** The archive for retention rules. Without it, the bridge sets the deletion of each expired entry aside. */
   readonly archive: Archive;
 }
 
@@ -44,13 +48,12 @@ export interface PostgresBridge {
  *     published: ["product"],
  *     tables: { order: { name: "orders", toColumns: ({ placedAt }) => ({ placed_at: placedAt }) } },
  *   });
- *   await bridge.catchUp(db);
+ *   await bridge.run(db);
  * };
  * ```
  */
 export const postgresBridge = (options: PostgresBridgeOptions): PostgresBridge => {
   expectBridgeOptions(options);
-  const { pool, tables } = options;
   const onFullNode =
     <T>(method: (db: Replica) => Promise<T>) =>
     async (db: Replica): Promise<T> => {
@@ -58,30 +61,20 @@ export const postgresBridge = (options: PostgresBridgeOptions): PostgresBridge =
       return method(db);
     };
   return {
+    run: async (db, given = {}) => {
+      expectBridgeNode(db, options);
+      return runBridge(db, options, parseSignal(given));
+    },
     catchUp: onFullNode((db) => catchUp(db, options)),
     status: onFullNode((db) => readStatus(db, options)),
-    takeOver: onFullNode((db) => inTransaction(pool, (sql) => becomeOwner(db, sql))),
-    archive: (rows) => inTransaction(pool, (sql) => archiveRows(sql, tables, rows)),
+    takeOver: onFullNode((db) => inTransaction(options, (sql) => becomeOwner(db, sql))),
+    archive: (rows) => inTransaction(options, (sql) => archiveRows(sql, options, rows)),
   };
 };
 
-const catchUp = async (db: Replica, options: PostgresBridgeOptions): Promise<PostgresBridgeStatus["state"]> => {
-  const directions = new Set([copyToConcordat, copyToPostgres]);
-  const errors: unknown[] = [];
-  let hasMore: boolean;
-  do {
-    hasMore = false;
-    for (const direction of directions) {
-      try {
-        const outcome = await takeTurn(db, options, direction);
-        if (outcome === "standby") return "standby";
-        hasMore ||= outcome === "more";
-      } catch (error) {
-        errors.push(error);
-        directions.delete(direction);
-      }
-    }
-  } while (hasMore);
-  if (errors.length > 0) throw errors[0];
-  return "active";
+const parseSignal = (options: unknown): AbortSignal | undefined => {
+  const { signal, ...others } = Object(options);
+  const isValid = typeof options === "object" && !(options instanceof AbortSignal) && Object.keys(others).length === 0;
+  if (isValid && (signal === undefined || signal instanceof AbortSignal)) return signal;
+  throw new ReplicaError("invalid_argument", "The options of run are invalid. Pass an AbortSignal as { signal }.");
 };

@@ -118,6 +118,8 @@ describe.skipIf(!server)("rejected rows", () => {
     ]);
 
     for (const { line } of sales) await db.kinds.line.modify(line, { sku: "tea", quantity: 1 });
+    // The deletion of an order that is past its retention date could be an expiry.
+    await db.kinds.order.modify(cancelled.order, { placedAt: new Date() });
     await db.delete(cancelled.order);
     await sql("delete from recalls; insert into shops values ('west')");
     await run();
@@ -349,11 +351,13 @@ describe.skipIf(!server)("an existing database", () => {
   });
 
   it("keeps an outbox table of its own", async () => {
-    const { db, pools, sql, through } = await start();
+    const { db, pools, prices, sql, through } = await start();
     const [{ name } = {}] = await sql("select current_database() as name");
     await sql(`set search_path = sales, bridge; alter role owner in database ${name} set search_path from current;
       create table outbox as select 1 as id, gen_random_uuid() as uuid`);
-    await expect(through(pools.owner).catchUp(db)).rejects.toMatchObject({ code: "invalid_argument" });
+    await sql("create table published (); update prices set amount = 5");
+    await through(pools.owner).catchUp(db);
+    expect(await prices()).toEqual({ tea: 500, jam: 500 });
     await expect(sql(`set search_path = sales; ${POSTGRES_BRIDGE_SQL}`)).rejects.toMatchObject({ code: "42P07" });
     expect(await sql("select from sales.outbox")).toHaveLength(1);
   });
@@ -533,6 +537,8 @@ describe.skipIf(!server)("a running bridge", () => {
       { published: ["order"] },
       { tables: { order } },
       { compareEveryMs: 0 },
+      { timeoutMs: 0 },
+      { searchPath: "" },
     ]) {
       const run = async () => postgresBridge({ ...MAPPING, ...options, pool: pools.bridge }).catchUp(db);
       await expect(run()).rejects.toMatchObject({ code: "invalid_argument" });

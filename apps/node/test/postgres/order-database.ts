@@ -8,7 +8,7 @@ import { onTestFinished } from "vitest";
 import { ROOT, textOfFile } from "../testing/repository-files.js";
 
 export const EXAMPLE = new URL("examples/postgres-bridge/", ROOT);
-const importDependency = (name: string) => import(pathToFileURL(createRequire(EXAMPLE).resolve(name)).href);
+export const importDependency = (name: string) => import(pathToFileURL(createRequire(EXAMPLE).resolve(name)).href);
 
 export const concordat: typeof Library = await importDependency("concordat");
 export const { POSTGRES_BRIDGE_SQL, postgresBridge }: typeof Postgres = await importDependency("concordat/postgres");
@@ -21,7 +21,7 @@ interface Result {
   readonly rowCount: number | null;
 }
 
-interface Pool extends BridgePool {
+export interface Pool extends BridgePool {
   query(text: string, values?: readonly unknown[]): Promise<Result>;
   end(): Promise<void>;
 }
@@ -47,6 +47,13 @@ const SCHEMA = textOfFile("apps/node/test/postgres/order-database.sql");
 export const CREATE_VIEW: string = `drop view if exists published; ${/create view bridge\.published[^;]*;/.exec(SCHEMA)}
   grant select on published to bridge;`;
 
+/** `CONCORDAT_BRIDGE_SEEDS=100-149` runs other seeds. */
+const [first = 1, last = first] = (process.env.CONCORDAT_BRIDGE_SEEDS ?? "1-3").split("-").map(Number);
+export const SEEDS: readonly number[] = Array.from({ length: last - first + 1 }, (_, index) => first + index);
+
+export const connectPool = (port: string, database: string, user: string, settings?: object): Pool =>
+  new pg.Pool({ host: "127.0.0.1", port, database, user, ...settings }).on("error", () => undefined);
+
 export const startOrderServer = async (): Promise<PostgresServer | undefined> => {
   const server = await startPostgres({ fsync: false });
   await server?.query(`create role owner login; create role office login; create role bridge login;
@@ -62,8 +69,7 @@ export const createOrderDatabase = async (
   if (!server) throw new Error("PostgreSQL is not installed.");
   const database = `orders_${randomUUID().slice(0, 8)}`;
   await server.query(`create database ${database} owner owner template template0 encoding '${encoding}'`);
-  const { hostname: host, port } = new URL(server.url);
-  const connect = (user: string): Pool => new pg.Pool({ host, port, database, user }).on("error", () => undefined);
+  const connect = (user: string): Pool => connectPool(new URL(server.url).port, database, user);
   const pools = {
     owner: connect("owner"),
     office: connect("office"),

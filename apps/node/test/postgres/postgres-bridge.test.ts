@@ -12,15 +12,11 @@ import { afterAll, describe, expect, it, onTestFinished } from "vitest";
 import { freePort } from "../testing/free-port.js";
 import { ROOT } from "../testing/repository-files.js";
 import { BridgeWorld, SHOPS, SKUS } from "./bridge-world.js";
-import { startOrderServer } from "./order-database.js";
+import { SEEDS, startOrderServer } from "./order-database.js";
 
 const server = await startOrderServer();
 afterAll(() => server?.stop());
 const url = server?.url ?? "";
-
-/** `CONCORDAT_BRIDGE_SEEDS=100-149` runs other seeds. */
-const [first = 1, last = first] = (process.env.CONCORDAT_BRIDGE_SEEDS ?? "1-3").split("-").map(Number);
-const SEEDS = Array.from({ length: last - first + 1 }, (_, index) => first + index);
 
 const STEPS = {
   sell: 8,
@@ -151,6 +147,12 @@ describe.skipIf(!server)("the PostgreSQL bridge", () => {
         await server?.query(`update bridge_example.products set cents = ${cents}`);
         const sales = `select distinct shop from bridge_example.orders join bridge_example.order_lines on orders.uuid = order_uuid where cents = ${cents}`;
         await expect.poll(() => server?.query(sales)).toHaveLength(2);
+        let report = "";
+        child.stdout.on("data", (chunk) => {
+          report += chunk;
+        });
+        await server?.query("update bridge_example.orders set status = 'shipped' where shop = 'north'");
+        await expect.poll(() => report).toMatch(/north: 2 customers, [1-9]\d* orders shipped\nsouth: 2 customers, 0 /);
       } finally {
         child.kill("SIGKILL");
         await exited;

@@ -30,6 +30,8 @@ describe.each(BRIDGE_RELEASES)("the bridge's tables of release %s", (release) =>
     const bridge = postgresBridge({ ...BRIDGE_MAPPING, pool });
     expect(await bridge.catchUp(db)).toBe("active");
     expect(await bridge.status(db)).toMatchObject({ backlog: { toConcordat: 0, toPostgres: 0 }, setAside: 1 });
+    const isTold = (await bridge.status(db)).problems?.some(({ code }) => code === "bridge-misconfigured");
+    expect(isTold).toBe(when === "before");
     expect(await server.query("select cents from orders order by cents")).toEqual([{ cents: 280 }, { cents: 450 }]);
     expect((await db.kinds.product.first({ where: { sku: "tea" } }))?.attributes.cents).toBe(300);
   });

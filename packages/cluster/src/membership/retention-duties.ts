@@ -42,6 +42,7 @@ export class RetentionDuties {
   /** The kinds that had a rule on this disk at the last `update`. */
   #own: readonly string[] = [];
   #standby: readonly RetentionDuty[] = [];
+  #self: DutyHolder | undefined;
   #stored = JSON.stringify(this.#content);
 
   constructor(
@@ -58,6 +59,16 @@ export class RetentionDuties {
   /** The records for this node's report. */
   get reported(): readonly RetentionDuty[] {
     return [...this.all, ...this.#standby].slice(0, DUTIES_MAX);
+  }
+
+  /** The rules of other members, and the rules that were lost with a member and have no successor. */
+  get foreign(): readonly RetentionDuty[] {
+    const self = this.#self;
+    if (self === undefined || this.#byKind.size === 0) return [];
+    const standby = self.members().flatMap(({ report }) => report?.retention?.filter(isStandby) ?? []);
+    return [...this.all, ...standby].filter(
+      ({ key, state }) => state === "lost" || (state !== "ended" && key !== self.key),
+    );
   }
 
   /** Reads the stored records. An unreadable file is ignored, because the other members have the records too. */
@@ -80,7 +91,7 @@ export class RetentionDuties {
 
   merge(duties: readonly RetentionDuty[]): void {
     for (const duty of duties) {
-      if (duty.state === STANDBY) continue;
+      if (isStandby(duty)) continue;
       const known = this.#byKind.get(duty.kind);
       if (known ? isLater(duty, known) : this.#byKind.size < DUTIES_MAX) this.#byKind.set(duty.kind, duty);
     }
@@ -92,6 +103,7 @@ export class RetentionDuties {
    * @param self is `undefined` if this node is not a full member of a cluster.
    */
   update(self: DutyHolder | undefined): void {
+    this.#self = self;
     if (self === undefined) this.#byKind.clear();
     const members = self && this.#byKind.size + self.kinds.length > 0 ? self.members() : [];
     const isPerformed = (duty?: RetentionDuty): boolean =>
@@ -110,7 +122,7 @@ export class RetentionDuties {
     );
     // A standby already applies its rule, although it may not have learned yet that the duty is vacant.
     const hasStandby = ({ kind }: RetentionDuty): boolean =>
-      members.some(({ report }) => report?.retention?.some((one) => one.kind === kind && one.state === STANDBY));
+      members.some(({ report }) => report?.retention?.some((one) => one.kind === kind && isStandby(one)));
     const before = this.stopped;
     this.stopped = this.all.filter((duty) => duty.state !== "ended" && !isPerformed(duty) && !hasStandby(duty));
     for (const { kind, origin } of this.stopped.filter((duty) => !before.includes(duty)))
@@ -136,6 +148,8 @@ export class RetentionDuties {
     return { duties: this.all, own: this.#own };
   }
 }
+
+const isStandby = ({ state }: RetentionDuty): boolean => state === STANDBY;
 
 /** Orders concurrent records in the same way on every node. */
 const isLater = (one: RetentionDuty, other: RetentionDuty): boolean =>

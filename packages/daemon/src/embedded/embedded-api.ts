@@ -1,7 +1,7 @@
 import { findServedNode, loggerOfPort, type ServedNode } from "@concordat/cluster/internal";
 import { createApi, Problem, problemOfError, problemResponse } from "@concordat/http-api";
 import type { StatusDetail } from "@concordat/http-api/json";
-import { internalsOf } from "@concordat/replica/internal";
+import { internalsOf, listBridgeFacts } from "@concordat/replica/internal";
 import { Hono } from "hono";
 import { createAdminApi, type FeaturesAnswer } from "../admin/admin-api.js";
 import { siteJson } from "../admin/site-json.js";
@@ -37,7 +37,12 @@ export const createEmbeddedApi = (parts: EmbeddedParts, onMetrics: (metrics: Nod
     if (collected === undefined) {
       collected = createNodeMetrics();
       const countConflicts = conflictCount(replica, () => performance.now());
-      collected.serve({ status: () => status("brief"), sites, countConflicts });
+      collected.serve({
+        status: () => status("brief"),
+        sites,
+        countConflicts,
+        bridges: () => listBridgeFacts(replica),
+      });
       onMetrics(collected);
     }
     return collected.text();

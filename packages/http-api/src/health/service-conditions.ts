@@ -10,7 +10,7 @@ const IN_USE_MS = 7 * DAY_MS;
 
 /**
  * Returns the conditions about things that the node cannot renew or fix itself: its configuration file, the data API's
- * certificate and tokens, the sync listener, and backups.
+ * certificate and tokens, the sync listener, the PostgreSQL bridge, and backups.
  *
  * @param hub the full node that this node follows, if it is a site
  */
@@ -20,6 +20,7 @@ export const serviceConditions = (node: NodeFacts, hub?: string): readonly Condi
   ...tlsConditions("the sync listener", node.sync?.certificate, node),
   ...(node.sync ? syncConditions(node.sync, hub) : []),
   ...routeConditions(node),
+  ...bridgeConditions(node),
   ...backupConditions(node, hub),
   ...(node.tokens ?? []).flatMap((token) => tokenConditions(token, node)),
 ];
@@ -30,6 +31,11 @@ export const serviceConditions = (node: NodeFacts, hub?: string): readonly Condi
  */
 const severityAt = ({ stage }: Stage, { notBeforeMs, notAfterMs }: Lifetime, nowMs: number): Severity =>
   stage === "expiring" && notAfterMs - nowMs >= (notAfterMs - notBeforeMs) / 5 ? "note" : "degraded";
+
+const bridgeConditions = ({ bridgeProblems = [] }: NodeFacts): Condition[] =>
+  bridgeProblems.map(({ code, message, remedy }) =>
+    conditionOf("bridge", code, message, oneWay(doing("decide", remedy))),
+  );
 
 const configConditions = ({ configIssues = [] }: NodeFacts): Condition[] => {
   const [first, ...others] = configIssues;

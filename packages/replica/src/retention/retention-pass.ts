@@ -2,6 +2,7 @@ import type { LiveEntry, Uuid } from "@concordat/crdt";
 import type { WriteBatch } from "../batch/write-batch.js";
 import { type RowSource, withVisible } from "../database/combined-rows.js";
 import type { EntryTransaction } from "../transaction/entry-transaction.js";
+import { ARCHIVE_SOURCE } from "./archive-row.js";
 import { type Deletion, DeletionBatch } from "./deletion-batch.js";
 import { type ActiveRule, DeletionOrder, type OrderContext } from "./deletion-order.js";
 import { familyVersion, readFamily } from "./family.js";
@@ -100,6 +101,7 @@ export class RetentionPass {
     await this.#fileCheck;
     await checkpoint(rule);
     const rows = batch.rows.get(rule) ?? [];
+    for (const row of rows) ARCHIVE_SOURCE.set(row, this.context.queries);
     if (rows.length > 0) await rule.archive?.(rows);
     // The archive may have been unmounted or adopted by another node during the write.
     await checkpoint(rule);

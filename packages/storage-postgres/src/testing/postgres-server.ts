@@ -97,8 +97,12 @@ export const startPostgres = async ({
   };
 };
 
-/** Looks for the PostgreSQL binaries in Debian's directories, on the `PATH` and in Homebrew's directory. */
+/**
+ * Looks for the PostgreSQL binaries in Debian's directories, on the `PATH` and in Homebrew's directory.
+ * `CONCORDAT_POSTGRES_BIN` selects another directory.
+ */
 const findPrograms = async (): Promise<string | undefined> => {
+  if (env.CONCORDAT_POSTGRES_BIN) return env.CONCORDAT_POSTGRES_BIN;
   const versions = await readdir("/usr/lib/postgresql").catch(() => [] as string[]);
   const folders = [
     ...versions

@@ -3,6 +3,7 @@ import {
   describeUnorderedWrites,
   type FieldName,
   recordFirstCommit,
+  recordRetry,
   reportUnordered,
 } from "@concordat/replica/internal";
 import type { UnpackedWrite } from "../request/received-request.js";
@@ -46,6 +47,8 @@ export const applyInOrder = async (context: OrderContext, write: UnpackedWrite):
   );
   await unchanged.finish();
   if (confirmed && write.operations.some(needsOrder)) await recordFirstCommit(transaction, confirmed.first);
+  if (resend?.kind === "unanswered" && resend.isFromElsewhere && write.operations.some(needsOrder))
+    await recordRetry(transaction);
   const doubts = [...(plan?.doubts ?? []), ...(confirmed && !confirmed.hasFoundOwnValue ? unchanged.rejected : [])];
   const warnings = [...new Set(doubts.map((field) => reportDoubt(transaction, rights.user, field)))];
   return { kind: "applied", hasFoundOwnValue: unchanged.hasFoundOwnValue, warnings };

@@ -1,6 +1,7 @@
 import type { Uuid } from "@concordat/crdt";
 import { jsonbText } from "@concordat/storage-postgres";
-import type { Sql } from "./sql-transaction.js";
+import { type Sql, uuidArray } from "../sql/sql-transaction.js";
+import type { Turn } from "./turn.js";
 
 /** A row that could not be copied. */
 export interface Rejection {
@@ -57,21 +58,23 @@ export const groupBy = <Item>(items: readonly Item[], keyOf: (item: Item) => unk
  * retries then doubles, up to five minutes.
  */
 export const recordOutcomes = async (
-  sql: Sql,
+  turn: Turn,
   destination: Destination,
   tried: readonly Uuid[],
   rejections: readonly Rejection[],
 ): Promise<boolean> => {
+  if (tried.length + rejections.length === 0) return false;
   const rejected = new Set(rejections.map(({ uuid }) => uuid));
   const accepted = tried.filter((uuid) => !rejected.has(uuid));
-  await sql(
+  if (rejections.length > 0 || turn.progress.setAside > 0) turn.hasOutcomes = true;
+  await turn.sql.run(
     `with cleared as (delete from bridge_rejected where rejected_by = $1 and uuid = any($2))
      insert into bridge_rejected as known (rejected_by, uuid, kind, error)
      select $1, * from jsonb_to_recordset($3) as given (uuid uuid, kind text, error text)
      on conflict (uuid, rejected_by) do update set kind = excluded.kind, error = excluded.error,
        retry_at = now() + least(greatest(now() - known.since - interval '1 minute', '0'), '5 minutes')`,
     destination,
-    accepted,
+    uuidArray(accepted),
     jsonbText(JSON.stringify(rejections)),
   );
   return accepted.length > 0;
@@ -79,7 +82,7 @@ export const recordOutcomes = async (
 
 /** Returns the next rows to retry. */
 export const readDueRetries = async (sql: Sql, destination: Destination): Promise<Uuid[]> => {
-  const rows = await sql<{ uuid: Uuid }>(
+  const rows = await sql.select<{ uuid: Uuid }>(
     "select uuid from bridge_rejected where rejected_by = $1 and retry_at <= now() order by retry_at limit $2",
     destination,
     RETRIES_PER_TURN,

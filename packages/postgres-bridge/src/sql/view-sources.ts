@@ -16,8 +16,8 @@ export interface ViewSources {
 }
 
 /** Checks the triggers of all tables behind the view `published`, in one statement that reads only the catalogue. */
-export const readViewSources = async (sql: Sql): Promise<ViewSources> => {
-  const sources = await sql<Source>(READ_SOURCES);
+export const readViewSources = async (sql: Sql, view: string): Promise<ViewSources> => {
+  const sources = await sql.select<Source>(READ_SOURCES, view);
   if (sources.length === 0) return { unwatched: [MISSING_VIEW], triggerVersions: [] };
   const unwatched = new Map<string, UnwatchedTable>();
   for (const { table, problem, call } of sources)
@@ -39,7 +39,7 @@ interface Source {
  * been renamed. That shows in the name of the trigger's function, which `bridge_watch` derives from the table's name.
  */
 const READ_SOURCES = `with recursive used (class, id) as (
-    select 'pg_class'::regclass::oid, to_regclass('published')::oid
+    select 'pg_class'::regclass::oid, to_regclass($1)::oid
     union
     select next.* from used, lateral (
       select 'pg_rewrite'::regclass::oid, rule.oid from pg_rewrite rule join pg_class on pg_class.oid = ev_class

@@ -1,14 +1,15 @@
 import { isDeepStrictEqual } from "node:util";
 import type { ServerUuid } from "@concordat/crdt";
 import { notesIn, type Replica, ReplicaError } from "@concordat/replica";
-import { BRIDGE_NOTE } from "@concordat/replica/internal";
+import { BRIDGE_NOTE, internalsOf, withEntrySnapshot } from "@concordat/replica/internal";
+import { type ConnectionOptions, inTransaction, type Sql } from "../sql/sql-transaction.js";
+import type { UnwatchedTable } from "../sql/view-sources.js";
 import type { PostgresBridgeOptions } from "./bridge-options.js";
-import { inTransaction, type Sql } from "./sql-transaction.js";
 
 /** Limits the time for which one direction holds its locks, and keeps the other direction waiting. */
 export const BATCH_SIZE = 500;
 
-/** The single row of `bridge_position`. */
+/** The single row of `bridge_position`, and facts about the installation. */
 export interface Progress {
   /** The node whose bridge is active. The positions are valid only on that node. */
   owner: ServerUuid | null;
@@ -21,20 +22,34 @@ export interface Progress {
   viewChecks: ViewChecks | null;
   /** Whether the table has the column `view_checks`, which the SQL of 0.10.0 did not create. */
   readonly storesViewChecks: boolean;
+  /** The bridge's schema. The application may have its own tables named `outbox` or `published` in another schema. */
+  readonly home: string;
+  /** The name of the view `published`. */
+  readonly view: string;
+  /** Whether the SQL of this release has been installed. */
+  readonly isInstalled: boolean;
+  /** The number of rows in `bridge_rejected`. */
+  readonly setAside: number;
   /** The time on PostgreSQL's clock. */
   readonly nowMs: number;
 }
 
 /** What the bridge remembers in order to notice changes that never reached the outbox. */
 interface ViewChecks {
-  readonly triggerVersions: readonly string[];
+  readonly triggerVersions?: readonly string[];
   readonly running?: ViewComparison;
+  /** Whether another comparison must follow the running comparison. */
+  readonly isRequested?: boolean;
   readonly last?: ViewComparison;
+  /** When the records of old deletions were last removed. A 1.1 bridge drops this field, which shows that it has run. */
+  readonly maintainedAtMs?: number;
 }
 
 interface ViewComparison {
   readonly startedAtMs: number;
   readonly differed: number;
+  /** The number of rows in the view whose `uuid` is NULL. */
+  readonly withoutUuid?: number;
 }
 
 /** Stands in for the column `view_checks`. Losing this memory only causes an additional comparison. */
@@ -45,6 +60,18 @@ export interface Turn extends PostgresBridgeOptions {
   readonly db: Replica;
   readonly sql: Sql;
   readonly progress: Progress;
+  /** Set if the turn has checked the triggers. */
+  unwatched?: readonly UnwatchedTable[];
+  /** Set if the turn may have changed `bridge_rejected`. */
+  hasOutcomes?: true;
+}
+
+/** What a turn has learned about the health of the database. */
+export type Findings = Pick<Progress, "home" | "isInstalled" | "setAside" | "viewChecks"> & Pick<Turn, "unwatched">;
+
+export interface TurnOutcome {
+  readonly kind: "more" | "done" | "standby";
+  readonly findings?: Findings;
 }
 
 /**
@@ -54,53 +81,57 @@ export interface Turn extends PostgresBridgeOptions {
  */
 export const takeTurn = (
   db: Replica,
-  options: PostgresBridgeOptions,
+  options: PostgresBridgeOptions & ConnectionOptions,
   work: (turn: Turn) => Promise<boolean>,
-): Promise<"more" | "done" | "standby"> =>
-  inTransaction(options.pool, async (sql) => {
+): Promise<TurnOutcome> =>
+  inTransaction(options, async (sql) => {
     const { serverUuid } = db;
     const stored = await readProgress(sql, options);
-    if (!(await isOwner(db, stored))) return "standby";
+    if (!(await isOwner(db, stored))) return { kind: "standby" };
     if (stored.owner !== serverUuid) await becomeOwner(db, sql);
     const progress = { ...stored };
     if (stored.checkpoint === null || (await isReset(db, stored.checkpoint))) progress.position = null;
-    const hasMore = await work({ ...options, db, sql, progress });
+    const turn: Turn = { ...options, db, sql, progress };
+    const hasMore = await work(turn);
     if (db.serverUuid !== serverUuid) {
       // The database was replaced during the turn, so a lost entry may have looked like a deleted entry.
-      await sql("rollback and chain");
-      return "more";
+      await sql.run("rollback and chain");
+      return { kind: "more", findings: stored };
     }
     progress.checkpoint = db.changes().position;
     if (!progress.storesViewChecks) unstoredViewChecks.set(options.pool, progress.viewChecks);
     else if (!isDeepStrictEqual(progress.viewChecks, stored.viewChecks))
-      await sql("update bridge_position set view_checks = $1", progress.viewChecks);
+      await sql.run("update bridge_position set view_checks = $1", progress.viewChecks);
     if (!isDeepStrictEqual({ ...progress, viewChecks: stored.viewChecks }, stored))
-      await sql(
+      await sql.run(
         "update bridge_position set position = $1, checkpoint = $2, comparison = $3",
         progress.position,
         progress.checkpoint,
         progress.comparison,
       );
-    return hasMore ? "more" : "done";
+    const { hasOutcomes, unwatched } = turn;
+    const { setAside } = hasOutcomes ? await readProgress(sql, options) : stored;
+    return { kind: hasMore ? "more" : "done", findings: { ...progress, setAside, ...(unwatched && { unwatched }) } };
   });
 
 export const readProgress = async (sql: Sql, { pool }: Pick<PostgresBridgeOptions, "pool">): Promise<Progress> => {
-  const [progress] = await sql<Progress & { hasOwnOutbox: boolean }>(
-    `select owner, position, checkpoint, comparison, (
-       select count(distinct relnamespace) = 1 from pg_class where oid in ('outbox'::regclass, bridge_position.tableoid)
-     ) as "hasOwnOutbox",
+  const [progress] = await sql.select<Progress>(
+    `select owner, position, checkpoint, comparison, home,
+       coalesce(to_regclass(home || '.published')::text, 'published') as view,
+       to_regprocedure(home || '.bridge_decide(uuid, text)') is not null as "isInstalled",
+       (select count(*) from bridge_rejected) as "setAside",
        to_jsonb(bridge_position) -> 'view_checks' as "viewChecks",
        to_jsonb(bridge_position) ? 'view_checks' as "storesViewChecks",
        floor(1000 * date_part('epoch', clock_timestamp())) as "nowMs"
-     from bridge_position`,
+     from bridge_position,
+       (select relnamespace::regnamespace::text from pg_class where oid = 'bridge_position'::regclass) as own (home)
+     limit 1`,
   );
-  if (progress?.hasOwnOutbox)
+  if (progress)
     return progress.storesViewChecks ? progress : { ...progress, viewChecks: unstoredViewChecks.get(pool) ?? null };
   throw new ReplicaError(
     "invalid_argument",
-    progress
-      ? "The search path finds an unrelated table named outbox. Put the bridge's schema first in the search path."
-      : "The table bridge_position is empty. Run: insert into bridge_position default values",
+    "The table bridge_position is empty. Run: insert into bridge_position default values",
   );
 };
 
@@ -117,10 +148,8 @@ export const isOwner = async (db: Replica, { owner }: Progress): Promise<boolean
 export const becomeOwner = async (db: Replica, sql: Sql): Promise<void> => {
   const { serverUuid } = db;
   await db.transact((tx) => notesIn(tx).write(BRIDGE_NOTE + serverUuid, "owner"));
-  await sql("update bridge_position set owner = $1", serverUuid);
+  await sql.run("update bridge_position set owner = $1", serverUuid);
 };
 
-const isReset = async (db: Replica, after: string): Promise<boolean> => {
-  for await (const { kind } of db.changes({ after, follow: false })) return kind === "reset";
-  return false;
-};
+const isReset = (db: Replica, after: string): Promise<boolean> =>
+  withEntrySnapshot(internalsOf(db).queries, async (snapshot) => !(await snapshot.readChanges(after, 1)));

@@ -1,18 +1,20 @@
 import type { ChangeId, Uuid } from "@concordat/crdt";
 import { type Attributes, type Replica, ReplicaError } from "@concordat/replica";
 import { kindsInForce, siteAreasOf } from "@concordat/replica/sync";
+import type { Pool } from "../sql/sql-transaction.js";
+import { TIMEOUT_MS_MAX } from "../sql/time-limit.js";
 
 /** Options for `postgresBridge`. */
 export interface PostgresBridgeOptions {
   /** A `Pool` of the package `pg`. Its search path must find the bridge's tables and the view `published`. */
-  readonly pool: {
-    connect(): Promise<{
-      query(text: string, values?: unknown[]): Promise<{ readonly rows: unknown[] }>;
-      release(destroy?: boolean): void;
-      on?(event: "error", listener: () => void): unknown;
-      off?(event: "error", listener: () => void): unknown;
-    }>;
-  };
+  readonly pool: Pool;
+  /** The search path for the bridge's transactions, such as `"public, bridge"`. Defaults to the connection's path. */
+  readonly searchPath?: string | undefined;
+  /**
+   * How long to wait for a connection or a statement. Defaults to 30 seconds. After a statement has timed out, the next
+   * attempt waits twice as long.
+   */
+  readonly timeoutMs?: number | undefined;
   /** The kinds that PostgreSQL owns. An entry of these kinds is deleted unless the view `published` has its row. */
   readonly published: readonly string[];
   /** The table for each kind that Concordat owns. List a table before the tables whose foreign keys refer to it. */
@@ -41,16 +43,23 @@ export type Tables = PostgresBridgeOptions["tables"];
 
 /** @throws ReplicaError `invalid_argument`. */
 export const expectBridgeOptions = (options: PostgresBridgeOptions): void => {
-  const { pool, published, tables, compareEveryMs, ...others }: PostgresBridgeOptions = Object(options);
+  const { pool, published, tables, compareEveryMs, searchPath, timeoutMs, ...others }: PostgresBridgeOptions =
+    Object(options);
   const [unknown] = Object.keys(others);
   if (unknown)
-    throw invalid(`The bridge has no option "${unknown}". Its options are pool, published, tables and compareEveryMs.`);
+    throw invalid(
+      `The bridge has no option "${unknown}". Its options are pool, published, tables, compareEveryMs, searchPath and timeoutMs.`,
+    );
   if (typeof pool?.connect !== "function") throw invalid('"pool" must be a Pool of the package pg.');
   if (!Array.isArray(published)) throw invalid('"published" must be an array of kinds, such as ["product"].');
   if (typeof tables !== "object" || tables === null || Array.isArray(tables))
     throw invalid('"tables" must be an object, such as { order: { name: "orders", toColumns } }.');
   if (compareEveryMs !== undefined && !(typeof compareEveryMs === "number" && compareEveryMs > 0))
     throw invalid(`"compareEveryMs" must be a positive number of milliseconds, but got ${String(compareEveryMs)}.`);
+  if (timeoutMs !== undefined && !(typeof timeoutMs === "number" && timeoutMs > 0 && timeoutMs <= TIMEOUT_MS_MAX))
+    throw invalid(`"timeoutMs" must be a positive number of milliseconds up to a day, but got ${String(timeoutMs)}.`);
+  if (searchPath !== undefined && (typeof searchPath !== "string" || searchPath === ""))
+    throw invalid(`"searchPath" must be a string such as "public, bridge", but got ${JSON.stringify(searchPath)}.`);
   for (const [kind, table] of Object.entries(tables)) {
     if (typeof table?.name !== "string" || typeof table.toColumns !== "function")
       throw invalid(`The table for the kind "${kind}" must have a string "name" and a function "toColumns".`);

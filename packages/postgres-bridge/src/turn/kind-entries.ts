@@ -8,6 +8,19 @@ import { BATCH_SIZE } from "./turn.js";
 export const findKind = (db: Replica, entry: Entry, names: readonly string[]): EntryKind | undefined =>
   names.map((name) => kindsInForce(db).byName.get(name)).find((kind) => kind && isOfKind(entry, kind));
 
+/** Returns the kinds that the entries of a kind can belong to, directly or through other kinds. */
+export const listAncestorKinds = (db: Replica, name: string, belongs?: "cascade"): string[] => {
+  const { byName } = kindsInForce(db);
+  const listParents = (child: EntryKind | undefined): string[] =>
+    [...(child?.attributes.values() ?? [])]
+      .filter(({ rules }) => (belongs ? rules.belongs === belongs : rules.belongs))
+      // A reference that names no kind can refer to any kind.
+      .flatMap((attribute) => child?.targets.get(attribute.name) ?? [...byName.keys()]);
+  const ancestors = new Set(listParents(byName.get(name)));
+  for (const ancestor of ancestors) for (const parent of listParents(byName.get(ancestor))) ancestors.add(parent);
+  return [...ancestors];
+};
+
 export interface UuidPage {
   readonly uuids: readonly Uuid[];
   readonly next: string | undefined;

@@ -1,0 +1,169 @@
+// Checks that the bridge deletes a row only if somebody has deleted its entry, and that it keeps families together.
+import type { Uuid } from "@concordat/concordat";
+import { afterAll, describe, expect, it } from "vitest";
+import { MAPPING, type Node, startCluster } from "./ledger/cluster.js";
+import { sell, startSingleHub } from "./ledger/single-hub.js";
+import { intercept, postgresBridge, startOrderServer } from "./order-database.js";
+
+const server = await startOrderServer();
+afterAll(() => server?.stop());
+
+const OLD = { placedAt: new Date("2020-01-01") };
+const NOTHING = { notes: [], lines: 0, reasons: [] };
+const ONE_ORDER = { notes: [0], lines: 2, reasons: [] };
+
+const purge = async (db: Node): Promise<void> => {
+  await db.setHistory({ enabled: false });
+  db.adjust({ changelogMaxAgeMs: 1_000 });
+  await expect.poll(() => db.purge().then(() => db.status().totals.tombstones)).toBe(0);
+};
+
+describe.skipIf(!server)("a deletion that may be an expiry", () => {
+  it.for([
+    ["keep", "a tombstone", ONE_ORDER],
+    ["keep", "no tombstone", ONE_ORDER],
+    ["keep", "no row", ONE_ORDER],
+    ["follow", "a tombstone", NOTHING],
+  ] as const)("waits for the decision to %s, with %s", async ([decision, situation, outcome]) => {
+    const { copy, db, decide } = await startSingleHub(server, () => async () => undefined);
+    const cancelled = await sell(db);
+    await sell(db, 2, OLD);
+    if (situation !== "no row") await copy();
+    await db.delete(cancelled);
+    await db.runRetention({ includeRecent: true });
+    if (situation === "no tombstone") await purge(db);
+    expect(await copy()).toEqual({ ...(situation === "no row" ? NOTHING : ONE_ORDER), reasons: ["Expired"] });
+    await decide(decision);
+    expect(await copy()).toEqual(outcome);
+  });
+
+  it("keeps the rows of a restored dump, and an order's status does not stop retention", async () => {
+    const { company, copy, db, decide } = await startSingleHub(server);
+    await sell(db, 2, OLD);
+    await copy();
+    await company.query("update orders set status = 'shipped'");
+    await copy();
+    expect(await db.kinds.status.count()).toBe(1);
+    await company.dump();
+    await db.runRetention({ includeRecent: true });
+    expect([await copy(), await db.kinds.status.count()]).toEqual([ONE_ORDER, 0]);
+    await company.restore();
+    expect(await copy()).toEqual({ ...ONE_ORDER, reasons: expect.arrayContaining(["Expired"]) });
+    await decide("keep");
+    expect(await copy()).toEqual(ONE_ORDER);
+  });
+
+  it("is archived by an application's function that passes on copies of the rows", async () => {
+    const { copy, db } = await startSingleHub(
+      server,
+      ({ archive }) =>
+        (rows) =>
+          archive(rows.map((row) => ({ ...row }))),
+    );
+    await sell(db, 2, OLD);
+    await db.runRetention({ includeRecent: true });
+    expect([await copy(), await db.kinds.order.count()]).toEqual([ONE_ORDER, 0]);
+  });
+
+  it("includes every deletion while another member has the rule", async () => {
+    const { bridge, copy } = await startSingleHub(server);
+    const { hub, second } = await startCluster(bridge.archive);
+    await bridge.takeOver(second);
+    await expect.poll(() => bridge.status(second)).toMatchObject({ problems: [{ code: "bridge-misconfigured" }] });
+    const order = await sell(second);
+    await copy(second);
+    await second.delete(order);
+    expect(await copy(second)).toEqual({ ...ONE_ORDER, reasons: ["Expired"] });
+    await bridge.takeOver(hub);
+    await expect.poll(() => copy(hub)).toEqual(NOTHING);
+  });
+});
+
+describe.skipIf(!server)("a published parent that leaves the view", () => {
+  const findCustomer = async (db: Node) => (await db.kinds.customer.first({ where: { area: "office" } }))?.uuid as Uuid;
+
+  it.for([
+    ["it returns", "update customers set active = true", ONE_ORDER],
+    ["the office deletes its orders", "delete from lines; delete from orders", NOTHING],
+  ] as const)("is set aside until %s", async ([, remedy, outcome]) => {
+    const { company, copy, db } = await startSingleHub(server);
+    await sell(db, 2, { customer: await findCustomer(db) });
+    await company.query("update customers set active = false");
+    for (const _ of ["before the order has arrived", "afterwards"])
+      expect(await copy()).toEqual({ ...ONE_ORDER, reasons: ["Cascade"] });
+    await company.query(remedy);
+    expect([await copy(), await db.kinds.order.count()]).toEqual([outcome, outcome.notes.length]);
+  });
+
+  it("keeps an order that arrives during the check", async () => {
+    const { company, copy, db } = await startSingleHub(server);
+    const customer = await findCustomer(db);
+    await sell(db, 0, { customer });
+    await copy();
+    await company.query("delete from orders; update customers set active = false");
+    let late: Promise<Uuid> | undefined;
+    const pool = intercept(company.pool, async (run, text) => {
+      if (text.includes("select uuid from orders")) late ??= sell(db, 2, { customer });
+      await late;
+      return run();
+    });
+    await postgresBridge({ ...MAPPING, pool }).catchUp(db);
+    expect(await copy()).toEqual({ ...ONE_ORDER, reasons: ["Cascade"] });
+  });
+});
+
+describe.skipIf(!server)("a family", () => {
+  it("is inserted and deleted in one commit each, even if it is larger than a batch", async () => {
+    const { column, company, copy, db } = await startSingleHub(server);
+    const order = await sell(db, 1_100);
+    await copy();
+    await company.query("insert into invoices select id from orders");
+    await db.delete(order);
+    expect(await copy()).toMatchObject({ notes: [0], lines: 1_100 });
+    await company.query("delete from invoices");
+    expect([await copy(), await column("select count(distinct xid)::int from audit")]).toEqual([NOTHING, [2]]);
+  });
+
+  it("stays in SQL if the operator decides against a blocked deletion", async () => {
+    const { company, copy, db, decide } = await startSingleHub(server);
+    const order = await sell(db);
+    await copy();
+    await company.query("insert into invoices select id from orders");
+    await db.delete(order);
+    await copy();
+    await decide("keep");
+    expect(await copy()).toEqual(ONE_ORDER);
+  });
+
+  it("waits as a whole for a lock, while other sales arrive", async () => {
+    const { company, copy, db } = await startSingleHub(server);
+    const order = await sell(db);
+    await copy();
+    await company.write(0, "commit", "update orders set status = 'checked'");
+    await db.kinds.order.modify(order, { note: 1 });
+    await db.kinds.line.create({ order, cents: 1 });
+    await sell(db);
+    expect(await copy()).toEqual({ notes: [0, 0], lines: 4, reasons: ["Locked", "Waiting"] });
+    await company.endTransactions();
+    expect(await copy()).toEqual({ notes: [0, 1], lines: 5, reasons: [] });
+  });
+
+  it("is not read again for an edit of its parent", async () => {
+    const { company, copy, db } = await startSingleHub(server);
+    const orders = [await sell(db, 1), await sell(db, 200)];
+    await copy();
+    const received: number[] = [];
+    for (const order of orders) {
+      await db.kinds.order.modify(order, { note: 1 });
+      let bytes = 0;
+      const pool = intercept(company.pool, async (run) => {
+        const result = await run();
+        bytes += JSON.stringify(result.rows ?? []).length;
+        return result;
+      });
+      await postgresBridge({ ...MAPPING, pool }).catchUp(db);
+      received.push(bytes);
+    }
+    expect(received[1]).toBeLessThan(1.1 * Number(received[0]));
+  });
+});

@@ -1,0 +1,42 @@
+import type { BridgeFacts } from "@concordat/replica/internal";
+import type { StatusMetric } from "./status-metrics.js";
+
+type BridgeMetric = StatusMetric<readonly BridgeFacts[]>;
+
+/** Defines a metric that combines all bridges of a node. It has no sample on a node without a bridge. */
+const ofBridges = (
+  name: string,
+  help: string,
+  value: (bridge: BridgeFacts) => number,
+  combine = (one: number, other: number): number => one + other,
+): BridgeMetric => ({
+  name: `concordat_bridge_${name}`,
+  help,
+  kind: "gauge",
+  labels: [],
+  read: (bridges) => (bridges.length > 0 ? [{ value: bridges.map(value).reduce(combine) }] : []),
+});
+
+export const BRIDGE_METRICS: readonly BridgeMetric[] = [
+  ofBridges(
+    "active",
+    "Number of PostgreSQL bridges that are active on this node, and not on standby.",
+    ({ isActive }) => Number(isActive),
+  ),
+  ofBridges(
+    "last_success_timestamp_seconds",
+    "Last time by which the PostgreSQL bridge had completed a turn in both directions, or 0.",
+    ({ lastSuccessMs = 0 }) => lastSuccessMs / 1_000,
+    (one, other) => Math.min(one, other),
+  ),
+  ofBridges(
+    "rejected_rows",
+    "Number of rows that the PostgreSQL bridge has set aside, or that have no UUID.",
+    ({ rejectedRows }) => rejectedRows,
+  ),
+  ofBridges(
+    "unwatched_tables",
+    "Number of tables whose changes the PostgreSQL bridge may miss.",
+    ({ unwatchedTables }) => unwatchedTables,
+  ),
+];

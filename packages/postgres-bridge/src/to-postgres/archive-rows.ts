@@ -1,0 +1,84 @@
+import { type ArchiveRow, ReplicaError } from "@concordat/replica";
+import { ARCHIVE_SOURCE, type FoundEntry, withEntrySnapshot } from "@concordat/replica/internal";
+import { isKnown } from "../rows/row-version.js";
+import { hasRow } from "../rows/stored-rows.js";
+import { readTables } from "../rows/table-statements.js";
+import { type Sql, uuidArray } from "../sql/sql-transaction.js";
+import type { PostgresBridgeOptions } from "../turn/bridge-options.js";
+import type { Rejection } from "../turn/rejections.js";
+import { readProgress } from "../turn/turn.js";
+import type { ExpiryRules } from "./expiry-rules.js";
+import { type Member, readMembers } from "./families.js";
+import { type PlanContext, planRow, type RowPlan } from "./plan-row.js";
+import { findUnlinked, storePlans } from "./store-plans.js";
+
+/** The record of an archived row needs no date. */
+const NO_RULES: ExpiryRules = { own: new Map(), foreign: new Map(), listCascading: () => [] };
+
+/**
+ * Stores entries, and marks them as archived, so that their deletion by retention leaves their rows in place.
+ *
+ * @throws ReplicaError `retention_failed` unless all entries are stored. The transaction must then be rolled back.
+ */
+export const archiveRows = async (
+  sql: Sql,
+  options: PostgresBridgeOptions,
+  given: readonly ArchiveRow[],
+): Promise<void> => {
+  // PostgreSQL already has the published children of an entry, such as an order's status.
+  const rows = given.filter(({ kind }) => !options.published.includes(kind));
+  const unmapped = rows.find(({ kind }) => !Object.hasOwn(options.tables, kind));
+  if (unmapped)
+    throw new ReplicaError(
+      "retention_failed",
+      `The bridge cannot archive the kind "${unmapped.kind}". Add the kind to the bridge's option "tables".`,
+    );
+  expectNone(
+    await sql.select(
+      "select uuid, kind, error from bridge_rejected where rejected_by = 'postgres' and uuid = any($1) limit 1",
+      uuidArray(rows.map(({ uuid }) => uuid)),
+    ),
+  );
+  const destination = { sql, tables: options.tables, progress: await readProgress(sql, options) };
+  const members = await readMembers(sql, options.tables, undefined, await readEntries(rows));
+  const tables = await readTables(sql, options.tables);
+  const unlinked = await findUnlinked(destination, tables, members);
+  const context = { rules: NO_RULES, tables, unlinked, nowMs: destination.progress.nowMs };
+  const plans = members.map((member) => planArchivedRow(context, member));
+  expectNone(await storePlans(destination, tables, plans));
+};
+
+/** Reads the rows' entries again for their writes. Retention does not delete an entry that has changed meanwhile. */
+const readEntries = async (rows: readonly ArchiveRow[]): Promise<FoundEntry[]> => {
+  const source = rows[0] && ARCHIVE_SOURCE.get(rows[0]);
+  const found = source && (await withEntrySnapshot(source, (snapshot) => snapshot.read(rows.map(({ uuid }) => uuid))));
+  return rows.flatMap((row, at): FoundEntry | [] => {
+    const entry = found?.[at] ?? { uuid: row.uuid, state: "live", changedMicros: row.changedAt.ts };
+    return entry.state === "live" && entry.changedMicros === row.changedAt.ts ? { ...entry, row } : [];
+  });
+};
+
+const planArchivedRow = (context: PlanContext, member: Member): RowPlan => {
+  const plan = isKnown(member.entry) ? planRow(context, member) : planByTime(context, member);
+  return plan.record && hasRow(plan.record) ? { ...plan, record: { ...plan.record, archived: true } } : plan;
+};
+
+/** An application's own archive may pass on copies of the rows, which have only a timestamp. */
+const planByTime = ({ unlinked }: PlanContext, member: Member): RowPlan => {
+  const { entry, stored } = member;
+  const { changedAt, createdAt, kind, uuid } = entry.row as ArchiveRow;
+  const isOlder = stored && (hasRow(stored) ? changedAt : createdAt).ts < stored.version.changedMicros;
+  if (isOlder) return { member, action: "leave", record: stored };
+  const version = { created: createdAt, changedMicros: changedAt.ts, stamps: undefined };
+  const record = { uuid, kind, archived: true, version, facts: {} };
+  return { member, action: "write", record, doubt: unlinked.has(uuid) ? "unlinked" : undefined };
+};
+
+const expectNone = ([first]: readonly Rejection[]): void => {
+  if (first)
+    throw new ReplicaError(
+      "retention_failed",
+      `The bridge cannot store the ${first.kind} ${first.uuid} (${first.error}). Correct the entry or its table, so that it can be archived.`,
+      { entry: first.uuid },
+    );
+};

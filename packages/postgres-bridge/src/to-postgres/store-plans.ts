@@ -1,0 +1,123 @@
+import type { Uuid } from "@concordat/crdt";
+import { hasRow, type StoredRow, writeStoredRows } from "../rows/stored-rows.js";
+import {
+  comparingStatements,
+  encodeRow,
+  readPresentRows,
+  type Table,
+  type TableWrite,
+  writeStatements,
+} from "../rows/table-statements.js";
+import { LOCKED } from "../sql/bridge-sql.js";
+import { tryStatements } from "../sql/try-statements.js";
+import type { Tables } from "../turn/bridge-options.js";
+import { isolateRejections, type Rejection } from "../turn/rejections.js";
+import type { Turn } from "../turn/turn.js";
+import { describeBlockedDeletion, describeDoubt } from "./doubts.js";
+import type { Member } from "./families.js";
+import { type RowPlan, toHeldRecord } from "./plan-row.js";
+import { applySteps, type Failure, type Step } from "./work-units.js";
+
+/** How long a batch waits for a locked row. It gives way before PostgreSQL's usual check for deadlocks. */
+const BATCH_LOCK_WAIT_MS = 500;
+/** The attempts that follow hardly wait, because hundreds of rows may be locked. */
+const RETRY_LOCK_WAIT_MS = 5;
+
+type Destination = Pick<Turn, "progress" | "sql" | "tables">;
+
+/** Applies plans to the application's tables and to `bridge_rows`, and returns the entries to set aside. */
+export const storePlans = async (
+  destination: Destination,
+  described: readonly Table[],
+  plans: readonly RowPlan[],
+): Promise<Rejection[]> => {
+  const { progress, sql, tables } = destination;
+  const mapped = plans.map((plan) => toStep(tables, plan));
+  const agreeing = await findAgreeing(destination, described, mapped);
+  const steps = mapped.map((step): Step => {
+    const { plan } = step;
+    const { uuid } = plan.member.entry;
+    if (plan.doubt === undefined) return step;
+    return agreeing.has(uuid) ? { plan } : { plan, error: describeDoubt(progress, uuid, plan.doubt) };
+  });
+  const discarded = new Set<Uuid>();
+  let lockWaitMs = plans.some(({ member }) => member.isSetAside) ? RETRY_LOCK_WAIT_MS : BATCH_LOCK_WAIT_MS;
+  const failures = await applySteps(steps, async (groups) => {
+    const attempts = groups.map((group) => writeStatements(described, listWrites(group)));
+    const errors = await tryStatements<Uuid>(sql, attempts, (uuid) => discarded.add(uuid), lockWaitMs);
+    lockWaitMs = RETRY_LOCK_WAIT_MS;
+    return errors;
+  });
+
+  const rejections: Rejection[] = [];
+  const records = { added: [] as StoredRow[], changed: [] as StoredRow[], forgotten: [] as Uuid[] };
+  for (const step of steps) {
+    const { entry, kind, stored } = step.plan.member;
+    const failure = discarded.has(entry.uuid) ? { source: step, error: DISCARDED } : failures.get(step);
+    if (failure) rejections.push({ uuid: entry.uuid, kind, error: describeFailure(destination, step, failure) });
+    const record = failure ? toHeldRecord(step.plan) : step.plan.record;
+    if (record === stored) continue;
+    if (record) records[stored ? "changed" : "added"].push(record);
+    else records.forgotten.push(entry.uuid);
+  }
+  await writeStoredRows(sql, records);
+  return rejections;
+};
+
+const DISCARDED = "A trigger of the table has discarded the row. Correct the entry or the trigger.";
+
+const listWrites = (steps: readonly Step[]): TableWrite[] =>
+  steps.map(({ write }) => write).filter((write) => write !== undefined);
+
+const describeFailure = ({ progress }: Destination, step: Step, { error, source }: Failure): string => {
+  const { entry, kind } = source.plan.member;
+  const isBlocked = source.plan.action === "delete" && source.error === undefined && error !== LOCKED;
+  const reason = isBlocked ? describeBlockedDeletion(progress, entry.uuid, error) : error;
+  return source === step ? reason : `Waiting: the ${kind} ${entry.uuid} of the same family is set aside. ${reason}`;
+};
+
+const toStep = (tables: Tables, plan: RowPlan): Step => {
+  const { entry, parent, stored } = plan.member;
+  const [{ row, uuid }, kind] = [entry, plan.member.kind as string];
+  if (plan.action === "delete") return { plan, write: { uuid, kind, deleteFrom: kind } };
+  if (plan.action === "leave" || row === undefined) return { plan };
+  try {
+    const about = { uuid, createdAt: row.createdAt, isArchived: plan.record?.archived ?? false };
+    const columns = tables[kind]?.toColumns({ ...row.rest, ...row.attributes }, about);
+    if (typeof columns !== "object" || columns === null || typeof columns.then === "function")
+      throw new TypeError(`Expected an object with the columns' values, but got ${String(columns)}.`);
+    const deleteFrom = stored?.kind === kind ? undefined : stored?.kind;
+    const isOrphan = entry.state === "live" && hasRow(stored) && !!parent && parent.entry.state !== "live";
+    return { plan, write: { uuid, kind, deleteFrom, values: encodeRow(uuid, columns), isOrphan } };
+  } catch (error) {
+    return { plan, error: `toColumns failed: ${String(error)}` };
+  }
+};
+
+/** Returns the outdated entries whose rows already have the mapped values. */
+const findAgreeing = async ({ sql }: Destination, described: readonly Table[], steps: Step[]): Promise<Set<Uuid>> => {
+  const agreeing = new Set<Uuid>();
+  const outdated = steps.filter(({ plan }) => plan.doubt === "outdated" && plan.action === "write");
+  await isolateRejections(listWrites(outdated), (groups) => {
+    const attempts = groups.map((group) => comparingStatements(described, group));
+    return tryStatements<Uuid>(sql, attempts, (uuid) => agreeing.add(uuid));
+  });
+  return agreeing;
+};
+
+/** Returns the rows that may have lost their UUIDs in a migration. Writing their entries would duplicate them. */
+export const findUnlinked = async (
+  { sql }: Destination,
+  described: readonly Table[],
+  members: readonly Member[],
+): Promise<Set<Uuid>> => {
+  const unlinked = new Set<Uuid>();
+  for (const { kind, name, uuidColumn } of described) {
+    const uuids = members
+      .filter(({ stored }) => stored?.kind === kind && (stored.facts.column ?? uuidColumn) !== uuidColumn)
+      .map(({ entry }) => entry.uuid);
+    const present = await readPresentRows(sql, name, uuids);
+    for (const uuid of uuids) if (!present.has(uuid)) unlinked.add(uuid);
+  }
+  return unlinked;
+};
