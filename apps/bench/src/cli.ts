@@ -214,6 +214,15 @@ bench
   });
 
 bench
+  .command("bridge")
+  .description("Measure the PostgreSQL bridge's CPU time per row, next to plain SQL.")
+  .option("--rows <numbers>", "The numbers of rows in each direction.", "5000,50000")
+  .action(async ({ rows }: { readonly rows: string }) => {
+    const { measureBridge } = await import("./storage/measure-bridge.js");
+    await measureBridge(rows.split(",").map(Number), (line) => process.stdout.write(`${line}\n`));
+  });
+
+bench
   .command("large")
   .description("Measure a scrape of the metrics, a backup and a restore of a large hub, and how long a write waits.")
   .option("--entries <numbers>", "The sizes of the database.", "100000,1000000")
