@@ -17,6 +17,7 @@ const payment = v.variant("by", [
 const kinds = {
   product: {
     name: { type: "string" },
+    maker: { type: v.object({ town: v.pipe(v.string(), v.trim()) }) },
     cents: { type: cents, stored: "price" },
     fees: { type: v.object({ post: cents, box: cents }) },
     coins: { type: cents, merge: "set" },
@@ -75,6 +76,14 @@ test("the routes for one entry reject a basis, and `exported` is no basis", asyn
     expect((await send(method, `/v1/entries${path}`, body)).status).toBe(422);
   await operate({ op: "put", attributes, exported: true });
   expect(await read()).toHaveProperty("price", 500);
+});
+
+test("`seen` may have the caller's own spelling next to a newer member", async () => {
+  const { operate, read } = await open();
+  const inTown = (town: string) => ({ maker: { town, newer: 1 } });
+  await operate({ op: "modify", attributes: inTown(" York"), basis: inTown("Bath") });
+  await operate({ op: "modify", attributes: inTown(" Leeds"), seen: inTown(" York") });
+  expect(await read()).toMatchObject(inTown("Leeds"));
 });
 
 test("the schema marks the attributes that need a basis", async () => {

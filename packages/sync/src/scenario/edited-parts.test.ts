@@ -50,6 +50,24 @@ test("an older page can edit an object that has a newer value in another member"
   expect(await synced()).toEqual({ state: "new", count: 2 });
 });
 
+test("a page without the validator can expect and overwrite its own edit of a stored object", async () => {
+  const type = v.object({ label: v.pipe(v.string(), v.trim()), price: cents });
+  const { db, id, synced, write } = await open({ type }, { label: "Old", price: 4 }, { type: "json" });
+  await write(db, { label: " First", price: 400 });
+  await db.transact(async (tx) => {
+    await tx.kinds.task.expect(id, { value: { label: " First", price: 400 } } as never);
+    await write(tx, { label: " Second", price: 400 });
+  });
+  expect(await synced()).toEqual({ label: "Second", price: 400 });
+});
+
+test("the same edit of a stored object by somebody else is no conflict", async () => {
+  const { db, node, write } = await open({ type: offer }, { label: "Old", price: 4 });
+  for (const writer of [db, node]) await write(writer, { label: "New", price: 400 });
+  await db.sync();
+  expect(db.status().rejected).toEqual([]);
+});
+
 const SHAPES: [string, object, (value: object) => unknown][] = [
   ["a register", { type: offer }, (value) => value],
   ["a map", { type: offer, merge: "map" }, (value) => ({ small: value })],
