@@ -48,6 +48,11 @@ const person = (name: string) => ({
   address: { town: "Lund", street: "Storgatan" },
 });
 
+const LOCALES = [
+  ["english", "point"],
+  ["german", "comma"],
+] as const;
+
 const uuidOf = (index: number): string => `00000000-0000-4000-8000-00000000000${index}`;
 const ANNA = uuidOf(1);
 const BO = uuidOf(2);
@@ -72,10 +77,7 @@ it.skipIf(!soffice)(
     await node.runWith(lines.join("\n"), "import", "-");
 
     const edits: SheetEdit[] = [];
-    for (const [language, decimal] of [
-      ["english", "point"],
-      ["german", "comma"],
-    ] as const) {
+    for (const [language, decimal] of LOCALES) {
       const file = join(node.directory, `${language}.csv`);
       await writeFile(file, (await node.run("export", "--csv", "--decimal", decimal)).stdout);
       const typed: SheetEdit["typed"] = [
@@ -114,6 +116,37 @@ it.skipIf(!soffice)(
       const [, printed = ""] = /To undo the import, run: concordat (.*)/.exec(stderr) ?? [];
       expect(await node.run(...printed.split(" "))).toMatchObject({ exitCode: 0 });
       expect(await content()).toEqual(before);
+    }
+  },
+);
+
+it.skipIf(!soffice)(
+  "LibreOffice can sum exported numbers with three decimals, and its file imports without flags",
+  async () => {
+    const node = await createNode();
+    await node.start();
+    // No other number in the file reveals the decimal separator.
+    const weights = { [ANNA]: 1.125, [BO]: 12.202, [CY]: -2.327, [DORA]: 0 };
+    const lines = Object.entries(weights).map(([uuid, kg]) =>
+      JSON.stringify({ uuid, attributes: { id: `parcel ${uuid.at(-1)}`, kg } }),
+    );
+    await node.runWith(lines.join("\n"), "import", "-");
+    const edits: SheetEdit[] = [];
+    for (const [language, decimal] of LOCALES) {
+      const file = join(node.directory, `${language}.csv`);
+      await writeFile(file, (await node.run("export", "--csv", "--decimal", decimal)).stdout);
+      edits.push({ file, language, typed: [[DORA, "kg", "=SUM(C2:C4)"]] });
+    }
+    await editInCalc(soffice as string, node.directory, edits);
+
+    for (const { file } of edits) {
+      expect(await readFile(file, "utf8")).toMatch(/\b1[.,]125\b/);
+      const other = await createNode();
+      await other.start();
+      const { exitCode, stderr } = await other.run("import", file);
+      expect(exitCode, stderr).toBe(0);
+      for (const [uuid, kg] of Object.entries({ ...weights, [DORA]: 11 }))
+        expect((await other.entry(uuid)).attributes.kg).toBe(kg);
     }
   },
 );

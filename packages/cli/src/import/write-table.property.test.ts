@@ -193,9 +193,34 @@ it("a string that a spreadsheet truncated is not imported as an edit", async () 
   expect((await replica.get(uuid))?.attributes).toEqual({ contract });
 });
 
-it.each([0.125, 1234.567, -1.234])(
-  "exports %d as a tagged number, so that a spreadsheet cannot misread its decimal point",
-  (number) => {
-    expect(writeCell(number, new Set(["number"]), "point")).toBe(`{"$double":"${number}"}`);
+it.each([
+  [0.125, "0.1250"],
+  [1234.567, "1234.5670"],
+  [-1.234, "-1.2340"],
+  [123456789.125, '{"$double":"123456789.125"}'],
+])("exports %d as %s, which a spreadsheet neither misreads nor shortens", (number, cell) => {
+  expect(writeCell(number, new Set(["number"]), "point")).toBe(cell);
+});
+
+it.each([
+  ["point", 0],
+  ["comma", 0],
+  ["point", 1_500],
+  ["comma", 1_500],
+] as const)(
+  "an export with a decimal %s imports without flags if its first decimals come after %i rows",
+  async (decimal, count) => {
+    const entries = [...Array.from({ length: count }, () => 1), 1.125, 12.202].map((kg) => ({
+      uuid: crypto.randomUUID() as Uuid,
+      attributes: { kg, note: "x".repeat(1_000) },
+    }));
+    const all = Buffer.from(entries.map((entry) => `${JSON.stringify(entry)}\n`).join(""));
+    let table = "";
+    for await (const piece of tableOf(() => ReadableStream.from([all]), decimal)) table += Buffer.from(piece);
+    const { replica, import: importTable } = await nodeUnderTest(SCHEMA);
+    // A spreadsheet drops the fourth decimal when it saves the file.
+    await importTable(Buffer.from(table.replace(/(?<=[,;]\d+[.,]\d{3})0/g, "")));
+    for (const { uuid, attributes } of entries.slice(-2))
+      expect((await replica.get(uuid))?.attributes).toEqual(attributes);
   },
 );
