@@ -337,6 +337,9 @@ importers:
       yaml:
         specifier: 2.9.1
         version: 2.9.1
+      zod:
+        specifier: ^4.6.7
+        version: 4.6.7
 
   apps/ui:
     devDependencies:
@@ -352,12 +355,18 @@ importers:
       '@concordat/import':
         specifier: workspace:*
         version: link:../../packages/import
+      '@concordat/json':
+        specifier: workspace:*
+        version: link:../../packages/json
       '@concordat/replica':
         specifier: workspace:*
         version: link:../../packages/replica
       '@concordat/storage':
         specifier: workspace:*
         version: link:../../packages/storage
+      '@concordat/ui-server':
+        specifier: workspace:*
+        version: link:../../packages/ui-server
       '@fontsource-variable/inter':
         specifier: 5.3.2
         version: 5.3.2
@@ -818,6 +827,10 @@ importers:
       vitest:
         specifier: ^4.0.0
         version: 4.1.12(@opentelemetry/api@1.10.0)(@types/node@20.19.43)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.27.7)(yaml@2.9.1))
+    devDependencies:
+      zod:
+        specifier: ^4.6.7
+        version: 4.6.7
 
   packages/identity:
     dependencies:

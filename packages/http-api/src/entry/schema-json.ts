@@ -9,6 +9,7 @@ import {
 import { nameScopeOfReplica } from "@concordat/replica/internal";
 import type * as v from "valibot";
 import type { schemaShape } from "./schema-shape.js";
+import { describeValidator } from "./validator-description.js";
 
 /** The response of `GET /v1/schema`. */
 export type SchemaJson = v.InferOutput<typeof schemaShape>;
@@ -17,8 +18,8 @@ export type SchemaJson = v.InferOutput<typeof schemaShape>;
 export type AttributeRulesJson = SchemaJson["attributes"][string];
 
 /**
- * Converts the schema to JSON, with the attributes in their declared order. Validators are only marked, because they
- * are functions and have no name.
+ * Converts the schema to JSON, with the attributes in their declared order. Validators are functions, so they are only
+ * described.
  */
 export const schemaToJson = (replica: Replica): SchemaJson => {
   const sorted = (kind: string | undefined, attributes: SchemaJson["attributes"]): SchemaJson["attributes"] => {
@@ -29,6 +30,7 @@ export const schemaToJson = (replica: Replica): SchemaJson => {
   return {
     attributes: sorted(undefined, mapMembers(replica.schema, rulesToJson)),
     ...(kinds.length > 0 && { kinds: Object.fromEntries(kinds) }),
+    canUndelete: true,
   };
 };
 
@@ -49,10 +51,12 @@ const kindToJson = (
 
 const rulesToJson = ({ merge = "register", type, ...rules }: AttributeSchema): AttributeRulesJson => ({
   merge: typeof merge === "string" ? merge : merge.name,
-  ...(typeof type === "string" ? { type } : type && { hasValidator: true }),
+  ...(rules.validate && merge === "register" && describeValidator(rules.validate)),
+  ...(typeof type === "string" ? { type } : type && { hasValidator: true, ...describeValidator(type) }),
   ...(rules.format && { format: rules.format }),
   ...Object.fromEntries(RULES.filter((rule) => rules[rule] === true).map((rule) => [rule, true])),
   ...(rules.belongs && { belongs: true }),
+  ...(rules.belongs === "cascade" && { cascades: true }),
   ...(rules.history === false && { history: false }),
   ...(rules.initial !== undefined && { initial: rules.initial }),
 });

@@ -23,6 +23,15 @@ const attributeRulesShape = shape({
       ),
     ),
   ),
+  inputType: v.exactOptional(
+    v.pipe(
+      v.string(),
+      v.description("The JSON Schema type of the validator's input, if the validator describes itself."),
+    ),
+  ),
+  choices: v.exactOptional(
+    v.pipe(listOf(v.union([v.string(), v.number()])), v.description("The only values that the validator accepts.")),
+  ),
   format: v.exactOptional(
     v.pipe(v.string(), v.description("`day` if the values are dates without a time, such as 2026-02-01.")),
   ),
@@ -36,6 +45,9 @@ const attributeRulesShape = shape({
       v.boolean(),
       v.description("Whether the entry always stays in the same area as the entry that it references."),
     ),
+  ),
+  cascades: v.exactOptional(
+    v.pipe(v.boolean(), v.description("Whether the entry is deleted together with the entry that it references.")),
   ),
   fixed: v.exactOptional(
     v.pipe(v.boolean(), v.description("Whether an entry stays in the first area that it is given.")),
@@ -62,6 +74,9 @@ export const schemaShape = shape({
       v.readonly(),
       v.description("The attribute settings of each kind, if any kinds are declared."),
     ),
+  ),
+  canUndelete: v.exactOptional(
+    v.pipe(v.boolean(), v.description("True if the node has the operation `undelete`, and reports `cascades`.")),
   ),
 });
 

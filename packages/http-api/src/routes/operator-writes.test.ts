@@ -1,0 +1,115 @@
+import { isoMicros } from "@concordat/json";
+import { type Kinds, SILENT_LOG, type Uuid } from "@concordat/replica";
+import { undelete } from "@concordat/replica/internal";
+import { describe, expect, it } from "vitest";
+import { z } from "zod";
+import type { SchemaJson } from "../entry/schema-json.js";
+import { openApi } from "../testing/api-under-test.js";
+
+const kinds: Kinds = {
+  order: {
+    code: { type: z.string().toLowerCase(), unique: true },
+    cents: { type: z.number().transform((euros) => Math.round(euros * 100)) },
+    labels: { merge: "map" },
+  },
+  line: { order: { reference: "order", belongs: "cascade" }, quantity: { merge: "counter" } },
+};
+
+const openOrder = async (history = false) => {
+  const mistakes: unknown[] = [];
+  const warn = (_event: string, _message: string, fields?: object) => void mistakes.push(Object(fields).mistake);
+  const { replica, send } = await openApi({ kinds, history, strict: true, log: { ...SILENT_LOG, warn } });
+  const uuid = await replica.create({ kind: "order", code: "a", cents: 4.8 });
+  const line = await replica.create({ kind: "line", order: uuid, quantity: 3 });
+  const transact = async (...operations: object[]) => (await send("POST", "/v1/transactions", { operations })).status;
+  const read = async (one: Uuid) => (await replica.get(one))?.attributes;
+  return { replica, uuid, line, mistakes, transact, read };
+};
+
+describe.each([false, true])("undelete with history: %s", (history) => {
+  it("restores the stored values and the cascaded children once, but no child that was deleted earlier", async () => {
+    const { replica, uuid, line, transact, read } = await openOrder(history);
+    const cancelled = await replica.create({ kind: "line", order: uuid });
+    await replica.delete(cancelled);
+    await replica.delete(uuid);
+    for (let count = 0; count < 2; count += 1) expect(await transact({ op: "undelete", uuid })).toBe(200);
+    expect(await Promise.all([uuid, line, cancelled].map(read))).toMatchObject([
+      { cents: 480 },
+      { quantity: 3 },
+      undefined,
+    ]);
+  });
+
+  it("finds the children of a deletion in the same commit", async () => {
+    const { replica, uuid, line, transact, read } = await openOrder(history);
+    await Promise.all([replica.delete(uuid), replica.transact((transaction) => undelete(transaction, uuid))]);
+    expect(await read(line)).toMatchObject({ quantity: 3 });
+    expect(await transact({ op: "delete", uuid })).toBe(200);
+  });
+
+  it("rejects a later deletion, an unknown entry, a history record, and a mix with other operations", async () => {
+    const { replica, uuid, transact, read } = await openOrder(history);
+    const { changeId, transactionId = crypto.randomUUID() } = await replica.transact((one) => one.delete(uuid));
+    const operation = { op: "undelete", uuid, deletedAt: isoMicros(changeId?.ts ?? 0) };
+    expect(await transact({ ...operation, deletedAt: "yesterday" })).toBe(422);
+    expect(await transact(operation, { op: "delete", uuid })).toBe(422);
+    expect(await transact(operation, { op: "undelete", uuid: transactionId })).toBe(404);
+    expect(await read(uuid)).toBeUndefined();
+    expect(await transact(operation)).toBe(200);
+    await replica.delete(uuid);
+    expect(await transact(operation)).toBe(412);
+  });
+
+  it("leaves a unique value to the entry that has taken it", async () => {
+    const { replica, uuid, transact, read } = await openOrder(history);
+    await replica.delete(uuid);
+    const other = await replica.create({ kind: "order", code: "a" });
+    await transact({ op: "undelete", uuid });
+    expect([await read(uuid), await read(other)]).toEqual([
+      { kind: "order", cents: 480 },
+      { kind: "order", code: "a" },
+    ]);
+  });
+});
+
+it.each(["put", "patch"])(
+  "an outdated %s is rejected only if a differing value would be converted twice",
+  async (op) => {
+    const { replica, uuid, transact, read } = await openOrder();
+    const operation = { op, uuid, attributes: { kind: "order", code: "B", cents: 480 }, outdated: true };
+    expect(await transact(operation)).toBe(200);
+    expect(await read(uuid)).toMatchObject({ code: "b", cents: 480 });
+    await replica.modify(uuid, { cents: 5 });
+    expect(await transact(operation)).toBe(412);
+    expect(await transact({ ...operation, op: "create", uuid: undefined })).toBe(412);
+    expect(await transact({ ...operation, outdated: false, basis: { cents: 480 } })).toBe(200);
+    expect(await read(uuid)).toMatchObject({ cents: 480 });
+  },
+);
+
+it.each([{ set: { fr: "Thé" } }, { remove: ["de"] }])(
+  "the patch %j of a map warns, and is merged as before",
+  async (labels) => {
+    const { uuid, mistakes, transact, read } = await openOrder();
+    await transact({ op: "patch", uuid, attributes: { labels: { de: "Tee" } } });
+    await transact({ op: "patch", uuid, attributes: { labels: { set: null } } });
+    expect(mistakes).not.toContain("operation_in_patch");
+    await transact({ op: "patch", uuid, attributes: { labels } });
+    expect(mistakes).toContain("operation_in_patch");
+    expect((await read(uuid))?.labels).toEqual({ de: "Tee", ...labels });
+  },
+);
+
+it.each([
+  [z.enum(["open", "paid"]).nullable(), "string", ["open", "paid"]],
+  [z.union([z.literal(7), z.literal(19)]), "number", [7, 19]],
+  [z.int().optional(), "integer", undefined],
+  [z.number().transform((euros) => euros * 100), "number", undefined],
+  [z.union([z.literal("none"), z.string()]), "string", undefined],
+  [z.union([z.number(), z.string()]), undefined, undefined],
+  [z.bigint(), undefined, undefined],
+])("the schema describes the input of validator %#", async (type, inputType, choices) => {
+  const { send } = await openApi({ attributes: { value: { type } } });
+  const { value } = ((await (await send("GET", "/v1/schema")).json()) as SchemaJson).attributes;
+  expect([value?.inputType, value?.choices]).toEqual([inputType, choices]);
+});
