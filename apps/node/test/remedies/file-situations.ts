@@ -9,8 +9,9 @@ import type { CONDITION_KINDS } from "@concordat/http-api/json";
 import { startPostgres } from "@concordat/storage-postgres/testing";
 import { expect, onTestFinished } from "vitest";
 import { smallDisk } from "../chaos/small-disk.js";
-import { CLI, runProcess } from "../testing/command.js";
+import { CLI, runProcess, startCommand } from "../testing/command.js";
 import { createWithoutChecksums, dataOf } from "../testing/damaged-files.js";
+import { eventually } from "../testing/eventually.js";
 import type { TestNode } from "../testing/node.js";
 import { createNode, createPair } from "../testing/nodes.js";
 import { configureSync } from "../testing/sync-node.js";
@@ -172,6 +173,24 @@ export const FILE_SITUATIONS: Readonly<Record<FileCode, Plants>> = {
     },
   ],
   "daemon-not-running": [() => stopped(async () => undefined)],
+  "daemon-not-responding": [
+    async () => {
+      const node = await createNode();
+      await node.start({});
+      const precious = [await node.put({ title: "written before the freeze" })];
+      node.process.signal("SIGSTOP");
+      const status = startCommand(["status"], node.directory);
+      const restart = async (): Promise<void> => {
+        await eventually(
+          async () => status.output.stderr,
+          (said) => said.includes("Waiting for the daemon"),
+        );
+        await node.stop("SIGKILL");
+        await node.start();
+      };
+      return { node, precious, acts: { restart } };
+    },
+  ],
   "daemon-denied": [
     async () => {
       // Only root can run a process as another user.

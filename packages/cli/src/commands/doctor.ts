@@ -12,9 +12,9 @@ export const addDoctor = (program: Command): void => {
     )
     .option("--upgrade", "Also check whether the running node is ready to be upgraded to this version.");
   declareRootNeeds(command, () => ({ isServing: true }));
-  defineCommand(command, "concordat doctor", async ({ terminal, file }, { upgrade = false }) => {
+  defineCommand(command, "concordat doctor", async ({ terminal, file, onWaiting }, { upgrade = false }) => {
     const { examine, examineForUpgrade } = await import("../doctor/examine.js");
-    const examination = await (upgrade ? examineForUpgrade : examine)(file);
+    const examination = await (upgrade ? examineForUpgrade : examine)(file, onWaiting);
     const isDegraded = examination.findings.some(({ degrades }) => degrades);
     return {
       json: [examination],

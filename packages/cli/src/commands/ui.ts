@@ -75,7 +75,9 @@ export const addUi = (program: Command, { uiDirectory }: { readonly uiDirectory:
       return context.withDaemon(async (daemon) => serveRunning(daemon, context.file, await context.loadConfig()));
     const config = directoryConfig(directory);
     if (await isDaemonListening(config.adminBindPath).catch(() => false))
-      return withDaemon({ file: directory, config }, (daemon) => serveRunning(daemon, directory, config));
+      return withDaemon({ file: directory, config, onWaiting: context.onWaiting }, (daemon) =>
+        serveRunning(daemon, directory, config),
+      );
     const { openFolder } = await import("@concordat/daemon/stopped");
     const replica = await openFolder(directory);
     const source = replicaSource(replica, { name: directory, isReadOnly });

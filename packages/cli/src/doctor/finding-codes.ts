@@ -13,6 +13,7 @@ const OF_FILES = {
   "sync-plain-http": noteworthy("Access tokens and data travel unencrypted between the proxy and this node."),
   "storage-memory": degrading("All data is lost when the process exits."),
   "daemon-not-running": degrading("The node is not serving clients or replicating."),
+  "daemon-not-responding": degrading("The daemon is frozen or overloaded, so only the files were checked."),
   "daemon-denied": degrading("This user cannot access the daemon, so only the files were checked."),
   "database-in-use": degrading("Another process has the database open, and nothing is listening on adminbindpath."),
   "database-missing": degrading("The database does not exist yet. The daemon creates an empty one when it starts."),
