@@ -6,6 +6,7 @@ import { bodyLimit } from "hono/body-limit";
 import { getCookie, setCookie } from "hono/cookie";
 import { HTTPException } from "hono/http-exception";
 import { sameOriginOnly } from "./same-origin.js";
+import { SentTransactions } from "./sent-transactions.js";
 import { adminRoutes } from "./ui-admin.js";
 import type { UiFiles } from "./ui-files.js";
 import { uiHeaders } from "./ui-headers.js";
@@ -84,8 +85,20 @@ export const createUiApp = (options: UiAppOptions): Hono => {
   if (source.isReadOnly) api.use(refuseWrites);
   api.get("/overview", async (context) => context.json(await source.overview(nowMs())));
   api.get("/table", ({ req }) => tableResponse(source, new URL(req.url).searchParams));
-  for (const path of DATA)
-    api.all(path, bodyLimit({ maxSize: DATA_BYTES_MAX }), ({ req }) => source.data(below(req.raw)));
+  const dataLimit = bodyLimit({ maxSize: DATA_BYTES_MAX });
+  const sent = new SentTransactions();
+  api.all("/v1/transactions", dataLimit, async ({ req }) => {
+    const [id, request] = [req.header("Idempotency-Key"), below(req.raw)];
+    if (id === undefined || req.method !== "POST") return source.data(request);
+    // The copy has no abort signal, so that the node's response arrives even if the browser has disconnected.
+    const copy = new Request(request.url, { method: "POST", headers: request.headers, body: await request.text() });
+    return sent.sendOnce(id, async () => source.data(copy));
+  });
+  api.get(
+    "/sent/:id",
+    ({ req }) => sent.find(req.param("id")) ?? problem(404, "not_found", "No transaction was received with this ID."),
+  );
+  for (const path of DATA) api.all(path, dataLimit, ({ req }) => source.data(below(req.raw)));
   if (source.importTarget) api.route("/imports", importRoutes(source.importTarget));
   if (source.reload)
     api.route(
@@ -111,11 +124,10 @@ export const createUiApp = (options: UiAppOptions): Hono => {
   return app;
 };
 
-/** The data API routes that the web UI needs. */
+/** The data API routes that are passed to the node unchanged. */
 const DATA = [
   "/v1/entries",
   "/v1/entries/*",
-  "/v1/transactions",
   "/v1/changes",
   "/v1/conflicts",
   "/v1/conflicts/*",

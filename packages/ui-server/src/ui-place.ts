@@ -17,6 +17,10 @@ export interface UiPlace {
 /** Returns the path of the file that stores the address of a node's web UI. */
 export const placeFileOf = (dbPath: string): string => join(dbPath, "ui.json");
 
+/** Returns the file that stores the address for an explicit port, next to the file of the default address. */
+export const placeFileOfPort = (defaultFile: string, port: number): string =>
+  defaultFile.replace(/(\.json)?$/, `-${port}$1`);
+
 /**
  * Reads the stored address. Returns `undefined` if the file is missing or invalid, in which case the UI gets a new
  * address.
