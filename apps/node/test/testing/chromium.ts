@@ -16,6 +16,12 @@ if (!hasChromium) {
   process.stderr.write(`Skipping the browser tests: ${found.stderr}`);
 }
 
+/** The browser settings that the tests of forms run with. They differ in the decimal separator and the date order. */
+export const REGIONS = [
+  { locale: "en-US", timezoneId: "America/New_York" },
+  { locale: "de-DE", timezoneId: "Europe/Berlin" },
+] as const;
+
 /** The CPU throttling factor. `CONCORDAT_BROWSER_SLOWDOWN=6` simulates a machine that is six times slower. */
 const SLOWDOWN = Number(process.env.CONCORDAT_BROWSER_SLOWDOWN ?? 1);
 

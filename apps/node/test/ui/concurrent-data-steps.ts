@@ -35,7 +35,7 @@ export const DATA_STEPS: readonly Step[] = [
   },
   {
     title: "An undo leaves a value alone that has changed again.",
-    calls: ["undo-bar acts.undo", "use-acts api.revert"],
+    calls: ["undo-bar acts.undo", "undo-act api.revert"],
     run: async ({ hq, click, expectWrites, teas }) => {
       await hq.patch(teas.darjeeling, { sizes: { small: 6 } });
       await expectWrites(() => click("Undo"), "Could not undo");
@@ -133,7 +133,7 @@ export const DATA_STEPS: readonly Step[] = [
   },
   {
     title: "Restoring does nothing if someone else has restored the entry, even if they have deleted it again.",
-    calls: ["deleted-list acts.perform", "deleted-list api.revert"],
+    calls: ["deleted-list acts.perform"],
     run: async ({ hq, page, click, expectWrites, freeze, teas }) => {
       await visit(page, "/history/deleted");
       await page.getByRole("button", { name: "Restore Gunpowder" }).waitFor();
@@ -203,7 +203,7 @@ export const DATA_STEPS: readonly Step[] = [
   },
   {
     title: "Ctrl+Z after an import keeps later changes.",
-    calls: ["undo-bar acts.undo", "use-acts undoImport"],
+    calls: ["undo-bar acts.undo", "undo-act undoImport"],
     run: async ({ hq, page, click, expectWrites, teas }) => {
       const buffer = Buffer.from("name,price\nOolong,70\nSencha,71\n");
       await page.getByLabel("File to import").setInputFiles({ name: "more.csv", mimeType: "text/csv", buffer });

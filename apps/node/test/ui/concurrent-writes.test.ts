@@ -34,7 +34,7 @@ const CALL = /\b(?:acts\s*\.(?:perform|undo)|(?:api|daemon)\s*\.\w+|[a-z]+Import
 const READS = [
   ...["areas", "overview", "tokens"].map((name) => `daemon.${name}`),
   ...["conflicts", "conflictsNamed", "conflictsOf", "deleted", "entries", "entry"].map((name) => `api.${name}`),
-  ...["history", "kinds", "list", "schema", "transaction"].map((name) => `api.${name}`),
+  ...["findCommit", "history", "kinds", "list", "schema", "transaction"].map((name) => `api.${name}`),
   "planImport",
 ];
 

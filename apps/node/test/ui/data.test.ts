@@ -6,7 +6,7 @@ import { lmdbStorage } from "@concordat/storage-lmdb";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { barriersOn } from "../testing/barriers.js";
-import { hasChromium, launchChromium } from "../testing/chromium.js";
+import { hasChromium, launchChromium, REGIONS } from "../testing/chromium.js";
 import { eventually } from "../testing/eventually.js";
 import type { TestNode } from "../testing/node.js";
 import { createNodes } from "../testing/nodes.js";
@@ -58,7 +58,7 @@ const fill = async (node: TestNode, count: number): Promise<void> => {
   await replica.close();
 };
 
-describe.runIf(hasChromium)("the data browser", () => {
+describe.runIf(hasChromium).each(REGIONS)("the data browser with $locale", (region) => {
   let [a, b, large]: TestNode[] = [];
   let browser: Browser;
   let uis: RunningUi[] = [];
@@ -87,7 +87,7 @@ describe.runIf(hasChromium)("the data browser", () => {
   });
 
   const open = async (url: string): Promise<Page> => {
-    const context = await browser.newContext({ acceptDownloads: true });
+    const context = await browser.newContext({ ...region, acceptDownloads: true });
     context.setDefaultTimeout(100_000);
     const opened = await context.newPage();
     opened.on("pageerror", (error) => complaints.push(error.message));

@@ -3,9 +3,9 @@ import { inspect, memoryStorage, openReplica, type Replica, type Uuid } from "@c
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { barriersOnAnyScreen } from "../testing/barriers.js";
-import { hasChromium, launchChromium } from "../testing/chromium.js";
+import { hasChromium, launchChromium, REGIONS } from "../testing/chromium.js";
 
-describe.runIf(hasChromium)("the editable table", () => {
+describe.runIf(hasChromium).each(REGIONS)("the editable table with $locale", (region) => {
   let browser: Browser;
 
   beforeAll(async () => {
@@ -15,7 +15,7 @@ describe.runIf(hasChromium)("the editable table", () => {
   afterAll(() => browser.close());
 
   const open = async (replica: Replica, place: string, width = 1_440): Promise<Page> => {
-    const page = await browser.newPage({ viewport: { width, height: 900 } });
+    const page = await browser.newPage({ ...region, viewport: { width, height: 900 } });
     page.setDefaultTimeout(100_000);
     onTestFinished(async () => {
       await page.close();

@@ -111,8 +111,7 @@ describe.runIf(hasChromium)("the history in the web UI", () => {
     await tabAndEnter(page.getByRole("link", { name: "Deleted entries" }));
     await page.getByRole("rowheader", { name: "Assam tea" }).waitFor();
     expect(await barriersOnAnyScreen(page)).toEqual([]);
-    await tabAndEnter(page.getByRole("button", { name: "Revert…" }));
-    await tabAndEnter(page.getByRole("button", { name: "Revert and restore 1 entry" }));
+    await tabAndEnter(page.getByRole("button", { name: "Restore Assam" }));
     await page.getByText("No deleted entries").waitFor();
     expect((await replica.get(assam))?.attributes).toEqual({ kind: "tea", name: "Assam", price: 10, secret: "old" });
   });

@@ -1,9 +1,9 @@
 import { inspect, memoryStorage, openReplica, type Replica } from "@concordat/concordat";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
-import { hasChromium, launchChromium } from "../testing/chromium.js";
+import { hasChromium, launchChromium, REGIONS } from "../testing/chromium.js";
 
-describe.runIf(hasChromium)("unsaved input in the web UI", () => {
+describe.runIf(hasChromium).each(REGIONS)("unsaved input in the web UI with $locale", (region) => {
   let browser: Browser;
 
   beforeAll(async () => {
@@ -12,8 +12,8 @@ describe.runIf(hasChromium)("unsaved input in the web UI", () => {
 
   afterAll(() => browser.close());
 
-  const openEntry = async (replica: Replica, uuid: string, timezoneId = "Europe/Berlin"): Promise<Page> => {
-    const page = await browser.newPage({ timezoneId });
+  const openEntry = async (replica: Replica, uuid: string, timezoneId = region.timezoneId): Promise<Page> => {
+    const page = await browser.newPage({ ...region, timezoneId });
     page.setDefaultTimeout(100_000);
     onTestFinished(async () => {
       await page.close();

@@ -12,6 +12,18 @@ export class DaemonProblem extends Error {
   }
 }
 
+/** The error thrown instead of repeating a write that may already have been applied. */
+export class PossiblyWritten extends DaemonProblem {
+  constructor() {
+    const message =
+      "Nothing was written this time, because your earlier attempt may have been saved. Check the current values.";
+    super(message, 412, undefined);
+  }
+}
+
+/** Returns whether an error proves that the node has not applied a write. */
+export const isRejection = (error: unknown): boolean => error instanceof DaemonProblem && (error.status ?? 500) < 500;
+
 /** Returns whether a write was rejected because someone else has changed or deleted an entry since it was read. */
 export const isOutdated = (error: unknown): boolean =>
   error instanceof DaemonProblem && [404, 410, 412].includes(error.status ?? 0);

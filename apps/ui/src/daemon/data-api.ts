@@ -8,6 +8,7 @@ import type {
   RevertOutcomeJson,
   SchemaJson,
 } from "@concordat/http-api/json";
+import { hasDecimalComma } from "../model/data/number-text.js";
 import type { RevertFilter } from "../model/data/transaction-text.js";
 import { answer, json, post } from "./request.js";
 
@@ -56,6 +57,14 @@ export interface HistoryQuery {
   readonly limit: number;
 }
 
+/** The node's response to a transaction. */
+export interface Commit {
+  /** Absent if the transaction has changed nothing. `ts` is in microseconds. */
+  readonly changeId?: { readonly ts: number };
+  /** Present if the history has recorded the transaction. */
+  readonly transactionId?: string;
+}
+
 /** The client for the data API. Each method rejects with a `DaemonProblem`, or with the abort reason of its signal. */
 export interface DataApi {
   schema(signal: AbortSignal): Promise<SchemaJson>;
@@ -69,9 +78,18 @@ export interface DataApi {
   conflictsOf(uuid: string, signal: AbortSignal): Promise<ConflictPageJson>;
   /** Fetches the conflict with this ID, or the first 1,000 conflicts with this cause. */
   conflictsNamed(id: string, isCause: boolean): Promise<readonly ConflictJson[]>;
-  /** Applies the operations atomically. Resolves to the ID of the transaction, if the history has recorded it. */
-  transact(operations: readonly object[]): Promise<string | undefined>;
-  /** Resolves a conflict, or all conflicts with the same cause. Returns the transaction ID, as `transact` does. */
+  /**
+   * Applies the operations atomically.
+   *
+   * @param requestId a new ID, with which `findCommit` can look up the outcome
+   */
+  transact(operations: readonly object[], requestId: string): Promise<Commit>;
+  /** Returns the result of an earlier `transact`, or `undefined` if the server does not know the outcome. */
+  findCommit(requestId: string): Promise<Commit | "invalid" | undefined>;
+  /**
+   * Resolves a conflict, or all conflicts with the same cause. Returns the ID of the transaction, if the history has
+   * recorded it.
+   */
   resolve(id: string, resolution: object): Promise<string | undefined>;
   /** Lists transactions. Each result includes only the first three changed entries. */
   history(query: HistoryQuery, signal: AbortSignal): Promise<HistoryPageJson>;
@@ -114,14 +132,26 @@ export const httpData: DataApi = {
     isCause
       ? (await json<ConflictPageJson>(`api/v1/conflicts${queryOf({ cause: id, limit: "1000" })}`, {})).conflicts
       : [await json<ConflictJson>(`api/v1/conflicts/${encodeURIComponent(id)}`, {})],
-  transact: (operations) =>
-    write("api/v1/transactions", { operations }).catch((error: Error) => {
-      // Daemons up to version 0.5.0 reject `ifValues`. Retry without it, because the caller has just compared the
-      // values.
-      if (Object(error).status !== 422 || !error.message.includes("ifValues")) throw error;
-      return write("api/v1/transactions", { operations: operations.map((one) => ({ ...one, ifValues: undefined })) });
+  transact: (operations, requestId) =>
+    json<Commit>("api/v1/transactions", post({ operations }, { "Idempotency-Key": requestId })).catch(
+      (error: Error) => {
+        // Daemons up to version 0.5.0 reject `ifValues`. Retry without it, because the caller has just compared the
+        // values.
+        if (Object(error).status !== 422 || !error.message.includes("ifValues")) throw error;
+        return json<Commit>(
+          "api/v1/transactions",
+          post({ operations: operations.map((one) => ({ ...one, ifValues: undefined })) }),
+        );
+      },
+    ),
+  findCommit: (requestId) =>
+    json<Commit>(`api/sent/${requestId}`, {}).catch((error: unknown) => {
+      const { status } = Object(error);
+      if (status === undefined) throw error;
+      return status === 409 || status === 422 ? "invalid" : undefined;
     }),
-  resolve: (id, resolution) => write(`api/v1/conflicts/${encodeURIComponent(id)}/resolve`, resolution),
+  resolve: async (id, resolution) =>
+    (await json<Commit>(`api/v1/conflicts/${encodeURIComponent(id)}/resolve`, post(resolution))).transactionId,
   history: ({ limit, ...query }, signal) =>
     json(`api/v1/history${queryOf({ ...query, limit: `${limit}`, entries: "3" })}`, { signal }),
   transaction: (id, signal) =>
@@ -138,9 +168,6 @@ const UUIDS_MAX = 200;
 /** The number of entries that the preview of a revert lists. */
 const REVERTED_SHOWN = 20;
 
-const write = async (path: string, body: object): Promise<string | undefined> =>
-  (await json<{ readonly transactionId?: string }>(path, post(body))).transactionId;
-
 /** Returns the URL for downloading the matching entries as a file. */
 export const fileAddress = (
   format: "csv" | "ndjson",
@@ -152,7 +179,7 @@ export const fileAddress = (
     : `api/v1/export${queryOf(found)}`;
 
 /** The decimal separator for CSV exports. In locales that write 1,5, spreadsheets would read 1.5 as a date. */
-export const DECIMAL = (1.5).toLocaleString().includes(",") ? "comma" : undefined;
+export const DECIMAL = hasDecimalComma() ? "comma" : undefined;
 
 const pathOf = (uuid: string): string => `api/v1/entries/${encodeURIComponent(uuid)}`;
 

@@ -1,8 +1,8 @@
 import { DaemonProblem, problemOf } from "./daemon-problem.js";
 
-export const post = (body?: object): RequestInit => ({
+export const post = (body?: object, headers: Readonly<Record<string, string>> = {}): RequestInit => ({
   method: "POST",
-  ...(body && { headers: { "Content-Type": "application/json" }, body: JSON.stringify(body) }),
+  ...(body && { headers: { "Content-Type": "application/json", ...headers }, body: JSON.stringify(body) }),
 });
 
 export const json = async <T>(path: string, init: RequestInit): Promise<T> => (await answer(path, init)).json();

@@ -1,12 +1,19 @@
 import { useEffect, useRef, useState } from "preact/hooks";
-import { type DoneAct, type DoneActs, PartlyDone, storedActs, withAct } from "../model/data/done-acts.js";
+import {
+  type DoneAct,
+  type DoneActs,
+  PartlyDone,
+  storedActs,
+  withAct,
+  withoutUndone,
+} from "../model/data/done-acts.js";
 import { type EntryChange, reversed } from "../model/data/entry-change.js";
 import { formatEntries } from "../model/quantity.js";
 import { withStop } from "../model/sentence.js";
 import type { ChangeFeed } from "./change-feed.js";
-import { DaemonProblem, isOutdated } from "./daemon-problem.js";
+import { DaemonProblem, isOutdated, PossiblyWritten } from "./daemon-problem.js";
 import type { DataApi } from "./data-api.js";
-import { undoImport } from "./import-api.js";
+import { CHANGED, SPENT, undoAct } from "./undo-act.js";
 
 /**
  * The user's writes and their undo history. Writes and undos run one at a time, in the order in which they were
@@ -15,7 +22,7 @@ import { undoImport } from "./import-api.js";
 export interface Acts {
   /** The most recent action that can be undone. */
   readonly last: DoneAct | undefined;
-  /** A message that describes the result of the last undo. */
+  /** A message that describes the result of the last undo, or of an action that cannot be undone. */
   readonly note: string | undefined;
   /** Runs a write. The write resolves to `undefined` if it cannot be undone, which clears the undo history. */
   perform(write: () => Promise<DoneAct | undefined>): Promise<void>;
@@ -45,8 +52,6 @@ const STORED = `undo ${location.pathname}`;
 
 /** If an action changes more entries than this, listeners receive one general notification instead of one per entry. */
 const TOLD_MAX = 200;
-
-const CHANGED = "someone else has changed the data in the meantime";
 
 /**
  * Tracks the user's actions for undo. An action that the history has recorded is undone by a revert, even after a
@@ -85,7 +90,7 @@ export const useActs = (api: DataApi, feed: ChangeFeed): Acts => {
     else for (const change of changes) feed.tell(change.uuid, change);
   };
   const remember = (act: DoneAct | undefined): void => {
-    setNote(undefined);
+    setNote(act?.undoing.kind === "none" ? `${act.words}. This cannot be undone. ${act.warning ?? ""}` : undefined);
     keep(withAct(newest.current, act));
     tell(act?.changes ?? []);
   };
@@ -100,25 +105,14 @@ export const useActs = (api: DataApi, feed: ChangeFeed): Acts => {
       throw error;
     }
   };
-  /** Undoes an action, and returns the number of entries that were skipped. */
-  const takeBack = async ({ undoing }: DoneAct): Promise<number> => {
-    if (undoing.kind === "write-back") return undoing.write();
-    if (undoing.kind === "import") return (await undoImport(undoing.id)).left;
-    const { returned, changed, deleted, skipped, skippedEntries } = await api.revert(undoing, { isPlan: false });
-    if (skipped === 0 || returned + changed + deleted > 0) return skipped;
-    const [first] = skippedEntries;
-    throw new Error(first === undefined || first.reason === "changed-since" ? CHANGED : first.message, {
-      cause: SPENT,
-    });
-  };
   const undo = async (failedBefore: number): Promise<DoneAct | undefined> => {
     const last = newest.current.at(-1);
     // If a pending write failed after the user requested the undo, the request was meant for that failed write. Do not
     // undo the previous write instead.
     if (last === undefined || failedWrites.current > failedBefore) return undefined;
     try {
-      const left = await takeBack(last);
-      forget(last);
+      const left = await undoAct(api, last);
+      keep(withoutUndone(newest.current, last));
       tell(left === 0 ? last.changes.map(reversed) : []);
       const rest = left === 0 ? "" : ` Some values in ${formatEntries(left)} could not be restored.`;
       setNote(`Undone: ${last.words}.${rest}`);
@@ -126,7 +120,7 @@ export const useActs = (api: DataApi, feed: ChangeFeed): Acts => {
     } catch (error) {
       const status = error instanceof DaemonProblem ? error.status : undefined;
       const { message, cause } = error as Error;
-      setNote(`Could not undo: ${withStop(status === 412 ? CHANGED : message)}`);
+      setNote(`Could not undo: ${withStop(status === 412 && !(error instanceof PossiblyWritten) ? CHANGED : message)}`);
       if (isOutdated(error) || cause === SPENT) forget(last);
       return undefined;
     }
@@ -147,6 +141,3 @@ export const useActs = (api: DataApi, feed: ChangeFeed): Acts => {
     },
   };
 };
-
-/** The error cause that marks a failed undo as not worth retrying. */
-const SPENT = Symbol("spent");

@@ -2,10 +2,12 @@ import type { AttributeRulesJson, EntryJson } from "@concordat/http-api/json";
 import { useRef, useState } from "preact/hooks";
 import { exampleIn } from "../model/data/columns.js";
 import { withValue } from "../model/data/entry-change.js";
-import { type Field, fieldOf, readForm, rebasedField } from "../model/data/field.js";
+import { type Field, fieldOf } from "../model/data/field.js";
+import { rebasedField } from "../model/data/form-fields.js";
+import { collectBasis, readForm } from "../model/data/read-form.js";
 import { theirChangeText, theirMapChangeText } from "../model/data/their-change.js";
 import { isEqual, ownValue } from "../model/data/value.js";
-import { DaemonProblem } from "./daemon-problem.js";
+import { DaemonProblem, PossiblyWritten } from "./daemon-problem.js";
 import type { DataApi } from "./data-api.js";
 import type { Acts } from "./use-acts.js";
 import { draftOf, useDraft } from "./use-draft.js";
@@ -30,7 +32,7 @@ export interface Cells {
   /** The key of the cell that is open for editing, as returned by `keyOf`. */
   readonly open: string | undefined;
   readonly begin: (entry: EntryJson, name: string, rules: AttributeRulesJson | undefined) => void;
-  readonly type: (entry: EntryJson, name: string, text: string) => void;
+  readonly type: (entry: EntryJson, name: string, text: string, problem?: string) => void;
   /**
    * Closes the cell and saves its input. Rejected input is kept as a draft.
    *
@@ -90,15 +92,14 @@ export const useCells = (
   const close = (key: string): void => setOpened((now) => (now?.key === key ? undefined : now));
   const save = async (key: string, name: string, draft: CellDraft): Promise<void> => {
     const { base, field } = draft;
-    const isRemoved = field.text === "" && (field.type !== "text" || name === areaAttribute);
-    const read = readForm(isRemoved ? [] : [field], base.attributes);
+    const read = readForm([field], { areaAttribute });
     if (read.kind === "wrong") return reject(key, { ...draft, problem: read.problems.get(name) });
     const attributes = withValue(base.attributes, name, ownValue(read.attributes, name));
     if (isEqual(attributes, base.attributes) && !base.hidden?.includes(name)) return set(key, undefined);
     const sent = { ...draft, saving: { ...base, attributes }, problem: undefined };
     set(key, sent);
     try {
-      await acts.perform(() => writer.change(base, attributes));
+      await acts.perform(() => writer.change(base, attributes, collectBasis([field])));
       if (at(key) === sent) set(key, undefined);
     } catch (error) {
       const isWritten = error instanceof DaemonProblem && error.status === 412;
@@ -108,8 +109,10 @@ export const useCells = (
         field.type === "map"
           ? theirMapChangeText(ownValue(base.attributes, name), ownValue(attributes, name), theirs)
           : theirChangeText(theirs);
+      const author =
+        error instanceof PossiblyWritten ? "Your earlier attempt or someone else has" : "Someone else has just";
       const problem = latest
-        ? `Someone else has just ${shown}. Press Enter to overwrite their change, or Escape to keep it.`
+        ? `${author} ${shown}. Press Enter to overwrite their change, or Escape to keep it.`
         : `Not saved: ${error instanceof Error ? error.message : String(error)}`;
       const typed = at(key)?.field ?? field;
       const kept = latest ? rebasedField(typed, ownValue(base.attributes, name), theirs) : typed;
@@ -136,11 +139,17 @@ export const useCells = (
       const field = fieldOf(name, ownValue(base.attributes, name), rules, exampleIn(rows, name));
       setOpened({ key, draft: { base, field } });
     },
-    type: (entry, name, text) => {
+    type: (entry, name, text, problem) => {
       const key = keyOf(entry, name);
       const draft = draftAt(key);
       if (draft)
-        set(key, { ...draft, isTyped: true, problem: undefined, overwrites: false, field: { ...draft.field, text } });
+        set(key, {
+          ...draft,
+          isTyped: true,
+          problem: undefined,
+          overwrites: false,
+          field: { ...draft.field, text, problem },
+        });
     },
     leave: (entry, name, isConfirmed = false) => {
       const key = keyOf(entry, name);

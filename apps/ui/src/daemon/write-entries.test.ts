@@ -21,10 +21,10 @@ const writerWith = (isRecorded: boolean, ...rejected: readonly number[]) => {
     if (rejected.includes(asked)) throw new Error("The disk is full.");
     sizes.push(operations.length);
     for (const { uuid, attributes } of operations as typeof entries) stored.set(uuid, { uuid, attributes });
-    return isRecorded ? `t${asked}` : undefined;
+    return { changeId: { ts: asked }, ...(isRecorded && { transactionId: `t${asked}` }) };
   };
   const read = async (uuids: readonly string[]) => ({ entries: uuids.map((uuid) => stored.get(uuid)) });
-  const api = { transact, entries: read } as unknown as DataApi;
+  const api = { transact, entries: read, findCommit: async () => undefined } as unknown as DataApi;
   const writer = new EntryWriter(api, { attributes: {} }, { suffix: "", isProgram: false });
   return { sizes, changeAll: () => writer.changeAll(entries.map((entry) => [entry, { price: 2 }])) };
 };

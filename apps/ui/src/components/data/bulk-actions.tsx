@@ -108,7 +108,7 @@ export const BulkActions = ({ selection, rows, columns, found, more }: BulkActio
         <DeleteDialog
           title={`Delete ${formatEntries(dialog.entries.length)}?`}
           action={`Delete ${formatEntries(dialog.entries.length)}`}
-          uuids={dialog.entries.map(({ uuid }) => uuid)}
+          entries={dialog.entries}
           run={() => acts.perform(() => writer.delete(dialog.entries, list)).finally(() => tick(new Set()))}
           onClose={close}
         >

@@ -6,7 +6,9 @@ import { isOutdated } from "../../daemon/daemon-problem.js";
 import { areaChoices } from "../../model/data/areas.js";
 import { type Column, exampleIn, KIND } from "../../model/data/columns.js";
 import { withValue } from "../../model/data/entry-change.js";
-import { type Field, fieldOf, readForm } from "../../model/data/field.js";
+import { type Field, fieldOf } from "../../model/data/field.js";
+import { listFieldHints } from "../../model/data/field-hints.js";
+import { readForm } from "../../model/data/read-form.js";
 import { isEqual, ownValue } from "../../model/data/value.js";
 import { formatEntries } from "../../model/quantity.js";
 import { ActionDialog, type ActionOutcome } from "../action-dialog.js";
@@ -36,11 +38,12 @@ export const BulkEditDialog = (props: BulkEditDialogProps) => {
   const [field, setField] = useState<Field | undefined>();
   const id = useId();
   const rulesOf = (name: string) => columns.find((column) => column.name === name)?.rules;
+  const labelOf = (name: string): string => rulesOf(name)?.name ?? name;
   const names = columns.map(({ name }) => name).filter((name) => name !== KIND);
   const editable = names.filter((name) => entries[0] === undefined || lockOf(data, entries[0], name) === undefined);
   const change = async (typed: Field): Promise<ActionOutcome> => {
-    const { name, text } = typed;
-    const read = readForm(text === "" ? [] : [typed]);
+    const { name } = typed;
+    const read = readForm([typed]);
     if (read.kind === "wrong") throw new Error([...read.problems.values()].join(" "));
     const value = ownValue(read.attributes, name);
     const changes = entries
@@ -58,10 +61,10 @@ export const BulkEditDialog = (props: BulkEditDialogProps) => {
     return "close";
   };
   const all = formatEntries(entries.length);
-  const actionOf = ({ name, text }: Field): string | undefined => {
-    if (text !== "") return `Replace ${name} in ${all}`;
+  const actionOf = ({ name, text, problem }: Field): string | undefined => {
+    if (text !== "" || problem !== undefined) return `Replace ${labelOf(name)} in ${all}`;
     const isNeeded = rulesOf(name)?.required || (name === areas?.attribute && !areaChoices(areas, false).allowsNone);
-    return isNeeded ? undefined : `Remove ${name} from ${all}`;
+    return isNeeded ? undefined : `Remove ${labelOf(name)} from ${all}`;
   };
   return (
     <ActionDialog
@@ -75,7 +78,7 @@ export const BulkEditDialog = (props: BulkEditDialogProps) => {
       <SelectField
         label="Attribute"
         value={field?.name ?? ""}
-        choices={[{ value: "", label: "Choose…" }, ...editable.map((name) => ({ value: name, label: name }))]}
+        choices={[{ value: "", label: "Choose…" }, ...editable.map((name) => ({ value: name, label: labelOf(name) }))]}
         onValue={(name) =>
           setField(name === "" ? undefined : fieldOf(name, undefined, rulesOf(name), exampleIn(rows, name)))
         }
@@ -90,9 +93,10 @@ export const BulkEditDialog = (props: BulkEditDialogProps) => {
             field={field}
             rules={rulesOf(field.name)}
             problem={undefined}
-            onText={(text) => setField({ ...field, text })}
+            onText={(text, problem) => setField({ ...field, text, problem })}
           />
           <p class="hint" id={`${id}-problem`}>
+            {listFieldHints(field, rulesOf(field.name)).join(" ")}{" "}
             {field.name === areas?.attribute ? (
               <AreaReach areas={areas} area={field.text || undefined} />
             ) : (

@@ -5,6 +5,7 @@ import { useEffect, useRef } from "preact/hooks";
 import { type Cells, keyOf } from "../../daemon/use-cells.js";
 import type { Column } from "../../model/data/columns.js";
 import { conditionFor } from "../../model/data/conditions.js";
+import { listFieldHints } from "../../model/data/field-hints.js";
 import { ownValue } from "../../model/data/value.js";
 import { Button } from "../button.js";
 import { AreaReach } from "./area-control.js";
@@ -33,6 +34,7 @@ export const CellEditor = ({ entry, column: { name, rules }, draft, cells, onOnl
   const value = ownValue(entry.attributes, name);
   const condition = value === undefined ? undefined : conditionFor(name, value);
   const id = `cell ${keyOf(entry, name)}`.replaceAll(" ", "-");
+  const hints = lock === undefined ? listFieldHints(draft.field, rules).join(" ") : "";
   const locked = useRef<HTMLDivElement>(null);
   useEffect(() => locked.current?.focus(), []);
   const editor = useRef<HTMLDivElement>(null);
@@ -43,6 +45,8 @@ export const CellEditor = ({ entry, column: { name, rules }, draft, cells, onOnl
       ref={editor}
       class="editor"
       onFocusOut={({ currentTarget, relatedTarget }) => {
+        // The browser's file picker takes the focus from the whole page.
+        if (draft.field.type === "file" && !document.hasFocus()) return;
         // Clicking on something that cannot take focus also counts as leaving the cell.
         if (!currentTarget.contains(relatedTarget as Node | null)) cells.leave(entry, name);
       }}
@@ -58,7 +62,7 @@ export const CellEditor = ({ entry, column: { name, rules }, draft, cells, onOnl
             rules={rules}
             problem={draft.problem}
             focus={!isOpen ? undefined : draft.isTyped ? "end" : "all"}
-            onText={(text) => cells.type(entry, name, text)}
+            onText={(text, problem) => cells.type(entry, name, text, problem)}
           />
         </>
       ) : (
@@ -70,6 +74,7 @@ export const CellEditor = ({ entry, column: { name, rules }, draft, cells, onOnl
         <p id={`${id}-problem`} role="alert" class="problem">
           {draft.problem}
         </p>
+        {hints !== "" && <p class="hint">{hints}</p>}
         {lock !== undefined && (
           <p id={`${id}-lock`} class="reach">
             <Lock />

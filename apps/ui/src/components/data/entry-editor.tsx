@@ -1,11 +1,12 @@
 import type { JsonObject } from "@concordat/http-api/json";
 import { useState } from "preact/hooks";
-import { DaemonProblem } from "../../daemon/daemon-problem.js";
+import { DaemonProblem, PossiblyWritten } from "../../daemon/daemon-problem.js";
 import { draftOf, useDraft } from "../../daemon/use-draft.js";
 import type { ChangedEntry } from "../../model/data/entry-change.js";
 import type { Field } from "../../model/data/field.js";
 import { formFields, rebasedForm } from "../../model/data/form-fields.js";
 import { mergePatchBetween } from "../../model/data/merge-patch.js";
+import { collectBasis } from "../../model/data/read-form.js";
 import { changesBetween, changesText, type ValueChange } from "../../model/data/value-changes.js";
 import { useData } from "./data-context.js";
 import { EntryForm } from "./entry-form.js";
@@ -21,6 +22,8 @@ export interface EntryDraft {
   readonly fields: readonly Field[];
   /** The attributes that someone else has changed since the entry was read. */
   readonly others: readonly ValueChange[];
+  /** Whether `others` may come from the user's own earlier attempt, whose response was lost. */
+  readonly isPossiblyOwn?: boolean;
 }
 
 /**
@@ -48,7 +51,7 @@ export const EntryEditor = ({ entry, onEnd }: EntryEditorProps) => {
   const save = async (values: JsonObject): Promise<void> => {
     if (Object.keys(mergePatchBetween(shown, values)).length === 0) return end();
     try {
-      await acts.perform(() => writer.change(base, values));
+      await acts.perform(() => writer.change(base, values, collectBasis(fields)));
       // Anything typed while the request was in flight becomes the next draft.
       if (fieldsNow() === fields) end();
       else setDraft({ base: { ...base, attributes: values }, fields: fieldsNow(), others: [] });
@@ -56,8 +59,11 @@ export const EntryEditor = ({ entry, onEnd }: EntryEditorProps) => {
       if (!(error instanceof DaemonProblem && error.status === 412)) throw error;
       const { entry: latest } = await api.entry(uuid);
       const form = rebasedForm(schema, { base: shown, fields: fieldsNow() }, latest.attributes);
+      const isPossiblyOwn = error instanceof PossiblyWritten;
       setDraft({
-        base: { ...latest, attributes: form.base },
+        // If a counter may already include the user's edit, the next attempt must not add that difference again.
+        base: isPossiblyOwn ? latest : { ...latest, attributes: form.base },
+        isPossiblyOwn,
         fields: form.fields,
         others: changesBetween(shown, latest.attributes),
       });
@@ -69,17 +75,17 @@ export const EntryEditor = ({ entry, onEnd }: EntryEditorProps) => {
       onFields={(typed) => setDraft({ ...draft, fields: typed })}
       shown={shown}
       isNew={false}
-      actOf={(values) => {
-        const attributes = mergePatchBetween(shown, values);
-        return Object.keys(attributes).length === 0 ? undefined : { act: "patch", uuid, attributes, values };
-      }}
+      findCommand={(attributes) => writer.findCommand({ uuid, before: base, after: { attributes } })}
       save={save}
       onCancel={end}
     >
       {others.length > 0 && (
         <p role="alert" class="problem">
-          Nothing was saved, because someone else has just changed {changesText(others)}. The fields that you did not
-          edit now show the new values. Save again to overwrite the remaining fields with your changes.
+          {draft.isPossiblyOwn
+            ? "Nothing was saved this time, because your earlier attempt or someone else has"
+            : "Nothing was saved, because someone else has just"}{" "}
+          changed {changesText(others)}. The fields that you did not edit now show the new values. Save again to
+          overwrite the remaining fields with your changes.
         </p>
       )}
     </EntryForm>

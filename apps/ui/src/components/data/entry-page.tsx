@@ -152,7 +152,8 @@ const Attribute = ({
   return (
     <div>
       <dt>
-        <bdi>{name}</bdi>
+        <bdi>{rules?.name ?? name}</bdi>
+        {rules?.name !== undefined && <span class="under">stored as {name}</span>}
         {rules?.merge !== undefined && rules.merge !== "register" && <span class="under">{rules.merge}</span>}
       </dt>
       <dd>
@@ -243,7 +244,7 @@ const DeleteEntry = ({ entry, onClose }: { readonly entry: EntryJson; readonly o
       title={`Delete ${labelOf(seen, schema)}?`}
       command={commandOf({ act: "delete", uuid }, command)}
       action="Delete"
-      uuids={[uuid]}
+      entries={[seen]}
       run={remove}
       onClose={onClose}
     />

@@ -1,7 +1,15 @@
 import type { AttributeRulesJson } from "@concordat/http-api/json";
 import { X } from "lucide-preact";
-import { FIELD_TYPES, type FieldType, fieldOf, MAP_ROW_TYPES, type MapRow, mapRowsIn } from "../../model/data/field.js";
+import {
+  createPartField,
+  FIELD_TYPES,
+  type FieldType,
+  MAP_ROW_TYPES,
+  type MapRow,
+  mapRowsIn,
+} from "../../model/data/field.js";
 import { Button } from "../button.js";
+import { ChoiceControl } from "./choice-control.js";
 import type { FieldProblem } from "./entry-finder.js";
 
 export interface MapControlProps extends FieldProblem {
@@ -16,10 +24,11 @@ export interface MapControlProps extends FieldProblem {
 /** Renders a row for each key of a map, followed by a blank row for adding a key. */
 export const MapControl = ({ id, name, text, rules, onText, ...problem }: MapControlProps) => {
   const rows = mapRowsIn(text);
-  const declared =
-    rules?.type === undefined ? undefined : fieldOf(name, undefined, { ...rules, merge: "register" }).type;
+  const part = createPartField(name, rules);
+  const declared = (rules?.type ?? rules?.inputType) === undefined ? undefined : part.type;
   const usual = MAP_ROW_TYPES.find((type) => type === (declared ?? rows.at(-1)?.type)) ?? "text";
-  const shown = rows.at(-1)?.key === "" ? rows : [...rows, { key: "", type: usual, text: "" }];
+  const shown =
+    rows.at(-1)?.key === "" && !rows.at(-1)?.hasEmptyKey ? rows : [...rows, { key: "", type: usual, text: "" }];
   const set = (index: number, row: MapRow): void => onText(JSON.stringify(rows.toSpliced(index, 1, row)));
   const remove = (index: number, button: Element): void => {
     // Move focus to the first input. The last row is about to be removed, and the cell would close if that row had
@@ -52,6 +61,8 @@ export const MapControl = ({ id, name, text, rules, onText, ...problem }: MapCon
                 <option value="true">yes</option>
                 <option value="false">no</option>
               </select>
+            ) : part.choices && type === part.type ? (
+              <ChoiceControl {...value} choices={part.choices} onText={(text) => set(index, { ...row, text })} />
             ) : (
               <textarea
                 {...value}

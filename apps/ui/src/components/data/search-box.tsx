@@ -2,6 +2,7 @@ import { Search } from "lucide-preact";
 import { useEffect, useId, useRef, useState } from "preact/hooks";
 import { isFilter, joined, mistakeIn } from "../../model/data/conditions.js";
 import { completionsOf, type FilterWords } from "../../model/data/filter-completion.js";
+import { type DisplayOf, findTimeProblem } from "../../model/data/meant-filter.js";
 import type { TableRoute } from "../../model/data/route.js";
 import { UUID } from "../../model/data/value.js";
 
@@ -9,6 +10,7 @@ export interface SearchBoxProps {
   readonly search: string | undefined;
   readonly filter: string | undefined;
   readonly words: FilterWords;
+  readonly displayOf: DisplayOf;
   readonly onFind: (found: Pick<TableRoute, "search" | "filter">) => void;
   readonly onUuid: (uuid: string) => void;
 }
@@ -20,7 +22,7 @@ export interface SearchBoxProps {
  * The "Edit filter" button shows the conditions in filter syntax, with autocompletion. The arrow keys move through the
  * suggestions, Enter or Tab accepts one, and Escape closes the list.
  */
-export const SearchBox = ({ search = "", filter, words, onFind, onUuid }: SearchBoxProps) => {
+export const SearchBox = ({ search = "", filter, words, displayOf, onFind, onUuid }: SearchBoxProps) => {
   const [text, setText] = useState(search);
   const [isAsFilter, setAsFilter] = useState(false);
   const [mistake, setMistake] = useState<string | undefined>();
@@ -54,6 +56,9 @@ export const SearchBox = ({ search = "", filter, words, onFind, onUuid }: Search
   const submit = (): void => {
     setOpen(false);
     const typed = text.trim();
+    const timeProblem = findTimeProblem(typed, displayOf);
+    setMistake(timeProblem);
+    if (timeProblem !== undefined) return;
     if (UUID.test(typed)) onUuid(typed.toLowerCase());
     else if (isAsFilter) {
       const found = typed === "" ? undefined : mistakeIn(typed);

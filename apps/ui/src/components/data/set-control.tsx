@@ -3,23 +3,25 @@ import { X } from "lucide-preact";
 import { useState } from "preact/hooks";
 import { useTargets } from "../../daemon/use-related.js";
 import { labelOf } from "../../model/data/columns.js";
-import { readField } from "../../model/data/field.js";
+import { createPartField } from "../../model/data/field.js";
+import { readElements, readField } from "../../model/data/read-field.js";
 import { isEqual, shownValue } from "../../model/data/value.js";
+import { ChoiceControl } from "./choice-control.js";
 import { useData } from "./data-context.js";
-import { EntryFinder } from "./entry-finder.js";
+import { EntryFinder, type FieldProblem } from "./entry-finder.js";
 import { linkedUuids } from "./value-view.js";
 
-export interface SetControlProps {
+export interface SetControlProps extends FieldProblem {
   readonly id: string;
   readonly name: string;
   /** The elements of the set, as a JSON array. */
   readonly text: string;
   readonly rules: AttributeRulesJson | undefined;
-  readonly onText: (text: string) => void;
+  readonly onText: (text: string, problem?: string) => void;
 }
 
 /** Renders the elements of a set as removable chips, followed by an input for adding elements. */
-export const SetControl = ({ id, name, text, rules, onText }: SetControlProps) => {
+export const SetControl = ({ id, name, text, rules, onText, ...problem }: SetControlProps) => {
   const { api, schema } = useData();
   const [typing, setTyping] = useState<{ readonly typed: string; readonly settled: readonly Json[] } | undefined>();
   const reading = readField({ type: "set", text: text === "" ? "[]" : text });
@@ -28,10 +30,16 @@ export const SetControl = ({ id, name, text, rules, onText }: SetControlProps) =
   const targets = useTargets(api, linkedUuids(elements), "");
   const write = (settled: readonly Json[], more: readonly Json[] = []): void =>
     onText(JSON.stringify([...settled, ...more.filter((one) => !settled.some((other) => isEqual(one, other)))]));
+  const part = createPartField(name, rules, elements[0]);
+  const add = (text: string): void => {
+    const added = readElements(part.type, text);
+    if ("problem" in added) onText(JSON.stringify(elements), added.problem);
+    else write(elements, added.value);
+  };
   // Add the partially typed text to the set, even before the user confirms it with Enter.
   const follow = (text: string): void => {
     setTyping({ typed: text, settled: elements });
-    write(elements, text.trim() === "" ? [] : elementsIn(text.trim(), elements, rules));
+    add(text);
   };
   const remove = (element: Json): void => {
     setTyping(undefined);
@@ -71,8 +79,11 @@ export const SetControl = ({ id, name, text, rules, onText }: SetControlProps) =
             write(elements, [uuid]);
           }}
         />
+      ) : part.choices ? (
+        <ChoiceControl {...problem} id={id} choices={part.choices} none="Add" value="" onText={add} />
       ) : (
         <input
+          {...problem}
           id={id}
           type="text"
           placeholder="Add"
@@ -81,22 +92,10 @@ export const SetControl = ({ id, name, text, rules, onText }: SetControlProps) =
           onKeyDown={(event) => {
             if (event.key !== "Enter" || typed.trim() === "") return;
             event.preventDefault();
-            setTyping(undefined);
+            if ("value" in readElements(part.type, typed)) setTyping(undefined);
           }}
         />
       )}
     </>
   );
-};
-
-/**
- * Parses typed input into set elements. A JSON array yields all of its elements. Other input yields one element: a
- * number if the set is numeric, and otherwise a string.
- */
-const elementsIn = (typed: string, others: readonly Json[], rules: AttributeRulesJson | undefined): readonly Json[] => {
-  const list = typed.startsWith("[") ? readField({ type: "set", text: typed }) : undefined;
-  if (list && "value" in list && Array.isArray(list.value)) return list.value as readonly Json[];
-  const areNumbers = rules?.type === "number" || rules?.type === "integer" || typeof others[0] === "number";
-  const number = areNumbers ? readField({ type: "number", text: typed }) : undefined;
-  return [number && "value" in number ? number.value : typed];
 };

@@ -120,6 +120,7 @@ export const TablePage = ({ route, total }: TablePageProps) => {
             search={search}
             filter={filter}
             words={filterWords(whole, kind, loaded)}
+            displayOf={(path) => declared(path) ?? observed(path)}
             onFind={show}
             onUuid={(uuid) => goTo({ view: "entry", uuid })}
           />

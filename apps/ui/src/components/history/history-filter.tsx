@@ -2,8 +2,9 @@ import { useEffect, useState } from "preact/hooks";
 import { useNamedEntries } from "../../daemon/use-related.js";
 import { goTo } from "../../daemon/use-route.js";
 import { labelOf } from "../../model/data/columns.js";
-import { readField, textOf } from "../../model/data/field.js";
+import { textOf } from "../../model/data/field.js";
 import { addressOf, type HistoryRoute } from "../../model/data/route.js";
+import { parseTime } from "../../model/data/time-text.js";
 import { Button, LinkButton } from "../button.js";
 import { useData } from "../data/data-context.js";
 import { EntryLink } from "../data/entry-link.js";
@@ -23,7 +24,8 @@ export const HistoryFilter = ({ route }: { readonly route: HistoryRoute }) => {
   const attributes = useNamedEntries(api, entry === undefined ? [] : [entry], "").get(entry ?? "")?.attributes ?? {};
   const submit = (event: Event): void => {
     event.preventDefault();
-    const time = typed.since.trim() === "" ? undefined : readField({ type: "time", text: typed.since });
+    const text = typed.since.trim();
+    const time = text === shown.since ? { value: since } : text === "" ? undefined : parseTime(text);
     setProblem(time && "problem" in time ? time.problem : undefined);
     if (time && "problem" in time) return;
     goTo({
@@ -32,7 +34,7 @@ export const HistoryFilter = ({ route }: { readonly route: HistoryRoute }) => {
       entry,
       by: typed.by.trim() || undefined,
       site: typed.site.trim() || undefined,
-      since: time && String(time.value),
+      since: time?.value,
     });
   };
   const isFiltered = (by ?? site ?? since ?? entry) !== undefined;

@@ -3,7 +3,7 @@ import { formatCount, formatEntries } from "../quantity.js";
 import { kindIn, labelOf, rulesOf, schemaFor } from "./columns.js";
 import { listed } from "./decision.js";
 import { changedNames, type EntryChange, type EntryContent, storedValue } from "./entry-change.js";
-import { changedKeys, isEqual, isObject, ownValue } from "./value.js";
+import { changedKeys, comparisonKey, isEqual, isObject, ownValue } from "./value.js";
 
 /**
  * Returns the attributes in which a change would overwrite a value that the user has not seen. `now` is the entry's
@@ -29,12 +29,11 @@ export const overwrittenBy = (change: EntryChange, now: EntryContent, schema: Sc
  * Compares two values according to their merge type. The node may reorder a set's elements, and does not store an empty
  * set, map or counter.
  */
-const isSameAs = (merge: string | undefined, one: Json | undefined, other: Json | undefined): boolean => {
+export const isSameAs = (merge: string | undefined, one: Json | undefined, other: Json | undefined): boolean => {
   if (merge === "counter") return isEqual(one ?? 0, other ?? 0);
   if (merge === "map") return isEqual(one ?? {}, other ?? {});
   if (merge !== "set") return isEqual(one, other);
-  const elementsOf = (set: Json = []): Json =>
-    Array.isArray(set) ? set.map((element) => JSON.stringify(element)).sort() : set;
+  const elementsOf = (set: Json = []): Json => (Array.isArray(set) ? set.map(comparisonKey).sort() : set);
   return isEqual(elementsOf(one), elementsOf(other));
 };
 
@@ -43,20 +42,23 @@ const isSameAs = (merge: string | undefined, one: Json | undefined, other: Json 
  * the change replaces are not included, because the node checks those attributes itself.
  *
  * @param filtered the attributes that determine whether the entry matches the list from which it was selected
+ * @param isRepeated whether an earlier attempt may still arrive, and add to the same counters
  */
 export const guardedValues = (
   change: EntryChange,
   now: Pick<EntryJson, "attributes" | "hidden">,
   schema: SchemaJson,
   filtered: readonly string[],
+  isRepeated = false,
 ): JsonObject => {
   const own = schemaFor(schema, kindIn(now.attributes));
   const mergeOf = (name: string): string | undefined => rulesOf(own, name)?.merge;
+  const guardedTypes = ["map", "set", ...(isRepeated ? ["counter"] : [])];
   const names =
     change.after === undefined
       ? [...Object.keys(now.attributes), ...Object.keys(own.attributes), ...filtered]
       : [
-          ...changedNames(change).filter((name) => mergeOf(name) === "map"),
+          ...changedNames(change).filter((name) => guardedTypes.includes(mergeOf(name) ?? "")),
           // Exclude counters, because a frequently incremented counter would make every attempt fail.
           ...filtered.filter((name) => mergeOf(name) !== "counter"),
         ];
@@ -69,10 +71,14 @@ export const guardedValues = (
 /** A change that was not written, because the entry has changed since the user saw it. */
 export interface SkippedChange {
   readonly change: EntryChange;
-  readonly reason: "changed" | "deleted" | "unmatched";
+  readonly reason: "changed" | "deleted" | "unmatched" | "unanswered";
 }
 
-const REASONS = { deleted: "deleted", unmatched: "no longer in this list" } as const;
+const REASONS = {
+  deleted: "deleted",
+  unmatched: "no longer in this list",
+  unanswered: "possibly by your earlier attempt",
+} as const;
 const ENTRIES_NAMED = 3;
 
 /** Describes which entries an action skipped, and why. */

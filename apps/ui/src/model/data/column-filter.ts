@@ -1,6 +1,8 @@
-import { type Field, type FieldType, type Reading, readField } from "./field.js";
+import type { Field, FieldType } from "./field.js";
 import { OPERATORS, pathText } from "./filter-completion.js";
 import { periodOf } from "./period.js";
+import { readField } from "./read-field.js";
+import type { Reading } from "./reading.js";
 import { isObject } from "./value.js";
 
 /** A comparison offered by a column's filter. `missing` means `eq null`. */
@@ -18,6 +20,7 @@ const COMPARISONS: Readonly<Record<FieldType, readonly string[]>> = {
   reference: ["eq", "ne", "co"],
   set: ["eq", "ne"],
   map: [],
+  file: [],
   json: [],
 };
 

@@ -5,7 +5,7 @@ import type { EntryChange } from "./entry-change.js";
 export interface DoneAct {
   /** A description of the action for the user. */
   readonly words: string;
-  /** A warning about the entries that the action skipped. */
+  /** A warning about the entries that the action skipped, or about values that the node has transformed. */
   readonly warning?: string | undefined;
   /** The equivalent CLI command, if the action can be expressed as a single command. */
   readonly command?: string | undefined;
@@ -14,13 +14,15 @@ export interface DoneAct {
    * reloaded.
    */
   readonly changes: readonly EntryChange[];
-  readonly undoing: Revert | ImportUndo | WriteBack;
+  readonly undoing: Revert | ImportUndo | WriteBack | { readonly kind: "none" };
 }
 
 /** Undoes an action by reverting the transactions that were recorded in the history. */
 export interface Revert {
   readonly kind: "revert";
   readonly transactions: readonly string[];
+  /** The other way to undo the action, as long as the page has not been reloaded. */
+  readonly writeBack?: WriteBack | undefined;
 }
 
 /** Undoes an import. The node keeps a record of imports even if history is off. */
@@ -35,8 +37,8 @@ export interface WriteBack {
   /** Returns whether an entry still has the values that the action wrote. */
   readonly holds: (change: EntryChange, now: EntryJson | undefined) => boolean;
   /**
-   * Resolves to the number of entries that someone else has changed in the meantime. Rejects if all of the entries have
-   * changed.
+   * Resolves to the number of entries that were not restored completely. Rejects if someone else has changed all of the
+   * entries in the meantime.
    */
   readonly write: () => Promise<number>;
 }
@@ -69,7 +71,21 @@ export type DoneActs = readonly DoneAct[];
  * otherwise undo an earlier action instead.
  */
 export const withAct = (acts: DoneActs, act: DoneAct | undefined): DoneActs =>
-  act === undefined ? [] : [...acts, act].slice(-KEPT_MAX);
+  act === undefined || act.undoing.kind === "none" ? [] : [...acts, act].slice(-KEPT_MAX);
+
+/**
+ * Returns the undo history after an undo. A revert would take values that were written back for someone else's later
+ * change, so the earlier actions on those entries must be written back too.
+ */
+export const withoutUndone = (acts: DoneActs, undone: DoneAct): DoneActs => {
+  const written = new Set(undone.undoing.kind === "write-back" ? undone.changes.map(({ uuid }) => uuid) : []);
+  return acts
+    .filter((act) => act !== undone)
+    .map((act) => {
+      const writeBack = act.undoing.kind === "revert" && act.undoing.writeBack;
+      return writeBack && act.changes.some(({ uuid }) => written.has(uuid)) ? { ...act, undoing: writeBack } : act;
+    });
+};
 
 /** Serializes the actions that can still be undone after a page reload. Entry values are omitted. */
 export const storedActs = (acts: DoneActs): string =>

@@ -1,7 +1,10 @@
 import type { AttributeRulesJson, Json } from "@concordat/http-api/json";
 import { describe, expect, it } from "vitest";
 import { formatTime } from "../quantity.js";
-import { fieldOf, type MapRow, plainNumber, readField, readForm, rebasedField } from "./field.js";
+import { fieldOf, type MapRow } from "./field.js";
+import { rebasedField } from "./form-fields.js";
+import { readField } from "./read-field.js";
+import { readForm } from "./read-form.js";
 
 const REGISTER: AttributeRulesJson = { merge: "register" };
 
@@ -24,7 +27,7 @@ describe("entry forms", () => {
 
   it.each(values)("preserves the unedited value %j", (value, rules) => {
     const attributes = { name: value as Json };
-    expect(readForm([fieldOf("name", value, rules)], attributes)).toEqual({ kind: "read", attributes });
+    expect(readForm([fieldOf("name", value, rules)])).toEqual({ kind: "read", attributes });
   });
 
   it.each(["2026-10-21T09:37:00.000Z", "2026-07-01T00:00:00+05:00"])(
@@ -32,7 +35,7 @@ describe("entry forms", () => {
     (at) => {
       const field = fieldOf("placedAt", at, undefined);
       expect(field).toMatchObject({ type: "time", text: formatTime(at) });
-      expect(readField(field)).toEqual({ value: new Date(at).toISOString() });
+      expect(readField({ type: "time", text: field.text })).toEqual({ value: new Date(at).toISOString() });
     },
   );
 
@@ -52,7 +55,7 @@ describe("entry forms", () => {
 
   it("treats switching a field's type as a change, even if the text stays the same", () => {
     const field = { ...fieldOf("name", "5", undefined), type: "number" as const };
-    expect(readForm([field], { name: "5" })).toEqual({ kind: "read", attributes: { name: 5 } });
+    expect(readForm([field])).toEqual({ kind: "read", attributes: { name: 5 } });
   });
 
   it.each(["null", '{ "room": null }', '[{ "a": [null] }]'])(
@@ -64,7 +67,10 @@ describe("entry forms", () => {
   );
 
   it("reports validation errors per attribute", () => {
-    const fields = [fieldOf("price", undefined, { ...REGISTER, type: "integer" }), fieldOf("", "x", undefined)];
+    const fields = [fieldOf("price", 1, REGISTER), fieldOf("", undefined, undefined)].map((one) => ({
+      ...one,
+      text: "x",
+    }));
     const read = readForm(fields);
     expect(read.kind === "wrong" && [...read.problems.keys()]).toEqual(["price", ""]);
   });
@@ -72,7 +78,7 @@ describe("entry forms", () => {
 
 it.each([
   ["number", "12", 12],
-  ["number", "1e300", { $double: "1e300" }],
+  ["number", "1e300", { $double: "1e+300" }],
   ["number", "9007199254740993", { $integer: "9007199254740993" }],
   ["time", "2026-12-24T18:00+01:00", "2026-12-24T17:00:00.000Z"],
   ["time", "2026-12-31", new Date(2026, 11, 31).toISOString()],
@@ -82,21 +88,8 @@ it.each([
   expect(readField({ type, text })).toEqual({ value });
 });
 
-it.each([
-  ["12", ".", "12"],
-  ["9.90", ".", "9.90"],
-  ["9,90", ".", "9.90"],
-  ["1,234", ".", "1234"],
-  ["1,234", ",", "1.234"],
-  ["1.234", ",", "1234"],
-  ["1,234.5", ",", "1234.5"],
-  ["1.234,5", ".", "1234.5"],
-  ["1 234 567", ".", "1234567"],
-  ["-1'234.50", ".", "-1234.50"],
-  ["1,234,567", ",", "1234567"],
-  ["1.2.3", ".", "1.2.3"],
-])("parses %s with the decimal separator %s as %s", (text, sign, plain) => {
-  expect(plainNumber(text, sign)).toBe(plain);
+it("keeps the CRLF line breaks of an edited string", () => {
+  expect(readField({ ...fieldOf("note", "a\r\nb", undefined), text: "a\nc" })).toEqual({ value: "a\r\nc" });
 });
 
 describe("the field of a map", () => {

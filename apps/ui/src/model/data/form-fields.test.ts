@@ -1,8 +1,8 @@
 import type { SchemaJson } from "@concordat/http-api/json";
 import { expect, it } from "vitest";
 import { labelOf } from "./columns.js";
-import { readForm } from "./field.js";
-import { formFields, hasValue, rebasedForm, startingValues, withDeclared } from "./form-fields.js";
+import { formFields, rebasedForm, startingValues, withDeclared } from "./form-fields.js";
+import { readForm } from "./read-form.js";
 
 const text = { merge: "register", type: "string" };
 const product = {
@@ -19,7 +19,7 @@ it("offers every declared attribute in the declared order, and does not write em
   const attributes = { kind: "product", name: "", colour: "red" };
   const fields = formFields(schema, attributes);
   expect(namesOf(fields)).toBe("sku name state stock supplier colour note kind");
-  expect(readForm(fields.filter(hasValue), attributes)).toEqual({ kind: "read", attributes });
+  expect(readForm(fields)).toEqual({ kind: "read", attributes });
 });
 
 it("starts a new entry with the defaults of its kind", () => {
@@ -38,7 +38,7 @@ it("keeps the user's input and updates the other fields after a concurrent chang
   const fields = formFields(schema, base).map((field) => ({ ...field, text: typed[field.name] ?? field.text }));
   const form = rebasedForm(schema, { base, fields }, { ...base, name: "Chai", stock: 4, supplier: "Ada" });
   expect(form.base).toMatchObject({ name: "Chai", stock: 5 });
-  expect(readForm(form.fields.filter(hasValue))).toMatchObject({
+  expect(readForm(form.fields)).toMatchObject({
     attributes: { name: "Green tea", stock: 7, supplier: "Ada" },
   });
 });

@@ -1,8 +1,10 @@
-import type { EntryJson, JsonObject, SchemaJson } from "@concordat/http-api/json";
+import type { EntryJson, Json, JsonObject, SchemaJson } from "@concordat/http-api/json";
 import { columnsFor, exampleIn, KIND, kindIn, nameFirst, rulesOf, schemaFor } from "./columns.js";
 import { withValue } from "./entry-change.js";
-import { type Field, fieldOf, rebasedField } from "./field.js";
-import { ownValue } from "./value.js";
+import { type Field, fieldOf, textOf } from "./field.js";
+import { readField } from "./read-field.js";
+import { hasValue } from "./read-form.js";
+import { changedKeys, isObject, ownValue } from "./value.js";
 
 type Examples = readonly Pick<EntryJson, "attributes">[];
 
@@ -20,9 +22,16 @@ export const startingValues = (schema: SchemaJson, kind: string | undefined): Js
   const declared = Object.entries((kind === undefined ? schema : schemaFor(schema, kind)).attributes);
   const values = declared.flatMap(([name, rules]) => {
     const value = rules.initial ?? rules.default;
-    return value === undefined || rules.merge !== "register" ? [] : [[name, value] as const];
+    return value === undefined || value === "" || rules.merge !== "register" ? [] : [[name, value] as const];
   });
   return { ...Object.fromEntries(values), ...(kind !== undefined && { [KIND]: kind }) };
+};
+
+/** Returns the initial values for a duplicate's form. Like every new entry, a duplicate gets the `initial` values. */
+export const copiedValues = (schema: SchemaJson, original: JsonObject): JsonObject => {
+  const declared = Object.entries(schemaFor(schema, kindIn(original)).attributes);
+  const initials = declared.flatMap(([name, { initial }]) => (initial === undefined ? [] : [[name, initial]]));
+  return { ...Object.fromEntries(initials), ...original };
 };
 
 /**
@@ -36,11 +45,6 @@ export const withDeclared = (fields: readonly Field[], schema: SchemaJson): read
     .map(({ name, rules }) => fieldOf(name, undefined, rules));
   return fields.toSpliced(fields.at(-1)?.name === KIND ? -1 : fields.length, 0, ...added);
 };
-
-/**
- * Returns whether a field has a value to write. A text field that the user has cleared is written as an empty string.
- */
-export const hasValue = ({ type, text, isUnset }: Field): boolean => text !== "" || (type === "text" && !isUnset);
 
 /** A form, together with the entry values that the user's edits are based on. */
 export interface EditedForm {
@@ -67,4 +71,20 @@ export const rebasedForm = (schema: SchemaJson, { base, fields }: EditedForm, la
   });
   const values = merging.reduce((all, { name }) => withValue(all, name, ownValue(base, name)), latest);
   return { base: values, fields: [...kept, ...added] };
+};
+
+/**
+ * Rebases a field that the user has edited, after someone else has changed the stored value from `before` to `now`. For
+ * a map, the other person's changes are applied to every key that the user has not edited.
+ */
+export const rebasedField = (field: Field, before: Json | undefined, now: Json | undefined): Field => {
+  const reading = readField(field);
+  if (field.type !== "map" || !("value" in reading) || !isObject(reading.value)) return field;
+  const values = new Map(Object.entries(isObject(now) ? now : {}));
+  for (const key of changedKeys(before, reading.value)) {
+    const typed = ownValue(reading.value, key);
+    if (typed === undefined) values.delete(key);
+    else values.set(key, typed);
+  }
+  return { ...field, text: textOf(Object.fromEntries(values), "map") };
 };

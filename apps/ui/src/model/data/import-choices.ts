@@ -60,21 +60,22 @@ const FLAG = /--([a-z-]+)(?: ("(?:[^"\\]|\\.)*"|(?!--)\S+))?/g;
 export const remediesIn = (remedy: string | undefined): readonly ImportRemedy[] =>
   (remedy?.split("\n") ?? []).map((line) => {
     const [, words, flags] = /^(?:.*\. )?To ([^.]*): {2}(--.*)$/.exec(line) ?? [];
-    if (words === undefined || flags === undefined) return { words: line };
+    // A button cannot fill in a placeholder.
+    if (words === undefined || flags === undefined || flags.includes("=PATTERN")) return { words: line };
     const choices = [...flags.matchAll(FLAG)].map(
       ([, flag = "", value = "true"]) => [flag, value.startsWith('"') ? (JSON.parse(value) as string) : value] as const,
     );
     return { words: words.charAt(0).toUpperCase() + words.slice(1), choices };
   });
 
-/**
- * Applies the choices from a remedy. Any `text` columns in the remedy are added to the previously chosen `text`
- * columns.
- */
+/** The flags that take one value for each column. */
+const PER_COLUMN = ["text", "null", "date", "reference"];
+
+/** Applies the choices from a remedy. The earlier choices for other columns are kept. */
 export const withRemedy = (choices: ImportChoices, remedy: ImportChoices): ImportChoices => {
-  const others = remedy.filter(([flag]) => flag !== "text");
+  const others = remedy.filter(([flag]) => !PER_COLUMN.includes(flag));
   const replaced = others.reduce((all, [flag]) => withChoice(all, flag, ...choicesOf(others, flag)), choices);
-  return [...replaced, ...remedy.filter(([flag]) => flag === "text")];
+  return [...replaced, ...remedy.filter(([flag]) => PER_COLUMN.includes(flag))];
 };
 
 /** Returns the label of the button that confirms an import, or `undefined` if the import would write nothing. */

@@ -3,11 +3,12 @@ import type { SchemaJson } from "@concordat/http-api/json";
 import { declaredNameOf, rulesOf, schemaFor } from "./columns.js";
 import { conditionsOf, filterText, joined } from "./conditions.js";
 import { periodOf } from "./period.js";
+import { readField } from "./read-field.js";
 import { UUID } from "./value.js";
 
 /** How the table displays an attribute, if that differs from the stored value. */
 export type Display =
-  | { readonly as: "time" }
+  | { readonly as: "time" | "day" }
   /** A reference, which is displayed as this attribute of its target. */
   | { readonly as: "name"; readonly attribute: string; readonly isNumber: boolean };
 
@@ -19,6 +20,7 @@ export const declaredDisplay =
   (path) => {
     const rules = rulesOf(schemaFor(schema, kind), path);
     if (rules?.type === "date") return { as: "time" };
+    if (rules?.format === "day") return { as: "day" };
     const target = rules?.target === undefined ? undefined : schemaFor(schema, rules.target);
     const attribute = target && declaredNameOf(target);
     if (target === undefined || attribute === undefined) return undefined;
@@ -38,6 +40,22 @@ export const meantFilter = (filter: string | undefined, displayOf: DisplayOf): s
   return texts.every((text, at) => text === conditions[at]?.text) ? filter : joined(...texts);
 };
 
+/** Returns a validation error if a filter compares a time or a day with a string that could be misread. */
+export const findTimeProblem = (filter: string, displayOf: DisplayOf): string | undefined => {
+  const listProblems = (one: Filter | undefined): readonly string[] => {
+    if (one?.kind === "and" || one?.kind === "or") return one.filters.flatMap(listProblems);
+    if (one?.kind === "not") return listProblems(one.filter);
+    if (one?.kind !== "compare" || typeof one.operand !== "string") return [];
+    const type = displayOf(one.path)?.as;
+    // A year or a month is compared with the start of the stored string.
+    const isPart = ["co", "sw", "ew"].includes(one.operator) || /^\d{4}(-\d\d)?$/.test(one.operand);
+    if (type === undefined || type === "name" || isPart) return [];
+    const reading = readField({ type, text: one.operand });
+    return "problem" in reading ? [`${one.path}: ${reading.problem}`] : [];
+  };
+  return conditionsOf(filter).flatMap((condition) => listProblems(condition.filter))[0];
+};
+
 type Comparing = Extract<Filter, { readonly kind: "compare" }>;
 
 const translated = (filter: Filter, displayOf: DisplayOf): Filter => {
@@ -50,8 +68,8 @@ const translated = (filter: Filter, displayOf: DisplayOf): Filter => {
   if (filter.kind === "reference") return { ...filter, filter: translated(filter.filter, () => undefined) };
   if (filter.kind !== "compare") return filter;
   const display = displayOf(filter.path);
-  if (display === undefined) return filter;
-  return display.as === "time" ? overPeriod(filter) : byName(filter, display);
+  if (display?.as === "name") return byName(filter, display);
+  return display?.as === "time" ? overPeriod(filter) : filter;
 };
 
 const overPeriod = (filter: Extract<Filter, { readonly kind: "compare" | "meta" }>): Filter => {

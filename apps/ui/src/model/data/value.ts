@@ -1,5 +1,6 @@
 import type { AttributeRulesJson, Json, JsonObject } from "@concordat/http-api/json";
 import { formatBytes, formatTime } from "../quantity.js";
+import { formatNumber } from "./number-text.js";
 
 export type ValueType = "text" | "number" | "boolean" | "time" | "reference" | "bytes" | "list" | "map" | "json";
 
@@ -18,7 +19,7 @@ export const shownValue = (json: Json, rules?: AttributeRulesJson): ShownValue =
       if (rules?.reference === true) return { type: "reference", text: json };
       return isTime(json, rules) ? { type: "time", text: formatTime(json) } : { type: "text", text: json };
     case "number":
-      return { type: "number", text: String(json) };
+      return { type: "number", text: formatNumber(json) };
     case "boolean":
       return { type: "boolean", text: json ? "yes" : "no" };
     default:
@@ -87,6 +88,12 @@ export const isEqual = (one: Json | undefined, other: Json | undefined): boolean
     names.every((name) => Object.hasOwn(other, name) && isEqual(one[name], other[name]))
   );
 };
+
+/** Returns a string that is the same for equal values. */
+export const comparisonKey = (json: Json): string =>
+  JSON.stringify(json, (_, part: Json) =>
+    isObject(part) ? Object.fromEntries(Object.entries(part).sort(([one], [other]) => (one < other ? -1 : 1))) : part,
+  );
 
 /**
  * Returns the keys whose values differ between two objects. A value that is not an object is treated as an empty

@@ -1,0 +1,41 @@
+import type { SchemaJson } from "@concordat/http-api/json";
+import type { EntryChange } from "../model/data/entry-change.js";
+import { type SentChange, withStoredValues } from "../model/data/stored-change.js";
+import { isEqual } from "../model/data/value.js";
+import type { Commit, DataApi } from "./data-api.js";
+
+/**
+ * Returns the changes of a committed transaction as the node has stored them, in the same order. The write has
+ * succeeded, so a failed read is no error. The affected changes are then returned as they were sent.
+ */
+export const readBack = async (
+  api: DataApi,
+  schema: SchemaJson,
+  changes: readonly SentChange[],
+  { changeId }: Commit,
+): Promise<readonly EntryChange[]> => {
+  if (changeId === undefined)
+    return changes.map((sent) => (sent.current ? withStoredValues(sent, sent.current, schema) : sent.change));
+  const committedAt = formatMicros(changeId.ts);
+  const uuids = changes.flatMap(({ change }) => (change.after ? change.uuid : []));
+  const page = await api.entries(uuids).catch(() => undefined);
+  const entries = new Map(page?.entries.map((entry) => [entry.uuid, entry]));
+  const readChange = async (sent: SentChange): Promise<EntryChange> => {
+    const { change } = sent;
+    if (change.after === undefined) return { ...change, deletedAt: committedAt };
+    const listed = entries.get(change.uuid);
+    if (listed === undefined) return change;
+    const stored = withStoredValues(sent, listed, schema);
+    if (listed.modifiedAt <= committedAt || isEqual(stored.after?.attributes, change.after.attributes)) return stored;
+    // Someone else has written the entry since. Only a single entry says when each of its values was written.
+    const { entry } = await api.entry(change.uuid);
+    const own = Object.entries(entry.written ?? {}).flatMap(([name, { at }]) => (at <= committedAt ? name : []));
+    return withStoredValues(sent, entry, schema, (name) => own.includes(name));
+  };
+  const written = await Promise.all(changes.map((sent) => readChange(sent).catch(() => sent.change)));
+  return written.map((change) => (change.before ? change : { ...change, createdAt: committedAt }));
+};
+
+/** Formats a timestamp as the node does, so that times can be compared as strings. */
+const formatMicros = (micros: number): string =>
+  new Date(Math.floor(micros / 1_000)).toISOString().replace("Z", `${String(micros % 1_000).padStart(3, "0")}Z`);
