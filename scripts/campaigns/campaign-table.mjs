@@ -67,6 +67,11 @@ export const CAMPAIGNS = {
     count: 1_000,
     ...fromSources("packages/sync/test/counters-cli.ts"),
   },
+  operator: {
+    about: "Edits, undos and repeated actions in the web UI's forms and the entry commands",
+    count: 1_000,
+    ...fromSources("apps/ui/test/operator/cli.ts"),
+  },
   starter: {
     about: "Weeks of trading with the starter, whose complete days must equal a ledger",
     count: 500,

@@ -14,6 +14,7 @@ export const RELEASE_PARTS = {
   "strict-seeds": ["campaign.mjs", "strict", "--count", "30"],
   "moves-seeds": ["campaign.mjs", "moves", "--count", "30"],
   "same-call-seeds": ["campaign.mjs", "same-call", "--count", "200"],
+  "operator-seeds": ["campaign.mjs", "operator", "--count", "200"],
   "starter-seeds": ["campaign.mjs", "starter", "--count", "100"],
   mutants: ["campaign.mjs", "mutants"],
   installations: ["test-install.mjs"],
