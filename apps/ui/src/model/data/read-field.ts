@@ -5,7 +5,7 @@ import type { Reading } from "./reading.js";
 import { isDay, parseTime } from "./time-text.js";
 import { isObject, isTagged, UUID } from "./value.js";
 
-/** Returns the value of an input. An unedited input is not parsed, because its text may be less exact than its value. */
+/** Returns the value of an input. An unedited input is not parsed, because its text may be inexact. */
 export const readField = (input: Input): Reading => {
   const { type, text, original, problem } = input;
   if (problem !== undefined) return { problem };
