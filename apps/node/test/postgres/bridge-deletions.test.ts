@@ -1,9 +1,9 @@
 // Checks that the bridge deletes a row only if somebody has deleted its entry, and that it keeps families together.
 import type { Uuid } from "@concordat/concordat";
-import { afterAll, describe, expect, it } from "vitest";
-import { MAPPING, type Node, startCluster } from "./ledger/cluster.js";
+import { afterAll, describe, expect, it, onTestFinished } from "vitest";
+import { KINDS, MAPPING, type Node, startCluster } from "./ledger/cluster.js";
 import { sell, startSingleHub } from "./ledger/single-hub.js";
-import { intercept, postgresBridge, startOrderServer } from "./order-database.js";
+import { concordat, intercept, postgresBridge, startOrderServer } from "./order-database.js";
 
 const server = await startOrderServer();
 afterAll(() => server?.stop());
@@ -64,6 +64,30 @@ describe.skipIf(!server)("a deletion that may be an expiry", () => {
     await db.runRetention({ includeRecent: true });
     expect([await copy(), await db.kinds.order.count()]).toEqual([ONE_ORDER, 0]);
   });
+
+  it.for([true, false])(
+    "never follows from a rule for a published parent, with bridge.archive: %s",
+    async (hasArchive) => {
+      const { bridge, column, company } = await startSingleHub(server);
+      const kinds = { ...KINDS, customer: { ...KINDS.customer, since: KINDS.order.placedAt } };
+      const retention = { customer: { by: "since", archive: hasArchive ? bridge.archive : undefined } } as const;
+      const db = await concordat.openReplica({ storage: concordat.memoryStorage(), kinds, retention });
+      onTestFinished(() => db.close());
+      await company.query(`create or replace view bridge.published as
+      select uuid, 'customer' as kind, '{"since": "2020-01-01T00:00:00Z"}'::jsonb as attributes from customers`);
+      await bridge.takeOver(db);
+      await bridge.catchUp(db);
+      await db.kinds.order.create({ customer: (await db.kinds.customer.first())?.uuid, note: 1 });
+      await bridge.catchUp(db);
+      await db.runRetention({ includeRecent: true }).catch(() => undefined);
+      await company.query("update customers set active = true");
+      await bridge.catchUp(db);
+      expect([await column("select note from orders"), await db.kinds.order.count()]).toEqual([
+        [1],
+        Number(hasArchive),
+      ]);
+    },
+  );
 
   it("includes every deletion while another member has the rule", async () => {
     const { bridge, copy } = await startSingleHub(server);
@@ -133,6 +157,34 @@ describe.skipIf(!server)("a family", () => {
     await copy();
     await decide("keep");
     expect(await copy()).toEqual(ONE_ORDER);
+  });
+
+  it.for([
+    ["skips", "null", { notes: [0], lines: 2, reasons: ["A", "Waiting"] }],
+    ["softens", "update orders set note = 9 where id = old.id", { notes: [9], lines: 0, reasons: [] }],
+  ] as const)("has one outcome if a trigger %s the parent's deletion", async ([, statement, outcome]) => {
+    const { company, copy, db } = await startSingleHub(server);
+    const order = await sell(db);
+    await copy();
+    await company.query(`create function skip() returns trigger language plpgsql as 'begin ${statement}; return null; end';
+      create trigger skip before delete on orders for each row execute function skip()`);
+    await db.delete(order);
+    expect(await copy()).toEqual(outcome);
+  });
+
+  it("lets its children move to a new parent before a foreign key can cascade", async () => {
+    const { column, company, copy, db } = await startSingleHub(server);
+    await company.query(`alter table lines drop constraint lines_order_uuid_fkey,
+      add foreign key (order_uuid) references orders (uuid) on delete cascade`);
+    const former = await sell(db);
+    await copy();
+    const order = await sell(db, 0);
+    for (const { uuid } of (await db.kinds.line.query()).entries) await db.kinds.line.modify(uuid, { order });
+    await db.delete(former);
+    expect([await copy(), await column("select name from audit where operation = 'DELETE'")]).toEqual([
+      ONE_ORDER,
+      ["orders"],
+    ]);
   });
 
   it("waits as a whole for a lock, while other sales arrive", async () => {

@@ -120,6 +120,10 @@ describe.skipIf(!server)("catchUp", () => {
     expect(await copy()).toMatchObject({ lines: 1, reasons: ["Unlinked"] });
     await company.query("update lines set uuid = (select uuid from saved)");
     expect(await copy()).toMatchObject({ lines: 1, reasons: [] });
+
+    await company.query(`drop table lines; create table lines (uuid uuid, order_uuid uuid, cents integer);
+      grant all on lines to bridge; update bridge_position set position = null`);
+    expect(await copy()).toMatchObject({ lines: 1, reasons: [] });
   });
 });
 
@@ -143,8 +147,9 @@ describe.skipIf(!server)("the installation", () => {
     await company.query(`insert into bridge_rows as known
       select uuid, kind, jsonb_build_object('ts', created -> 'ts', 'server', created -> 'server'), archived, changed_micros
       from bridge_rows on conflict (uuid) do update set (uuid, kind, created, archived, changed_micros) = row(excluded.*);
-      update bridge_position set view_checks = view_checks - 'maintainedAtMs'`);
-    await copy();
+      update bridge_position set view_checks = view_checks - 'maintainedAtMs';
+      update orders set note = 7; delete from lines`);
+    expect(await copy()).toEqual({ notes: [7], lines: 0, reasons: [] });
     expect(await column("select created from bridge_rows order by uuid")).toEqual(records);
   });
 });

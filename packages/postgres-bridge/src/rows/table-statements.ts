@@ -6,6 +6,12 @@ import { GIVEN_UUIDS, type Statement } from "../sql/try-statements.js";
 import type { Tables } from "../turn/bridge-options.js";
 import { groupBy } from "../turn/rejections.js";
 
+/** The error of a deletion that a trigger has skipped. */
+export const VETOED = "A trigger of the table has skipped the deletion.";
+
+/** The bits of `pg_trigger.tgtype` for a trigger that runs before the deletion of each row. */
+const BEFORE_DELETE_ROW = 0b1011;
+
 /** A table of the application, as PostgreSQL's catalogue describes it. */
 export interface Table {
   readonly kind: string;
@@ -15,6 +21,10 @@ export interface Table {
   readonly types: Readonly<Record<string, string>>;
   /** The number of the column `uuid`. */
   readonly uuidColumn: number;
+  /** The numbers of the columns that have been dropped. */
+  readonly droppedColumns: readonly number[];
+  /** Whether a trigger of the table can skip a deletion. */
+  readonly canVeto: boolean;
 }
 
 interface EncodedRow {
@@ -30,12 +40,18 @@ export interface TableWrite {
   readonly values?: EncodedRow;
   /** Whether the row outlives its parent. It has to drop its reference before the parent can be deleted. */
   readonly isOrphan?: boolean;
+  readonly parent?: Uuid | undefined;
 }
 
 /** Reads the definitions of the tables. They are not cached, because the application may migrate them at any time. */
 export const readTables = async (sql: Sql, tables: Tables): Promise<Table[]> => {
   const described = await sql.select<Table>(
-    `select kind, relation::text as name, columns.*
+    `select kind, relation::text as name, columns.*,
+       array(select attnum from pg_attribute where attrelid = relation and attisdropped) as "droppedColumns",
+       exists (
+         select from pg_trigger join pg_class on pg_class.oid = tgrelid
+         where tgrelid = relation and relkind in ('r', 'p') and tgtype & ${BEFORE_DELETE_ROW} = ${BEFORE_DELETE_ROW}
+       ) as "canVeto"
      from unnest($1::text[], $2::regclass[]) with ordinality as given (kind, relation, place), lateral (
        select jsonb_object_agg(attname, format_type(atttypid, atttypmod)) as types,
          min(attnum) filter (where attname = 'uuid') as "uuidColumn"
@@ -83,14 +99,27 @@ function encodeValue(this: Readonly<Record<string, unknown>>, key: string, json:
 
 /** Returns the statements that apply `writes`. They return the UUIDs of the rows that a trigger has discarded. */
 export const writeStatements = (tables: readonly Table[], writes: readonly TableWrite[]): Statement[] => {
-  const [orphans, others] = [writes.filter(({ isOrphan }) => isOrphan), writes.filter(({ isOrphan }) => !isOrphan)];
+  // An orphan may be moving to a new parent, whose row must exist by then.
+  const early = new Set(writes.filter(({ isOrphan }) => isOrphan));
+  const byUuid = new Map(early.size > 0 ? writes.map((write) => [write.uuid, write]) : []);
+  for (const write of early) early.add((write.parent && byUuid.get(write.parent)) || write);
+  const late = writes.filter((write) => !early.has(write));
   // Children are deleted before their parents, and written after them.
-  const deletions = tables.toReversed().flatMap(({ kind, name }) => {
-    const uuids = writes.filter(({ deleteFrom }) => deleteFrom === kind).map(({ uuid }) => uuid);
-    const text = `delete from ${name} where uuid = any(${GIVEN_UUIDS}) returning null`;
-    return uuids.length > 0 ? { text, value: uuidArray(uuids) } : [];
+  const deletions = tables.toReversed().flatMap((table) => {
+    const uuids = writes.filter(({ deleteFrom }) => deleteFrom === table.kind).map(({ uuid }) => uuid);
+    return uuids.length > 0 ? deleteTexts(table).map((text) => ({ text, value: uuidArray(uuids) })) : [];
   });
-  return [...groupRows(tables, orphans).flatMap(upsert), ...deletions, ...groupRows(tables, others).flatMap(upsert)];
+  return [...groupRows(tables, [...early]).flatMap(upsert), ...deletions, ...groupRows(tables, late).flatMap(upsert)];
+};
+
+/**
+ * A row that remains untouched has to fail the attempt, so that its children stay too. Plain SQL cannot raise an error,
+ * so an invalid cast does that. A soft deletion updates the row, which then has no positive age.
+ */
+const deleteTexts = ({ canVeto, name }: Table): string[] => {
+  const rows = `${name} where uuid = any(${GIVEN_UUIDS})`;
+  const check = `select ('${VETOED} ' || uuid)::integer from ${rows} and age(xmin) > 0`;
+  return [`delete from ${rows} returning null`, ...(canVeto ? [check] : [])];
 };
 
 /** Returns statements that select the UUIDs of the rows that `writes` would not change. */

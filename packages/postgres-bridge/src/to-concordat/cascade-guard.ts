@@ -71,14 +71,15 @@ export class CascadeGuard {
 
   async #findUnreleased(entries: readonly FoundEntry[]): Promise<FoundEntry | undefined> {
     const { sql, tables } = this.turn;
-    for (const { kind, name, uuidColumn } of await readTables(sql, tables)) {
+    for (const { droppedColumns, kind, name } of await readTables(sql, tables)) {
       const ofKind = entries.filter(({ row }) => row?.kind === kind);
       if (ofKind.length === 0) continue;
       const uuids = ofKind.map(({ uuid }) => uuid);
       const [{ byUuid }, present] = [await readStoredRows(sql, uuids), await readPresentRows(sql, name, uuids)];
       for (const entry of ofKind) {
         const stored = byUuid.get(entry.uuid);
-        const hasArrived = stored?.version.changedMicros === entry.changedMicros && stored.facts.column === uuidColumn;
+        const hasArrived =
+          stored?.version.changedMicros === entry.changedMicros && !droppedColumns.includes(stored.facts.column ?? 0);
         if (!hasArrived || present.has(entry.uuid)) return entry;
         this.#released.add(entry.uuid);
       }

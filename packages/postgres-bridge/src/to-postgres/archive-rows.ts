@@ -25,6 +25,12 @@ export const archiveRows = async (
   options: PostgresBridgeOptions,
   given: readonly ArchiveRow[],
 ): Promise<void> => {
+  // The first row has the rule's own kind.
+  if (given[0] && options.published.includes(given[0].kind))
+    throw new ReplicaError(
+      "retention_failed",
+      `The bridge cannot archive the published kind "${given[0].kind}". Remove its rule, and filter the view instead.`,
+    );
   // PostgreSQL already has the published children of an entry, such as an order's status.
   const rows = given.filter(({ kind }) => !options.published.includes(kind));
   const unmapped = rows.find(({ kind }) => !Object.hasOwn(options.tables, kind));

@@ -63,9 +63,11 @@ const wasDue = (rules: ExpiryRules, kind: string, { entry, stored }: Member, now
 };
 
 /** Returns whether an entry may have been deleted together with its parent. */
-const mayBeCascade = ({ entry, parent }: Member): boolean => {
+const mayBeCascade = ({ entry, parent, stored }: Member): boolean => {
   if (parent === undefined) return entry.row === undefined;
-  if (parent.entry.state === "live") return false;
+  // The bridge creates a published parent again as soon as it has expired.
+  if (parent.entry.state === "live")
+    return (parent.entry.row?.createdAt.ts ?? 0) > Math.max(entry.changedMicros, stored?.version.changedMicros ?? 0);
   const [own, ofParent] = [entry, parent.entry].map(({ writes }) => writes?.existence);
   return !own || !ofParent || own.changes.some(ofParent.follows);
 };

@@ -127,7 +127,10 @@ const listOpenParents = (members: ReadonlyMap<Uuid, Member>, hasBacklog: boolean
 
 const linkParents = (members: ReadonlyMap<Uuid, Member>): void => {
   for (const member of members.values()) {
-    const parent = members.get(parentUuidOf(member) as Uuid);
+    // A foreign key may cascade, so the deletion of a former parent must wait until the row has moved.
+    const former = members.get(member.stored?.facts.parent as Uuid);
+    const isLeaving = former?.isChanged && former.entry.state !== "live" && member.entry.state === "live";
+    const parent = isLeaving ? former : members.get(parentUuidOf(member) as Uuid);
     let ancestor = parent;
     while (ancestor && ancestor !== member) ancestor = ancestor.parent;
     member.parent = ancestor ? undefined : parent;

@@ -23,6 +23,8 @@ export interface PlanContext {
   readonly tables: readonly Table[];
   /** The recorded rows that cannot be found, although their table's column `uuid` has been replaced. */
   readonly unlinked: ReadonlySet<Uuid>;
+  /** Whether an unchanged entry needs only a record. The application may have edited or deleted its row on purpose. */
+  readonly isUpgrade?: boolean;
   /** The time on PostgreSQL's clock. */
   readonly nowMs: number;
 }
@@ -47,6 +49,7 @@ const planWrite = (context: PlanContext, member: Member, entry: KnownEntry): Row
   if (isOlder && stored.archived && entry.changedMicros <= stored.version.changedMicros) return leave(member);
   const isUndeleted = !!stored && entry.writes.existence.micros > stored.version.changedMicros;
   const record = toRecord(context, member, !!stored?.archived && !isUndeleted);
+  if (context.isUpgrade && !member.isChanged && !member.isSetAside) return { member, action: "leave", record };
   const plan = { member, action: "write", record } as const;
   if (context.unlinked.has(entry.uuid)) return decide("unlinked", plan);
   return isOlder ? decide("outdated", plan) : plan;

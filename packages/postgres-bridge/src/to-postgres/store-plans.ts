@@ -6,6 +6,7 @@ import {
   readPresentRows,
   type Table,
   type TableWrite,
+  VETOED,
   writeStatements,
 } from "../rows/table-statements.js";
 import { LOCKED } from "../sql/bridge-sql.js";
@@ -72,7 +73,9 @@ const listWrites = (steps: readonly Step[]): TableWrite[] =>
 const describeFailure = ({ progress }: Destination, step: Step, { error, source }: Failure): string => {
   const { entry, kind } = source.plan.member;
   const isBlocked = source.plan.action === "delete" && source.error === undefined && error !== LOCKED;
-  const reason = isBlocked ? describeBlockedDeletion(progress, entry.uuid, error) : error;
+  const reason = isBlocked
+    ? describeBlockedDeletion(progress, entry.uuid, error.includes(VETOED) ? VETOED : error)
+    : error;
   return source === step ? reason : `Waiting: the ${kind} ${entry.uuid} of the same family is set aside. ${reason}`;
 };
 
@@ -88,7 +91,10 @@ const toStep = (tables: Tables, plan: RowPlan): Step => {
       throw new TypeError(`Expected an object with the columns' values, but got ${String(columns)}.`);
     const deleteFrom = stored?.kind === kind ? undefined : stored?.kind;
     const isOrphan = entry.state === "live" && hasRow(stored) && !!parent && parent.entry.state !== "live";
-    return { plan, write: { uuid, kind, deleteFrom, values: encodeRow(uuid, columns), isOrphan } };
+    return {
+      plan,
+      write: { uuid, kind, deleteFrom, values: encodeRow(uuid, columns), isOrphan, parent: entry.parent?.uuid },
+    };
   } catch (error) {
     return { plan, error: `toColumns failed: ${String(error)}` };
   }
@@ -112,9 +118,9 @@ export const findUnlinked = async (
   members: readonly Member[],
 ): Promise<Set<Uuid>> => {
   const unlinked = new Set<Uuid>();
-  for (const { kind, name, uuidColumn } of described) {
+  for (const { droppedColumns, kind, name } of described) {
     const uuids = members
-      .filter(({ stored }) => stored?.kind === kind && (stored.facts.column ?? uuidColumn) !== uuidColumn)
+      .filter(({ stored }) => stored?.kind === kind && droppedColumns.includes(stored.facts.column ?? 0))
       .map(({ entry }) => entry.uuid);
     const present = await readPresentRows(sql, name, uuids);
     for (const uuid of uuids) if (!present.has(uuid)) unlinked.add(uuid);

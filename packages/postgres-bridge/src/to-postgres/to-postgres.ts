@@ -25,7 +25,7 @@ export const copyToPostgres = async (turn: Turn): Promise<boolean> => {
 const maintainRecords = async ({ progress, sql }: Turn): Promise<void> => {
   const { nowMs, viewChecks } = progress;
   // An earlier release has run last, and a comparison adds the stamps and the parents to its records.
-  if (viewChecks?.maintainedAtMs === undefined) progress.comparison = {};
+  if (viewChecks?.maintainedAtMs === undefined) progress.comparison = progress.comparison ? {} : { isUpgrade: true };
   else if (Math.abs(nowMs - viewChecks.maintainedAtMs) < FORGET_EVERY_MS) return;
   await forgetOldDeletions(sql, nowMs);
   progress.viewChecks = { ...viewChecks, maintainedAtMs: nowMs };
@@ -57,13 +57,13 @@ const followFeed = async (turn: Turn): Promise<boolean> => {
 const compareNextPage = async (turn: Turn): Promise<boolean> => {
   const { db, progress, tables } = turn;
   if (progress.comparison === null) return false;
-  const { kind, after } = progress.comparison;
+  const { kind, after, ...purpose } = progress.comparison;
   const { uuids, next } = await (kind === undefined ? readMissingPage(turn, after) : readKindPage(db, kind, after));
-  await copyEntries(turn, uuids);
+  await copyEntries(turn, uuids, purpose.isUpgrade);
   const kinds = [undefined, ...Object.keys(tables)];
   const nextKind = kinds[Math.max(0, kinds.indexOf(kind)) + 1];
   if (next !== undefined) progress.comparison = { ...progress.comparison, after: next };
-  else progress.comparison = nextKind === undefined ? null : { kind: nextKind };
+  else progress.comparison = nextKind === undefined ? null : { ...purpose, kind: nextKind };
   return true;
 };
 
@@ -81,7 +81,7 @@ const readMissingPage = async ({ db, sql }: Turn, after: string | undefined): Pr
 };
 
 /** Copies entries with their families. Returns whether an entry is no longer set aside. */
-const copyEntries = async (turn: Turn, uuids: readonly Uuid[]): Promise<boolean> => {
+const copyEntries = async (turn: Turn, uuids: readonly Uuid[], isUpgrade = false): Promise<boolean> => {
   const { db, progress } = turn;
   const left = new Set(uuids);
   let [count, hasRecovered] = [uuids.length, false];
@@ -92,19 +92,19 @@ const copyEntries = async (turn: Turn, uuids: readonly Uuid[]): Promise<boolean>
       return readFamilies(turn, snapshot, entries, hasBacklog || count < uuids.length);
     });
     if (members === undefined) count = Math.ceil(count / 8);
-    else if (await copyMembers(turn, members)) hasRecovered = true;
+    else if (await copyMembers(turn, members, isUpgrade)) hasRecovered = true;
     for (const { entry, isSelected } of members ?? []) if (isSelected) left.delete(entry.uuid);
   }
   return hasRecovered;
 };
 
 /** Makes rows equal to their entries, or sets the entries aside. Returns whether an entry is no longer set aside. */
-const copyMembers = async (turn: Turn, members: readonly Member[]): Promise<boolean> => {
+const copyMembers = async (turn: Turn, members: readonly Member[], isUpgrade = false): Promise<boolean> => {
   const { db, progress, sql } = turn;
   const selected = members.filter(({ isSelected, kind }) => isSelected && kind !== undefined);
   const tables = selected.length > 0 ? await readTables(sql, turn.tables) : [];
   const unlinked = await findUnlinked(turn, tables, selected);
-  const context = { rules: readExpiryRules(db), tables, unlinked, nowMs: progress.nowMs };
+  const context = { rules: readExpiryRules(db), tables, unlinked, isUpgrade, nowMs: progress.nowMs };
   const plans = selected.map((member) => planRow(context, member));
   const retried = members.filter(({ isSetAside }) => isSetAside).map(({ entry }) => entry.uuid);
   return recordOutcomes(turn, "postgres", retried, await storePlans(turn, tables, plans));

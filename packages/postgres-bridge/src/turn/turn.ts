@@ -18,7 +18,12 @@ export interface Progress {
   /** A position after all of the bridge's writes. The feed reports a reset there if the node has lost any of them. */
   checkpoint: string | null;
   /** The next page of a full comparison. The pages without a kind come first, and look for deleted entries. */
-  comparison: { readonly kind?: string; readonly after?: string } | null;
+  comparison: {
+    readonly kind?: string;
+    readonly after?: string;
+    /** Set if the comparison only completes the records of an earlier release, and leaves unchanged entries alone. */
+    readonly isUpgrade?: true;
+  } | null;
   viewChecks: ViewChecks | null;
   /** Whether the table has the column `view_checks`, which the SQL of 0.10.0 did not create. */
   readonly storesViewChecks: boolean;
