@@ -1,5 +1,6 @@
-// A site erases an entry that has left its area, and then switches to a hub that lacks both the move and the tablet's
-// writes to that entry. The tablet must resend those writes, and the site must repeat nothing else.
+// An entry leaves a site, whose database is then replaced, which erases the entry. The site switches to a hub that
+// lacks both the move and the tablet's writes to that entry. The tablet must resend those writes, and the site must
+// repeat nothing else.
 import { expect, test } from "vitest";
 import { oneDevice, syncWithin } from "../testing/one-device.js";
 import { jpeg, photoWorld } from "../testing/photo-world.js";
@@ -17,7 +18,7 @@ const setUp = async () => {
     await world.pull(hub, site);
     world.nowMs += 1_000;
     await hub.db.kinds.task.modify(uuid, { area: "south" });
-    await world.pull(site, hub);
+    await world.copy(site, hub, { discardLocalChanges: true });
   };
   const switchHub = async (): Promise<void> => {
     await world.copy(site, lagging);

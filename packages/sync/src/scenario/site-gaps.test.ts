@@ -43,6 +43,11 @@ const HARMLESS: Incidents = {
   "has stopped reading another area": ({ setAreas }) => setAreas(["north"], ["north"]),
   "has gained a writable area": ({ setAreas }) => setAreas(["north", "south"], ["north", "south"]),
   "has carried an unsent entry over": ({ site }) => site.db.kinds.task.create({ area: "north", title: "unsent" }),
+  "has missed the entry's move": ({ hub, id }) => hub.db.kinds.task.modify(id, { area: "west" }),
+  "has hidden the moved entry": async ({ hub, id, site, world }) => {
+    await hub.db.kinds.task.modify(id, { area: "west" });
+    await world.pull(site, hub);
+  },
 };
 
 test.each(Object.entries(HARMLESS))("a site reports no loss if it %s", async (_, incident) => {
@@ -52,15 +57,15 @@ test.each(Object.entries(HARMLESS))("a site reports no loss if it %s", async (_,
 });
 
 const LOSSY: Incidents = {
-  "the entry has moved away": ({ hub, id }) => hub.db.kinds.task.modify(id, { area: "west" }),
-  "the sale was overwritten before the entry moved away": async ({ hub, id, site, world }) => {
+  "the site was replaced after an overwritten sale had moved away": async ({ hub, id, site, world }) => {
     await hub.db.kinds.task.modify(id, { title: "sold and packed" });
     await world.pull(site, hub);
     await hub.db.kinds.task.modify(id, { area: "west" });
+    await world.copy(site, hub, { discardLocalChanges: true });
   },
-  "the site has erased the entry": async ({ hub, id, site, world }) => {
+  "the site was replaced after the entry had moved away": async ({ hub, id, site, world }) => {
     await hub.db.kinds.task.modify(id, { area: "west" });
-    await world.pull(site, hub);
+    await world.copy(site, hub, { discardLocalChanges: true });
   },
   "the site has lost the area for a while": ({ setAreas }) => setAreas(["south"], ["south"]),
   "the site was restored from before the sale, and the entry has moved away": async ({ hub, id, restoreSite }) => {

@@ -154,3 +154,11 @@ it("offers to merge a creation conflict in the area of either version", () => {
     [{ action: "merge", loser: 0 }, "concordat conflicts resolve creation.u --merge --loser 0"],
   ]);
 });
+
+it("says that a restore has caused waiting writes, and how many entries a rejection deletes", () => {
+  const forbidden = conflict({ kind: "waiting", message: "The site repl://north sent changes." });
+  const message = `${forbidden.message} This happens after a restore, so rejecting the changes deletes it.`;
+  const textOf = (...conflicts: Decision["conflicts"]) => decisionText({ id: "waiting.tag", conflicts }, new Map());
+  expect(textOf(forbidden)).not.toMatch(/restore|deletes/);
+  expect(textOf(forbidden, { ...forbidden, message })).toMatch(/after a restore.* deletes 1 entry/);
+});

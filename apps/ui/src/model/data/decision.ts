@@ -118,7 +118,7 @@ export const decisionText = (decision: Decision, entries: Entries): string => {
     case "deletion":
       return `${subject} ${isOne ? "was" : "were"} edited on one node and deleted on another. The deletion is in effect.`;
     case "waiting":
-      return `${senderOf(first)} made changes to ${subject} without permission, so the changes have not been applied.${FIXED_AREA_NOTE.exec(message)?.[0] ?? ""}`;
+      return `${senderOf(first)} made changes to ${subject} without permission, so the changes have not been applied.${FIXED_AREA_NOTE.exec(message)?.[0] ?? ""}${restoreText(conflicts)}`;
     case "unique":
       return uniqueText(decision, entries);
     case "invalid": {
@@ -130,6 +130,15 @@ export const decisionText = (decision: Decision, entries: Entries): string => {
     default:
       return isOne ? named : `${count} conflicts have the same cause. ${named}`;
   }
+};
+
+/** Repeats what the messages of a group of waiting writes say about a restore, and about the cost of a rejection. */
+const restoreText = (conflicts: readonly ConflictJson[]): string => {
+  const countWith = (words: string): number => conflicts.filter(({ message }) => message.includes(words)).length;
+  const deleted = countWith("rejecting the changes deletes it");
+  const cause = " They include changes that this node lacks, as happens after a restore or a switch of hubs.";
+  const cost = ` Discarding them deletes ${deleted === 1 ? "1 entry" : `${formatCount(deleted)} entries`}.`;
+  return (countWith("after a restore") > 0 ? cause : "") + (deleted > 0 ? cost : "");
 };
 
 /** Matches the sentence that says how a fixed area limits the decision on a waiting write. */

@@ -5,8 +5,8 @@ import { storedEntryOf } from "../../database/rows.js";
 import { pagesIn } from "../../database/snapshot-reads.js";
 
 /**
- * Returns whether any stored entry, including hidden entries, still has attribute values. A site keeps the values of an
- * entry that has left its areas until the full node has every change in that entry.
+ * Returns whether any stored entry, including hidden entries, still has attribute values. A retiring site keeps the
+ * values of an entry until the full node has every change in that entry.
  */
 export const holdsValues = async ({ store, table }: Database): Promise<boolean> => {
   for await (const rows of pagesIn(store, ALL_ENTRIES)) {

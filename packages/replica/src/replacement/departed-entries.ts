@@ -1,0 +1,81 @@
+import {
+  type ChangeId,
+  deletedAtOf,
+  type EntryState,
+  isElsewhere,
+  isUnseen,
+  newestSeen,
+  type Ruv,
+  ruvSummary,
+  type ServerUuid,
+  seenIn,
+  type Uuid,
+} from "@concordat/crdt";
+import type { SiteRights } from "@concordat/protocol";
+import { asDeparted, changesBehind, mayHaveMovedAway, raiseOwnBounds } from "../areas/departures.js";
+import { WriteBatch } from "../batch/write-batch.js";
+import type { Database } from "../database/database.js";
+import { REFRESH_FROM } from "../database/meta.js";
+import { newServerUuid, type SiteState } from "../database/site-state.js";
+import { stateOf } from "../database/stored-state.js";
+import { storedRows } from "./compared-entries.js";
+
+/**
+ * Carries the entries that have left a site over into the site's new copy, and finds the changes that neither the site
+ * nor the full node still has. See docs/internals/sites.md.
+ */
+export class DepartedEntries {
+  readonly #uuids = new Set<Uuid>();
+  /** The site's newest changes in those entries, until the entries have been carried over. */
+  #uncarried: SiteState["dropped"] = {};
+
+  constructor(
+    /** The database that is being replaced. */
+    private readonly from: Database,
+    /** The full node's version vector. */
+    private readonly ruv: Ruv,
+  ) {}
+
+  /** Selects an entry that the copy lacks, if the entry may have moved away. Returns whether it was selected. */
+  select(stored: EntryState, rights: SiteRights): boolean {
+    const isPurged =
+      stored.kind === "tombstone" &&
+      !isElsewhere(stored) &&
+      deletedAtOf(stored).ts <= ruvSummary(this.ruv).newestPurged;
+    if (isPurged || !mayHaveMovedAway(this.from, rights, stored)) return false;
+    this.#uuids.add(stored.uuid);
+    this.#uncarried = raiseOwnBounds(rights, this.#uncarried, changesBehind(stored));
+    return true;
+  }
+
+  /** Adds the selected entries to the copy. Call it once the entries with unsent changes have been merged. */
+  async carryInto(copy: Database): Promise<void> {
+    const nowMicros = newestSeen(this.ruv);
+    for await (const rows of storedRows(this.from, this.#uuids)) {
+      const states = rows.map(({ value }) => stateOf(this.from, value));
+      const batch = new WriteBatch(copy);
+      await batch.loadFor(states);
+      for (const state of states) if (!batch.held(state)) batch.add(asDeparted(state, nowMicros));
+      if (!batch.writes) continue;
+      // The copy now differs from the supplier's data, so mark it as not resumable.
+      batch.builder.addOperations([REFRESH_FROM.write(newServerUuid(copy.random))]);
+      await batch.commit();
+    }
+    this.#uncarried = {};
+  }
+
+  /** The site's changes that the full node lacks, in departed entries that the site no longer stores. */
+  get lost(): ChangeId[] {
+    return changesOf(this.from.site?.departed).filter((change) => isUnseen(change, seenIn(this.ruv)));
+  }
+
+  /** Returns `SiteState.departed` for the copy. It omits the lost changes, so that they are reported only once. */
+  boundsOfCopy(rights: SiteRights): SiteState["departed"] {
+    const changes = [this.from.site?.departed, this.#uncarried].flatMap(changesOf);
+    const delivered = changes.map(({ server, ts }) => [server, Math.min(ts, seenIn(this.ruv)(server))] as const);
+    return changes.length === 0 ? undefined : raiseOwnBounds(rights, {}, delivered);
+  }
+}
+
+const changesOf = (bounds: SiteState["departed"]): ChangeId[] =>
+  Object.entries(bounds ?? {}).map(([server, ts]) => ({ server: server as ServerUuid, ts }));
