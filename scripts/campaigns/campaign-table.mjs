@@ -56,7 +56,16 @@ export const CAMPAIGNS = {
     count: 100,
     ...application("--with", "strict,fixed,stale"),
   },
-  moves: { about: "Strict seeds that move entries between areas", count: 200, ...application("--with", "strict") },
+  moves: {
+    about: "Strict seeds that move entries between sites",
+    count: 1_000,
+    ...application("--with", "strict,incidents,move"),
+  },
+  "moves-without-sites": {
+    about: "Strict seeds that move entries between the devices of full nodes",
+    count: 1_000,
+    ...application("--with", "strict,noSites,move"),
+  },
   "same-call": {
     about: "Schemas whose calls go through every interface, and are compared with a model of the manual",
     count: 1_000,

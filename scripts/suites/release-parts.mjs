@@ -13,6 +13,7 @@ export const RELEASE_PARTS = {
   "application-seeds": ["campaign.mjs", "application", "--count", "100"],
   "strict-seeds": ["campaign.mjs", "strict", "--count", "30"],
   "moves-seeds": ["campaign.mjs", "moves", "--count", "30"],
+  "moves-without-sites-seeds": ["campaign.mjs", "moves-without-sites", "--count", "30"],
   "same-call-seeds": ["campaign.mjs", "same-call", "--count", "200"],
   "operator-seeds": ["campaign.mjs", "operator", "--count", "200"],
   "starter-seeds": ["campaign.mjs", "starter", "--count", "100"],
