@@ -3,34 +3,39 @@ import { firstCommitOf } from "@concordat/replica/internal";
 import { ClientToken, encodeContent } from "../request/client-token.js";
 import type { ReceivedWrite } from "../request/received-request.js";
 import { readConfirmed, withConfirmed } from "./order-marks.js";
-import type { Confirmed } from "./order-rules.js";
+import type { Confirmed, Unanswered } from "./order-rules.js";
 import type { Finding, Receipts } from "./receipts.js";
 import { withProgress } from "./token-marks.js";
 
 interface Execution {
   readonly hasGap: boolean;
   readonly hasFoundOwnValue: boolean;
+  /** It is set if the client may have sent the transaction before. */
+  readonly unanswered: Unanswered | undefined;
 }
 
-/** Returns the item of `changeTokens` that confirms a transaction. With `null`, the client keeps its earlier token. */
+/**
+ * Returns the item of `changeTokens` that confirms a transaction. With `null`, the client keeps its earlier token.
+ * Nodes of every version accept at most 100 characters, which is one row and two marks.
+ */
 export const issueChangeToken = (
   write: ReceivedWrite,
   receipts: Receipts,
-  { hasFoundOwnValue, hasGap }: Execution,
+  { hasFoundOwnValue, hasGap, unanswered }: Execution,
 ): string | null => {
   const [exact, claimed] = [receipts.changeTokenOf(write.number), claimOf(write)];
   if (exact !== null) {
-    if (!claimed && !hasFoundOwnValue) return exact;
-    const token = new ClientToken(exact);
-    return encodeContent({
-      rows: token.rows,
-      marks: withConfirmed([], claimed ?? { ...readConfirmed(token), hasFoundOwnValue }),
-    });
+    const earliestMicros = unanswered?.isFromElsewhere ? unanswered.seenMicros : undefined;
+    if (!claimed && !hasFoundOwnValue && earliestMicros === undefined) return exact;
+    const own = readConfirmed(new ClientToken(exact));
+    const confirmed = claimed ?? { ...own, first: { ...own.first, earliestMicros }, hasFoundOwnValue };
+    return encodeContent({ rows: own.rows, marks: withConfirmed([], confirmed) });
   }
-  const earlier = write.changeToken ?? write.token;
+  const earlier = write.changeToken;
   if (!hasGap || !earlier || !claimed) return null;
   // During a gap, the earlier token stays, but names the client's ID. A node can then recognize it after the fork.
-  const marks = withProgress(withConfirmed(earlier.marks, claimed), receipts.by, { settled: write.number, owed: 0 });
+  const kept = withConfirmed([], { ...claimed, first: { ...claimed.first, earliestMicros: undefined } });
+  const marks = withProgress(kept, receipts.by, { settled: write.number, owed: 0 });
   return encodeContent({ rows: earlier.rows, marks });
 };
 

@@ -6,7 +6,7 @@ import type { Confirmed, Unanswered } from "./order-rules.js";
 import { formatMark } from "./token-marks.js";
 
 /*
- * A client keeps only its latest tokens, so two marks carry what the order of writes needs from earlier tokens. The UUID
+ * A client keeps only its latest tokens, so marks carry what the order of writes needs from earlier tokens. The UUID
  * of each mark has these hexadecimal digits:
  *
  *     7 digits   the prefix
@@ -14,7 +14,7 @@ import { formatMark } from "./token-marks.js";
  *     10 digits  the hash of a database
  *     14 digits  a time in microseconds
  */
-const [CONFIRMED_PREFIX, UNANSWERED_PREFIX] = ["ffffffa", "ffffff9"];
+const [CONFIRMED_PREFIX, UNANSWERED_PREFIX, EARLIEST_PREFIX] = ["ffffffa", "ffffff9", "ffffff8"];
 const DATABASE_DIGITS = 10;
 const TIME_DIGITS = 14;
 
@@ -29,17 +29,18 @@ export const readConfirmed = (token: TokenContent): Confirmed => {
   const { seen = 0, server = "" } = newestRowOf(token) ?? {};
   const latest = hashedUuid("database", nodeKeyOf(server)).slice(-DATABASE_DIGITS);
   const { database = latest, flag = false, micros = seen } = readMark(token, CONFIRMED_PREFIX) ?? {};
-  const first = { micros, databases: [...new Set([database, latest])] };
+  const earliestMicros = readMark(token, EARLIEST_PREFIX)?.micros;
+  const first = { micros, earliestMicros, databases: [...new Set([database, latest])] };
   return { kind: "confirmed", first, rows: token.rows, hasFoundOwnValue: flag };
 };
 
 /** Returns `marks` with the first commit of a write. */
-export const withConfirmed = (marks: readonly ServerUuid[], { first, hasFoundOwnValue }: Confirmed): ServerUuid[] =>
-  withMark(marks, CONFIRMED_PREFIX, {
-    flag: hasFoundOwnValue,
-    database: first.databases[0] ?? "",
-    micros: first.micros,
-  });
+export const withConfirmed = (marks: readonly ServerUuid[], { first, hasFoundOwnValue }: Confirmed): ServerUuid[] => {
+  const { databases, earliestMicros, micros } = first;
+  const earliest = earliestMicros === undefined ? undefined : { flag: false, database: "", micros: earliestMicros };
+  const confirmed = { flag: hasFoundOwnValue, database: databases[0] ?? "", micros };
+  return withMark(withMark(marks, EARLIEST_PREFIX, earliest), CONFIRMED_PREFIX, confirmed);
+};
 
 /** Reads what a client had seen when it first sent its oldest unanswered transaction. */
 export const readUnanswered = (token: TokenContent, node: ServerUuid): Unanswered => {

@@ -34,7 +34,7 @@ export type Order =
   | "later"
   /** The stored write is later, but its writer may not have had the resent write. */
   | "later-unaware"
-  /** The stored write is later and is no resend, so it may only repeat earlier work that was lost. */
+  /** The stored write is later, but may only repeat earlier work that was lost. */
   | "new"
   | "unknown";
 
@@ -54,11 +54,18 @@ export const orderOf = (stored: FieldWrite | undefined, resend: Resend, now: Cha
     // A first commit in the future proves that this node's own timestamps cannot be compared with it.
     return isLocal && micros > now.ts ? "unknown" : "earlier";
   }
-  if (first.micros <= micros) return "earlier";
+  // A database that has executed both writes has already reported any doubt about their order.
+  const haveMet = first.databases.some((one) => databases.includes(one));
+  if (first.micros <= micros) return !haveMet && mayPrecede(resend.first, first) ? "unknown" : "earlier";
   // A time that was in the future when it was claimed counts only among the resends to one database.
   if (changeId.ts <= micros && !isLocal) return "unknown";
-  return first.databases.some((one) => databases.includes(one)) ? "later" : "later-unaware";
+  if (haveMet) return "later";
+  return mayPrecede(first, resend.first) ? "new" : "later-unaware";
 };
+
+/** Returns whether an execution whose response was lost may have preceded the `other` write. */
+const mayPrecede = ({ earliestMicros }: FirstCommit, other: FirstCommit): boolean =>
+  earliestMicros !== undefined && earliestMicros < other.micros;
 
 /** Returns whether to skip the resent write. A write that finds a third value is rejected unless it is skipped. */
 export const isReplaced = (order: Order, found: FoundValue): boolean =>

@@ -192,6 +192,19 @@ test.for([true, false])(
   },
 );
 
+test.for([true, false])("an unanswered edit survives repeated gaps (first confirmed in a gap: %s)", async (isInGap) => {
+  const { world, node, db, device, id } = await oneDevice(1);
+  const restore = await node.backUp();
+  await db.kinds.task.create(TASK).then(() => db.sync());
+  world.nowMs += OVER_SIX_DAYS_MS;
+  const restoreRecent = await node.backUp();
+  await db.kinds.task.modify(id, { status: "done" });
+  device.failNextWrite("lose-response");
+  await expect(db.sync()).rejects.toThrow();
+  for (const next of [isInGap ? restore : restoreRecent, restore, restore]) await next().then(() => db.sync());
+  expect([(await node.db.kinds.task.get(id))?.attributes.status, db.status().rejected]).toEqual(["done", []]);
+});
+
 const LATE_TOTALS = [1, 2, 3, 4].flatMap((shared) =>
   [1, -1].flatMap((sign) => [false, true].map((isNew) => ({ isNew, shared, sign }))),
 );

@@ -275,6 +275,23 @@ describe("a finding", () => {
     },
   );
 
+  test.for(["first", "last"])(
+    "names a write that was confirmed only between two restores, and is resent %s",
+    async (turn) => {
+      const { id, ann, bob, home, restore, write, resend } = await setUp();
+      await ann.db.sync();
+      await ann.db.kinds.task.modify(id, { status: "done" });
+      ann.device.failNextWrite("lose-response");
+      await expect(ann.db.sync()).rejects.toThrow();
+      await write(bob, { status: "open" });
+      await restore();
+      await resend(ann);
+      await restore();
+      await resend(...(turn === "first" ? [ann, bob] : [bob, ann]));
+      expect(findingsOf(home())).toMatchObject([{ uuid: id, attribute: "status" }]);
+    },
+  );
+
   test("names no unanswered write that follows only its device's own writes, and writes that it has seen", async () => {
     const { id, ann, bob, restore, write, resend, read, reports } = await setUp();
     await write(bob, CLOSE);
