@@ -5,22 +5,37 @@ import { runSeed } from "./run-seed.js";
 const seeds = (process.env.CONCORDAT_STRICT_SEEDS ?? "1").split(",").map(Number);
 const fixed = process.env.CONCORDAT_STRICT_AREAS !== "moving";
 
+/** A seed that was chosen for its history runs without these features, which would change that history. */
+const PINNED = { team: false, sharedNode: false };
+
 it("the strict profile passes its seeds", { timeout: seeds.length * 120_000 }, async () => {
   for (const seed of seeds) {
-    const { failure } = await runSeed(seed, { overrides: { strict: true, fixed } });
+    const { failure } = await runSeed(seed, {
+      overrides: { strict: true, fixed, ...(process.env.CONCORDAT_STRICT_SEEDS && PINNED) },
+    });
     expect(failure, `Seed ${seed}: ${failure?.rule}`).toBeUndefined();
   }
 });
 
 it("the model predicts that a deletion spares a creation by save that it has not seen", async () => {
   const steps = [3, 11, 31, 35, 49, 52];
-  const { events, failure } = await runSeed(15_740_849, { steps, overrides: { strict: true, fixed: true } });
+  const { events, failure } = await runSeed(15_740_849, { steps, overrides: { ...PINNED, strict: true, fixed: true } });
   expect(failure).toBeUndefined();
   expect(events.counts.get("saved entries that outlive a deletion")).toBe(1);
 });
 
 it("the model predicts that an upload stays cancelled if the deletion of its entry falls into a gap", async () => {
-  const { events, failure } = await runSeed(15_790_192, { steps: [1, 8, 49, 64], overrides: { strict: true } });
+  const { events, failure } = await runSeed(15_790_192, {
+    steps: [1, 8, 49, 64],
+    overrides: { ...PINNED, strict: true },
+  });
   expect(failure).toBeUndefined();
   expect(events.counts.get("lost transactions that a gap names")).toBeGreaterThan(0);
+});
+
+it.each([2, 3])("the last write holds in the shifts of a team, with seed %i", async (seed) => {
+  const overrides = { strict: true, fixed: true, team: true };
+  const { events, failure } = await runSeed(seed, { steps: [10, 20, 30], overrides });
+  expect(failure).toBeUndefined();
+  expect(events.counts.get("team: confirmed transactions that are resent")).toBeGreaterThan(0);
 });

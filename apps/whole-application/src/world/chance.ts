@@ -39,6 +39,11 @@ export class Chance {
     return items[this.below(items.length)] as T;
   }
 
+  shuffle<T>(items: readonly T[]): T[] {
+    const rest = [...items];
+    return items.flatMap(() => rest.splice(this.below(rest.length), 1));
+  }
+
   /** Chooses an item by the hash of its UUID, so that a step keeps its meaning when the shrinker removes other steps. */
   pickByUuid<T extends Pick<Row, "uuid"> = Rows[number]>(items: readonly T[]): T | undefined {
     const salt = this.#next();

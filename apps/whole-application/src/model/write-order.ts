@@ -1,0 +1,56 @@
+import type { Scalar } from "./row.js";
+import type { Write } from "./write.js";
+
+/** A value that a transaction has given to a register, a map key or a set element. */
+export interface Assignment {
+  /** The transaction, which keeps its identity when a client resends it. */
+  readonly writes: readonly Write[];
+  readonly author: string;
+  readonly uuid: string;
+  /** A set element is named like `tags.urgent`, and has the value `present`. */
+  readonly field: string;
+  readonly value: Scalar | undefined;
+}
+
+export const attributeOf = (field: string): string => field.split(".")[0] as string;
+
+/** Returns the fields and set elements that a write assigns, each with its new value. */
+export const assignedBy = ({
+  addedTags,
+  fields,
+  removedTags,
+}: Pick<Write, "addedTags" | "fields" | "removedTags">): (readonly [string, Scalar | undefined])[] => [
+  ...Object.entries(fields),
+  ...addedTags.map((tag) => [`tags.${tag}`, "present"] as const),
+  ...removedTags.map((tag) => [`tags.${tag}`, undefined] as const),
+];
+
+/** Records all edits in the order of their first execution, even if the executing node has been lost since. */
+export class WriteOrder {
+  readonly assignments: Assignment[] = [];
+  /** For each transaction, the number of assignments up to and including its own. */
+  readonly #ends = new Map<readonly Write[], number>();
+
+  has(writes: readonly Write[]): boolean {
+    return this.#ends.has(writes);
+  }
+
+  /** Records an execution. Only the first execution of a transaction counts. */
+  execute(writes: readonly Write[], author: string): void {
+    if (this.has(writes)) return;
+    for (const write of writes.filter(({ isCondition, op }) => op === "modify" && !isCondition))
+      for (const [field, value] of assignedBy(write))
+        this.assignments.push({ writes, author, uuid: write.uuid, field, value });
+    this.#ends.set(writes, this.assignments.length);
+  }
+
+  /** Returns the assignments that have followed the first execution of a transaction. */
+  after(writes: readonly Write[]): Assignment[] {
+    return this.assignments.slice(this.#ends.get(writes) ?? this.assignments.length);
+  }
+
+  /** Returns the last assignment to each field. */
+  latest(): Assignment[] {
+    return [...new Map(this.assignments.map((one) => [`${one.uuid} ${one.field}`, one])).values()];
+  }
+}
