@@ -47,7 +47,7 @@ export const asDeparted = (entry: EntryState, nowMicros: number): EntryState => 
   return asElsewhere(state, state.kind === "live" ? nowMicros : Math.min(nowMicros, deletedAtOf(state).ts - 1));
 };
 
-/** Merges a full node's changes into a site's entry. A departed entry stays hidden even if an older deletion arrives. */
+/** Merges a full node's changes into a site's entry. A departed entry stays hidden, whichever deletion arrives. */
 export const mergeAtSite = (stored: EntryState, sent: EntryState): EntryState =>
   sent.kind === "tombstone" && stored.kind === "tombstone" && isDeparted(stored)
     ? asDeparted(mergeEntry(withoutElsewhere(stored), sent), deletedAtOf(stored).ts)

@@ -12,13 +12,14 @@ import {
   type Uuid,
 } from "@concordat/crdt";
 import type { SiteRights } from "@concordat/protocol";
-import { asDeparted, changesBehind, mayHaveMovedAway, raiseOwnBounds } from "../areas/departures.js";
+import { asDeparted, changesBehind, isDeparted, mayHaveMovedAway, raiseOwnBounds } from "../areas/departures.js";
 import { WriteBatch } from "../batch/write-batch.js";
 import type { Database } from "../database/database.js";
 import { REFRESH_FROM } from "../database/meta.js";
-import { newServerUuid, type SiteState } from "../database/site-state.js";
+import { newServerUuid, SITE, type SiteState } from "../database/site-state.js";
 import { stateOf } from "../database/stored-state.js";
 import { storedRows } from "./compared-entries.js";
+import { EVERY_ENTRY, localOnly } from "./lost-changes.js";
 
 /**
  * Carries the entries that have left a site over into the site's new copy, and finds the changes that neither the site
@@ -76,6 +77,35 @@ export class DepartedEntries {
     return changes.length === 0 ? undefined : raiseOwnBounds(rights, {}, delivered);
   }
 }
+
+/** Omits the entries that a site only keeps for its hub. They were delivered, and must stay hidden. */
+export async function* withoutDeparted(
+  pages: AsyncIterable<readonly EntryState[]>,
+): AsyncGenerator<readonly EntryState[]> {
+  for await (const states of pages) yield states.filter((state) => !isDeparted(state));
+}
+
+/**
+ * Records in a site's restored database which of its changes to departed entries the backup lacks. The site can then
+ * report those changes if its hub loses them too.
+ */
+export const recordDeparted = async (replaced: Database, restored: Database, backedUp: Ruv): Promise<void> => {
+  const { site } = restored;
+  if (site === undefined || replaced.site?.rights.tag !== site.rights.tag) return;
+  const purged = changesOf(replaced.site.departed).map(({ server, ts }) => [server, ts] as const);
+  let departed = raiseOwnBounds(site.rights, site.departed ?? {}, purged);
+  for await (const states of localOnly(replaced, backedUp, EVERY_ENTRY)) {
+    const changes = states.filter(isDeparted).flatMap((state) => [...changesBehind(state)]);
+    departed = raiseOwnBounds(
+      site.rights,
+      departed,
+      changes.filter(([server, ts]) => ts > seenIn(backedUp)(server)),
+    );
+  }
+  if (Object.keys(departed).length === 0) return;
+  restored.site = { ...site, departed };
+  await restored.store.commit({ operations: [SITE.write(restored.site)] });
+};
 
 const changesOf = (bounds: SiteState["departed"]): ChangeId[] =>
   Object.entries(bounds ?? {}).map(([server, ts]) => ({ server: server as ServerUuid, ts }));

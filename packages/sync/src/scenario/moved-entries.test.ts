@@ -154,6 +154,17 @@ describe("a site erases what it keeps", () => {
     expect(await stores(site, NAME)).toBe(true);
   });
 
+  test("when it joins another cluster, and does not report those entries as discarded", async () => {
+    const { moveAway, site, world } = await movingWorld();
+    await moveAway(await site.db.kinds.task.create(TASK));
+    const other = await world.addCluster();
+    await other.db.kinds.task.create({ area: "north", title: "Other" });
+    const { entries } = await site.db.list();
+    expect(await copyWithoutPull(site, other)).toMatchObject({ kind: "would-discard", entries: entries.length });
+    const outcome = await copyWithoutPull(site, other, { discardLocalChanges: true });
+    expect(outcome).toMatchObject({ discarded: entries.length });
+  });
+
   test("when it is restored, and does not report those entries as discarded", async () => {
     const { moveAway, site } = await movingWorld();
     const restore = await site.backUp();
@@ -176,23 +187,28 @@ test("a site keeps no entry of a fixed kind that its new copy lacks", async () =
 });
 
 describe("a write to an entry that the site no longer keeps", () => {
-  test.for(["purged", "replaced and purged", "discarded"])("is reported once if it was %s", async (fate) => {
-    const { exchange, follow, hub, moveAway, purgeAfter, site, world } = await movingWorld();
-    const id = await hub.db.kinds.task.create(TASK);
-    await exchange();
-    const restore = await hub.backUp();
-    await site.db.kinds.task.modify(id, { title: "Repaired" });
-    await exchange();
-    if (fate === "replaced and purged") await hub.db.kinds.task.modify(id, { title: "Repaired and billed" });
-    await moveAway(id);
-    await (fate === "discarded" ? world.copy(site, hub, { discardLocalChanges: true }) : purgeAfter(8));
-    await site.restart();
-    await follow();
-    expect(site.db.status().losses).toBeUndefined();
-    await restore();
-    for (const _ of [1, 2]) await follow();
-    expect(site.db.status().losses).toMatchObject([{ message: expect.stringContaining("moved away") }]);
-  });
+  test.for(["purged", "replaced and purged", "discarded", "lost in a restore"])(
+    "is reported once if it was %s",
+    async (fate) => {
+      const { exchange, follow, hub, moveAway, purgeAfter, site, world } = await movingWorld();
+      const id = await hub.db.kinds.task.create(TASK);
+      await exchange();
+      const restore = await hub.backUp();
+      const restoreSite = await site.backUp();
+      await site.db.kinds.task.modify(id, { title: "Repaired" });
+      await exchange();
+      if (fate === "replaced and purged") await hub.db.kinds.task.modify(id, { title: "Repaired and billed" });
+      await moveAway(id);
+      if (fate === "lost in a restore") await restoreSite();
+      else await (fate === "discarded" ? world.copy(site, hub, { discardLocalChanges: true }) : purgeAfter(8));
+      await site.restart();
+      await follow();
+      expect(site.db.status().losses).toBeUndefined();
+      await restore();
+      for (const _ of [1, 2]) await follow();
+      expect(site.db.status().losses).toMatchObject([{ message: expect.stringContaining("moved away") }]);
+    },
+  );
 
   test("is reported only until a lagging hub has caught up", async () => {
     const { addHub, exchange, follow, hub, moveAway, purgeAfter, site, world } = await movingWorld();

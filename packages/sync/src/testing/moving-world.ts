@@ -1,5 +1,5 @@
 import { channelPair } from "@concordat/protocol";
-import type { SiteOptions, Uuid } from "@concordat/replica";
+import type { RefreshOptions, RefreshOutcome, SiteOptions, Uuid } from "@concordat/replica";
 import { expect, onTestFinished } from "vitest";
 import { DAY_MS, Device, type Library, SyncWorld, type TestNode, type WorldOptions } from "./sync-world.js";
 
@@ -62,7 +62,11 @@ export const movingWorld = async ({ libraries = {}, replica }: MovingOptions = {
 };
 
 /** Like `SyncWorld.copy`, but the link's own connection never opens, so that no pull precedes the copy. */
-export const copyWithoutPull = async (site: TestNode, hub: TestNode): Promise<void> => {
+export const copyWithoutPull = async (
+  site: TestNode,
+  hub: TestNode,
+  options?: RefreshOptions,
+): Promise<RefreshOutcome> => {
   let calls = 0;
   const connect = async (signal: AbortSignal) => {
     calls += 1;
@@ -74,7 +78,7 @@ export const copyWithoutPull = async (site: TestNode, hub: TestNode): Promise<vo
   };
   const remove = site.db.addPartner({ origin: hub.origin, type: "pull", automaticRefresh: false, connect });
   await expect.poll(() => calls, { interval: 1 }).toBe(1);
-  await site.db.refresh({ from: hub.origin }).finally(remove);
+  return site.db.refresh({ from: hub.origin, ...options }).finally(remove);
 };
 
 /** Returns whether a node's database contains `text`, even in a hidden entry. */
