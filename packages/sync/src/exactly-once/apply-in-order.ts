@@ -8,7 +8,9 @@ import {
 } from "@concordat/replica/internal";
 import type { UnpackedWrite } from "../request/received-request.js";
 import { applyOperations, type WriteContext } from "../write/apply-operations.js";
+import { writeFieldReceipts } from "../write/field-receipts.js";
 import { UnchangedFields } from "../write/unchanged-fields.js";
+import { hashFields } from "./order-marks.js";
 import type { Resend } from "./order-rules.js";
 import { needsOrder, type PlanContext, ResendPlan } from "./resend-plan.js";
 
@@ -23,7 +25,7 @@ export type OrderOutcome =
   | { readonly kind: "held" }
   | {
       readonly kind: "applied";
-      readonly hasFoundOwnValue: boolean;
+      readonly repeatsHash: number;
       /** The findings that the transaction stores. Log them once it has been committed. */
       readonly warnings: readonly string[];
     };
@@ -37,21 +39,24 @@ export const applyInOrder = async (context: OrderContext, write: UnpackedWrite):
   const { resend, rights, transaction } = context;
   const confirmed = resend?.kind === "confirmed" ? resend : undefined;
   const plan = resend && (await ResendPlan.create({ ...context, resend }, write.operations, context.held));
+  const isUnexpected = (repeated: readonly FieldName[]): boolean =>
+    confirmed !== undefined && hashFields(repeated) !== confirmed.repeatsHash;
   // Another client's sale may need the missing value, if `allows` reads it.
-  const mayWait = confirmed && !confirmed.hasFoundOwnValue && !confirmed.isArriving;
-  if (plan?.isEarly && mayWait && context.awaitsOthers()) return { kind: "held" };
+  const isEarly = plan?.early.some(({ merge }) => merge !== "set" || rights.hasAllows) && isUnexpected(plan.early);
+  if (isEarly && !confirmed?.isArriving && context.awaitsOthers()) return { kind: "held" };
   const unchanged = new UnchangedFields(context);
   await applyOperations(
     { ...context, held: plan?.held, unchanged },
     plan ? { ...write, operations: plan.operations } : write,
   );
   await unchanged.finish();
+  if (plan) await writeFieldReceipts(transaction, plan.hidden);
   if (confirmed && write.operations.some(needsOrder)) await recordFirstCommit(transaction, confirmed.first);
   if (resend?.kind === "unanswered" && resend.isFromElsewhere && write.operations.some(needsOrder))
     await recordRetry(transaction);
-  const doubts = [...(plan?.doubts ?? []), ...(confirmed && !confirmed.hasFoundOwnValue ? unchanged.rejected : [])];
+  const doubts = [...(plan?.doubts ?? []), ...(isUnexpected(unchanged.repeated) ? unchanged.rejected : [])];
   const warnings = [...new Set(doubts.map((field) => reportDoubt(transaction, rights.user, field)))];
-  return { kind: "applied", hasFoundOwnValue: unchanged.hasFoundOwnValue, warnings };
+  return { kind: "applied", repeatsHash: hashFields(unchanged.repeated), warnings };
 };
 
 /** Stores the finding that a user's resent write may be out of order, and returns the warning for the log. */

@@ -9,7 +9,7 @@ import { withProgress } from "./token-marks.js";
 
 interface Execution {
   readonly hasGap: boolean;
-  readonly hasFoundOwnValue: boolean;
+  readonly repeatsHash: number;
   /** It is set if the client may have sent the transaction before. */
   readonly unanswered: Unanswered | undefined;
 }
@@ -21,14 +21,14 @@ interface Execution {
 export const issueChangeToken = (
   write: ReceivedWrite,
   receipts: Receipts,
-  { hasFoundOwnValue, hasGap, unanswered }: Execution,
+  { repeatsHash, hasGap, unanswered }: Execution,
 ): string | null => {
   const [exact, claimed] = [receipts.changeTokenOf(write.number), claimOf(write)];
   if (exact !== null) {
     const earliestMicros = unanswered?.isFromElsewhere ? unanswered.seenMicros : undefined;
-    if (!claimed && !hasFoundOwnValue && earliestMicros === undefined) return exact;
+    if (!claimed && repeatsHash === 0 && earliestMicros === undefined) return exact;
     const own = readConfirmed(new ClientToken(exact));
-    const confirmed = claimed ?? { ...own, first: { ...own.first, earliestMicros }, hasFoundOwnValue };
+    const confirmed = claimed ?? { ...own, first: { ...own.first, earliestMicros }, repeatsHash };
     return encodeContent({ rows: own.rows, marks: withConfirmed([], confirmed) });
   }
   const earlier = write.changeToken;

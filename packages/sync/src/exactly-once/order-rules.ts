@@ -10,8 +10,8 @@ export interface Confirmed {
   readonly first: FirstCommit;
   /** Covers the write's latest execution. */
   readonly rows: readonly TokenRow[];
-  /** Whether the first execution has already found one of its own values, so that waiting would not change that. */
-  readonly hasFoundOwnValue: boolean;
+  /** A hash of the fields in which the first execution has already found its own values, or 0 if there were none. */
+  readonly repeatsHash: number;
   /** Whether this node has the receipt of that execution, which therefore has not been lost. */
   readonly isArriving?: boolean;
 }

@@ -2,6 +2,7 @@
 import type { Client, Uuid } from "@concordat/client";
 import type { SyncRequest, ValueChange } from "@concordat/client/protocol";
 import { describe, expect, test } from "vitest";
+import type { Rights } from "../index.js";
 import { ClientToken, encodeContent } from "../request/client-token.js";
 import { oneDevice } from "../testing/one-device.js";
 import { loadReleasedLibrary } from "../testing/released-library.js";
@@ -19,6 +20,23 @@ const OPEN = ["open", [], {}];
 
 const findingsOf = ({ db }: TestNode) =>
   db.status().losses?.flatMap(({ unorderedWrites = [] }) => unorderedWrites) ?? [];
+
+/** Dates all resends a year ahead, and adds `changes` to them. */
+const falsify =
+  (changes: Record<string, ValueChange>) =>
+  async (request: SyncRequest): Promise<SyncRequest> => {
+    const postdate = (token: string) =>
+      encodeContent({
+        rows: new ClientToken(token).rows.map((row) => ({ ...row, seen: row.seen + 365_000 * DAY_MS })),
+        marks: [],
+      });
+    const writes = request.writes.map((write) => ({
+      ...write,
+      changeToken: write.changeToken && postdate(write.changeToken),
+      operations: write.operations?.map((one) => ({ ...one, changes: { ...one.changes, ...changes } })),
+    }));
+    return { ...request, writes };
+  };
 
 const setUp = async (clientVersion?: string) => {
   const { world, node, id } = await oneDevice(1);
@@ -223,7 +241,107 @@ test("a payment that was taken again after a restore is still rejected after a s
   expect([await read(), ann.db.status().rejected.length]).toEqual([["paid", [], {}, 1], 1]);
 });
 
+describe("with rules in `allows`", () => {
+  const rule = (
+    test: (before: Record<string, unknown>, after: Record<string, unknown>) => boolean,
+  ): Partial<Rights<Board>> => ({
+    allows: ({ after, before }) => test(Object(before?.attributes), Object(after?.attributes)),
+  });
+
+  test("a user who may only reopen a job keeps it open, without a finding", async () => {
+    const { world, ann, bob, restore, write, resend, read, reports } = await setUp();
+    world.grant(
+      "bob",
+      AREAS,
+      rule((_, after) => after.status === "open"),
+    );
+    await write(ann, CLOSE);
+    await write(bob, REOPEN);
+    await restore();
+    await resend(bob, ann);
+    expect([await read(), reports()]).toEqual([[...OPEN, 11], []]);
+  });
+
+  test.for([true, false])("a claim to be the owner cancels no write (with a further claim: %s)", async (hasMore) => {
+    const { world, id, ann, bob, home, restore, write, resend } = await setUp();
+    world.grant(
+      "bob",
+      AREAS,
+      rule((before, after) => before.code === "bob" || (before.code === after.code && before.status === after.status)),
+    );
+    await write(ann, { code: "eve", status: "done" });
+    await write(bob, { title: "Edited" });
+    await restore();
+    bob.device.prepare = falsify({
+      code: { merge: "register", seen: "bob" },
+      ...(hasMore && { status: { merge: "register", seen: "done" } }),
+    });
+    await resend(bob, ann);
+    expect((await home().db.kinds.task.get(id))?.attributes).toMatchObject({ code: "eve", status: "done" });
+  });
+
+  test("the removal of a set element waits for the sale that needs the element", async () => {
+    const { world, ann, bob, restore, write, resend, read, reports } = await setUp();
+    for (const user of ["ann", "bob"])
+      world.grant(
+        user,
+        AREAS,
+        rule((before, after) => before.votes === after.votes || String(before.tags) === "open"),
+      );
+    await write(ann, { tags: { add: ["open"] } });
+    await write(ann, { votes: { increment: 1 } });
+    await write(bob, { tags: { remove: ["open"] } });
+    await restore();
+    await expect(bob.db.sync()).rejects.toMatchObject({ code: "server_busy" });
+    await resend(ann, bob);
+    expect([await read(), reports()]).toEqual([[...OPEN, 1], []]);
+  });
+
+  test.for([true, false])(
+    "a forbidden claim is reported only if the write once had an effect: %s",
+    async (hadEffect) => {
+      const { world, ann, bob, home, restore, write, resend } = await setUp();
+      world.grant(
+        "bob",
+        AREAS,
+        rule((before, after) => before.code === "bob" || String(before.tags) === String(after.tags)),
+      );
+      if (hadEffect) await write(ann, { code: "bob", tags: { add: ["urgent"] } });
+      await write(bob, { tags: { remove: ["urgent", "absent"] } });
+      await restore();
+      await resend(bob, ann);
+      expect(findingsOf(home())).toHaveLength(hadEffect ? 1 : 0);
+    },
+  );
+});
+
 describe("a finding", () => {
+  test("does not cause the rejection of a payment that has seen the skipped value", async () => {
+    const { world, id, ann, home, restore, write, resend, read } = await setUp();
+    const assign = () => home().db.kinds.task.modify(id, { status: "assigned" });
+    await assign();
+    await write(ann, { status: "done" });
+    await ann.db.transact(async ({ kinds: { task } }) => {
+      await task.expect(id, { status: "done" });
+      await task.modify(id, { status: "paid", votes: { increment: 50 } });
+    });
+    await ann.db.sync();
+    await restore().then(assign);
+    await resend(ann);
+    expect([await read(), world.rejections, findingsOf(home()).length]).toEqual([["assigned", [], {}, 50], [], 1]);
+  });
+
+  test("names a new write that a resent deletion removes", async () => {
+    const { id, ann, home, restore, resend } = await setUp();
+    await ann.db.sync();
+    await ann.db.kinds.task.delete(id);
+    await ann.db.sync();
+    await restore();
+    for (const code of ["A", undefined]) await home().db.kinds.task.modify(id, { code });
+    await resend(ann);
+    expect(findingsOf(home())).toEqual([{ uuid: id, attribute: "code", user: "ann" }]);
+  });
+
   test("is stored with the resend that a new write replaces, and lasts until it is acknowledged", async () => {
     const { world, id, ann, home, restore, write, resend, read } = await setUp();
     await write(ann, CLOSE);
@@ -323,23 +441,6 @@ describe("a finding", () => {
 });
 
 describe("a faulty client", () => {
-  /** Dates all resends a year ahead, and adds `changes` to them. */
-  const falsify =
-    (changes: Record<string, ValueChange>) =>
-    async (request: SyncRequest): Promise<SyncRequest> => {
-      const postdate = (token: string) =>
-        encodeContent({
-          rows: new ClientToken(token).rows.map((row) => ({ ...row, seen: row.seen + 365_000 * DAY_MS })),
-          marks: [],
-        });
-      const writes = request.writes.map((write) => ({
-        ...write,
-        changeToken: write.changeToken && postdate(write.changeToken),
-        operations: write.operations?.map((one) => ({ ...one, changes: { ...one.changes, ...changes } })),
-      }));
-      return { ...request, writes };
-    };
-
   const CLAIMS: Record<string, ValueChange>[] = [
     { status: { merge: "register", seen: "done", value: "open" } },
     { status: { merge: "register", seen: "open", value: "open" } },
