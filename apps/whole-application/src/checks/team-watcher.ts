@@ -1,6 +1,6 @@
 import type { SyncRequest, SyncResponse } from "@concordat/client/protocol";
 import { describeRow, type Row } from "../model/row.js";
-import { check, checkEqual } from "../model/violation.js";
+import { check } from "../model/violation.js";
 import { describeWrites, type Write } from "../model/write.js";
 import { assignedBy, attributeOf, WriteOrder } from "../model/write-order.js";
 import { type ClientRequest, writeOfOperation, writeOfRejected } from "../world/client-messages.js";
@@ -78,13 +78,15 @@ export class TeamWatcher {
       );
       this.run.events.add(holds ? "team: last writes that hold" : "team: last writes that are reported instead");
     }
-    if (rejected.some(({ increment, uuid }) => uuid === job.uuid && increment !== 0)) return;
-    const sent = [...this.#sent.values()].flat().filter(({ uuid }) => uuid === job.uuid);
-    checkEqual(
-      job.points,
-      sent.reduce((sum, { increment }) => sum + increment, 0),
+    const sumOf = (writes: readonly Write[]): number =>
+      writes.reduce((sum, { increment, uuid }) => sum + (uuid === job.uuid ? increment : 0), 0);
+    const executed = [...this.#sent.values()];
+    // A transaction that a node has applied, and that was rejected later, may count once or not at all.
+    const [least, most] = [sumOf(executed.filter((one) => !this.#emptied.has(one)).flat()), sumOf(executed.flat())];
+    check(
+      least <= job.points && job.points <= most,
       "an increment is counted wrongly",
-      () => describeRow(job),
+      () => `${describeRow(job)}, expected ${least} to ${most}`,
     );
   }
 

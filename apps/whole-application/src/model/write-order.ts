@@ -28,6 +28,10 @@ export const assignedBy = ({
 /** Records all edits in the order of their first execution, even if the executing node has been lost since. */
 export class WriteOrder {
   readonly assignments: Assignment[] = [];
+  /** The transactions that a lost node has executed first. */
+  readonly lost = new Set<readonly Write[]>();
+  /** The transactions that a client has sent again without a confirmation. */
+  readonly unanswered = new Set<readonly Write[]>();
   /** For each transaction, the number of assignments up to and including its own. */
   readonly #ends = new Map<readonly Write[], number>();
 
@@ -47,6 +51,19 @@ export class WriteOrder {
   /** Returns the assignments that have followed the first execution of a transaction. */
   after(writes: readonly Write[]): Assignment[] {
     return this.assignments.slice(this.#ends.get(writes) ?? this.assignments.length);
+  }
+
+  /** Returns whether another party's write to an attribute may have met a user's resend, and was no confirmed resend. */
+  isUnproven(user: string, uuid: string, attribute: string): boolean {
+    const written = this.assignments.filter((one) => one.uuid === uuid && attributeOf(one.field) === attribute);
+    const hasUnanswered = written.some(({ writes }) => this.unanswered.has(writes));
+    const deletions = [...this.#ends.keys()].filter((writes) =>
+      writes.some((one) => one.op === "delete" && one.uuid === uuid),
+    );
+    const resent = [...deletions, ...written.filter(({ author }) => author === user).map(({ writes }) => writes)];
+    const isNew = (other: Assignment): boolean =>
+      !this.lost.has(other.writes) && resent.some((writes) => this.after(writes).includes(other));
+    return written.some((other) => other.author !== user && (hasUnanswered || isNew(other)));
   }
 
   /** Returns the last assignment to each field. */
