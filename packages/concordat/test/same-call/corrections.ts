@@ -1,32 +1,32 @@
 // The intended differences between this build and the last release. Empty the list when a release is added.
 import type { Difference } from "./difference.js";
-import type { Call, Condition, Query, Where } from "./model/calls.js";
 import type { Schema } from "./model/schema.js";
-import { filterValues, isPlainObject, isSame, mapValues, memberOf } from "./model/values.js";
+import { filterValues, isPlainObject, isSame, mapValues } from "./model/values.js";
 
-/** What the last release was asked to do when it differed. */
+/** A check that the last release has failed. */
 export interface Occasion {
   readonly schema: Schema;
-  readonly call?: Call | undefined;
-  readonly query?: Query | undefined;
-  readonly difference?: Difference;
+  readonly difference: Difference;
+  /** Whether the check concerns a query or a bulk write. */
+  readonly hasConditions?: boolean;
+  /** Repeats the check with a model of another schema, and throws if the release differs from that model too. */
+  readonly recheck?: (schema: Schema) => unknown;
 }
 
 interface Correction {
   /** The words with which the changelog names the correction. */
   readonly name: string;
-  readonly explains: (occasion: Occasion) => boolean;
+  readonly explains: (occasion: Occasion) => boolean | Promise<boolean>;
 }
 
 export const CORRECTIONS: readonly Correction[] = [
   {
     name: "A condition matched a validator's fallback or limit",
-    explains: ({ call, query, schema }) => hasReplacedOperand(schema, query?.selection.where ?? call?.where ?? {}),
+    explains: (occasion) => occasion.hasConditions === true && usesReplacements(occasion),
   },
   {
     name: "A removal from a set removed a validator's fallback or limit",
-    explains: ({ call, schema }) =>
-      Object.entries(call?.values ?? {}).some(([name, change]) => isReplaced(schema, name, memberOf(change, "remove"))),
+    explains: (occasion) => !occasion.hasConditions && usesReplacements(occasion),
   },
   {
     name: "An older application erased the members that it did not declare",
@@ -42,25 +42,23 @@ export const CORRECTIONS: readonly Correction[] = [
   },
   {
     name: "A write with `seen` conflicted with itself if it kept a newer version's value",
-    explains: ({ difference }) =>
-      /^older seen, (register|array): .*changed since it was read/.test(difference?.message ?? ""),
+    explains: ({ difference }) => /^older seen, (register|array): .*changed since it was read/.test(difference.message),
   },
   {
     name: "An older client could not edit a set, a map or an object that held a newer value",
-    explains: ({ difference }) =>
-      /^older client.*, answers: .*Invalid entry .*"answers"/.test(difference?.message ?? ""),
+    explains: ({ difference }) => /^older client.*, answers: .*Invalid entry .*"answers"/.test(difference.message),
   },
 ];
 
-const isReplaced = (schema: Schema, name: string, operands: unknown): boolean =>
-  [operands].flat(2).some((operand) => schema.item[name]?.replaced?.includes(operand));
-
-const hasReplacedOperand = (schema: Schema, where: Where): boolean =>
-  Object.entries(where).some(([name, condition]) =>
-    Array.isArray(condition)
-      ? condition.some((alternative) => hasReplacedOperand(schema, alternative))
-      : isReplaced(schema, name, Object.values(condition as Condition)),
-  );
+/** Returns whether the release agrees exactly with a model in which a fallback or a limit is a normal form. */
+const usesReplacements = async ({ recheck, schema }: Occasion): Promise<boolean> => {
+  try {
+    await recheck?.({ ...schema, item: mapValues(schema.item, (attribute) => ({ ...attribute, replaced: [] })) });
+    return recheck !== undefined;
+  } catch {
+    return false;
+  }
+};
 
 const differsOnlyIn = ({ difference }: Occasion, topic: RegExp, members: readonly string[]): boolean => {
   const without = (value: unknown): unknown => {
@@ -68,6 +66,6 @@ const differsOnlyIn = ({ difference }: Occasion, topic: RegExp, members: readonl
     const others = filterValues(value, (_, name) => !members.includes(name));
     return mapValues(others, without);
   };
-  const [actual, expected] = difference?.values ?? [];
-  return actual !== undefined && topic.test(difference?.topic ?? "") && isSame(without(actual), without(expected));
+  const [actual, expected] = difference.values ?? [];
+  return actual !== undefined && topic.test(difference.topic) && isSame(without(actual), without(expected));
 };

@@ -38,3 +38,6 @@ export const expectAccepted = async <T>(topic: string, work: () => Promise<T>): 
     throw new Difference(topic, `unexpected ${String(error)}`);
   }
 };
+
+/** Ends a scenario on a release whose database differs from the model after an intended correction. */
+export class Divergence extends Error {}

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { loadRelease } from "../../../../apps/node/test/released/released-bundle.js";
 import { RELEASES } from "../../../../apps/node/test/released/releases.js";
-import { Difference, expectSame } from "./difference.js";
+import { Difference, Divergence, expectSame } from "./difference.js";
 import { drawSchema } from "./draw/draw-schema.js";
 import { canonical, mapValues } from "./model/values.js";
 import { type Product, THIS_BUILD } from "./product.js";
@@ -65,7 +65,9 @@ export const runSeed = async (seed: number, options: SeedOptions = {}): Promise<
     const lines: (() => string)[] = [];
     const world = new World(`${seed} ${name}`, schema, folder, (line) => lines.push(line), product);
     try {
-      await world.unlessCorrected(world, () => scenario(world));
+      await scenario(world).catch((error: unknown) => {
+        if (!(error instanceof Divergence)) throw error;
+      });
       for (const [at, outcome] of world.outcomes.entries())
         expectSame("error codes", outcome, (expected ?? world.outcomes)[at], () => `the outcome of call ${at}`);
       for (const correction of world.corrections) onCorrection?.(correction);

@@ -1,11 +1,12 @@
 import { randomUuid } from "@concordat/crdt";
 import type { Uuid } from "@concordat/replica";
 import { expectEntries } from "./comparison.js";
-import { Difference, expectSame, rejectionOf } from "./difference.js";
+import { Difference, Divergence, expectSame, rejectionOf } from "./difference.js";
 import { CallDrawer } from "./draw/draw-call.js";
 import { makeCall } from "./interfaces/typed-calls.js";
 import type { Call } from "./model/calls.js";
 import { Model } from "./model/model.js";
+import type { Schema } from "./model/schema.js";
 import { canonical } from "./model/values.js";
 import type { Node, World } from "./world.js";
 
@@ -35,7 +36,6 @@ export class Session {
 
   async make(drawn: Call = this.drawer.draw(this.model)): Promise<Step> {
     this.world.trace(() => canonical(drawn));
-    this.world.call = drawn;
     const before = this.model;
     let result: unknown;
     const rejection = await rejectionOf(async () => {
@@ -43,17 +43,24 @@ export class Session {
     });
     // The manual does not say how `save` derives a new UUID, but every other interface must derive the same one.
     const call = drawn.method === "save" ? { ...drawn, uuid: result as Uuid | undefined } : drawn;
-    const after = before.after(call);
-    const step = { call, isAccepted: after !== undefined, before, after: after ?? before, result };
-    expectOutcome("library", step, rejection);
+    const stepFrom = (model: Model): Step => {
+      const after = model.after(call);
+      return { call, isAccepted: after !== undefined, before: model, after: after ?? model, result };
+    };
+    const check = async (step: Step): Promise<void> => {
+      expectOutcome("library", step, rejection);
+      if (step.isAccepted && call.where) {
+        const { length } = step.before.selectOnce(call.kind, { where: call.where });
+        expectSame(`library, ${call.method}, result`, result, length, () => canonical(call));
+      }
+      await expectEntries(`library, ${call.method}`, this.node, step.after);
+    };
+    const step = stepFrom(before);
+    const recheck = (schema: Schema) => check(stepFrom(before.withSchema(schema)));
+    const hasConditions = call.where !== undefined;
+    if (!(await this.world.unlessCorrected(() => check(step), { hasConditions, recheck }))) throw new Divergence();
     this.world.observeOutcome("library", rejection);
-    if (after && call.where) {
-      const { length } = before.selectOnce(call.kind, { where: call.where });
-      expectSame(`library, ${call.method}, result`, result, length, () => canonical(call));
-    }
     this.model = step.after;
-    await expectEntries(`library, ${call.method}`, this.node, this.model);
-    this.world.call = undefined;
     return step;
   }
 

@@ -6,7 +6,7 @@ import { CORRECTIONS, type Occasion } from "./corrections.js";
 import { Difference } from "./difference.js";
 import { Dice } from "./draw/dice.js";
 import type { Database, Device } from "./interfaces/typed-calls.js";
-import type { Call } from "./model/calls.js";
+import type { Model } from "./model/model.js";
 import { AREAS, type Schema } from "./model/schema.js";
 import { GROUPS } from "./model/value-types.js";
 import { mapValues } from "./model/values.js";
@@ -26,8 +26,6 @@ export class World {
   readonly outcomes: string[] = [];
   /** The names of the corrections that have explained a difference of a release. */
   readonly corrections: string[] = [];
-  /** The write whose effects are being checked. */
-  call: Call | undefined;
   readonly #closers: (() => unknown)[] = [];
 
   /** @param trace receives a line for each step. */
@@ -93,22 +91,29 @@ export class World {
     return client as unknown as Device;
   }
 
-  /** Returns the name of the correction because of which a release may differ. This build may never differ. */
-  correctionFor(occasion: Omit<Occasion, "schema">): string | undefined {
-    if (this.product === THIS_BUILD) return undefined;
-    return CORRECTIONS.find(({ explains }) => explains({ ...occasion, schema: this.schema }))?.name;
+  /**
+   * Runs a check, and returns whether it has passed. A release's difference is not thrown if a correction explains it.
+   * This build may never differ.
+   */
+  async unlessCorrected(check: (schema: Schema) => unknown, subject: Pick<Occasion, "hasConditions" | "recheck"> = {}) {
+    try {
+      await check(this.schema);
+      return true;
+    } catch (difference) {
+      if (this.product === THIS_BUILD || !(difference instanceof Difference)) throw difference;
+      for (const { explains, name } of CORRECTIONS) {
+        if (!(await explains({ ...subject, difference, schema: this.schema }))) continue;
+        this.corrections.push(name);
+        return false;
+      }
+      throw difference;
+    }
   }
 
-  /** Runs a check, and ignores its difference if a correction explains it. */
-  async unlessCorrected(subject: Pick<Occasion, "call" | "query">, check: () => unknown): Promise<void> {
-    try {
-      await check();
-    } catch (difference) {
-      const { call, query } = subject;
-      const name = difference instanceof Difference && this.correctionFor({ call, query, difference });
-      if (!name) throw difference;
-      this.corrections.push(name);
-    }
+  /** Like `unlessCorrected`, for a comparison of a query's answer with `model`. */
+  async checkAnswer(model: Model, compare: (model: Model) => void): Promise<void> {
+    const recheck = (schema: Schema): void => compare(model.withSchema(schema));
+    await this.unlessCorrected(recheck, { hasConditions: true, recheck });
   }
 
   observeOutcome(name: string, rejection: Error | undefined): void {

@@ -34,13 +34,13 @@ export class OpenLiveQuery {
 
   /** Waits until the latest results equal those of the model. */
   async expectResults(model: Model): Promise<void> {
-    // A result that is known to differ would use up all the pauses.
-    if (this.world.correctionFor({ query: this.query })) return;
-    const matches = model.select("item", this.query.selection);
+    const { name, query, world } = this;
+    const compare = (own: Model): void =>
+      expectAnswer(`${name}, live query`, this.#latest, own, query, own.select("item", query.selection));
     for (let pauses = 0; ; pauses += 1) {
       if (this.#failure) throw this.#failure;
       try {
-        return expectAnswer(`${this.name}, live query`, this.#latest, model, this.query, matches);
+        return await world.checkAnswer(model, compare);
       } catch (difference) {
         if (pauses === PAUSES_MAX) throw difference;
       }

@@ -19,6 +19,10 @@ export class Model {
     private readonly entries: ReadonlyMap<Uuid, Entry> = new Map(),
   ) {}
 
+  withSchema(schema: Schema): Model {
+    return new Model(schema, this.entries);
+  }
+
   /** Returns the entries of a kind in the order of their creation. */
   uuidsOf(kind: KindName): Uuid[] {
     return [...this.entries].filter(([, entry]) => entry.kind === kind).map(([uuid]) => uuid);

@@ -57,9 +57,10 @@ const checkInterface = async (world: World, one: Interface, step: Step, query: Q
   await expectEntries(topic, one.node, model);
   if (one.device) await expectEntries(`${topic}, after the sync`, one.device, model);
   const answer = await expectAccepted(`${one.name}, filter`, async () => one.filter?.(query));
-  const matches = model.select("item", query.selection);
-  if (answer)
-    await world.unlessCorrected({ query }, () => expectAnswer(`${one.name}, filter`, answer, model, query, matches));
+  if (answer === undefined) return;
+  await world.checkAnswer(model, (own) =>
+    expectAnswer(`${one.name}, filter`, answer, own, query, own.select("item", query.selection)),
+  );
 };
 
 const checkQuery = async (
@@ -70,9 +71,8 @@ const checkQuery = async (
   query: Query,
 ): Promise<void> => {
   const answer = await expectAccepted(`${name}, query`, () => askKind(kinds.item, query));
-  const [matches, retried] = [
-    model.selectOnce("item", query.selection),
-    model.selectTransformed("item", query.selection),
-  ];
-  await world.unlessCorrected({ query }, () => expectAnswer(`${name}, query`, answer, model, query, matches, retried));
+  await world.checkAnswer(model, (own) => {
+    const retried = own.selectTransformed("item", query.selection);
+    expectAnswer(`${name}, query`, answer, own, query, own.selectOnce("item", query.selection), retried);
+  });
 };

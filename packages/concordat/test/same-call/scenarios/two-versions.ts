@@ -68,7 +68,7 @@ export const twoVersions = async (world: World): Promise<void> => {
       ? ["lines", `older ${way}, ${shape}`, linesWith({ name: " Pie", added: 1 }), linesWith({ name: "pie" })]
       : ["answers", `older ${way}, answers`, answersOf("paid", "void"), answersOf("paid", "void")];
     world.trace(() => `${topic}: ${canonical(written)} over ${canonical(seen)}`);
-    await world.unlessCorrected({}, async () => {
+    await world.unlessCorrected(async () => {
       await expectAccepted(topic, () => write(uuid, name, written, seen));
       await newer.waitFor(older.token());
       const attributes = (await newer.kinds.item.get(uuid))?.attributes;
