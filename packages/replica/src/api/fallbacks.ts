@@ -35,10 +35,13 @@ export const fallbackTest = (type: StandardSchema, given: unknown): ((part: Trac
     if (typeof output === "boolean" && output === Boolean(input) && isAlsoOutputOf("") !== isAlsoOutputOf("\0"))
       return false;
     if (NONSENSE.some(isAlsoOutputOf)) return true;
-    const far = Math.sign(numberOf(input) - numberOf(output)) * Math.max(EXTREME, Math.abs(numberOf(input)) * 1_000);
-    // A remainder can equal the output by coincidence, but not for two consecutive numbers.
-    const extremes = [far, far + 1].map((number) => (typeof input === "string" ? String(number) : number));
-    return typeof output === "number" && !Number.isNaN(far) && extremes.every(isAlsoOutputOf);
+    // The validator may check the length and the characters before it falls back.
+    if (typeof input === "string" && !/q/i.test(input) && isAlsoOutputOf("q".repeat(input.length))) return true;
+    if (typeof output !== "number") return false;
+    const accepted = extremesBeyond(numberOf(input), output)
+      .map((pair): unknown[] => (typeof input === "string" ? pair.map(String) : pair))
+      .find((pair) => pair.every((probe) => outputKeysFor(path, probe).size > 0));
+    return accepted?.every(isAlsoOutputOf) ?? false;
   };
 };
 
@@ -55,16 +58,35 @@ export const coerced = (type: StandardSchema, given: unknown): unknown => {
   return isNumeral && typeof output === "number" ? Number(given) : given;
 };
 
+/**
+ * Returns pairs of numbers that are much further from `output` than `given` is. A remainder can equal the output by
+ * coincidence, but hardly twice. The second pair is for a validator that insists on a sign or on a multiple.
+ */
+const extremesBeyond = (given: number, output: number): number[][] => {
+  if (Number.isNaN(given)) return [];
+  const far = Math.sign(given - output) * Math.max(EXTREME, Math.abs(given) * 1_000);
+  const scaled = [1_000, 1_001].map((factor) => (far * given > 0 ? given * factor : given / factor));
+  return [[far, far + 1], ...(given === 0 ? [] : [scaled])];
+};
+
 /** Returns whether a part was at most stripped, trimmed, case-folded, coerced, or changed by less than one. */
-const isRespelled = ({ children, input, isAltered, output }: TracedPart): boolean => {
-  if (!isAltered || output === undefined) return true;
+const isRespelled = ({ children, input, isAltered, output, path }: TracedPart): boolean => {
+  if (!isAltered) return true;
+  if (output === undefined) return path.at(-1) !== null;
   if (children.length > 0) return children.every(isRespelled);
   if (input === undefined || typeof input === "object" || typeof output === "object") return false;
   return (
-    folded(input) === folded(output) || (typeof output !== "string" && Math.abs(Number(input) - Number(output)) < 1)
+    folded(input) === folded(output) || (typeof output !== "string" && Math.abs(numberOf(input) - Number(output)) < 1)
   );
 };
 
 const folded = (value: unknown): string => String(value).trim().toUpperCase().normalize();
 
-const numberOf = (value: unknown): number => (typeof value === "object" ? Number.NaN : Number(value));
+/** Coerces a value as a form's parser might. That includes the words for booleans, and amounts such as `"$0.00"`. */
+const numberOf = (value: unknown): number => {
+  if (typeof value === "object") return Number.NaN;
+  if (typeof value !== "string" || !Number.isNaN(Number(value))) return Number(value);
+  if (/^(FALSE|NO?|OFF|DISABLED)$/.test(folded(value))) return 0;
+  if (/^(TRUE|Y(ES)?|ON|ENABLED)$/.test(folded(value))) return 1;
+  return /\d/.test(value) ? Number(value.replace(/[^\d.-]/g, "")) : Number.NaN;
+};

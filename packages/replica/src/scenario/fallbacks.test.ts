@@ -21,6 +21,36 @@ test.for<[string, StandardSchema, unknown, unknown, boolean]>([
   ["an element's fallback", z.object({ all: z.array(status) }), { all: ["void"] }, { all: ["open"] }, false],
   ["an object's fallback", z.object({ choice }).catch({ choice: "open" }), { other: 1 }, { choice: "open" }, false],
   ["an upper limit", v.pipe(v.number(), v.toMaxValue(5)), 6, 5, false],
+  ["a fallback after a check of the length", z.string().length(4).pipe(status), "void", "open", false],
+  ["an array's fallback", z.object({ all: z.array(choice).catch([]) }), { all: ["void"] }, { all: [] }, false],
+  [
+    "a limit of positive numbers",
+    z
+      .number()
+      .positive()
+      .transform((given) => Math.max(given, 10)),
+    2,
+    10,
+    false,
+  ],
+  [
+    "a limit of multiples",
+    z
+      .number()
+      .multipleOf(5)
+      .transform((given) => Math.min(given, 100)),
+    105,
+    100,
+    false,
+  ],
+  ["a word for false", z.union([z.boolean(), z.stringbool()]).catch(false), "no", false, true],
+  [
+    "a formatted zero",
+    z.unknown().transform((given) => Number(String(given).replace(/[^\d.]/g, ""))),
+    "$0.00",
+    0,
+    true,
+  ],
   ["a lower limit", stars, 0, 1, false],
   ["a limit after coercion", stars, "9", 5, false],
   ["another spelling of the fallback", status, " OPEN ", "open", true],

@@ -69,11 +69,13 @@ it("converts an edited member even if converting an unchanged member again would
   });
 });
 
+const log = { ...SILENT_LOG, warn: vi.fn() };
+
 /** Stores `first` as another version of the application would, and then writes `edited` through `type`. */
 const overStored = async (type: z.ZodType, first: unknown, edited: unknown, merge = "register"): Promise<unknown> => {
   const storage = memoryStorage();
   const open = (type: z.ZodType) =>
-    openReplica({ storage, log: { ...SILENT_LOG }, kinds: { note: { value: { type, merge: merge as "register" } } } });
+    openReplica({ storage, log, kinds: { note: { value: { type, merge: merge as "register" } } } });
   const other = await open(z.unknown());
   const uuid = await other.kinds.note.create({ value: first as never });
   await other.close();
@@ -116,6 +118,69 @@ describe("an older application", () => {
   it("does not duplicate an element of an array that was stored unsorted", async () => {
     const type = z.array(z.string()).transform((texts) => texts.toSorted());
     expect(await overStored(type, ["c", "a", "b"], ["c", "a"])).toEqual(["a", "c"]);
+  });
+
+  const ascending = (numbers: number[]) => numbers.toSorted((one, other) => one - other);
+  const distinct = z
+    .array(cents)
+    .min(2)
+    .refine((numbers) => new Set(numbers).size === numbers.length);
+  const known = z.enum(["x", "y"]);
+  const migrating = z
+    .object({ town: z.string(), zip: z.string().optional(), post: z.string().optional() })
+    .transform(({ zip, ...others }) => ({ ...others, post: zip ?? others.post }));
+
+  it.for<[string, z.ZodType, unknown, unknown, unknown]>([
+    [
+      "sorts, and rejects a lone element",
+      distinct.transform(ascending),
+      [100, 10_000],
+      [100, 10_000, 0.5],
+      [50, 100, 10_000],
+    ],
+    ["reverses", z.array(cents).transform((all) => all.toReversed()), [100, 200], [100, 200, 3], [300, 200, 100]],
+    [
+      "renames a member",
+      migrating,
+      { town: "a", zip: "1", note: "n" },
+      { town: "b", zip: "1", note: "n" },
+      { town: "b", post: "1", note: "n" },
+    ],
+    [
+      "drops unknown elements",
+      z.array(z.string()).transform((all) => all.filter((one) => one.length === 1)),
+      ["x", "new"],
+      ["x", "new", "y", "typo"],
+      ["x", "new", "y"],
+    ],
+    ["has a fallback for an array", z.array(known).catch([]), ["x", "new"], ["x", "new", "y"], ["x", "new", "y"]],
+    [
+      "has a fallback for an object",
+      item.extend({ known }).catch({ quantity: 0, known: "x" }),
+      { quantity: 1, known: "new" },
+      { quantity: 2, known: "new" },
+      { quantity: 2, known: "new" },
+    ],
+    ["has a fallback that only the edit needs", z.array(known).catch([]), ["x"], ["x", "typo"], []],
+  ])("stores an edit through a validator that %s", async ([, type, first, edited, expected]) => {
+    expect(await overStored(type, first, edited)).toEqual(expected);
+  });
+
+  it("does not validate a large sibling once for each element of a sorted array", async () => {
+    const check = vi.fn(() => true);
+    const type = z.object({ prices: z.array(cents).transform(ascending), others: z.array(z.number().refine(check)) });
+    const numbers = Array.from({ length: 300 }, (_, at) => 100 + at);
+    const withPrices = (...prices: number[]) => ({ prices, others: numbers });
+    expect(await overStored(type, withPrices(...numbers), withPrices(...numbers, 0.5))).toEqual(
+      withPrices(50, ...numbers),
+    );
+    expect(check.mock.calls.length).toBeLessThan(30 * numbers.length);
+  });
+
+  it("warns if a newer value prevents the conversion of an edit", async () => {
+    log.warn.mockClear();
+    await overStored(z.object({ known, cents }), { known: "new", cents: 100 }, { known: "new", cents: 5 });
+    expect(log.warn.mock.calls.map(([, , fields]) => fields.mistake)).toContain("unconverted_value");
   });
 
   type Arrange = <Line extends { quantity: number }>(lines: Line[]) => Line[];
