@@ -224,3 +224,24 @@ it.each([
       expect((await replica.get(uuid))?.attributes).toEqual(attributes);
   },
 );
+
+it.each([
+  ["point", ","],
+  ["comma", "."],
+] as const)(
+  "the padded numbers of an export with a decimal %s do not decide how an edited cell is read",
+  async (decimal, typedSign) => {
+    const { replica, import: importTable, exported } = await nodeUnderTest(SCHEMA);
+    const uuids = [await replica.create({ kg: 1.125 }), await replica.create({ kg: 777_777 })];
+    const all = Buffer.from(await exported());
+    let table = "";
+    for await (const piece of tableOf(() => ReadableStream.from([all]), decimal)) table += Buffer.from(piece);
+    const type = (decimals: string) =>
+      importTable(Buffer.from(table.replace(/(?<=[,;])777777/, `"3${typedSign}${decimals}"`)));
+    await expect(type("625")).rejects.toThrow("ambiguous");
+    await type("5");
+    expect(await Promise.all(uuids.map(async (uuid) => (await replica.get(uuid))?.attributes.kg))).toEqual([
+      1.125, 3.5,
+    ]);
+  },
+);
