@@ -12,7 +12,11 @@ const kinds: Kinds = {
     cents: { type: z.number().transform((euros) => Math.round(euros * 100)) },
     labels: { merge: "map" },
   },
-  line: { order: { reference: "order", belongs: "cascade" }, quantity: { merge: "counter" } },
+  line: {
+    order: { reference: "order", belongs: "cascade" },
+    quantity: { merge: "counter" },
+    code: { type: "string", unique: true },
+  },
 };
 
 const openOrder = async (history = false) => {
@@ -60,15 +64,16 @@ describe.each([false, true])("undelete with history: %s", (history) => {
     expect(await transact(operation)).toBe(412);
   });
 
-  it("leaves a unique value to the entry that has taken it", async () => {
-    const { replica, uuid, transact, read } = await openOrder(history);
+  it.each(["order", "line"])("restores nothing while another %s has taken a unique value", async (kind) => {
+    const { replica, uuid, line, transact, read } = await openOrder(history);
+    await replica.modify(line, { code: "a" });
     await replica.delete(uuid);
-    const other = await replica.create({ kind: "order", code: "a" });
+    const other = await replica.create({ kind, code: "a" });
+    expect(await transact({ op: "undelete", uuid })).toBe(409);
+    expect(await read(uuid)).toBeUndefined();
+    await replica.delete(other);
     await transact({ op: "undelete", uuid });
-    expect([await read(uuid), await read(other)]).toEqual([
-      { kind: "order", cents: 480 },
-      { kind: "order", code: "a" },
-    ]);
+    expect([await read(uuid), await read(line)]).toMatchObject([{ code: "a" }, { code: "a" }]);
   });
 });
 

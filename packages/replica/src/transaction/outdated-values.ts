@@ -35,7 +35,7 @@ export const checkOutdatedValues = (
     if (isSameGiven(convert(), convert("idempotent"))) continue;
     throw new ReplicaError(
       "version_mismatch",
-      `The given entry is outdated, and its ${JSON.stringify(nameInKind(kind, name))} differs from the current value. If that value is unedited, its validator would convert it a second time. Nothing was written.`,
+      `The given entry is outdated or of unknown origin, and its ${JSON.stringify(nameInKind(kind, name))} differs from the current value. If that value is unedited, its validator would convert it a second time. Nothing was written.`,
     );
   }
 };
