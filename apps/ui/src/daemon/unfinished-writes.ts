@@ -13,56 +13,82 @@ interface UnfinishedWrite extends SentChange {
  * action, which must not add to a counter twice.
  */
 export class UnfinishedWrites {
-  readonly #byUuid = new Map<string, UnfinishedWrite>();
+  readonly #byUuid = new Map<string, readonly UnfinishedWrite[]>();
 
   add(changes: readonly SentChange[], requestId?: string): void {
-    for (const sent of changes) this.#byUuid.set(sent.change.uuid, { ...sent, requestId });
+    for (const sent of changes)
+      this.#byUuid.set(sent.change.uuid, [...this.#list(sent.change), { ...sent, requestId }]);
   }
 
-  has(uuid: string): boolean {
-    return this.#byUuid.has(uuid);
+  /** Returns whether an earlier attempt has written any of the same values. */
+  overlaps(change: EntryChange): boolean {
+    return this.#listOverlapping(change).length > 0;
   }
 
-  forget(changes: readonly SentChange[]): void {
-    for (const { change } of changes) this.#byUuid.delete(change.uuid);
+  /** Forgets the earlier attempts of the forms that have now made these changes. */
+  finish(changes: readonly SentChange[]): void {
+    for (const { change } of changes) this.#remove(change, (earlier) => isSuperseded(earlier.change, change));
+  }
+
+  /** Forgets the changes of a request that the node has rejected. */
+  discard(changes: readonly SentChange[], requestId: string): void {
+    for (const { change } of changes) this.#remove(change, (earlier) => earlier.requestId === requestId);
   }
 
   /** Finds the changes that may have been applied already. A request is atomic, so one entry decides for all. */
   findDoubtful(changes: readonly EntryChange[], current: ReadonlyMap<string, EntryJson>): ReadonlySet<EntryChange> {
-    const known = changes.filter(({ uuid }) => this.has(uuid));
-    const requestOf = ({ uuid }: EntryChange): string | undefined => this.#byUuid.get(uuid)?.requestId;
-    const requests = new Set(
-      known
-        .filter((change) => mayBeApplied(change, this.#byUuid.get(change.uuid), current.get(change.uuid)))
-        .map(requestOf),
-    );
-    return new Set(known.filter((change) => requests.has(requestOf(change))));
+    const pairs = changes.flatMap((change) => this.#listOverlapping(change).map((earlier) => ({ change, earlier })));
+    const applied = pairs.filter(({ change, earlier }) => mayBeApplied(change, earlier, current.get(change.uuid)));
+    const requests = new Set(applied.map(({ earlier }) => earlier.requestId));
+    return new Set(pairs.filter(({ earlier }) => requests.has(earlier.requestId)).map(({ change }) => change));
   }
 
   /** Finds the changes that repeat an unanswered request, and groups them by the ID of that request. */
   findRepeated(changes: readonly EntryChange[]): ReadonlyMap<string, readonly SentChange[]> {
     const byRequest = new Map<string, SentChange[]>();
-    for (const change of changes) {
-      const earlier = this.#byUuid.get(change.uuid);
-      if (earlier?.requestId === undefined || !isRepetition(earlier.change, change)) continue;
-      const group = byRequest.get(earlier.requestId) ?? [];
-      group.push(earlier);
-      byRequest.set(earlier.requestId, group);
-    }
+    for (const change of changes)
+      for (const earlier of this.#list(change)) {
+        if (earlier.requestId === undefined || !isRepetition(earlier.change, change)) continue;
+        const group = byRequest.get(earlier.requestId) ?? [];
+        group.push(earlier);
+        byRequest.set(earlier.requestId, group);
+      }
     return byRequest;
   }
+
+  #list({ uuid }: EntryChange): readonly UnfinishedWrite[] {
+    return this.#byUuid.get(uuid) ?? [];
+  }
+
+  #listOverlapping(change: EntryChange): readonly UnfinishedWrite[] {
+    return this.#list(change).filter(({ change: earlier }) => {
+      if (!earlier.before !== !change.before || !earlier.after !== !change.after) return false;
+      if (!change.before || isRepetition(earlier, change)) return true;
+      return changedNames(earlier).some((name) => changedNames(change).includes(name));
+    });
+  }
+
+  #remove(change: EntryChange, isRemoved: (earlier: UnfinishedWrite) => boolean): void {
+    const kept = this.#list(change).filter((earlier) => !isRemoved(earlier));
+    if (kept.length > 0) this.#byUuid.set(change.uuid, kept);
+    else this.#byUuid.delete(change.uuid);
+  }
 }
+
+/** The cells of a row share their `before`, so the names must be compared too. */
+const isSuperseded = (earlier: EntryChange, change: EntryChange): boolean =>
+  earlier.before === change.before && changedNames(earlier).every((name) => changedNames(change).includes(name));
 
 /** Compares `before` by identity, because the same edit of an entry that was read again is a new action. */
 const isRepetition = (earlier: EntryChange, { before, after, deletedAt }: EntryChange): boolean =>
   earlier.before === before && earlier.deletedAt === deletedAt && isEqual(earlier.after?.attributes, after?.attributes);
 
 /** Returns whether anything that a change writes, even a counter, has changed unseen since the attempt. */
-const mayBeApplied = (change: EntryChange, earlier: SentChange | undefined, now: EntryJson | undefined): boolean => {
+const mayBeApplied = (change: EntryChange, earlier: SentChange, now: EntryJson | undefined): boolean => {
   const { before, after } = change;
   if (before === undefined) return now !== undefined;
   if (after === undefined || now === undefined) return after === now;
   const unseen = changedKeys(before.attributes, now.attributes);
-  const sinceAttempt = changedKeys(earlier?.current?.attributes, now.attributes);
+  const sinceAttempt = changedKeys(earlier.current?.attributes, now.attributes);
   return changedNames(change).some((name) => unseen.includes(name) && sinceAttempt.includes(name));
 };

@@ -73,11 +73,12 @@ export const undoRestoresEverything = async (shop: Shop): Promise<void> => {
 };
 
 export const undoKeepsOthersEntries = async (shop: Shop): Promise<void> => {
+  const line = await shop.replica.create({ kind: "line" });
   const act = await attempt(duplicate(shop, await shop.pickItem()));
   if (act === undefined) return;
-  const line = await shop.replica.create({ kind: "line", item: act.changes[0]?.uuid as Uuid });
+  await shop.replica.modify(line, { item: act.changes[0]?.uuid as Uuid });
   await undoAct(shop.api, act).catch(() => undefined);
-  expectSame("undo of a creation", line in (await shop.takeSnapshot()), true, () => "whether the later line exists");
+  expectSame("undo of a creation", line in (await shop.takeSnapshot()), true, () => "whether the moved line exists");
 };
 
 const expectUndone = async (shop: Shop, act: DoneAct, before: Snapshot): Promise<void> => {
@@ -109,6 +110,21 @@ export const repetitionCountsOnce = async (shop: Shop): Promise<void> => {
     if (act === undefined || action.isFinal) continue;
     await repeat(() => undoAct(shop.api, act));
     await shop.expectEntries("repeated undo", before, () => `an entry after a ${fault} and an undo`);
+  }
+};
+
+/** Saves another cell of the same row between a lost response and the repetition. */
+export const repetitionSurvivesOtherWrites = async (shop: Shop): Promise<void> => {
+  for (const { storedName } of shop.attributes.filter(({ merge }) => merge === "counter")) {
+    const item = await shop.pickItem();
+    const save = (name: string, value: number) =>
+      shop.writer.change(item, { ...item.attributes, [name]: value }).catch(() => undefined);
+    shop.browser.fault = shop.dice.pick(NETWORK_FAULTS.filter((fault) => fault !== "silent resend"));
+    await save(storedName, 60);
+    shop.browser.fault = shop.dice.pick([undefined, ...NETWORK_FAULTS]);
+    await save("shelf", 99);
+    await save(storedName, 60);
+    expectSame("repetition", (await shop.takeSnapshot())[item.uuid]?.[storedName], 60, () => "the counter");
   }
 };
 

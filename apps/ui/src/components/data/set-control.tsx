@@ -32,7 +32,7 @@ export const SetControl = ({ id, name, text, rules, onText, ...problem }: SetCon
     onText(JSON.stringify([...settled, ...more.filter((one) => !settled.some((other) => isEqual(one, other)))]));
   const part = createPartField(name, rules, elements[0]);
   const add = (text: string): void => {
-    const added = readElements(part.type, text);
+    const added = readElements(part, text);
     if ("problem" in added) onText(JSON.stringify(elements), added.problem);
     else write(elements, added.value);
   };
@@ -92,7 +92,7 @@ export const SetControl = ({ id, name, text, rules, onText, ...problem }: SetCon
           onKeyDown={(event) => {
             if (event.key !== "Enter" || typed.trim() === "") return;
             event.preventDefault();
-            if ("value" in readElements(part.type, typed)) setTyping(undefined);
+            if ("value" in readElements(part, typed)) setTyping(undefined);
           }}
         />
       )}

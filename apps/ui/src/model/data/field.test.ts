@@ -1,9 +1,9 @@
 import type { AttributeRulesJson, Json } from "@concordat/http-api/json";
 import { describe, expect, it } from "vitest";
 import { formatTime } from "../quantity.js";
-import { fieldOf, type MapRow } from "./field.js";
+import { createPartField, fieldOf, type MapRow } from "./field.js";
 import { rebasedField } from "./form-fields.js";
-import { readField } from "./read-field.js";
+import { readElements, readField } from "./read-field.js";
 import { readForm } from "./read-form.js";
 
 const REGISTER: AttributeRulesJson = { merge: "register" };
@@ -107,4 +107,9 @@ describe("the field of a map", () => {
     const field = rebasedField(typed, { s: 1, m: 2, l: 3 }, { s: 5, m: 2, l: 4, xl: 6 });
     expect(readField(field)).toEqual({ value: { s: 9, l: 4, xl: 6 } });
   });
+});
+
+it("adds a word to a set of numbers only if the set has no declared type", () => {
+  expect(readElements(createPartField("tags", { merge: "set" }, 1), "sale")).toEqual({ value: ["sale"] });
+  expect(readElements(createPartField("tags", { merge: "set", type: "number" }), "sale")).toHaveProperty("problem");
 });

@@ -1,5 +1,5 @@
 import type { Json } from "@concordat/http-api/json";
-import { type FieldType, type Input, isUnedited, type MapRow, mapRowsIn } from "./field.js";
+import { type Field, type Input, isUnedited, type MapRow, mapRowsIn } from "./field.js";
 import { parseNumber } from "./number-text.js";
 import type { Reading } from "./reading.js";
 import { isDay, parseTime } from "./time-text.js";
@@ -32,14 +32,19 @@ export const readField = (input: Input): Reading => {
   }
 };
 
-/** Parses the input that adds to a set of `type`. A JSON array yields all of its elements. */
-export const readElements = (type: FieldType, typed: string): Reading<readonly Json[]> => {
+/** Parses the input that adds to a set. A JSON array yields all of its elements. */
+export const readElements = (
+  { type, types }: Pick<Field, "type" | "types">,
+  typed: string,
+): Reading<readonly Json[]> => {
   const text = typed.trim();
   if (text === "") return { value: [] };
   const list = parseJson(text);
   if ("value" in list && Array.isArray(list.value)) return { value: list.value };
   const element = readField({ type: type === "json" && !text.startsWith("{") ? "text" : type, text });
-  return "problem" in element ? element : { value: [element.value] };
+  if ("value" in element) return { value: [element.value] };
+  // A set without a declared type can mix words with other values.
+  return types.includes("text") && /\p{L}/u.test(text) ? { value: [text] } : element;
 };
 
 /** A text area reports every line break as LF, even if the stored string has CRLF. */

@@ -63,8 +63,7 @@ export const describeConversions = (sent: EntryChange, stored: EntryChange, sche
     if (typed === undefined || isSameAs(rules?.merge, typed, value)) return [];
     const label = rules?.name ?? name;
     if (value !== undefined) return `The node stored ${label} as ${quote(value)} instead of ${quote(typed)}.`;
-    const reason = sent.deletedAt !== undefined && rules?.unique ? ", because another entry has that value now" : "";
-    return `The node did not store ${label} ${quote(typed)}${reason}.`;
+    return `The node did not store ${label} ${quote(typed)}.`;
   });
 };
 
