@@ -53,7 +53,7 @@ export class WriteOrder {
     return this.assignments.slice(this.#ends.get(writes) ?? this.assignments.length);
   }
 
-  /** Returns whether another party's write to an attribute may have met a user's resend, and was no confirmed resend. */
+  /** Returns whether a user's resend may have met another party's write that was not a confirmed resend. */
   isUnproven(user: string, uuid: string, attribute: string): boolean {
     const written = this.assignments.filter((one) => one.uuid === uuid && attributeOf(one.field) === attribute);
     const hasUnanswered = written.some(({ writes }) => this.unanswered.has(writes));
