@@ -245,4 +245,11 @@ describe("the messages about a shop", () => {
     expect(reportedOf(hub)).toEqual([["server-limit-near", "degraded", "concordat raise-server-limit"]]);
     expect(reportedOf({ ...hub, site })).toEqual([]);
   });
+
+  it("a hub that lacks its sites' compact counters names the command", () => {
+    const hub = { ...status([heard(B, "in-sync", 1)]), sitesAwaitingCompactCounters: ["shop-1"] };
+    expect(reportedOf(hub)).toEqual([
+      ["compact-counters-missing", "degraded", "concordat enable-compact-counters --force"],
+    ]);
+  });
 });
