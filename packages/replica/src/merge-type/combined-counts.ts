@@ -39,11 +39,14 @@ export const hasOnlyNumbers = ({ register, set, map, named }: AttributeState): b
   [...(named?.keys() ?? [])].every(isHiddenNote) &&
   valuesIn(register).every((value) => Number.isSafeInteger(readValue(value)));
 
+export const hasClientCounts = ({ counter, named }: AttributeState): boolean =>
+  counter?.clients !== undefined || named?.has(COUNTED) === true;
+
 /** Adds the clients' running totals in `creations` to the counters of their combined entry. */
 export const withClientCounts = (combined: LiveEntry, creations: readonly LiveEntry[]): LiveEntry => {
   const names = new Set<string>();
   for (const { attributes } of creations)
-    for (const [name, { counter, named }] of attributes) if (counter?.clients || named?.has(COUNTED)) names.add(name);
+    for (const [name, state] of attributes) if (hasClientCounts(state)) names.add(name);
   if (names.size === 0) return combined;
   const attributes = new Map(combined.attributes);
   for (const name of names) {
@@ -77,7 +80,10 @@ const withCounts = (
  * Adds the totals to an attribute in which plain values have replaced every increment. The totals go into a note whose
  * rows add up to 0, so that a removed counter still has no value.
  */
-const withReplacedCounts = (state: AttributeState, stored: readonly AttributeState[]): AttributeState | undefined => {
+export const withReplacedCounts = (
+  state: AttributeState,
+  stored: readonly AttributeState[],
+): AttributeState | undefined => {
   const register = state.register ?? newestRemovalIn(stored);
   if (register === undefined || !hasOnlyNumbers(state)) return undefined;
   const { changeId } = register;

@@ -9,6 +9,7 @@ import {
 } from "@concordat/crdt";
 import type { DeclaredMerge, DeclaredMerges } from "../database/constraint-index.js";
 import { type MemberRole, writtenLineNote } from "../database/line-note.js";
+import { hasClientCounts, hasOnlyNumbers, withReplacedCounts } from "../merge-type/combined-counts.js";
 import { storableState } from "../merge-type/visible-state.js";
 import { contributionOf, isSource, joinedLine, type Line } from "./entry-line.js";
 import { copiedCounter, isCounterIn, type MemberState, mergedCounter } from "./line-counter.js";
@@ -61,9 +62,13 @@ export const copyOfLines = (lines: readonly Line[], { changeId, role, merges }: 
 
 const copiedValues = (partsByLine: readonly (readonly MemberState[])[], declared: DeclaredMerge): AttributeState => {
   const states = partsByLine.map((parts) => mergedStates(parts.map(({ state }) => state)));
-  return withoutDroppedNotes(
-    joinedStates(states.length > 1 ? states.map((one) => storableState(one, declared)) : states),
+  if (states.length === 1) return withoutDroppedNotes(joinedStates(states));
+  // A removed counter keeps its clients' totals, because their next totals build on them.
+  const isRemovedCounter = states.some(hasClientCounts) && states.every(hasOnlyNumbers);
+  const joined = withoutDroppedNotes(
+    joinedStates(states.map((one) => storableState(one, isRemovedCounter ? undefined : declared))),
   );
+  return (isRemovedCounter && withReplacedCounts(joined, states)) || joined;
 };
 
 const withoutDroppedNotes = (state: AttributeState): AttributeState => {

@@ -10,7 +10,7 @@ const stockOf = ({ replica }: TestNode) => (replica as unknown as KindReplica<ty
 describe.each([false, true])("an entry that was created twice (compact counters: %s)", (isCompact) => {
   /** Both creations start at 70, and both store totals of the same till, which has sold 6 items. */
   const createTwice = async () => {
-    const nodes = await topology(["a", "b"], { attributes: {}, kinds });
+    const nodes = await topology(["a", "b"], { attributes: {}, history: true, kinds });
     onTestFinished(() => closeAll(nodes));
     const [a, b] = nodes as [TestNode, TestNode];
     if (isCompact) await a.replica.enableCompactCounters();
@@ -53,6 +53,19 @@ describe.each([false, true])("an entry that was created twice (compact counters:
     a.clock.advance(1_000);
     await stockOf(a).modify(uuid, { quantity: 50 });
     await expectStock(55);
+  });
+
+  test.each([0, 4])("is undeleted after a removal that has missed %i sales", async (missed) => {
+    const { a, b, expectStock, sell, uuid } = await createTwice();
+    await sell(b, 6 + missed);
+    a.clock.advance(1_000);
+    await stockOf(a).modify(uuid, { quantity: undefined });
+    await heal([a, b]);
+    const { transactionId } = await a.replica.transact((transaction) => transaction.delete(uuid));
+    await a.replica.revert({ transactions: [transactionId as typeof uuid] });
+    await expectStock(missed === 0 ? undefined : -missed);
+    await sell(b, 14);
+    await expectStock(-8);
   });
 
   test("cancels the sales once if two nodes assign the same number", async () => {

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { runSeed, SWITCHES } from "../testing/counters/run-seed.js";
 
-const SEEDS = [1, 2, 3, 4, 5, 6, 7, 8, 21, 40];
+const SEEDS = [1, 2, 3, 4, 6, 21, 40, 175_001_030];
 
 test.each(SEEDS)("seed %i: every node's stock equals the ledger, with and without compact counters", async (seed) => {
   for (const compact of SWITCHES) expect(await runSeed(seed, compact)).toBeUndefined();

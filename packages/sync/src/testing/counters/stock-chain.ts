@@ -28,6 +28,9 @@ export interface Disk {
 
 /** Two full nodes and a site of the first, which replicate only when they are told to. */
 export class StockChain {
+  /** For each consumer and supplier, how many commits the supplier had made at the last pull. */
+  readonly #pulledAt = new Map<string, number>();
+
   private constructor(
     readonly world: SyncWorld,
     readonly hub: TestNode,
@@ -49,13 +52,16 @@ export class StockChain {
     return { device, client };
   }
 
-  /** Pulls once, and takes a new copy if the supplier asks for that. */
+  /** Pulls unless the supplier is unchanged, and takes a new copy if the supplier asks for that. */
   async pull(to: TestNode, from: TestNode): Promise<void> {
+    const pair = `${to.origin} ${from.origin}`;
+    if (this.#pulledAt.get(pair) === from.commits) return;
     const [near, far] = channelPair({ partners: [from.origin, to.origin] });
     const accepted = from.db.accept(far);
     const { kind } = await to.db.pullFrom(near);
     await accepted;
     if (kind === "refresh-required") await this.world.copy(to, from);
+    else if (kind === "applied" || kind === "up-to-date") this.#pulledAt.set(pair, from.commits);
   }
 
   /** Brings every change to every node. */
@@ -69,6 +75,7 @@ export class StockChain {
 
   /** Restarts a node under a new writer UUID, and returns its disk. With `earlier`, the disk is rolled back first. */
   async boot(node: TestNode, earlier?: Disk): Promise<Disk> {
+    this.#pulledAt.clear();
     await node.db.close();
     const disk = await exchangeDisk(node.storage, earlier);
     node.storage.marker?.write("");

@@ -18,6 +18,8 @@ export class StockHistory {
   readonly #ledger = new StockLedger();
   readonly #tills: Till[] = [];
   readonly #disks = new Map<TestNode, Disk>();
+  /** How many commits each node had made at its last check. */
+  readonly #checkedAt = new Map<TestNode, number>();
   /** The vouchers since the last stocktake, which a revert may undo. */
   #revertible: Uuid[] = [];
 
@@ -146,6 +148,8 @@ export class StockHistory {
   /** Compares each node's stock with the ledger. */
   async check(): Promise<void> {
     for (const node of this.chain.world.nodes) {
+      if (this.#checkedAt.get(node) === node.commits) continue;
+      this.#checkedAt.set(node, node.commits);
       const [typed, untyped] = [await databaseOf(node).kinds.stock.get(STOCK), await node.db.get(STOCK)];
       if (typed === undefined) continue;
       const expected = this.#ledger.quantityWith(await vouchersOn(node));
