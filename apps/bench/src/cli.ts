@@ -182,6 +182,15 @@ bench
   );
 
 bench
+  .command("age")
+  .description("Compare a sale on a shop's first day with a sale after years of daily boots.")
+  .option("--boots <number>", "The number of boots of the old shop.", Number, 3_650)
+  .action(async ({ boots }: { readonly boots: number }) => {
+    const { compareAges } = await import("./fleet/compare-ages.js");
+    process.stdout.write(`${await compareAges(boots)}\n`);
+  });
+
+bench
   .command("client")
   .description("Measure the browser client and its sync route.")
   .option("--chromium <path>", "The browser in which to measure the startup time and the queries.", "/usr/bin/chromium")

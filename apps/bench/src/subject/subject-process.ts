@@ -15,6 +15,7 @@ export interface Reply {
  * being measured.
  */
 const SUBJECTS = {
+  "aged-nodes": () => import("../fleet/aged-nodes.js"),
   concordat: () => import("./concordat.js"),
   hub: () => import("../fleet/hub.js"),
   "large-hub": () => import("../fleet/large-hub.js"),
