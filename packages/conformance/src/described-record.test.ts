@@ -1,3 +1,4 @@
+import compact from "@concordat/protocol/vectors/compact-counters.json" with { type: "json" };
 import entries from "@concordat/protocol/vectors/entries.json" with { type: "json" };
 import { hexToBytes } from "@noble/hashes/utils.js";
 import { expect, test } from "vitest";
@@ -16,7 +17,11 @@ test.each(entries.vectors.filter(({ error }) => error === undefined))(
 );
 
 /** Skip the vectors with future timestamps, because only a receiver with a clock can reject them. */
-const wrong = entries.vectors.filter(({ error }) => error === "shape");
+const wrong = [...entries.vectors, ...compact.vectors].filter(({ error }) => error === "shape");
 test.each(wrong)("rejects the entry vector $name: $meaning", ({ hex }) => {
   expect(() => described(hex)).toThrow(Violation);
+});
+
+test.each(compact.vectors.filter(({ valid }) => valid))("accepts the compact counter $name: $meaning", ({ hex }) => {
+  expect(described(hex).attributes.a?.counter).toContainEqual(expect.objectContaining({ client: expect.anything() }));
 });

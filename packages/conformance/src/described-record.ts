@@ -34,7 +34,13 @@ export interface Part {
   readonly present?: boolean;
   readonly element?: string;
   readonly totals?: readonly number[];
+  /** Set in a client's row of a compact counter. See section 13.16 of the protocol. */
+  readonly client?: { readonly name: string; readonly step: number; readonly total: number };
 }
+
+/** Returns the key that identifies and orders a part. A client's key sorts after every hexadecimal server UUID. */
+export const keyOfPart = ({ change, client, element }: Part): string =>
+  element ?? (client ? `~${utf8Of(client.name)}` : serverOf(change));
 
 export const serverOf = (change: ChangeText): string => change.slice(0, change.indexOf("@"));
 export const timeOf = (change: ChangeText): number => Number(change.slice(change.indexOf("@") + 1));
@@ -67,14 +73,15 @@ export const recordOf = (
     if (others.length === 0) return versionOf(first as VersionText);
     return [changeId(change), valueItem(value), contextOf(context), others.map(versionOf)];
   };
-  const partOf = ({ change, present = false, element, totals }: Part): Item =>
-    element === undefined
-      ? [servers.indexOf(serverOf(change)), timeOf(change), ...(totals ?? [])]
-      : [changeId(change), present, valueItem(element)];
+  const partOf = ({ change, client, present = false, element, totals = [] }: Part): Item => {
+    if (element !== undefined) return [changeId(change), present, valueItem(element)];
+    const cells = client ? [client.name, client.step, client.total < 0, Math.abs(client.total)] : totals;
+    return [servers.indexOf(serverOf(change)), timeOf(change), ...cells];
+  };
   const stateOf = (kind: string, state: State): Item => {
     if (kind === "map") return byKey(state as Record<string, readonly VersionText[]>, registerOf);
     if (kind !== "set" && kind !== "counter") return registerOf(state as readonly VersionText[]);
-    return ascending(state as readonly Part[], ({ element, change }) => element ?? serverOf(change)).map(partOf);
+    return ascending(state as readonly Part[], keyOfPart).map(partOf);
   };
   const held = byKey(attributes, (states) => byKey(states, (state, kind) => stateOf(kind, state)));
   const isBare = deletion?.length === 1 && deletion[0]?.context.length === 0;
@@ -141,6 +148,12 @@ export const describeRecord = (item: Item, servers: readonly string[]): Describe
   };
   const partOf = (kind: string, part: Item): Part => {
     const [first, second, ...others] = elementsOf(part, kind === "set" ? 3 : 4, `an element of a ${kind}`);
+    const [name, step, isNegative, amount] = others;
+    if (kind === "counter" && typeof name === "string") {
+      must(name !== "", "a client's name is empty");
+      const total = (booleanOf(isNegative, "a total's sign") ? -1 : 1) * integerOf(amount, "a client's total");
+      return { change: changeBy(first, second), client: { name, step: integerOf(step, "a client's step"), total } };
+    }
     if (kind === "counter")
       return {
         change: changeBy(first, second),

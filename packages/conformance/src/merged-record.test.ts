@@ -1,3 +1,4 @@
+import compact from "@concordat/protocol/vectors/compact-counters.json" with { type: "json" };
 import merges from "@concordat/protocol/vectors/merges.json" with { type: "json" };
 import { hexToBytes } from "@noble/hashes/utils.js";
 import { expect, test } from "vitest";
@@ -8,7 +9,7 @@ import { findDifference } from "./record-difference.js";
 
 const servers = merges.servers.map((server) => server.replaceAll("-", ""));
 const read = (hex = ""): DescribedRecord => describeRecord(decoded(hexToBytes(hex)), servers);
-const vectors = merges.vectors.filter(({ joined }) => joined?.length === 1);
+const vectors = [...merges.vectors, ...compact.merges].filter(({ joined }) => joined?.length === 1);
 
 test.each(vectors)("merges the vector $name in both orders", ({ left, right, joined }) => {
   const expected = read(joined?.[0]);

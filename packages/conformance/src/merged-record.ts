@@ -1,10 +1,10 @@
 import {
   type DescribedRecord,
   isLater,
+  keyOfPart,
   knows,
   type Part,
   type State,
-  serverOf,
   type VersionText,
 } from "./described-record.js";
 
@@ -30,10 +30,14 @@ const mergeVersions = (left: Versions, right: Versions): Versions => {
 };
 
 const indexParts = (parts: readonly Part[]): ByKey<Part> =>
-  Object.fromEntries(parts.map((part) => [part.element ?? serverOf(part.change), part]));
+  Object.fromEntries(parts.map((part) => [keyOfPart(part), part]));
 
-const chooseLaterPart = (left: Part, right: Part): Part =>
-  isLater(left.change, right.change) || (left.change === right.change && left.present) ? left : right;
+const chooseLaterPart = (left: Part, right: Part): Part => {
+  const order =
+    left.client && right.client && (left.client.step - right.client.step || left.client.total - right.client.total);
+  if (order) return order > 0 ? left : right;
+  return isLater(left.change, right.change) || (left.change === right.change && left.present) ? left : right;
+};
 
 const mergeByKey = <T>(left: ByKey<T>, right: ByKey<T>, merge: (left: T, right: T, key: string) => T): ByKey<T> => {
   const merged = new Map(Object.entries(left));

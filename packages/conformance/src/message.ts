@@ -35,6 +35,7 @@ export const TYPE = {
 /** The features that a `Hello` can announce, from section 13 of the protocol. */
 export const FEATURE = {
   ahead: "ahead",
+  compactCounters: "compact-counters",
   crc32: "crc32",
   deflate: "deflate",
   follow: "follow",
@@ -120,7 +121,9 @@ export const helloMessage = (hello: OwnHello): Uint8Array => {
   const { domain, server, clockMicros, features = [], replyFrameBytesMax = 8 * 1024 * 1024, more = [] } = hello;
   const limits = [64 * 1024, replyFrameBytesMax, 4 * 1024 * 1024];
   const identity = [hexToBytes(domain), hexToBytes(server)];
-  return message(TYPE.hello, 0, "concordat conformance", ...identity, clockMicros, features, limits, ...more);
+  // A node with compact counters rejects a partner that does not announce them.
+  const announced = [...features, FEATURE.compactCounters];
+  return message(TYPE.hello, 0, "concordat conformance", ...identity, clockMicros, announced, limits, ...more);
 };
 
 export interface VectorRow {

@@ -28,11 +28,13 @@ const flattenState = (path: string, type: string, state: State): Leaf[] => {
   if (type === "map")
     return Object.entries(state).flatMap(([key, versions]) => flattenVersions(`${path}.${key}`, versions));
   if (type !== "set" && type !== "counter") return flattenVersions(path, state as VersionText[]);
-  return (state as Part[]).map(({ change, element, present, totals = [] }) =>
-    element === undefined
+  return (state as Part[]).map(({ change, client, element, present, totals = [] }) => {
+    if (client)
+      return [`${path}[${JSON.stringify(client.name)}]`, `${client.total} in step ${client.step} at ${change}`];
+    return element === undefined
       ? [`${path}[${serverOf(change)}]`, `+${totals[0]} -${totals[1]} at ${change}`]
-      : [`${path}[${formatValue(element)}]`, `${present ? "added" : "removed"} at ${change}`],
-  );
+      : [`${path}[${formatValue(element)}]`, `${present ? "added" : "removed"} at ${change}`];
+  });
 };
 
 const flattenVersions = (path: string, versions: readonly VersionText[]): Leaf[] =>

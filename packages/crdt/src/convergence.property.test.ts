@@ -125,7 +125,11 @@ const shownText = ({ entries }: ToyReplica): string => {
 /** Returns an attribute's visible value, or `undefined` if it has none. */
 const shownIn = (state: AttributeState): unknown => {
   const kind = visibleKind(state);
-  if (kind === "counter") return counterValue(state.counter as CounterState);
+  if (kind === "counter")
+    return [...(state.counter?.clients?.values() ?? [])].reduce(
+      (sum, { total }) => sum + total,
+      counterValue(state.counter as CounterState),
+    );
   if (kind === "set" || kind === "map") {
     const present = [...(state.set?.elements ?? [])].filter(([, element]) => element.present).map(([key]) => [key]);
     const keys = [...(state.map?.keys ?? [])].flatMap(([key, { value }]) => (value ? [[key, value]] : []));

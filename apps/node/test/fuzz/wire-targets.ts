@@ -32,8 +32,9 @@ const readVectors = (file: string): Vectors =>
   JSON.parse(readFileSync(new URL(`../../../../packages/protocol/vectors/${file}.json`, import.meta.url), "utf8"));
 
 /** Loads the protocol's test vectors as a corpus. Only valid vectors are parsed into trees. */
-const corpusOf = (file: string) => {
-  const samples = readVectors(file).vectors.flatMap(({ hex = "", valid }) =>
+const corpusOf = (...files: string[]) => {
+  const vectors = files.flatMap((file) => readVectors(file).vectors);
+  const samples = vectors.flatMap(({ hex = "", valid }) =>
     hex === "" || hex.length > 8_192 ? [] : [{ bytes: new Uint8Array(Buffer.from(hex, "hex")), valid }],
   );
   const trees = samples.filter(({ valid }) => valid).map(({ bytes }) => MESSAGEPACK.parse(bytes));
@@ -55,7 +56,7 @@ const isRefusal = (error: unknown): boolean =>
   error instanceof ProtocolError && error.blame === "peer" && error.code !== "peer_error";
 
 const valueInput = inputOf(corpusOf("values"));
-const entryInput = inputOf(corpusOf("entries"));
+const entryInput = inputOf(corpusOf("entries", "compact-counters"));
 const messageInput = inputOf(corpusOf("messages"));
 
 const SERVERS = readVectors("entries").servers ?? [];

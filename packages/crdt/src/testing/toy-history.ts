@@ -61,6 +61,16 @@ const write: fc.Arbitrary<ToyWrite> = fc.oneof(
     weight: 4,
     arbitrary: fc.record({ kind: fc.constant("count" as const), name, amount: fc.integer({ min: -3, max: 3 }) }),
   },
+  {
+    weight: 4,
+    arbitrary: fc.record({
+      kind: fc.constant("total" as const),
+      name,
+      by: fc.constantFrom("ann", "ann", "bob"),
+      steps: fc.integer({ min: 1, max: 2 }),
+      total: fc.integer({ min: -1, max: 1 }),
+    }),
+  },
   { weight: 2, arbitrary: fc.record({ kind: fc.constant("named" as const), name, mergeKind, value: small }) },
 );
 

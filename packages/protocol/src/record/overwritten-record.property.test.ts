@@ -88,6 +88,7 @@ test("overwrittenRecord returns the same record as mergeEntry, even if the serve
         expectAsMerged(entry, entry, entry.attributes.size > 0);
       },
     ),
+    { numRuns: 150 },
   );
   expect(Math.min(...Object.values(counts)), JSON.stringify(counts)).toBeGreaterThan(100);
 });

@@ -1,4 +1,13 @@
-import { type EntryState, type Seen, sameBytes, unseenPart } from "@concordat/crdt";
+import {
+  COUNTED,
+  type EntryState,
+  JOINT,
+  type NamedKind,
+  type Seen,
+  sameBytes,
+  unseenPart,
+  writtenRegister,
+} from "@concordat/crdt";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { encodeEntry, readEntry, unseenRecord } from "../index.js";
@@ -27,6 +36,18 @@ const unmixed = (entry: EntryState): EntryState => {
   return { ...entry, conflictOf: undefined, attributes: new Map(attributes) } as EntryState;
 };
 
+/** Keeps the counters that have clients, next to a register and a note whose changes every consumer has seen. */
+const withSeenNotes = (entry: EntryState, note: NamedKind): EntryState => {
+  const createdAt = { ...entry.createdAt, ts: 0 };
+  const attributes = [...entry.attributes].flatMap(([name, { counter, register }], at) => {
+    const seen = writtenRegister(undefined, createdAt, at % 2 === 0 ? undefined : register?.value);
+    return counter?.clients
+      ? [[name, { counter, register: register && seen, named: new Map([[note, seen]]) }] as const]
+      : [];
+  });
+  return { kind: "live", uuid: entry.uuid, createdAt, conflictOf: undefined, attributes: new Map(attributes) };
+};
+
 const NOTHING = new Uint8Array();
 
 const expectAsUnseenPart = (state: EntryState, micros: readonly number[]): string => {
@@ -48,7 +69,8 @@ test("unseenRecord returns the encoded result of unseenPart, unless the entry is
   const counts = new Map<string, number>();
   fc.assert(
     fc.property(arbitraryEntry, fc.array(seenMicros, { minLength: 10, maxLength: 10 }), (entry, seen) => {
-      for (const state of [entry, { ...entry, conflictOf: undefined }, plain(entry), unmixed(entry)]) {
+      const noted = [COUNTED, JOINT, "a.b/c" as const].map((note) => withSeenNotes(entry, note));
+      for (const state of [entry, { ...entry, conflictOf: undefined }, plain(entry), unmixed(entry), ...noted]) {
         for (const micros of seen) {
           const kind = expectAsUnseenPart(state, micros);
           counts.set(kind, (counts.get(kind) ?? 0) + 1);

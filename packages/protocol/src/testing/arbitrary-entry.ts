@@ -1,6 +1,8 @@
 import {
   type AttributeState,
   type ChangeId,
+  type ClientTotal,
+  type CounterState,
   type CounterTotal,
   compareChangeIds,
   type EntryState,
@@ -90,6 +92,20 @@ const arbitraryName = fc.oneof(
   fc.string({ unit: anyCharacter, minLength: 1, maxLength: 40 }),
 );
 
+const arbitraryClientTotal: fc.Arbitrary<ClientTotal> = fc.record({
+  ts: arbitraryTs,
+  server: arbitraryServer,
+  step: fc.oneof(fc.nat(2), fc.maxSafeNat()),
+  total: fc.oneof(fc.integer({ min: -2, max: 2 }), fc.maxSafeInteger()),
+});
+
+const arbitraryCounter: fc.Arbitrary<CounterState> = fc.oneof(
+  arbitraryMap(arbitraryServer, arbitraryTotal, 1).map((totals) => ({ totals })),
+  fc
+    .tuple(arbitraryMap(arbitraryServer, arbitraryTotal, 0, 2), arbitraryMap(arbitraryName, arbitraryClientTotal, 1, 3))
+    .map(([totals, clients]) => ({ totals, clients })),
+);
+
 /** These custom merge types sort before, between and after the built-in ones. */
 const arbitraryKind = fc.constantFrom<NamedKind>("a.b/c", "example.com/max", "n.example/x_y", "zz.example/z.1");
 
@@ -104,10 +120,7 @@ const arbitraryAttribute: fc.Arbitrary<AttributeState> = fc
       arbitraryMap(fc.oneof(arbitraryName, fc.constant("")), arbitraryRegister, 1).map((keys) => ({ keys })),
       { nil: undefined },
     ),
-    counter: fc.option(
-      arbitraryMap(arbitraryServer, arbitraryTotal, 1).map((totals) => ({ totals })),
-      { nil: undefined },
-    ),
+    counter: fc.option(arbitraryCounter, { nil: undefined }),
     // Custom merge types are generated less often, because they are encoded like registers.
     named: fc.option(arbitraryMap(arbitraryKind, arbitraryRegister, 1, 2), { nil: undefined, freq: 1 }),
   })
