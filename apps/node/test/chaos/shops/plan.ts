@@ -40,8 +40,11 @@ export interface PlanOptions {
 
 export const createPlan = (seed: number, { faults = "all", isSoak, procedures }: PlanOptions): Plan => {
   const random = new Random(seed);
-  // The mutants rely on the choices of their seed, so `restore` has a generator of its own.
-  const isDrawn = (name: ProcedureName): boolean => (name === "restore" ? Random.ofCase(seed, 100) : random).oneIn(2);
+  // The mutants rely on the choices of their seed, so the later procedures have generators of their own.
+  const ofCounters = Random.ofCase(seed, 101);
+  const randomOf = (name: ProcedureName): Random => (name === "counters" ? ofCounters : random);
+  const isDrawn = (name: ProcedureName): boolean =>
+    (name === "restore" ? Random.ofCase(seed, 100) : randomOf(name)).oneIn(2);
   const drawn = parseNames("all", PROCEDURES).filter((name) => (isSoak ? name === "retention" : isDrawn(name)));
   const chosen = procedures === "none" ? [] : procedures === undefined ? drawn : parseNames(procedures, PROCEDURES);
   const faultNames = parseNames(faults, FAULTS).filter((name) => !isSoak || !["kill", "restart"].includes(name));
@@ -54,7 +57,7 @@ export const createPlan = (seed: number, { faults = "all", isSoak, procedures }:
     switchAfterMs: random.oneIn(2) ? 6_000 : 600_000,
     // A light load lets several runs share a machine. A soak run needs more, so that a leak adds up.
     salePauseMsMax: isSoak ? 3_000 : 12_000,
-    procedures: chosen.map((name) => ({ name, target: random.pick(PROCEDURES[name].targets) })),
+    procedures: chosen.map((name) => ({ name, target: randomOf(name).pick(PROCEDURES[name].targets) })),
     faultNames,
     faults: dealFaults(random, faultNames, isSoak ? 15_000 : 3_000),
   };
