@@ -16,7 +16,7 @@ import {
   writtenRegister,
 } from "@concordat/crdt";
 import { readValue } from "@concordat/protocol";
-import { countedRowsOf, encodeRows, mergedRows, type Rows, settledCounts } from "./client-counts.js";
+import { CANCELLED_PREFIX, countedRowsOf, encodeRows, mergedRows, type Rows, settledCounts } from "./client-counts.js";
 
 /*
  * A client has one running total for an entry, even if the entry was created several times. Any creation can store
@@ -63,7 +63,7 @@ const withCounts = (
   { totals }: CounterState,
   stored: readonly AttributeState[],
 ): AttributeState => {
-  const rows = mergedRows(notesIn(stored));
+  const rows = combinedRows(stored);
   const newest = newestChangeOf(state) as ChangeId;
   const note = state.named?.get(COUNTED) ?? writtenRegister(undefined, newest, undefined);
   const named = isSameRows(rows, countedRowsOf({ named: state.named }))
@@ -87,12 +87,25 @@ export const withReplacedCounts = (
   const register = state.register ?? newestRemovalIn(stored);
   if (register === undefined || !hasOnlyNumbers(state)) return undefined;
   const { changeId } = register;
-  const note = writtenRegister(undefined, changeId, encodeRows(mergedRows(notesIn(stored), clientsIn(stored))));
+  const note = writtenRegister(undefined, changeId, encodeRows(combinedRows(stored, clientsIn(stored))));
   const value = settledCounts({ named: new Map([[COUNTED, note]]) }, changeId) ?? note.value;
   return { register, named: new Map([[COUNTED, { ...note, value }]]) };
 };
 
-const notesIn = (states: readonly AttributeState[]) => states.flatMap(({ named }) => valuesIn(named?.get(COUNTED)));
+/**
+ * Merges the `COUNTED` notes of all creations. A plain value in one creation may have cancelled clients that the latest
+ * plain value did not know. Those clients stay cancelled, unless their rows depend on that creation's row "".
+ */
+const combinedRows = (states: readonly AttributeState[], clients?: CounterState["clients"]): Rows => {
+  const notes = states.map(({ named }) => valuesIn(named?.get(COUNTED)));
+  const rows = mergedRows(notes.flat(), clients);
+  for (const { counter, named, register } of states) {
+    const own = counter?.clients && register ? countedRowsOf({ named }) : undefined;
+    if (own?.get("")?.[1] !== 0) continue;
+    for (const [key, row] of own) if (key.startsWith(CANCELLED_PREFIX) && !rows.has(key)) rows.set(key, row);
+  }
+  return rows;
+};
 
 const clientsIn = (states: readonly AttributeState[]) => mergedClients(states.map(({ counter }) => counter));
 

@@ -85,3 +85,59 @@ describe.each([false, true])("an entry that was created twice (compact counters:
     await expectStock(48);
   });
 });
+
+describe.each(["off", "on", "halfway"])("concurrent stocktakes (compact counters: %s)", (compact) => {
+  const openDeleted = async () => {
+    const nodes = await topology(["a", "b"], { attributes: {}, kinds });
+    onTestFinished(() => closeAll(nodes));
+    const [a, b] = nodes as [TestNode, TestNode];
+    if (compact === "on") await a.replica.enableCompactCounters();
+    const uuid = await stockOf(a).create({});
+    await stockOf(a).delete(uuid);
+    await heal(nodes);
+    const sell = (node: TestNode, count: number) =>
+      stockOf(node).modify(uuid, { quantity: { by: node.name, step: count, total: -count } });
+    const quantities = () =>
+      Promise.all(nodes.map(async (node) => (await stockOf(node).get(uuid))?.attributes.quantity));
+    return { a, b, nodes, quantities, sell, uuid };
+  };
+
+  test.each([
+    { creations: 1, quantity: 500, laterMs: 1 },
+    { creations: 1, quantity: 500, laterMs: 0 },
+    { creations: 1, quantity: undefined, laterMs: 1 },
+    { creations: 2, quantity: 500, laterMs: 1 },
+    { creations: 2, quantity: 500, laterMs: 0 },
+  ])("cancel the sales that the winner had seen: %o", async ({ creations, laterMs, quantity }) => {
+    const { a, b, nodes, quantities, sell, uuid } = await openDeleted();
+    for (const node of nodes.slice(0, creations)) await stockOf(node).create({ quantity: 700 }, { uuid, again: true });
+    await heal(nodes);
+    await sell(a, 90);
+    await sell(b, 1);
+    if (compact === "halfway") await a.replica.enableCompactCounters();
+    await heal(nodes);
+    await sell(a, 100);
+    await sell(b, 11);
+    a.clock.advance(1_000);
+    b.clock.advance(1_000 + laterMs);
+    for (const node of nodes) await stockOf(node).modify(uuid, { quantity });
+    await heal(nodes);
+    await sell(a, 101);
+    await heal(nodes);
+    expect(await quantities()).toEqual(Array(2).fill((quantity ?? 0) - 11));
+  });
+
+  test("cancel the sales of their own creations, if neither node has seen the other creation", async () => {
+    const { nodes, quantities, sell, uuid } = await openDeleted();
+    for (const [at, node] of nodes.entries()) {
+      node.clock.advance(1_000 * at);
+      await stockOf(node).create({ quantity: 700 }, { uuid, again: true });
+      await sell(node, 20);
+      await stockOf(node).modify(uuid, { quantity: 500 });
+      if (compact === "halfway") await node.replica.enableCompactCounters();
+      await sell(node, 21);
+    }
+    await heal(nodes);
+    expect(await quantities()).toEqual([498, 498]);
+  });
+});

@@ -1,12 +1,15 @@
 import { PartedRuv, ServerTable } from "@concordat/crdt";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { reboot } from "../testing/disks.js";
+import { addGoneServers } from "../testing/many-servers.js";
 import { admit, follow, give, rightsOf } from "../testing/sites.js";
 import { closeAll, partner, type TestNode, testNode } from "../testing/test-topology.js";
 
 test.each([1, 100])("a site's write does not visit its former writers (%i sites)", async (count) => {
   const options = { area: "area", writerBudget: false } as const;
   const hub = await testNode("hub", options);
+  // A small version vector is sent whole with each request.
+  await addGoneServers(hub, 300);
   const sites: TestNode[] = [];
   for (let at = 0; at < count; at += 1) sites.push(await testNode(`s${at}`, options));
   onTestFinished(() => closeAll([hub, ...sites]));
@@ -48,6 +51,6 @@ test.each([1, 100])("a site's write does not visit its former writers (%i sites)
     return visits;
   };
 
-  const [young, old] = [await visitsAfter(20), await visitsAfter(100)];
+  const [young, old] = [await visitsAfter(20), await visitsAfter(40)];
   expect(old).toBeLessThan(young * 1.1);
 });

@@ -49,6 +49,11 @@ export const raiseServerLimit = (services: Services, force = false): Promise<voi
 
 /** Implements `Replica.enableCompactCounters`. */
 export const enableCompactCounters = async (services: Services, force = false): Promise<void> => {
+  if (typeof force !== "boolean")
+    throw new ReplicaError(
+      "invalid_argument",
+      `"force" must be true or false, but got ${JSON.stringify(String(force))}.`,
+    );
   await turnOn(services, COMPACT_COUNTERS, force);
   const { links, served } = services;
   const { sitesAhead, withoutCompactCounters } = served.current.partnerLimits;
