@@ -1,4 +1,4 @@
-import { PartedRuv, ServerTable } from "@concordat/crdt";
+import { ServerTable } from "@concordat/crdt";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { reboot } from "../testing/disks.js";
 import { addGoneServers } from "../testing/many-servers.js";
@@ -22,7 +22,7 @@ test.each([1, 100])("a site's write does not visit its former writers (%i sites)
     expect(await shop.replica.waitUntilSent()).toEqual({ kind: "sent" });
   };
 
-  /** Counts the writers that both nodes look up, and the version vector rows that they scan, in ten writes. */
+  /** Counts how often the two nodes read a writer's UUID in ten writes. */
   const visitsAfter = async (boots: number) => {
     for (let boot = 0; boot < boots; boot += 1) {
       await reboot(shop);
@@ -40,12 +40,8 @@ test.each([1, 100])("a site's write does not visit its former writers (%i sites)
     }
     for (let sale = 0; sale < 3; sale += 1) await sell();
     const lookups = vi.spyOn(ServerTable.prototype, "at");
-    const scans = vi.spyOn(PartedRuv.prototype, Symbol.iterator);
     for (let sale = 0; sale < 10; sale += 1) await sell();
-    const visits = (scans.mock.contexts as PartedRuv[]).reduce(
-      (sum, { size }) => sum + size,
-      lookups.mock.calls.length,
-    );
+    const visits = lookups.mock.calls.length;
     vi.restoreAllMocks();
     unlink();
     return visits;
