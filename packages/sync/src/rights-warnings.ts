@@ -36,8 +36,10 @@ export class RightsWarnings {
   /** An application may spread its session into its rights, so only functions that look like a rule are reported. */
   #checkRules(grant: GivenGrant, rights: GivenRights): void {
     if (grant === rights && rights.allows !== undefined) return;
-    for (const [name, member] of Object.entries(grant)) {
-      if (typeof member !== "function" || member === rights.allows || !resemblesAllows(name)) continue;
+    // Only the suspicious members are read, because a session may have getters.
+    for (const name of ["allows", ...Object.keys(grant)]) {
+      const member: unknown = resemblesAllows(name) ? Reflect.get(grant, name) : undefined;
+      if (typeof member !== "function" || member === rights.allows) continue;
       const place = grant === rights ? "in the rights" : "inside a grant";
       this.#warn(
         `${name} ${place}`,
@@ -78,7 +80,8 @@ export class RightsWarnings {
 }
 
 /** The first letter rules out other words that are only two edits away, such as "follows". */
-const resemblesAllows = (name: string): boolean => /^[al]/i.test(name) && misspelt(name, ["allows"]) !== undefined;
+const resemblesAllows = (name: string): boolean =>
+  /^allows?(writes?|changes?)?$/i.test(name) || (/^[al]/i.test(name) && misspelt(name, ["allows"]) !== undefined);
 
 /** Returns whether a kind or one of its ancestors declares the area attribute. */
 const canHaveArea = (kind: EntryKind, { areaAttribute, kinds }: Layout): boolean => {

@@ -22,6 +22,7 @@ const warningsFor = async (rights: object, { isSite = false } = {}) => {
   const node = isSite ? await world.addNode({ site: { reads: ["north"], writes: ["north"] } }) : hub;
   for (const user of ["ann", "bob", "ann"]) {
     world.grant(user, ["north"], rights);
+    Object.defineProperty(world.rights.get(user), "cart", { enumerable: true, get: () => expect.unreachable() });
     expect((await node.post(user, {})).status).toBe(200);
   }
   return world.logged;
@@ -35,6 +36,8 @@ test.for<[string, object, string]>([
   ["the function alows", { alows: rule }, '"alows"'],
   ["the function allowed", { allowed: rule }, '"allowed"'],
   ["the function Allows", { Allows: rule }, '"Allows"'],
+  ["the function allowWrite", { allowWrite: rule }, '"allowWrite"'],
+  ["a grant's inherited rule", { grants: [Object.assign(Object.create({ allows: rule }), grant)] }, '"allows"'],
   ["a wildcard in reads", { reads: ["*"] }, '"*"'],
   ["a pattern in a grant's writes", { grants: [{ ...grant, writes: ["shop-*"] }] }, '"shop-*"'],
   ["a kind without an area", { kinds: ["task", "memo"] }, '"memo"'],
