@@ -1,6 +1,6 @@
 // Tests users with very many areas, and the recipe with one area for each audience.
 import type { SyncRequest } from "@concordat/client/protocol";
-import { describe, expect, test } from "vitest";
+import { describe, expect, test, vi } from "vitest";
 import { oneDevice } from "../testing/one-device.js";
 import { loadReleasedLibrary } from "../testing/released-library.js";
 import { Device } from "../testing/sync-world.js";
@@ -95,6 +95,23 @@ describe("with one area for each audience", () => {
     await node.db.kinds.task.modify(id, { area: "north" });
     expect([await counts(), guest.status().rejected[0]?.code]).toEqual([[0, 0], "entry_not_found"]);
   });
+
+  test.for(["an edit", "a new child"])(
+    "%s is accepted if its entry gets a new audience during the request",
+    async (write) => {
+      const { guest, id, node, world } = await shared();
+      await (write === "an edit"
+        ? guest.kinds.task.modify(id, { title: "new" })
+        : guest.kinds.comment.create({ task: id }));
+      const earlier = world.rights.get("bob");
+      world.grant("bob", ["south", "south+west"]);
+      await node.db.kinds.task.modify(id, { area: "south+west" });
+      vi.spyOn(world.rights, "get").mockReturnValueOnce(earlier);
+      await guest.sync();
+      expect(guest.status()).toMatchObject({ unsent: 0, rejected: [] });
+      expect(await guest.kinds.task.count()).toBe(1);
+    },
+  );
 
   test("a concurrent share on another node undoes a revocation, and is listed as a conflict", async () => {
     const { counts, id, node, world } = await shared();
