@@ -192,9 +192,9 @@ export const CAMPAIGNS = {
     options: { spark: { type: "boolean", variable: "CONCORDAT_RETENTION_SPARK" } },
   },
   bridge: {
-    about: "Seeds of the PostgreSQL bridge's ledger test",
-    count: 50,
-    tests: endToEnd("postgres/postgres-bridge"),
+    about: "Seeds of the PostgreSQL bridge's two ledger tests",
+    count: 100,
+    tests: endToEnd("postgres/bridge-ledger", "test/postgres/postgres-bridge"),
     env: ({ first, count }) => ({ CONCORDAT_BRIDGE_SEEDS: `${first}-${first + count - 1}` }),
   },
   fleet: {

@@ -94,7 +94,7 @@ describe.skipIf(!server)("a restored hub", () => {
     const { devices, network } = await openDevices(db);
     const [first, second] = devices;
     const sync = async (device: typeof first): Promise<void> => {
-      network.skippedMs += 3_600_000;
+      network.skippedMs += 60_000;
       await device.sync().catch(() => undefined);
     };
     const restore = await backUp();

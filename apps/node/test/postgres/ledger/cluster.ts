@@ -71,7 +71,7 @@ export const openDevices = async (node: Node) => {
       writes: ["web"],
       kinds: ["product", "customer", "order", "line", "status"],
     }),
-    clock: { ...systemClock, monotonicMs: () => systemClock.monotonicMs() + network.skippedMs },
+    clock: { ...systemClock, wallMicros: () => systemClock.wallMicros() + 1_000 * network.skippedMs },
     replicationTimeoutMs: 20,
     onWarning: () => undefined,
     onRejection: () => undefined,

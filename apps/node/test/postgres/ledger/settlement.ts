@@ -34,8 +34,9 @@ export const settle = async (day: TradingDay): Promise<void> => {
 
   await untilAgreed(day, async () => {
     const reported = new Set((await readRejected(day)).map(({ order }) => order));
+    const overtaken = await listOvertaken(day);
     const isExcused = ({ area, isOld, mayBeLost, uuid }: Order): boolean =>
-      reported.has(uuid) && (isOld || !!mayBeLost || (area === "web" && day.hasLostResponses));
+      reported.has(uuid) && (isOld || !!mayBeLost || (area === "web" && (day.hasLostResponses || overtaken.has(uuid))));
     const others = [...day.orders.values()].filter((order) => !isExcused(order));
     const alarms = others.filter(({ uuid }) => reported.has(uuid)).map(({ area, uuid }) => `reported: ${area} ${uuid}`);
     return [...alarms, ...(await compareOrders(day, others))];
@@ -63,13 +64,13 @@ const untilAgreed = async (day: TradingDay, listDifferences: () => Promise<strin
   const { devices, hub, second } = day.cluster;
   const attempt = async (): Promise<string[]> => {
     day.pull();
-    for (const device of devices) await day.syncDevice(device, false);
+    const errors = [...(await day.syncDevice(devices[0], false)), ...(await day.syncDevice(devices[1], false))];
     for (const node of [hub, second])
       for (const { id, kind } of (await node.conflicts()).conflicts)
         if (kind === "waiting") await node.resolveConflict(id, { action: "keep-loser" });
     await day.company.query("update bridge_rejected set retry_at = now() where retry_at > now()");
     await day.runBridges();
-    const lagging = await compareNodes(day);
+    const lagging = [...errors, ...(await compareNodes(day))];
     return lagging.length > 0 ? lagging : listDifferences();
   };
   await expect.poll(attempt, { interval: 200 }).toEqual([]);
@@ -83,6 +84,17 @@ const readOrders = async ({ company }: TradingDay): Promise<OrderRow[]> =>
   company.query(
     `select *, (select count(*)::int from lines where order_uuid = orders.uuid) as "lineCount" from orders`,
   );
+
+/**
+ * Returns the orders whose note is older on the hub than in SQL, which the bridge must report. A device's resend wins
+ * in the cluster if the later write returns from the second hub only afterwards.
+ */
+const listOvertaken = async (day: TradingDay): Promise<Set<Uuid>> => {
+  const overtaken = new Set<Uuid>();
+  for (const { note, uuid } of await readOrders(day))
+    if (Number((await day.cluster.hub.kinds.order.get(uuid))?.attributes.note) < note) overtaken.add(uuid);
+  return overtaken;
+};
 
 /** Returns the writers that have yet to exchange orders with the first hub. */
 const compareNodes = async ({ cluster: { devices, hub, second, site } }: TradingDay): Promise<string[]> => {

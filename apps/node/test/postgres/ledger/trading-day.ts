@@ -175,15 +175,19 @@ export class TradingDay {
     return area === "web" ? (this.pick(devices) as unknown as Node) : { north: site, office: hub }[area];
   }
 
+  /** Returns the error of the sync, if it has failed. */
   async syncDevice(
     device = this.pick(this.cluster.devices),
     losesResponse = this.seed % 4 === 0 && this.draw(4) === 0,
-  ): Promise<void> {
+  ): Promise<string[]> {
     const { network } = this.cluster;
     network.losesResponses = losesResponse;
     this.hasLostResponses ||= losesResponse;
-    network.skippedMs += 200_000;
-    await device.sync().catch(() => undefined);
+    network.skippedMs += 60_000;
+    return device.sync().then(
+      () => [],
+      (error: unknown) => [String(error)],
+    );
   }
 
   /** Each of three writers has its own products, and commits only at its next step. */
