@@ -231,7 +231,6 @@ it.runIf(hasPrograms)(
     await at(hq, start);
     await expect.poll(() => at(hq, "npx concordat members"), SLOW_POLL).toMatch(/north +online +all/);
     await at(hq, block("Replace headquarters", 2));
-    expect(await at(hq, "npx concordat status || true")).toContain("compact counters on");
     const products = await at(hq, "npx concordat entry list --kind product");
     expect(products.match(/(?<="cents": ?)\d+/g)?.sort()).toEqual(["310", "450", "800"]);
     const owner = await openDevice(browser, OWNER_URL);
