@@ -127,8 +127,9 @@ it.skipIf(!soffice)(
     await node.start();
     // No other number in the file reveals the decimal separator.
     const weights = { [ANNA]: 1.125, [BO]: 12.202, [CY]: -2.327, [DORA]: 0 };
-    const lines = Object.entries(weights).map(([uuid, kg]) =>
-      JSON.stringify({ uuid, attributes: { id: `parcel ${uuid.at(-1)}`, kg } }),
+    // The sheet is sorted by descending `id`, which must not move the formula.
+    const lines = Object.entries(weights).map(([uuid, kg], at) =>
+      JSON.stringify({ uuid, attributes: { id: `parcel ${9 - at}`, kg } }),
     );
     await node.runWith(lines.join("\n"), "import", "-");
     const edits: SheetEdit[] = [];
