@@ -37,6 +37,8 @@ const { fetch } = globalThis;
 export class Browser {
   /** What happens to the next write. */
   fault: (typeof NETWORK_FAULTS)[number] | undefined;
+  /** Whether the node has accepted the last write that had a fault. */
+  wasAccepted = false;
   #ui: ServedUi | undefined;
   #cookie = "";
 
@@ -59,7 +61,9 @@ export class Browser {
     const { fault } = this;
     if (fault === undefined || init.method !== "POST") return this.#send(path, init);
     this.fault = undefined;
-    if (fault !== "lost request") await (await this.#send(path, init)).text();
+    const lost = fault === "lost request" ? undefined : await this.#send(path, init);
+    await lost?.text();
+    this.wasAccepted = lost?.ok === true;
     if (fault === "silent resend") return this.#send(path, init);
     if (fault === "lost response and restart") await this.close().then(() => this.open());
     throw new TypeError("Failed to fetch");

@@ -96,7 +96,8 @@ export const repetitionCountsOnce = async (shop: Shop): Promise<void> => {
       shop.browser.fault = fault;
       if (fault === "silent resend") return press();
       await press().catch(() => undefined);
-      if (fault === "lost request") return press();
+      // If the node has not accepted the first attempt, the repetition is an ordinary write.
+      if (!shop.browser.wasAccepted) return press();
       const cancelSales = await sell(shop);
       const once = await shop.takeSnapshot();
       // After a restart, the web UI can only say that the first attempt may have been saved.
