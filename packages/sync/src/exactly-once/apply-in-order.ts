@@ -37,6 +37,11 @@ export type OrderOutcome =
  */
 export const applyInOrder = async (context: OrderContext, write: UnpackedWrite): Promise<OrderOutcome> => {
   const { resend, rights, transaction } = context;
+  // A new sale only creates and increments, so it has no order to keep.
+  if (!resend && !assignsValues(write)) {
+    await applyOperations(context, write);
+    return { kind: "applied", repeatsHash: 0, warnings: [] };
+  }
   const confirmed = resend?.kind === "confirmed" ? resend : undefined;
   const plan = resend && (await ResendPlan.create({ ...context, resend }, write.operations, context.held));
   const isUnexpected = (repeated: readonly FieldName[]): boolean =>
@@ -57,6 +62,13 @@ export const applyInOrder = async (context: OrderContext, write: UnpackedWrite):
   const doubts = [...(plan?.doubts ?? []), ...(isUnexpected(unchanged.repeated) ? unchanged.rejected : [])];
   const warnings = [...new Set(doubts.map((field) => reportDoubt(transaction, rights.user, field)))];
   return { kind: "applied", repeatsHash: hashFields(unchanged.repeated), warnings };
+};
+
+/** Returns whether a transaction writes anything but counters in an existing entry. A stored default counts too. */
+const assignsValues = ({ operations }: UnpackedWrite): boolean => {
+  for (const { changes, op } of operations)
+    if (op === "modify") for (const { merge } of Object.values(changes)) if (merge !== "counter") return true;
+  return false;
 };
 
 /** Stores the finding that a user's resent write may be out of order, and returns the warning for the log. */
