@@ -241,6 +241,41 @@ test("a payment that was taken again after a restore is still rejected after a s
   expect([await read(), ann.db.status().rejected.length]).toEqual([["paid", [], {}, 1], 1]);
 });
 
+describe.for(["open", "paid"])("a later write of %s that returns from a partner", (status) => {
+  /** Restores the home node, and then lets the devices and the partner connect twice in the given order. */
+  const reconnect = async (order: string) => {
+    const { world, node, id, ann, bob, write, read, reports } = await setUp();
+    const [partner, restore] = [await world.addNode(), await node.backUp()];
+    await write(ann, CLOSE);
+    await write(bob, { ...REOPEN, status });
+    await world.pull(partner, node);
+    await restore();
+    for (const name of `${order}, ${order}`.split(", ")) {
+      world.nowMs += 1_000;
+      if (name === "partner") await world.meet();
+      else await (name === "ann" ? ann : bob).db.sync().catch(() => undefined);
+    }
+    return { node, id, read, reports, conflicts: (await node.db.conflicts()).conflicts };
+  };
+
+  test.for(["partner, ann, bob", "partner, bob, ann", "bob, partner, ann", "ann, bob, partner"])(
+    "holds without a report: %s",
+    async (order) => {
+      const { read, reports, conflicts } = await reconnect(order);
+      expect([await read(), reports(), conflicts]).toEqual([[status, [], {}, 11], [], []]);
+    },
+  );
+
+  test.for(["ann, partner, bob", "bob, ann, partner"])("is reported if it loses to a resend: %s", async (order) => {
+    const { id, read, conflicts } = await reconnect(order);
+    expect(await read()).toEqual(["done", ["done"], { done: true }, 11]);
+    expect(conflicts).toMatchObject([
+      { kind: "overwrite", uuid: id, attribute: "notes", key: "done" },
+      { kind: "overwrite", uuid: id, attribute: "status", losers: [{ value: status }] },
+    ]);
+  });
+});
+
 describe("with rules in `allows`", () => {
   const rule = (
     test: (before: Record<string, unknown>, after: Record<string, unknown>) => boolean,

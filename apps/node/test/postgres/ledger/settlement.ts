@@ -86,13 +86,17 @@ const readOrders = async ({ company }: TradingDay): Promise<OrderRow[]> =>
   );
 
 /**
- * Returns the orders whose note is older on the hub than in SQL, which the bridge must report. A device's resend wins
- * in the cluster if the later write returns from the second hub only afterwards.
+ * Returns the orders whose note is older on the hub than in SQL, and is named by a conflict or a finding. A device's
+ * resend wins such a conflict if the later write returns from the second hub only afterwards.
  */
 const listOvertaken = async (day: TradingDay): Promise<Set<Uuid>> => {
+  const { hub } = day.cluster;
+  const findings = hub.status().losses?.flatMap(({ unorderedWrites = [] }) => unorderedWrites) ?? [];
+  const reports = [...(await hub.conflicts()).conflicts, ...findings];
+  const named = new Set(reports.filter(({ attribute }) => attribute === "note").map(({ uuid }) => uuid));
   const overtaken = new Set<Uuid>();
   for (const { note, uuid } of await readOrders(day))
-    if (Number((await day.cluster.hub.kinds.order.get(uuid))?.attributes.note) < note) overtaken.add(uuid);
+    if (named.has(uuid) && Number((await hub.kinds.order.get(uuid))?.attributes.note) < note) overtaken.add(uuid);
   return overtaken;
 };
 
