@@ -255,7 +255,7 @@ describe.for(["open", "paid"])("a later write of %s that returns from a partner"
       if (name === "partner") await world.meet();
       else await (name === "ann" ? ann : bob).db.sync().catch(() => undefined);
     }
-    return { node, id, read, reports, conflicts: (await node.db.conflicts()).conflicts };
+    return { id, read, reports, conflicts: (await node.db.conflicts()).conflicts };
   };
 
   test.for(["partner, ann, bob", "partner, bob, ann", "bob, partner, ann", "ann, bob, partner"])(
@@ -266,8 +266,9 @@ describe.for(["open", "paid"])("a later write of %s that returns from a partner"
     },
   );
 
-  test.for(["ann, partner, bob", "bob, ann, partner"])("is reported if it loses to a resend: %s", async (order) => {
+  test.for(["ann, partner, bob", "bob, ann, partner"])("loses a conflict to the resend: %s", async (order) => {
     const { id, read, conflicts } = await reconnect(order);
+    // A set has no conflicts, so nothing names the element that has returned. See docs/internals/limitations.md.
     expect(await read()).toEqual(["done", ["done"], { done: true }, 11]);
     expect(conflicts).toMatchObject([
       { kind: "overwrite", uuid: id, attribute: "notes", key: "done" },
