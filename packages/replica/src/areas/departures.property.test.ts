@@ -14,7 +14,8 @@ import {
 import { encodeValue } from "@concordat/protocol";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { asDeparted, isDeparted, mergeAtSite } from "./departures.js";
+import { isDeparted } from "../database/departed-entry.js";
+import { asDeparted, mergeAtSite } from "./departures.js";
 
 const serverOf = (digit: number) => `00000000-0000-4000-8000-00000000000${digit}` as ServerUuid;
 const createdAt = { ts: 10, server: serverOf(1) };

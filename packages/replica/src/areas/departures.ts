@@ -3,8 +3,6 @@ import {
   causalChangesOf,
   deletedAtOf,
   type EntryState,
-  HANDING_OVER_MICROS,
-  isElsewhere,
   mergeEntry,
   type ServerUuid,
   withoutElsewhere,
@@ -12,6 +10,7 @@ import {
 import type { SiteRights } from "@concordat/protocol";
 import { isIn, placementOf } from "../database/area.js";
 import type { Database } from "../database/database.js";
+import { isDeparted } from "../database/departed-entry.js";
 import { isBookkeeping } from "../database/receipt.js";
 import { isHandingIn, isServerOf, SITE, type SiteState } from "../database/site-state.js";
 import { fixedAttributeFor } from "./fixed-areas.js";
@@ -31,13 +30,6 @@ export const mayHaveMovedAway = (database: Database, rights: SiteRights, entry: 
   const placement = placementOf(entry, rights.attribute);
   return placement.movedMicros > 0 || isIn(rights.reads, placement);
 };
-
-/** Returns whether `entry` has left the site and has been delivered, so that its values only wait for the purge. */
-export const isDeparted = (entry: EntryState): boolean =>
-  entry.kind === "tombstone" &&
-  entry.attributes.size > 0 &&
-  isElsewhere(entry) &&
-  deletedAtOf(entry).ts > HANDING_OVER_MICROS;
 
 /** Hides `entry` until the purge reaches `nowMicros`. An entry that is already departed keeps its date. */
 export const asDeparted = (entry: EntryState, nowMicros: number): EntryState => {

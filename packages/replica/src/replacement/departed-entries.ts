@@ -12,9 +12,10 @@ import {
   type Uuid,
 } from "@concordat/crdt";
 import type { SiteRights } from "@concordat/protocol";
-import { asDeparted, changesBehind, isDeparted, mayHaveMovedAway, raiseOwnBounds } from "../areas/departures.js";
+import { asDeparted, changesBehind, mayHaveMovedAway, raiseOwnBounds } from "../areas/departures.js";
 import { WriteBatch } from "../batch/write-batch.js";
 import type { Database } from "../database/database.js";
+import { isDeparted } from "../database/departed-entry.js";
 import { REFRESH_FROM } from "../database/meta.js";
 import { newServerUuid, SITE, type SiteState } from "../database/site-state.js";
 import { stateOf } from "../database/stored-state.js";
