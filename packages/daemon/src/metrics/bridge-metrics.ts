@@ -10,7 +10,7 @@ const ofBridges = (
   value: (bridge: BridgeFacts) => number,
   combine = (one: number, other: number): number => one + other,
 ): BridgeMetric => ({
-  name: `concordat_bridge_${name}`,
+  name,
   help,
   kind: "gauge",
   labels: [],
@@ -19,23 +19,23 @@ const ofBridges = (
 
 export const BRIDGE_METRICS: readonly BridgeMetric[] = [
   ofBridges(
-    "active",
+    "concordat_bridge_active",
     "Number of PostgreSQL bridges that are active on this node, and not on standby.",
     ({ isActive }) => Number(isActive),
   ),
   ofBridges(
-    "last_success_timestamp_seconds",
+    "concordat_bridge_last_success_timestamp_seconds",
     "Last time by which the PostgreSQL bridge had completed a turn in both directions, or 0.",
     ({ lastSuccessMs = 0 }) => lastSuccessMs / 1_000,
     (one, other) => Math.min(one, other),
   ),
   ofBridges(
-    "rejected_rows",
+    "concordat_bridge_rejected_rows",
     "Number of rows that the PostgreSQL bridge has set aside, or that have no UUID.",
     ({ rejectedRows }) => rejectedRows,
   ),
   ofBridges(
-    "unwatched_tables",
+    "concordat_bridge_unwatched_tables",
     "Number of tables whose changes the PostgreSQL bridge may miss.",
     ({ unwatchedTables }) => unwatchedTables,
   ),
