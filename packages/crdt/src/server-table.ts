@@ -142,19 +142,19 @@ export class ServerTable implements ServerList {
   /**
    * Yields the indexes of the servers whose UUIDs end with `suffix`, newest first. The suffix must have at least eight
    * digits.
+   *
+   * @param among the only indexes to test. They are yielded in the given order.
    */
-  *indexesEndingWith(suffix: string): Generator<number> {
+  *indexesEndingWith(suffix: string, among?: readonly number[]): Generator<number> {
     const lastWord = lastWordOfSuffix(suffix);
+    if (among) {
+      yield* among.filter((index) => this.#lastWordOf(index) === lastWord && this.at(index)?.endsWith(suffix));
+      return;
+    }
     const chains = this.#length > SCANNED_MAX ? this.#currentChains() : undefined;
     let index = chains ? (chains.last[lastWord & (CHAINS - 1)] as number) : this.#length - 1;
     for (; index !== NONE; index = chains ? (chains.previous[index] as number) : index - 1)
       if (this.#lastWordOf(index) === lastWord && this.at(index)?.endsWith(suffix)) yield index;
-  }
-
-  /** Returns those of `indexes` that `indexesEndingWith` would yield. */
-  filterEndingWith(indexes: readonly number[], suffix: string): number[] {
-    const lastWord = lastWordOfSuffix(suffix);
-    return indexes.filter((index) => this.#lastWordOf(index) === lastWord && this.at(index)?.endsWith(suffix));
   }
 
   #lastWordOf(index: number): number {
