@@ -7,11 +7,18 @@ import { dialBetween } from "../testing/dial-between.js";
 import type { ReleasedLibrary } from "../testing/released-program.js";
 
 const ORDERS = 40;
+const DAY_MICROS = 86_400_000_000;
 
 it.for(["site", "hub"])("orders, prices and an erasure arrive if the %s runs version 0.10.0", async (released) => {
+  let aheadMicros = 0;
+  const clock = {
+    ...replica.systemClock,
+    wallMicros: () => replica.systemClock.wallMicros() + aheadMicros,
+    monotonicMs: () => replica.systemClock.monotonicMs() + aheadMicros / 1_000,
+  };
   const open = async (name: string) => {
     const library = name === released ? await loadRelease<ReleasedLibrary>("7339533") : { protocol, replica, storage };
-    const db = await library.replica.openReplica({ storage: library.storage.memoryStorage(), area: "area" });
+    const db = await library.replica.openReplica({ storage: library.storage.memoryStorage(), area: "area", clock });
     onTestFinished(() => db.close());
     return { name, library, replica: db };
   };
@@ -41,5 +48,14 @@ it.for(["site", "hub"])("orders, prices and an erasure arrive if the %s runs ver
   const storedBytes = () => site.replica.status().totals.recordBytes;
   const before = storedBytes();
   await site.replica.modify(given, { area: "south" });
-  await expect.poll(storedBytes, beforeHeartbeat).toBeLessThan(before - 9_000);
+  // A current site keeps the order hidden until the purge.
+  const bytesAfterPurge = async () => {
+    await site.replica.waitUntilSent();
+    aheadMicros += 4 * DAY_MICROS;
+    await hub.replica.modify(tea, { aheadMicros });
+    await site.replica.waitFor(hub.replica.token());
+    await site.replica.purge();
+    return storedBytes();
+  };
+  await expect.poll(released === "site" ? storedBytes : bytesAfterPurge, beforeHeartbeat).toBeLessThan(before - 9_000);
 });
