@@ -55,7 +55,8 @@ export const siteRequirements: readonly Requirement[] = [
       !(await played.copy()).records.has(entry.uuid),
       "the peer let the site move a deleted entry out of another area",
     );
-    await played.give([played.deleted(entry)]);
+    // The peer may hold the moves as a waiting write, and then accepts the deletion only if the site undoes them.
+    await played.give([{ ...played.deleted(entry), ...moved(played, entry, played.givenArea) }]);
   }),
   site("gives", "does not let a site move an entry to an area that is not listed in `gives`", limitedMoves),
   site("gives-by-parent", "does not let a site bypass `gives` by choosing a parent entry", limitedParents),
@@ -99,8 +100,12 @@ export const siteRequirements: readonly Requirement[] = [
   ...quietRequirements,
 ];
 
-const moved = (played: PlayedSite, entry: DescribedRecord): Pick<DescribedRecord, "attributes"> => ({
-  attributes: played.changed(entry, played.attribute, played.ownArea).attributes,
+const moved = (
+  played: PlayedSite,
+  entry: DescribedRecord,
+  area = played.ownArea,
+): Pick<DescribedRecord, "attributes"> => ({
+  attributes: played.changed(entry, played.attribute, area).attributes,
 });
 
 /** Creates `entry` on the peer, and then moves it to an area that the site does not read. */
