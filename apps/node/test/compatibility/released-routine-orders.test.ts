@@ -57,5 +57,6 @@ it.for(["site", "hub"])("orders, prices and an erasure arrive if the %s runs ver
     await site.replica.purge();
     return storedBytes();
   };
-  await expect.poll(released === "site" ? storedBytes : bytesAfterPurge, beforeHeartbeat).toBeLessThan(before - 9_000);
+  const remainingBytes = async () => (released === "site" ? storedBytes() : bytesAfterPurge());
+  await expect.poll(remainingBytes, beforeHeartbeat).toBeLessThan(before - 9_000);
 });
