@@ -39,3 +39,8 @@ it.each([2, 3])("the last write holds in the shifts of a team, with seed %i", as
   expect(failure).toBeUndefined();
   expect(events.counts.get("team: confirmed transactions that are resent")).toBeGreaterThan(0);
 });
+
+it("a replaced site reports no loss of a moved entry's change that it has delivered without vouching for it", async () => {
+  const { failure } = await runSeed(173_000_041, { overrides: { strict: true, incidents: true, move: true } });
+  expect(failure).toBeUndefined();
+});

@@ -4,7 +4,9 @@ import {
   deletedAtOf,
   type EntryState,
   mergeEntry,
+  rowsEndingWith,
   type ServerUuid,
+  seenIn,
   withoutElsewhere,
 } from "@concordat/crdt";
 import type { SiteRights } from "@concordat/protocol";
@@ -45,13 +47,25 @@ export const mergeAtSite = (stored: EntryState, sent: EntryState): EntryState =>
     ? asDeparted(mergeEntry(withoutElsewhere(stored), sent), deletedAtOf(stored).ts)
     : mergeEntry(stored, sent);
 
-/** Yields the changes that an entry contains, and the changes that those have replaced. */
-export function* changesBehind(entry: EntryState): TimesByServer {
-  for (const { changeId, context } of causalChangesOf(entry)) {
-    yield [changeId.server, changeId.ts];
-    yield* context;
-  }
+/**
+ * Yields what a full node's version vector must cover to prove that the node has the site's changes to an entry. Those
+ * include the changes that others have replaced.
+ */
+export function* proofsOfDelivery(database: Database, entry: EntryState): TimesByServer {
+  for (const { changeId, context } of causalChangesOf(entry))
+    for (const [server, ts] of [[changeId.server, changeId.ts] as const, ...context])
+      yield [findSender(database, server, ts), ts];
 }
+
+/**
+ * Returns the writer whose row proves the delivery of a change. No version vector covers a change that a site has
+ * carried into a copy without vouching for it. The site's next writer has sent that change together with its own.
+ */
+const findSender = ({ site, state: { ruv } }: Database, server: ServerUuid, micros: number): ServerUuid => {
+  if (site === undefined || !isServerOf(site.rights, server) || micros <= seenIn(ruv)(server)) return server;
+  const later = [...rowsEndingWith(ruv, site.rights.tag)].filter(([, { seen }]) => seen > micros);
+  return later.sort(([, one], [, other]) => one.seen - other.seen)[0]?.[0] ?? server;
+};
 
 /** Raises `bounds` to the site's own changes among `changes`. Returns `bounds` itself if it includes them all. */
 export const raiseOwnBounds = (
@@ -69,7 +83,7 @@ export const raiseOwnBounds = (
 export const observePurgedDepartures = (database: Database, entries: readonly EntryState[]): void => {
   if (database.site === undefined || entries.length === 0) return;
   const { departed = {}, dropped, rights } = database.site;
-  const changes = entries.flatMap((entry) => [...changesBehind(entry)]);
+  const changes = entries.flatMap((entry) => [...proofsOfDelivery(database, entry)]);
   updateSite(database, {
     departed: raiseOwnBounds(rights, departed, changes),
     dropped: raiseOwnBounds(rights, dropped, changes),

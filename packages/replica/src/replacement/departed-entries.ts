@@ -12,7 +12,7 @@ import {
   type Uuid,
 } from "@concordat/crdt";
 import type { SiteRights } from "@concordat/protocol";
-import { asDeparted, changesBehind, mayHaveMovedAway, raiseOwnBounds } from "../areas/departures.js";
+import { asDeparted, mayHaveMovedAway, proofsOfDelivery, raiseOwnBounds } from "../areas/departures.js";
 import { WriteBatch } from "../batch/write-batch.js";
 import type { Database } from "../database/database.js";
 import { isDeparted } from "../database/departed-entry.js";
@@ -46,7 +46,7 @@ export class DepartedEntries {
       deletedAtOf(stored).ts <= ruvSummary(this.ruv).newestPurged;
     if (isPurged || !mayHaveMovedAway(this.from, rights, stored)) return false;
     this.#uuids.add(stored.uuid);
-    this.#uncarried = raiseOwnBounds(rights, this.#uncarried, changesBehind(stored));
+    this.#uncarried = raiseOwnBounds(rights, this.#uncarried, proofsOfDelivery(this.from, stored));
     return true;
   }
 
@@ -96,7 +96,7 @@ export const recordDeparted = async (replaced: Database, restored: Database, bac
   const purged = changesOf(replaced.site.departed).map(({ server, ts }) => [server, ts] as const);
   let departed = raiseOwnBounds(site.rights, site.departed ?? {}, purged);
   for await (const states of localOnly(replaced, backedUp, EVERY_ENTRY)) {
-    const changes = states.filter(isDeparted).flatMap((state) => [...changesBehind(state)]);
+    const changes = states.filter(isDeparted).flatMap((state) => [...proofsOfDelivery(replaced, state)]);
     departed = raiseOwnBounds(
       site.rights,
       departed,
