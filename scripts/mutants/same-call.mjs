@@ -1,6 +1,6 @@
 /**
- * The mutants of the test that makes the same call through every interface, in the format of `promises.mjs`. Only a rare
- * call reveals each of these faults, so they check that the fixed seeds draw such calls. `seed` is one that
+ * The mutants of the test that makes the same call through every interface, in the format of `promises.mjs`. Only a
+ * rare call reveals each of these faults, so they check that the fixed seeds draw such calls. `seed` is one that
  * detects the fault. Choose it again after a change to the generator.
  */
 

@@ -9,8 +9,8 @@ import { becomeOwner } from "./turn/turn.js";
 /** The result of `postgresBridge`. Its methods throw `invalid_argument` if `db` is a site or lacks one of the kinds. */
 export interface PostgresBridge {
   /**
-   * Keeps copying changes in both directions, and resolves once `signal` aborts or `db` closes. After an error, it tries
-   * again with a growing pause. Errors appear in `status`, and in the node's health and log if they persist.
+   * Keeps copying changes in both directions, and resolves once `signal` aborts or `db` closes. After an error, it
+   * tries again with a growing pause. Errors appear in `status`, and in the node's health and log if they persist.
    */
   run(db: Replica, options?: { readonly signal?: AbortSignal | undefined }): Promise<void>;
   /**

@@ -1,6 +1,7 @@
 // Runs the bridge on two hubs while a site, two devices and several SQL transactions write. Seeded steps kill
-// connections, restore either side, take the bridge over, correct a clock and revert writes. Triggers record every write
-// to the order tables, so the test judges what SQL has gone through. A seed fixes the steps, but not their interleaving.
+// connections, restore either side, take the bridge over, correct a clock and revert writes. Triggers record every
+// write to the order tables, so the test judges what SQL has gone through. A seed fixes the steps, but not their
+// interleaving.
 import { afterAll, it } from "vitest";
 import { installedProgram } from "../testing/installed-program.js";
 import { MAPPING, startCluster } from "./ledger/cluster.js";

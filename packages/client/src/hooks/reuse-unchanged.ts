@@ -4,7 +4,8 @@ import { contentOf, isPlainObject, isSameList, type Members } from "./content.js
 /**
  * Returns a value that equals `next`, and that shares each unchanged part with `former` (structural sharing). Neither
  * argument is modified. A part that the application has edited is never shared, even if it now equals its successor,
- * because React has rendered its earlier content. Every value must therefore pass through this function, even the first.
+ * because React has rendered its earlier content. Every value must therefore pass through this function, even the
+ * first.
  */
 export const reuseUnchanged = <T>(former: unknown, next: T): T => reuse(former, next, new Map()) as T;
 
@@ -36,7 +37,9 @@ const isUnchanged = (former: unknown, parts: ArrayLike<unknown>): former is obje
   isSameList(RETURNED.get(former) ?? parts, parts) &&
   isSameList(partsOf(former), parts);
 
-/** Lists an object's type and direct parts. A part that is never copied, such as a `Set`, is listed with its content. */
+/**
+ * Lists an object's type and direct parts. A part that is never copied, such as a `Set`, is listed with its content.
+ */
 const partsOf = (value: object): ArrayLike<unknown> => {
   if (value instanceof Uint8Array) return new Uint8Array(value);
   if (!Array.isArray(value) && !isPlainObject(value)) return contentOf(value);

@@ -4,7 +4,9 @@ import { TimeLimit } from "./time-limit.js";
 /** The statements of one transaction. */
 export interface Sql {
   run(text: string, ...values: unknown[]): Promise<void>;
-  /** Returns the rows of a statement. They travel as JSON in a string, so the application's type parsers don't apply. */
+  /**
+   * Returns the rows of a statement. They travel as JSON in a string, so the application's type parsers don't apply.
+   */
   select<Row>(text: string, ...values: unknown[]): Promise<Row[]>;
 }
 
@@ -81,9 +83,10 @@ const transact = async <T>(options: ConnectionOptions, first: string, work: (sql
 };
 
 /**
- * All settings end with the transaction, as PgBouncer requires. With `row_security` off, a policy causes an error instead
- * of hiding rows. Commits must be durable, because retention relies on them. The timeouts release the bridge's lock if
- * the server never learns that the bridge has given up. Compiling a batch's statement takes longer than running it.
+ * All settings end with the transaction, as PgBouncer requires. With `row_security` off, a policy causes an error
+ * instead of hiding rows. Commits must be durable, because retention relies on them. The timeouts release the bridge's
+ * lock if the server never learns that the bridge has given up. Compiling a batch's statement takes longer than running
+ * it.
  */
 const beginning = ({ searchPath }: ConnectionOptions, statementMs: number): string =>
   `begin isolation level read committed;

@@ -46,7 +46,9 @@ interface ViewChecks {
   /** Whether another comparison must follow the running comparison. */
   readonly isRequested?: boolean;
   readonly last?: ViewComparison;
-  /** When the records of old deletions were last removed. A 1.1 bridge drops this field, which shows that it has run. */
+  /**
+   * When the records of old deletions were last removed. A 1.1 bridge drops this field, which shows that it has run.
+   */
   readonly maintainedAtMs?: number;
 }
 

@@ -10,8 +10,8 @@ import { areTexts } from "./rules-bytes.js";
 export const LIMITING_NODE_BYTES_MAX = 4_096;
 
 /**
- * Encodes `Hello.limitedBy` as an opaque value. A missing feature takes the place of the limit, so that earlier versions
- * ignore the report.
+ * Encodes `Hello.limitedBy` as an opaque value. A missing feature takes the place of the limit, so that earlier
+ * versions ignore the report.
  */
 export const limitingNodeBytes = (node: LimitingNode | undefined): Uint8Array | undefined =>
   node && encodeValue([node.origin, node.lacks ?? node.serversMax, node.via]);
