@@ -351,6 +351,49 @@ describe("with rules in `allows`", () => {
   );
 });
 
+describe("a sale that needs the write of a waiting device", () => {
+  const SALES: Record<string, Changes> = {
+    "a rule in `allows`": { votes: { increment: 50 } },
+    "a unique constraint": { code: "A", votes: { increment: 5 } },
+    "the value that it has seen": { title: "Paid", votes: { increment: 5 } },
+  };
+
+  /** Bob's resend waits in vain for the server's lost write. Ann's sale depends on Bob's resend. */
+  const loseServerWrite = async (sale: Changes) => {
+    const shop = await setUp();
+    const { world, node, id, ann, bob, backUp, write } = shop;
+    const other = await node.db.kinds.task.create({ area: "north", title: "Other", code: "A" });
+    const restore = await backUp();
+    world.grant("ann", AREAS, {
+      allows: ({ after }) => Object(after?.attributes).votes < 50 || Object(after?.attributes).title === "Approved",
+    });
+    await node.db.kinds.task.modify(id, { status: "done" });
+    await write(bob, { status: "open", title: "Approved" });
+    await write(bob, { code: "B" }, other);
+    await write(ann, sale);
+    await restore();
+    return shop;
+  };
+  const expectBusy = ({ db }: User) => expect(db.sync()).rejects.toMatchObject({ code: "server_busy" });
+
+  test.for(Object.entries(SALES))("waits for that device because of %s", async ([, sale]) => {
+    const { world, ann, bob, reports } = await loseServerWrite(sale);
+    for (const user of [bob, ann]) await expectBusy(user);
+    world.nowMs += WAIT_MS;
+    await expectBusy(ann);
+    for (const { db } of [bob, ann]) await db.sync();
+    expect(reports()).toEqual([]);
+  });
+
+  test("is rejected if that device does not return", async () => {
+    const { world, ann, bob } = await loseServerWrite({ votes: { increment: 50 } });
+    for (const user of [bob, ann]) await expectBusy(user);
+    world.nowMs += WAIT_MS + 60_000;
+    await ann.db.sync();
+    expect(ann.db.status().rejected).toMatchObject([{ code: "not_allowed" }]);
+  });
+});
+
 describe("a finding", () => {
   test("does not cause the rejection of a payment that has seen the skipped value", async () => {
     const { world, id, ann, home, restore, write, resend, read } = await setUp();
