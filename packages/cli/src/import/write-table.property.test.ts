@@ -3,7 +3,7 @@ import type { DecimalSign } from "@concordat/import";
 import { tableOf, writeCell } from "@concordat/import";
 import { parse } from "csv-parse/sync";
 import fc from "fast-check";
-import { expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import { nodeUnderTest } from "./testing/node-under-test.js";
 
 const SCHEMA = { groups: { merge: "set" }, address: { merge: "map" } } as const;
@@ -245,3 +245,29 @@ it.each([
     ]);
   },
 );
+
+describe.each([
+  ["point", ","],
+  ["comma", "."],
+] as const)("an export with a decimal %s whose padding a spreadsheet has dropped", (decimal, otherSign) => {
+  /** Exports one entry, replaces a cell with `typed`, and returns the entry's attributes after the import. */
+  const editCell = async (attributes: Record<string, number>, cell: RegExp, typed: string) => {
+    const { replica, import: importTable, exported } = await nodeUnderTest(SCHEMA);
+    const uuid = await replica.create(attributes);
+    const all = Buffer.from(await exported());
+    let table = "";
+    for await (const piece of tableOf(() => ReadableStream.from([all]), decimal)) table += Buffer.from(piece);
+    await importTable(Buffer.from(table.replace(/(?<=[,;]1[.,]125)0/, "").replace(cell, `"${typed}"`)));
+    return (await replica.get(uuid))?.attributes;
+  };
+
+  it("keeps its unedited numbers if another cell is typed with the other separator", async () => {
+    const attributes = await editCell({ kg: 1.125, litres: 777_777 }, /(?<=[,;])777777/, `12${otherSign}50`);
+    expect(attributes).toEqual({ kg: 1.125, litres: 12.5 });
+  });
+
+  it("reads a thousands separator if its other decimals show the spreadsheet's locale", async () => {
+    const attributes = await editCell({ kg: 1.125, litres: 0.5 }, /(?<=[,;])1[.,]125/, `1${otherSign}125`);
+    expect(attributes).toEqual({ kg: 1_125, litres: 0.5 });
+  });
+});
