@@ -126,6 +126,10 @@ describe("an older application", () => {
     .min(2)
     .refine((numbers) => new Set(numbers).size === numbers.length);
   const known = z.enum(["x", "y"]);
+  const payment = z.discriminatedUnion("by", [
+    z.object({ by: z.literal("cash") }),
+    z.object({ by: z.literal("card"), number: z.string(), expiry: z.string() }),
+  ]);
   const migrating = z
     .object({ town: z.string(), zip: z.string().optional(), post: z.string().optional() })
     .transform(({ zip, ...others }) => ({ ...others, post: zip ?? others.post }));
@@ -162,6 +166,35 @@ describe("an older application", () => {
       { quantity: 2, known: "new" },
     ],
     ["has a fallback that only the edit needs", z.array(known).catch([]), ["x"], ["x", "typo"], []],
+    ["has a fallback, if the edit replaces its cause", z.array(known).catch([]), ["new"], ["typo"], []],
+    [
+      "has a fallback that equals the defaults of a valid stored object",
+      z.object({ known, size: z.number().default(10) }).catch({ known: "x", size: 10 }),
+      { known: "x" },
+      { known: 42, extra: true },
+      { known: "x", size: 10 },
+    ],
+    [
+      "has a fallback for each element",
+      z.array(z.object({ known }).catch({ known: "x" })),
+      [{ known: "new" }],
+      [{ known: "new" }, { extra: true }],
+      [{ known: "new" }, { known: "x" }],
+    ],
+    [
+      "rejects the stored variant of a union",
+      payment,
+      { by: "card", number: "4111", note: "n" },
+      { by: "cash", number: "4111", note: "n" },
+      { by: "cash", note: "n" },
+    ],
+    [
+      "knows a newer member only from another variant",
+      z.array(z.union([item, z.object({ note: z.string() })])),
+      [{ quantity: 1, note: "newer" }, { note: "text" }],
+      [{ quantity: 2, note: "newer" }, { note: "text" }],
+      [{ quantity: 2, note: "newer" }, { note: "text" }],
+    ],
   ])("stores an edit through a validator that %s", async ([, type, first, edited, expected]) => {
     expect(await overStored(type, first, edited)).toEqual(expected);
   });
