@@ -8,6 +8,7 @@ import type { World } from "../world/world.js";
 import { guardCopies } from "./disaster-steps.js";
 import { observeRelayedMoves } from "./operator-steps.js";
 import { OUTAGE_MS_MAX, resendDoubtedSales, saveLastCopies } from "./promise-limits.js";
+import { runRetention } from "./retention-step.js";
 import { settle } from "./settle.js";
 import { Team } from "./team.js";
 
@@ -24,6 +25,8 @@ export const maybeWorkShift = async (world: World): Promise<void> => {
   if (!run.has("team") || !isDue) return;
   if (run.nowMs + DAY_MS - world.settledAtMs > OUTAGE_MS_MAX) await settle(world);
   const node = run.chance.pick(world.nodes);
+  // A restore in place would retry a failed retention rule in the background, where the model cannot check the pass.
+  while (node.db.status().retention?.some(({ state }) => state === "failed")) await runRetention(world);
   const partner = world.partnerOf(node);
   if (partner) await pull({ consumer: node, supplier: partner });
   await resendDoubtedSales(world);
