@@ -1,8 +1,11 @@
 // Checks that no row goes back to an older version, and that an operator can end each doubt.
+import { Readable } from "node:stream";
+import type { PostgresServer } from "@concordat/storage-postgres/testing";
 import { afterAll, describe, expect, it, onTestFinished } from "vitest";
-import { openDevices } from "./ledger/cluster.js";
+import { KEEP_MS, MAPPING, type Node, openDevices, startCluster } from "./ledger/cluster.js";
+import { Company } from "./ledger/company.js";
 import { sell, startSingleHub } from "./ledger/single-hub.js";
-import { concordat, startOrderServer } from "./order-database.js";
+import { concordat, postgresBridge, startOrderServer } from "./order-database.js";
 
 const server = await startOrderServer();
 afterAll(() => server?.stop());
@@ -137,4 +140,44 @@ it.skipIf(!server)("copies the edits that follow a correction of the clock", asy
   concordat.connect(db, partner);
   await expect.poll(() => db.serverUuid).not.toBe(serverUuid);
   expect(await copy()).toEqual({ notes: [2], lines: 2, reasons: [] });
+});
+
+describe.skipIf(!server)("a lost hub's deletion that only a site returns", () => {
+  it.for([
+    { isCopied: true, decision: "follow", rows: 0 },
+    { isCopied: true, decision: "keep", rows: 3 },
+    { isCopied: false, decision: "follow", rows: 0 },
+    { isCopied: false, decision: "keep", rows: 3 },
+  ])("is set aside until the operator decides: %o", async ({ decision, isCopied, rows }) => {
+    const company = await Company.start(server as PostgresServer);
+    const bridge = postgresBridge({ ...MAPPING, pool: company.pool });
+    const { hub, second, site } = await startCluster(bridge.archive);
+    await second.close();
+    const backUp = () => Readable.from(hub.backup()).toArray();
+    const empty = await backUp();
+    const order = await sell(hub, 2, { area: "north", placedAt: new Date(Date.now() - 2 * KEEP_MS) });
+    const stateOn = (node: Node) => async () => {
+      for (const one of [hub, site]) one.pullNow();
+      return (await node.lookup(order)).kind;
+    };
+    await expect.poll(stateOn(site)).toBe("live");
+    if (isCopied) await bridge.catchUp(hub);
+    const backup = isCopied ? await backUp() : empty;
+    await hub.delete(order);
+    await expect.poll(stateOn(site)).toBe("tombstone");
+    const { partners } = site.status();
+    for (const { origin } of partners) await site.pausePartner(origin);
+    await hub.restore({ backup: Readable.from(backup), discardLocalChanges: true });
+    await bridge.catchUp(hub);
+    for (const { origin } of partners) await site.resumePartner(origin);
+    await expect.poll(stateOn(hub)).toBe("tombstone");
+    await bridge.catchUp(hub);
+
+    const [held] = await company.query<{ error: string }>("select error from bridge_rejected where kind = 'order'");
+    expect(held?.error).toMatch(new RegExp(`^Incomplete: .*'${decision}'`));
+    await company.query(String(held?.error.match(new RegExp(`select [^;]*'${decision}'\\);`))));
+    await bridge.catchUp(hub);
+    expect(await company.query("select from orders union all select from lines")).toHaveLength(rows);
+    expect(await company.query("table bridge_rejected")).toEqual([]);
+  });
 });

@@ -28,8 +28,11 @@ export interface RowFacts {
   readonly keepMs?: number | undefined;
   /** Since when the table has no row for the entry. */
   readonly deletedMs?: number | undefined;
-  /** Whose retention rule may have deleted the entry. The doubt outlasts the rule. */
-  readonly expiry?: "own" | "foreign" | undefined;
+  /**
+   * Whose retention rule may have deleted the entry. The doubt outlasts the rule. It is `unknown` while the deletion of
+   * an entry without a row has arrived only in part.
+   */
+  readonly expiry?: "own" | "foreign" | "unknown" | undefined;
   /** The entry's `changedMicros` when it was last set aside. A decision applies only to that state. */
   readonly heldMicros?: number | undefined;
   /** `bridge_decide` writes `keep` or `follow`. The bridge changes `keep` to `kept` once it has obeyed. */

@@ -35,8 +35,8 @@ const EXPLANATIONS: Readonly<Record<Doubt, Explanation>> = {
   },
   incomplete: {
     cause:
-      "Incomplete: the transaction that deleted the entry may have arrived only in part. This ends when the node has caught up with its partners.",
-    follow: "To delete the row now",
+      "Incomplete: the transaction that deleted the entry may have arrived only in part. This ends when the node has caught up with its partners, unless the deleting node has been restored or lost since.",
+    ...OF_EXPIRY,
   },
   unlinked: {
     cause:

@@ -45,7 +45,7 @@ export const findExpiry = (rules: ExpiryRules, member: Member, nowMs: number): R
   const ancestors = rules.listCascading(kind);
   const hasOwnRule = (name: string): boolean => rules.own.has(name);
   // Only a rule that has moved to this node can tell the other member's expiries from cancellations.
-  if (stored?.facts.expiry && ![kind, ...ancestors].some(hasOwnRule)) return "foreign";
+  if (stored?.facts.expiry === "foreign" && ![kind, ...ancestors].some(hasOwnRule)) return "foreign";
   if (ancestors.length === 0 || !mayBeCascade(member)) return undefined;
   if (parent?.stored || parent?.entry.row) return findExpiry(rules, parent, nowMs);
   if (ancestors.some((name) => rules.foreign.has(name))) return "foreign";

@@ -126,9 +126,9 @@ const toRecord = ({ nowMs, rules, tables }: PlanContext, member: Member, archive
   };
 };
 
-/** Returns the record of an entry that is set aside. An expired entry without a row needs one for its decision. */
+/** Returns the record of an entry that is set aside. A deleted entry without a row needs one for its decision. */
 export const toHeldRecord = ({ doubt, member, record }: RowPlan): StoredRow | undefined => {
-  const expiry = doubt && EXPIRIES[doubt];
+  const expiry = doubt === "incomplete" && !member.stored ? "unknown" : doubt && EXPIRIES[doubt];
   const held = member.stored ?? (expiry && record);
   if (held === undefined) return undefined;
   const facts = {

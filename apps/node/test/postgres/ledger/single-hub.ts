@@ -10,7 +10,7 @@ import { Company } from "./company.js";
 export const sell = async (
   db: Node,
   lineCount = 2,
-  values: { placedAt?: Date; customer?: Uuid } = {},
+  values: { area?: string; placedAt?: Date; customer?: Uuid } = {},
 ): Promise<Uuid> => {
   const { result } = await db.transact(async ({ kinds }) => {
     const initial = { area: "office", placedAt: new Date(), total: 5 * lineCount, note: 0, remark: 0 };
