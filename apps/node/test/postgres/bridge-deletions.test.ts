@@ -167,9 +167,38 @@ describe.skipIf(!server)("a family", () => {
     const order = await sell(db);
     await copy();
     await company.query(`create function skip() returns trigger language plpgsql as 'begin ${statement}; return null; end';
-      create trigger skip before delete on orders for each row execute function skip()`);
+      create trigger skip before delete on orders for each row execute function skip();
+      create function touch() returns trigger language plpgsql as 'begin update orders set remark = 1; return null; end';
+      create trigger touch after delete on lines for each row execute function touch()`);
     await db.delete(order);
     expect(await copy()).toEqual(outcome);
+  });
+
+  it("is deleted although a trigger has already marked one child as deleted", async () => {
+    const { company, copy, db } = await startSingleHub(server);
+    const order = await sell(db);
+    await copy();
+    await company.query(`alter table lines drop constraint lines_order_uuid_fkey;
+      create function soften() returns trigger language plpgsql
+        as 'begin update lines set cents = 0 where uuid = old.uuid and cents > 0; return null; end';
+      create trigger soften before delete on lines for each row execute function soften();
+      delete from lines where uuid = (select uuid from lines limit 1)`);
+    await db.delete(order);
+    expect(await copy()).toEqual({ notes: [], lines: 2, reasons: [] });
+  });
+
+  it("passes its children and its unique value to a new parent if the foreign key is deferrable", async () => {
+    const { company, copy, db } = await startSingleHub(server);
+    await company.query(`alter table orders add unique (note);
+      alter table lines alter constraint lines_order_uuid_fkey deferrable`);
+    const former = await sell(db);
+    await copy();
+    await db.transact(async ({ kinds }) => {
+      const order = await kinds.order.create({ area: "office", note: 0 });
+      for (const { uuid } of (await kinds.line.query()).entries) await kinds.line.modify(uuid, { order });
+      await kinds.order.delete(former);
+    });
+    expect(await copy()).toEqual(ONE_ORDER);
   });
 
   it("lets its children move to a new parent before a foreign key can cascade", async () => {

@@ -25,6 +25,8 @@ export interface Table {
   readonly droppedColumns: readonly number[];
   /** Whether a trigger of the table can skip a deletion. */
   readonly canVeto: boolean;
+  /** The tables whose deletions a foreign key of this table blocks or follows at once, even in a deferred attempt. */
+  readonly immediateParents: readonly string[];
 }
 
 interface EncodedRow {
@@ -51,7 +53,11 @@ export const readTables = async (sql: Sql, tables: Tables): Promise<Table[]> => 
        exists (
          select from pg_trigger join pg_class on pg_class.oid = tgrelid
          where tgrelid = relation and relkind in ('r', 'p') and tgtype & ${BEFORE_DELETE_ROW} = ${BEFORE_DELETE_ROW}
-       ) as "canVeto"
+       ) as "canVeto",
+       array(
+         select confrelid::regclass::text from pg_constraint
+         where conrelid = relation and contype = 'f' and (not condeferrable or confdeltype <> 'a')
+       ) as "immediateParents"
      from unnest($1::text[], $2::regclass[]) with ordinality as given (kind, relation, place), lateral (
        select jsonb_object_agg(attname, format_type(atttypid, atttypmod)) as types,
          min(attnum) filter (where attname = 'uuid') as "uuidColumn"
@@ -99,27 +105,53 @@ function encodeValue(this: Readonly<Record<string, unknown>>, key: string, json:
 
 /** Returns the statements that apply `writes`. They return the UUIDs of the rows that a trigger has discarded. */
 export const writeStatements = (tables: readonly Table[], writes: readonly TableWrite[]): Statement[] => {
-  // An orphan may be moving to a new parent, whose row must exist by then.
-  const early = new Set(writes.filter(({ isOrphan }) => isOrphan));
-  const byUuid = new Map(early.size > 0 ? writes.map((write) => [write.uuid, write]) : []);
-  for (const write of early) early.add((write.parent && byUuid.get(write.parent)) || write);
+  const early = selectEarly(tables, writes);
   const late = writes.filter((write) => !early.has(write));
+  const deleted = writes.filter(({ deleteFrom }) => deleteFrom !== undefined);
+  const parents = new Set(deleted.map(({ parent }) => parent));
   // Children are deleted before their parents, and written after them.
   const deletions = tables.toReversed().flatMap((table) => {
-    const uuids = writes.filter(({ deleteFrom }) => deleteFrom === table.kind).map(({ uuid }) => uuid);
-    return uuids.length > 0 ? deleteTexts(table).map((text) => ({ text, value: uuidArray(uuids) })) : [];
+    const uuids = deleted.filter(({ deleteFrom }) => deleteFrom === table.kind).map(({ uuid }) => uuid);
+    return uuids.length > 0 ? deleteStatements(table, uuids, parents) : [];
   });
   return [...groupRows(tables, [...early]).flatMap(upsert), ...deletions, ...groupRows(tables, late).flatMap(upsert)];
 };
 
 /**
- * A row that remains untouched has to fail the attempt, so that its children stay too. Plain SQL cannot raise an error,
- * so an invalid cast does that. A soft deletion updates the row, which then has no positive age.
+ * Returns the writes that must precede the deletions, which are the orphans and their new parents. If the foreign key
+ * allows it, a move to a new parent waits instead, because that parent may need a unique value of the deleted parent.
  */
-const deleteTexts = ({ canVeto, name }: Table): string[] => {
+const selectEarly = (tables: readonly Table[], writes: readonly TableWrite[]): Set<TableWrite> => {
+  const orphans = writes.filter(({ isOrphan }) => isOrphan);
+  const byUuid = new Map(orphans.length > 0 ? writes.map((write) => [write.uuid, write]) : []);
+  const tableOf = (write: TableWrite): Table => tables.find(({ kind }) => kind === write.kind) as Table;
+  const mayWait = (orphan: TableWrite): boolean => {
+    const parent = orphan.parent && byUuid.get(orphan.parent);
+    return parent?.values !== undefined && !tableOf(orphan).immediateParents.includes(tableOf(parent).name);
+  };
+  const early = new Set(orphans.filter((orphan) => !mayWait(orphan)));
+  for (const write of early) early.add((write.parent && byUuid.get(write.parent)) || write);
+  return early;
+};
+
+/**
+ * A parent's row that its deletion leaves untouched has to fail the attempt, so that its children stay too. Plain SQL
+ * cannot raise an error, so an invalid cast does that. A soft deletion updates the row, which changes its location.
+ */
+const deleteStatements = (
+  { canVeto, name }: Table,
+  uuids: readonly Uuid[],
+  parents: ReadonlySet<Uuid | undefined>,
+): Statement[] => {
   const rows = `${name} where uuid = any(${GIVEN_UUIDS})`;
-  const check = `select ('${VETOED} ' || uuid)::integer from ${rows} and age(xmin) > 0`;
-  return [`delete from ${rows} returning null`, ...(canVeto ? [check] : [])];
+  const deletion = { text: `delete from ${rows} returning null`, value: uuidArray(uuids) };
+  if (!canVeto) return [deletion];
+  const value = uuidArray(uuids.filter((uuid) => parents.has(uuid)));
+  const [location, setting] = ["tableoid::text || ctid::text", "'concordat.locations'"];
+  const remember = `select null where set_config(${setting}, array(select ${location} from ${rows})::text, true) is null`;
+  const check = `select ('${VETOED} ' || uuid)::integer from ${rows}
+    and ${location} in (select unnest(nullif(current_setting(${setting}, true), '')::text[]))`;
+  return [{ text: remember, value }, deletion, { text: check, value }];
 };
 
 /** Returns statements that select the UUIDs of the rows that `writes` would not change. */

@@ -82,7 +82,7 @@ const describeFailure = ({ progress }: Destination, step: Step, { error, source 
 const toStep = (tables: Tables, plan: RowPlan): Step => {
   const { entry, parent, stored } = plan.member;
   const [{ row, uuid }, kind] = [entry, plan.member.kind as string];
-  if (plan.action === "delete") return { plan, write: { uuid, kind, deleteFrom: kind } };
+  if (plan.action === "delete") return { plan, write: { uuid, kind, deleteFrom: kind, parent: parent?.entry.uuid } };
   if (plan.action === "leave" || row === undefined) return { plan };
   try {
     const about = { uuid, createdAt: row.createdAt, isArchived: plan.record?.archived ?? false };
