@@ -271,7 +271,7 @@ describe.runIf(hasChromium).each(REGIONS)("the data browser with $locale", (regi
       return readFileSync((await download?.path()) ?? "", "utf8");
     };
     const rows = (await take(/^CSV/)).split("\r\n");
-    expect(rows[0]).toBe("\ufeffuuid,email,kind,name,exported");
+    expect(rows[0]).toBe("\ufeffuuid,email,kind,name,exported".replaceAll(",", region.locale === "de-DE" ? ";" : ","));
     expect(rows).toHaveLength(13);
     const entries = (await take(/^NDJSON/))
       .trim()

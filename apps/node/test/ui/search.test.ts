@@ -85,6 +85,9 @@ describe.runIf(hasChromium)("search in the web UI", () => {
     await page.getByRole("button", { name: "Filter by number" }).click();
     await page.getByRole("textbox", { name: "Value" }).fill("10,203");
     await page.keyboard.press("Enter");
+    await page.getByText("10,203 is ambiguous").waitFor();
+    await page.getByRole("textbox", { name: "Value" }).fill("10203");
+    await page.keyboard.press("Enter");
     await isAlone(page, "10203");
     await page.getByRole("link", { name: "Remove filter: number is 10203" }).click();
     await expect.poll(() => page.getByRole("row").count()).toBe(3);
