@@ -72,7 +72,10 @@ const measureSize = async (pool: pg.Pool, rows: number, print: (line: string) =>
     print(`| ${[name, rows.toLocaleString("en"), own.toFixed(), backend.toFixed(), ratio.toFixed(1)].join(" | ")} |`);
     return own + backend;
   };
-  const db = await openReplica({ storage: lmdbStorage(temporaryDirectory("bridge")), kinds });
+  const ofOrders = await measure("Orders and lines, by plain SQL", () => insertOrders(pool, rows));
+  const directory = temporaryDirectory("bridge");
+  const open = () => openReplica({ storage: lmdbStorage(directory), kinds });
+  let db = await open();
   const bridge = postgresBridge({ pool, published: ["product"], tables });
   const catchUp = () => bridge.catchUp(db);
   await catchUp();
@@ -84,7 +87,9 @@ const measureSize = async (pool: pg.Pool, rows: number, print: (line: string) =>
     });
   for (let sold = 0; sold < rows; sold += ROWS_PER_BATCH)
     await Promise.all(Array.from({ length: ORDERS_PER_BATCH }, sell));
-  const ofOrders = await measure("Orders and lines, by plain SQL", () => insertOrders(pool, rows));
+  // The checkpoint of those sales must not count as the bridge's work.
+  await db.close();
+  db = await open();
   await measure("Orders and lines, by the bridge", catchUp, ofOrders);
 
   const insertProducts = (schema: string) => () =>
