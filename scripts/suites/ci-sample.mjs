@@ -16,7 +16,7 @@ export const CI_SAMPLE = [
   "apps/node/test/import/{import,import-keys,import-restore}",
   "apps/node/test/login/{issuers,sync-listener}",
   "apps/node/test/monitoring/embedded-nodes",
-  "apps/node/test/postgres/{bridge-deletions,bridge-operation,bridge-restores,bridge-schemas,postgres-bridge,released-bridge}",
+  "apps/node/test/postgres/{bridge-*,combined-restore,postgres-bridge,released-bridge}",
   "apps/node/test/replication/{conformance,refresh}",
   "apps/node/test/retention/{archive-kills,partner-waits}",
   "apps/node/test/sites/{fixed-areas,site-lifecycle,sites,stolen-site}",
