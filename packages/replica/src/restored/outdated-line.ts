@@ -8,7 +8,7 @@ import {
   type RegisterState,
   versionsOf,
 } from "@concordat/crdt";
-import type { DeclaredMerges } from "../database/constraint-index.js";
+import type { DeclaredMerge, DeclaredMerges } from "../database/constraint-index.js";
 import { visibleEntry, visibleState } from "../merge-type/visible-state.js";
 import { visibleValue } from "../merge-type/visible-value.js";
 import { isRestored, type Line } from "./entry-line.js";
@@ -42,13 +42,17 @@ export const isOutdated = (line: Line, merges: DeclaredMerges): boolean => {
 export const valuesOf = ({ attributes }: EntryState, merges: DeclaredMerges): Set<string> => {
   const values = new Set<string>();
   for (const [name, state] of attributes)
-    if (name !== LINE)
-      for (const value of valuesIn(visibleState(state, merges.get(name)))) values.add(`${name}\0${value}`);
+    if (name !== LINE) for (const value of valuesIn(state, merges.get(name))) values.add(`${name}\0${value}`);
   return values;
 };
 
-const valuesIn = (state: AttributeState): string[] => {
+const valuesIn = (stored: AttributeState, declared: DeclaredMerge): string[] => {
+  const state = visibleState(stored, declared);
   if (state.counter) return [String(visibleValue(state, "counter"))];
+  // A counter that was just set to a number equals a merged counter with that value. A needless copy would hide a
+  // site's next increments until its hub has merged them.
+  const assigned = stored.counter && state.register?.siblings.length === 0 && visibleValue(state, undefined);
+  if (typeof assigned === "number") return [String(assigned)];
   const versions = (part: string, register: RegisterState): string[] =>
     versionsOf(register).flatMap(({ changeId, value }, at) =>
       value ? `${part} ${at === 0} ${changeId.ts} ${changeId.server}` : [],

@@ -6,3 +6,7 @@ const SEEDS = [1, 2, 3, 4, 6, 21, 40, 175_001_030];
 test.each(SEEDS)("seed %i: every node's stock equals the ledger, with and without compact counters", async (seed) => {
   for (const compact of SWITCHES) expect(await runSeed(seed, compact)).toBeUndefined();
 });
+
+test("a site's sales stay visible after its stocktake of a restored entry", async () => {
+  expect(await runSeed(175_700_391, "off")).toBeUndefined();
+});

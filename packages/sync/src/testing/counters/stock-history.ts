@@ -98,7 +98,10 @@ export class StockHistory {
     await this.settle();
     const hub = databaseOf(this.chain.hub);
     const { transactions } = await hub.history({ entry: voucher });
-    if (transactions.length > 0) await hub.revert({ transactions: transactions.map(({ id }) => id) });
+    if (transactions.length > 0) {
+      await hub.revert({ transactions: transactions.map(({ id }) => id) });
+      this.#ledger.reverts.set(voucher, await hub.kinds.voucher.create({ area: AREA }));
+    }
     this.log(`  ${this.#ledger.amounts.get(voucher)} in ${transactions.length} transactions`);
     this.#revertible = this.#revertible.filter((other) => other !== voucher);
     this.#ledger.sales.delete(voucher);

@@ -17,13 +17,17 @@ export class StockLedger {
   readonly stocktakes: Stocktake[] = [];
   /** The vouchers of the tills' sales that have not been reverted. No incident may lose one. */
   readonly sales = new Set<Uuid>();
+  /** The voucher of each revert, by the reverted voucher. A resend can create a reverted voucher again. */
+  readonly reverts = new Map<Uuid, Uuid>();
   /** The quantity before the first stocktake, without any voucher. */
   initial = 0;
 
   quantityWith(vouchers: ReadonlySet<Uuid>): number {
     const last = this.stocktakes.findLast(({ voucher }) => vouchers.has(voucher));
     let quantity = last ? (last.quantity ?? 0) : this.initial;
-    for (const voucher of vouchers) if (!last?.seen.has(voucher)) quantity += this.amounts.get(voucher) ?? 0;
+    const isReverted = (voucher: Uuid): boolean => vouchers.has(this.reverts.get(voucher) as Uuid);
+    for (const voucher of vouchers)
+      if (!last?.seen.has(voucher) && !isReverted(voucher)) quantity += this.amounts.get(voucher) ?? 0;
     return quantity;
   }
 }
