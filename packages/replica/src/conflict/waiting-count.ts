@@ -91,7 +91,7 @@ export class WaitingCount implements BackgroundJob {
     await withSnapshot(database.store, async (snapshot) => {
       for await (const rows of pagesOf(snapshot, localNotesFrom(WAITING)))
         for (const { key, value } of rows) {
-          const { origin, reason, state } = waitingOf(new TextDecoder().decode(value));
+          const { origin, reason, state } = waitingOf(new TextDecoder().decode(value), database.state.ruv);
           const { held, merged } = await sidesOf(database, snapshot, state);
           const placement = held && JSON.stringify(placementOf(held, this.context.placing() ?? ""));
           const name = nameOfLocalNoteKey(key);

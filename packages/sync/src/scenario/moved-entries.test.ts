@@ -255,6 +255,26 @@ test.for(["current", "1.1.0"])("a reassignment that a %s site relays waits until
     expect([await taskOn(node, id), await conflictsOf(node)]).toMatchObject([TASK, []]);
 });
 
+test("a relayed reassignment that has resolved itself does not bring a purged removal back", async () => {
+  const { addHub, exchange, follow, hub, purgeAfter, site, world } = await movingWorld();
+  const id = await hub.db.kinds.task.create({ ...TASK, area: "south", code: "A" });
+  const lagging = await addHub();
+  await hub.db.kinds.task.modify(id, { area: "north", code: undefined });
+  await exchange();
+  await follow(lagging);
+  const meet = () => world.pull(lagging, hub).then(() => world.pull(hub, lagging));
+  await meet();
+  await follow();
+  await purgeAfter(8);
+  await meet();
+  for (const { db } of [hub, lagging]) await db.purge();
+  expect(await conflictsOf(lagging)).toEqual([]);
+  await follow(lagging);
+  await site.db.kinds.task.modify(id, { code: "B" });
+  await exchange(lagging);
+  expect([await taskOn(lagging, id), await conflictsOf(lagging)]).toMatchObject([{ code: "B" }, []]);
+});
+
 test("a restored site does not revive a lost hub's entry that has moved away since its backup", async () => {
   const { exchange, follow, hub, openTablet, site } = await movingWorld();
   const restoreHub = await hub.backUp();
