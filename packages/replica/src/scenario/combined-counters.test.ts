@@ -1,7 +1,7 @@
 // These tests assign and remove a counter in an entry that two nodes have created.
 import { describe, expect, onTestFinished, test } from "vitest";
 import { defineKinds, type KindReplica } from "../index.js";
-import { closeAll, expectConverged, heal, type TestNode, topology } from "../testing/test-topology.js";
+import { closeAll, expectConverged, heal, pullOnce, type TestNode, topology } from "../testing/test-topology.js";
 
 const kinds = defineKinds({ stock: { quantity: { merge: "counter" } } });
 
@@ -141,3 +141,26 @@ describe.each(["off", "on", "halfway"])("concurrent stocktakes (compact counters
     expect(await quantities()).toEqual([498, 498]);
   });
 });
+
+test.each(["before", "after"])(
+  "a sale that both creations list counts once if it arrives %s an undeletion",
+  async (when) => {
+    const nodes = await topology(["a", "b"], { attributes: {}, history: true, kinds });
+    onTestFinished(() => closeAll(nodes));
+    const [a, b] = nodes as [TestNode, TestNode];
+    const uuid = await stockOf(a).create({ quantity: 100 });
+    b.clock.micros += 1_000_000;
+    await stockOf(b).create({}, { uuid });
+    await stockOf(b).modify(uuid, { quantity: { by: "till", step: 1, total: -16 } });
+    await pullOnce(a, b);
+    // This sale copies the note of the other creation, to which the second node then writes again.
+    await stockOf(a).modify(uuid, { quantity: { by: "other", step: 1, total: -1 } });
+    await stockOf(b).modify(uuid, { quantity: { by: "till", step: 2, total: -18 } });
+    if (when === "before") await heal(nodes);
+    const { transactionId } = await a.replica.transact((transaction) => transaction.delete(uuid));
+    await a.replica.revert({ transactions: [transactionId as string] });
+    await heal(nodes);
+    await expectConverged(nodes);
+    expect((await stockOf(b).get(uuid))?.attributes.quantity).toBe(81);
+  },
+);
