@@ -47,9 +47,13 @@ export const withConfirmed = (marks: readonly ServerUuid[], { first, repeatsHash
 /** Reads what a client had seen when it first sent its oldest unanswered transaction. */
 export const readUnanswered = (token: TokenContent, node: ServerUuid): Unanswered => {
   const { detail = 0, micros = newestRowOf(token)?.seen ?? 0 } = readMark(token, UNANSWERED_PREFIX) ?? {};
-  const isFromElsewhere = detail !== 0 || !token.rows.some(({ server }) => isWriterOf(node, server));
-  return { kind: "unanswered", seenMicros: micros, isFromElsewhere };
+  const isOwn = token.rows.some(({ server }) => isWriterOf(node, server)) || token.marks.includes(issuerMarkOf(node));
+  return { kind: "unanswered", seenMicros: micros, isFromElsewhere: detail !== 0 || !isOwn };
 };
+
+/** Returns the mark by which a node recognizes a token that it has issued before its first write. */
+export const issuerMarkOf = (node: ServerUuid): ServerUuid =>
+  hashedUuid("issuer", nodeKeyOf(node)) as string as ServerUuid;
 
 /** Returns `marks` with this state of the unanswered transactions instead of any earlier state. */
 export const withUnanswered = (marks: readonly ServerUuid[], state: Unanswered | undefined): ServerUuid[] =>

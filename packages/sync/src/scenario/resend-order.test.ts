@@ -180,6 +180,20 @@ describe("confirmed writes keep their order without a finding", () => {
     expect([await read(), reports()]).toEqual([["done", [], {}, 1], []]);
   });
 
+  test("if the node is restored in place again, long after a device has started to wait", async () => {
+    const { world, node, ann, bob, write, resend, read, reports } = await setUp();
+    const restore = await node.backUp();
+    await write(ann, { status: "started" });
+    await write(bob, { status: "done" });
+    for (const _ of [1, 2]) {
+      world.nowMs += 3 * WAIT_MS;
+      await restore();
+      await expect(bob.db.sync()).rejects.toMatchObject({ code: "server_busy" });
+    }
+    await resend(ann, bob);
+    expect([await read(), reports()]).toEqual([["done", [], {}, 0], []]);
+  });
+
   test.for([undefined, RELEASE])("in each area of a transaction, on a site behind a hub (%s)", async (version) => {
     const { world, node, id, ann, bob, home, moveTo, write, resend, read, reports } = await setUp();
     const other = await node.db.kinds.task.create({ area: "south", title: "Other" });
@@ -499,6 +513,18 @@ describe("a finding", () => {
     await restore();
     await resend(bob, ann);
     expect([await read(), reports()]).toEqual([[...OPEN, 22], []]);
+  });
+
+  test("names no ordinary retry to a node that had not written anything before", async () => {
+    const { world, id, ann, home, moveTo, reports } = await setUp();
+    moveTo(await world.addNode());
+    await ann.db.sync();
+    await home().db.kinds.task.modify(id, { status: "open" });
+    await ann.db.kinds.task.modify(id, { status: "done" });
+    ann.device.failNextWrite("lose-request");
+    await expect(ann.db.sync()).rejects.toThrow();
+    await ann.db.sync();
+    expect(reports()).toEqual([]);
   });
 
   test("lists a bounded number of attributes, and the first of each user", async () => {
