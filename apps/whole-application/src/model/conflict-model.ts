@@ -25,8 +25,12 @@ export const predictsWaiting = (ledger: Ledger, write: WaitingWrite): boolean =>
   const isForeign = (area: string): boolean => !site.rights.writes.includes(area);
   if (hasOutlivedHub) return ledger.areasOf(uuid).some(isForeign);
   if (createdOn.has(site.name) && creations > 1) return ledger.areasOf(uuid).some(isForeign);
-  if (held === undefined || offered === undefined) return false;
-  return parentUuidOf(offered) !== parentUuidOf(held) && reparentedOn.has(site.name) && isForeign(areaOf(held));
+  if (!reparentedOn.has(site.name)) return false;
+  // A conflict shows neither the parent nor the area of a deleted entry.
+  if (held === undefined) return offered === undefined && ledger.areasOf(uuid).some(isForeign);
+  if (offered === undefined || !isForeign(areaOf(held))) return false;
+  // A resend can assign the same parent again, which would also bring the child back to the site's area.
+  return parentUuidOf(offered) !== parentUuidOf(held) || !isForeign(areaOf(offered));
 };
 
 /** Returns whether a site has made or relayed a move of another area's entry into an area that the site reads. */
