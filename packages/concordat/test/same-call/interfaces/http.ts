@@ -46,8 +46,9 @@ export const openServerNode = async (world: World): Promise<Interface> => {
         return stored[name] === undefined && method !== "modify" ? value : stored[name];
       });
       // Without the validator, the server node does not know that the attribute allows `null`.
-      const hasNull = Object.keys(sent).some((name) => hasValidator(name) && leavesOf(sent[name]).includes(null));
-      return hasNull ? undefined : prepareRequest(world, send, step, sent);
+      const hasNull = (given: Values): boolean =>
+        Object.keys(sent).some((name) => hasValidator(name) && leavesOf(given[name]).includes(null));
+      return hasNull(sent) ? undefined : prepareRequest(world, send, step, sent, !hasNull(step.before.stored(uuid)));
     },
     settle: () => Promise.all([node.waitFor(server.token()), server.waitFor(node.token())]),
     filter: (query) =>
@@ -59,7 +60,7 @@ export const openServerNode = async (world: World): Promise<Interface> => {
 };
 
 /** Draws one of the requests that are equivalent to a call. HTTP has no bulk writes. */
-const prepareRequest = (world: World, send: Send, { before, call }: Step, values: Values) => {
+const prepareRequest = (world: World, send: Send, { before, call }: Step, values: Values, maySendSeen = true) => {
   const { dice, schema } = world;
   const { by, kind, method, uuid, where } = call;
   const operations = Object.entries(values).flatMap(([name, change]) =>
@@ -97,7 +98,7 @@ const prepareRequest = (world: World, send: Send, { before, call }: Step, values
   });
   // The model does not know the order of a set's elements, so it cannot say which set a removal has seen.
   const isOrderNeeded = written.some(({ merge, name }) => merge === "set" && values[name] === undefined);
-  const seen = hasSeen && !isOrderNeeded ? Object.fromEntries(read) : undefined;
+  const seen = hasSeen && maySendSeen && !isOrderNeeded ? Object.fromEntries(read) : undefined;
   // `seen` does not make a counter safe to retry.
   const isSentTwice = seen && written.every(({ merge }) => merge !== "counter");
 
