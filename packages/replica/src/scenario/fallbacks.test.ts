@@ -99,3 +99,11 @@ test("a bound is coerced, but not clamped", async () => {
   const count = (operator: string) => db.kinds.review.count({ stars: { [operator]: "9" } });
   expect([await count("lt"), await count("gte")]).toEqual([1, 0]);
 });
+
+test("a repeated save finds the entry that has its key's fallback", async () => {
+  const kinds = { total: { status: { type: status, unique: true }, count: { type: "integer" } } } as const;
+  const db = await openReplica({ storage: memoryStorage(), kinds });
+  onTestFinished(() => db.close());
+  const uuid = await db.kinds.total.save({ status: "void" as never, count: 1 });
+  expect(await db.kinds.total.save({ status: "void" as never, count: 2 })).toBe(uuid);
+});
