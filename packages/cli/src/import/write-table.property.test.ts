@@ -257,13 +257,28 @@ describe.each([
     const all = Buffer.from(await exported());
     let table = "";
     for await (const piece of tableOf(() => ReadableStream.from([all]), decimal)) table += Buffer.from(piece);
-    await importTable(Buffer.from(table.replace(/(?<=[,;]1[.,]125)0/, "").replace(cell, `"${typed}"`)));
+    await importTable(Buffer.from(table.replace(/(?<=[,;]\d[.,]\d{3})0/g, "").replace(cell, `"${typed}"`)));
     return (await replica.get(uuid))?.attributes;
   };
 
   it("keeps its unedited numbers if another cell is typed with the other separator", async () => {
     const attributes = await editCell({ kg: 1.125, litres: 777_777 }, /(?<=[,;])777777/, `12${otherSign}50`);
     expect(attributes).toEqual({ kg: 1.125, litres: 12.5 });
+  });
+
+  it.each([0.125, 1.125])(
+    "is rejected if an edited number could have the separator of %d or of another edit",
+    async (kg) => {
+      const [separator, ownSign] = decimal === "comma" ? [";", ","] : [",", "."];
+      const typed = `2${ownSign}375"${separator}"12${otherSign}50`;
+      const edit = editCell({ kg, litres: 777_777, metres: 888_888 }, /(?<=[,;])777777.888888/, typed);
+      await expect(edit).rejects.toThrow(/ambiguous|decimal/);
+    },
+  );
+
+  it("is rejected if its unedited numbers seem to have both separators", async () => {
+    const edit = editCell({ kg: 1.125, litres: 2.375 }, /(?<=[,;])2[.,]375/, `2${otherSign}375`);
+    await expect(edit).rejects.toThrow("ambiguous");
   });
 
   it("reads a thousands separator if its other decimals show the spreadsheet's locale", async () => {
