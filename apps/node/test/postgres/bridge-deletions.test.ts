@@ -201,10 +201,17 @@ describe.skipIf(!server)("a family", () => {
     expect(await copy()).toEqual(ONE_ORDER);
   });
 
-  it("lets its children move to a new parent before a foreign key can cascade", async () => {
+  it.for([
+    ["a foreign key", "alter table lines add foreign key (order_uuid) references orders (uuid) on delete cascade"],
+    [
+      "a trigger",
+      `create function clear() returns trigger language plpgsql
+         as 'begin delete from lines where order_uuid = old.uuid; return null; end';
+       create trigger clear after delete on orders for each row execute function clear()`,
+    ],
+  ])("lets its children move to a new parent before %s can cascade", async ([, cascade]) => {
     const { column, company, copy, db } = await startSingleHub(server);
-    await company.query(`alter table lines drop constraint lines_order_uuid_fkey,
-      add foreign key (order_uuid) references orders (uuid) on delete cascade`);
+    await company.query(`alter table lines drop constraint lines_order_uuid_fkey; ${cascade}`);
     const former = await sell(db);
     await copy();
     const order = await sell(db, 0);

@@ -9,6 +9,9 @@ import { groupBy } from "../turn/rejections.js";
 /** The error of a deletion that a trigger has skipped. */
 export const VETOED = "A trigger of the table has skipped the deletion.";
 
+/** The bit of `pg_trigger.tgtype` for a trigger that runs on deletions. */
+const ON_DELETE = 0b1000;
+
 /** The bits of `pg_trigger.tgtype` for a trigger that runs before the deletion of each row. */
 const BEFORE_DELETE_ROW = 0b1011;
 
@@ -25,7 +28,10 @@ export interface Table {
   readonly droppedColumns: readonly number[];
   /** Whether a trigger of the table can skip a deletion. */
   readonly canVeto: boolean;
-  /** The tables whose deletions a foreign key of this table blocks or follows at once, even in a deferred attempt. */
+  /**
+   * The tables whose deletions a foreign key of this table blocks or follows at once. Without a foreign key, a trigger
+   * of such a table may do the same.
+   */
   readonly immediateParents: readonly string[];
 }
 
@@ -57,6 +63,9 @@ export const readTables = async (sql: Sql, tables: Tables): Promise<Table[]> => 
        array(
          select confrelid::regclass::text from pg_constraint
          where conrelid = relation and contype = 'f' and (not condeferrable or confdeltype <> 'a')
+         union select tgrelid::regclass::text from pg_trigger
+         where tgrelid = any($2::regclass[]) and not tgisinternal and tgtype & ${ON_DELETE} > 0
+           and not exists (select from pg_constraint where conrelid = relation and confrelid = tgrelid)
        ) as "immediateParents"
      from unnest($1::text[], $2::regclass[]) with ordinality as given (kind, relation, place), lateral (
        select jsonb_object_agg(attname, format_type(atttypid, atttypmod)) as types,
