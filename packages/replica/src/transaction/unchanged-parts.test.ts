@@ -175,6 +175,13 @@ describe("an older application", () => {
       { known: "x", size: 10 },
     ],
     [
+      "has a fallback for an object that still lacks a member",
+      item.extend({ known }).catch({ quantity: 0, known: "x" }),
+      { quantity: 1 },
+      { quantity: 2 },
+      { quantity: 2 },
+    ],
+    [
       "has a fallback for each element",
       z.array(z.object({ known }).catch({ known: "x" })),
       [{ known: "new" }],
