@@ -10,7 +10,7 @@ import {
 } from "@concordat/crdt";
 import type { DeclaredMerge, DeclaredMerges } from "../database/constraint-index.js";
 import { visibleEntry, visibleState } from "../merge-type/visible-state.js";
-import { visibleValue } from "../merge-type/visible-value.js";
+import { mergeInEntry, visibleValue } from "../merge-type/visible-value.js";
 import { isRestored, type Line } from "./entry-line.js";
 import { stateOfLine } from "./line-state.js";
 
@@ -41,8 +41,11 @@ export const isOutdated = (line: Line, merges: DeclaredMerges): boolean => {
  */
 export const valuesOf = ({ attributes }: EntryState, merges: DeclaredMerges): Set<string> => {
   const values = new Set<string>();
-  for (const [name, state] of attributes)
-    if (name !== LINE) for (const value of valuesIn(state, merges.get(name))) values.add(`${name}\0${value}`);
+  for (const [name, state] of attributes) {
+    // The entry's kind lets readers see the increments that a newer assignment or removal has missed.
+    const declared = state.counter ? mergeInEntry(attributes, name, merges) : merges.get(name);
+    if (name !== LINE) for (const value of valuesIn(state, declared)) values.add(`${name}\0${value}`);
+  }
   return values;
 };
 

@@ -10,3 +10,7 @@ test.each(SEEDS)("seed %i: every node's stock equals the ledger, with and withou
 test("a site's sales stay visible after its stocktake of a restored entry", async () => {
   expect(await runSeed(175_700_391, "off")).toBeUndefined();
 });
+
+test("a site's sales stay visible after its hub has concurrently removed the counter of a restored entry", async () => {
+  for (const compact of SWITCHES) expect(await runSeed(175_721_364, compact)).toBeUndefined();
+});
