@@ -11,7 +11,7 @@ import { planOutage } from "./disaster-steps.js";
 import { switchHub } from "./operator-steps.js";
 import { resendDoubtedSales } from "./promise-limits.js";
 import { assignOrder, handleOrder, sell } from "./sales.js";
-import { acceptWaitingWrites, meet, settle } from "./settle.js";
+import { acceptWaitingWrites, meet, mergeSplitEntries, settle } from "./settle.js";
 import { acceptRelayedReceipts, outdateBackup, repeatRemovals, withoutPurgedRemovals } from "./stale-backups.js";
 import { editNote } from "./write-steps.js";
 import { writeTransaction } from "./write-transaction.js";
@@ -31,6 +31,7 @@ export const loseHubBehindSites = async (world: World): Promise<void> => {
   const isStale = run.has("stale") && partner === undefined;
   run.log(() => `all nodes meet, and the further writes of ${hub.name} will reach only its sites`);
   await (isStale ? settle : meet)(world);
+  await mergeSplitEntries(world);
   const backup = partner ? undefined : await hub.backUp();
   const saved = await hub.rows();
   const counts = new Map([...ledger.entries].map(([uuid, { deletions, writes }]) => [uuid, deletions + writes]));
