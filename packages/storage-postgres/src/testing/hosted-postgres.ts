@@ -109,6 +109,7 @@ const startPool = async (folder: string, serverPort: string, mode: string) => {
   writeFileSync(join(folder, "users"), `"${USER}" "${PASSWORD}"\n`);
   writeFileSync(file, `[databases]\n* = host=127.0.0.1 port=${serverPort}\n[pgbouncer]\n${lines.join("")}`);
   const { uid, gid } = statSync(folder);
+  for (const path of [join(folder, "users"), file]) chownSync(path, uid, gid);
   const pool = spawn(PGBOUNCER, ["-q", file], { uid, gid, stdio: "ignore" });
   const ended = once(pool, "exit");
   const log = (): string => (existsSync(`${file}.log`) ? readFileSync(`${file}.log`, "utf8") : "");

@@ -1,6 +1,6 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { stat, writeFile } from "node:fs/promises";
+import { chown, stat, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { PostgresServer } from "@concordat/storage-postgres/testing";
 import { expect, onTestFinished } from "vitest";
@@ -27,6 +27,8 @@ export const startPgBouncer = async (program: string, { directory, url }: Postgr
   await writeFile(users, '"bridge" ""\n"concordat" ""\n');
   await writeFile(file, settings.join("\n"));
   const { gid, uid } = await stat(directory);
+  // An earlier test may have set a umask that hides new files from other users.
+  for (const path of [users, file]) await chown(path, uid, gid);
   const pooler = spawn(program, [file], { gid, uid, stdio: ["ignore", "ignore", "pipe"] });
   const exited = once(pooler, "exit");
   onTestFinished(async () => {
