@@ -17,8 +17,8 @@ import { eventually } from "../testing/eventually.js";
 import { freePort } from "../testing/free-port.js";
 import { installedProgram } from "../testing/installed-program.js";
 import type { TestNode } from "../testing/node.js";
-import { createNode } from "../testing/nodes.js";
-import { siteIs } from "../testing/sites.js";
+import { createCaller, createNode } from "../testing/nodes.js";
+import { shopToken, siteIs } from "../testing/sites.js";
 import { TILL_KINDS } from "../testing/sync-node.js";
 
 const prometheus = installedProgram("prometheus", "prometheus", "the alerts of an embedded headquarters");
@@ -52,13 +52,16 @@ const unwritableBackups = ({ directory }: TestNode) => ({ directory: join(direct
 it("a site reports its backups, its issuer and its disk to headquarters", async () => {
   const { node: hub } = await startApplication(await createNode());
   let isFull = false;
-  const { db, getDb } = await startEmbeddedShop(hub, "shop-1", {
+  const { db, getDb, members, warnings } = await startApplication(await createCaller("shop-1"), {
     storage: (directory) =>
       faultyStorage(lmdbStorage(directory), ({ operation }) =>
         isFull && operation === "commit" ? { kind: "error", code: "store_full" } : undefined,
       ),
     backup: unwritableBackups(hub),
   });
+  // A backup that becomes due during the join is postponed for a minute.
+  await expect.poll(() => warnings).toContain("backup_failed");
+  await members.join(await shopToken(hub, "shop-1"));
   const issuer = await TestIssuer.start();
   issuer.disconnect();
   const onWarning = (): void => undefined;
