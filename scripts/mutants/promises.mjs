@@ -236,4 +236,13 @@ export const mutants = [
     find: "KEEP_MS_DEFAULT = 7 * DAY_MS",
     replace: "KEEP_MS_DEFAULT = 0",
   },
+  {
+    promise: "a transaction takes effect once, or a person is told",
+    name: "a site vouches for the writes that it has erased",
+    file: "packages/replica/src/replacement/site-changes.ts",
+    find: "hasAllOf(site, state.ruv, own, this.#theirs)",
+    replace: "true",
+    suite: "packages/sync/src/scenario/site-gaps.test.ts",
+    test: "a site reports a gap until it copies from a hub that has the changes which it has purged",
+  },
 ];

@@ -23,7 +23,7 @@ const faults = [
   },
   {
     name: "the client reports an applied transaction as certainly rejected",
-    seed: 35,
+    seed: 70,
     file: `${CLIENT}/outbox/states.ts`,
     find: "attempts > 0 || former !== undefined",
     replace: "former !== undefined",
@@ -55,13 +55,6 @@ const faults = [
     file: `${ROUTE}/write/apply-operations.ts`,
     find: 'op === "create" && context.write.isRetry',
     replace: "false",
-  },
-  {
-    name: "a site vouches for the writes that it has erased",
-    seed: 2,
-    file: `${REPLICA}/replacement/site-changes.ts`,
-    find: "hasAllOf(site, state.ruv, own, this.#theirs)",
-    replace: "true",
   },
   {
     name: "a site's new copy omits its unsent changes to existing entries",
