@@ -60,6 +60,12 @@ export class SiteRights {
     return isIn(reads) && isIn(was) && !isIn(writes);
   }
 
+  /** Returns whether a move would bring an entry from outside a site's own areas into an area that the site reads. */
+  wouldFetch(site: number, from: unknown, to: unknown): boolean {
+    const { reads, was = [] } = this.of(site);
+    return from !== to && !was.some((area) => area === from) && reads.some((area) => area === to);
+  }
+
   hasEverRead(site: number, area: unknown): boolean {
     return this.#everRead.get(site)?.has(area) === true;
   }
