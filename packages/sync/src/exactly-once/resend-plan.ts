@@ -108,9 +108,13 @@ export class ResendPlan {
 
   /** A deletion compares only values, so it also removes a new write that has ended at the value which its user saw. */
   async #observeDeletion(entry: Entry, kind: EntryKind): Promise<void> {
-    const { resend, transaction } = this.context;
+    const { resend, rights, transaction } = this.context;
     if (resend.kind !== "confirmed") return;
-    for (const fields of [...kind.byStored.values()].flatMap((attribute) => fieldsOf(entry, attribute) ?? []))
+    const attributes = [...kind.byStored.values()];
+    // Nobody edits a child's area. The node writes it whenever the parent moves, even if that move is a resend.
+    const isChild = attributes.some(({ rules, stored }) => rules.belongs && entry.attributes[stored] !== undefined);
+    const edited = attributes.filter(({ stored }) => !isChild || stored !== rights.layout.areaAttribute);
+    for (const fields of edited.flatMap((attribute) => fieldsOf(entry, attribute) ?? []))
       for (const stored of await lastWritesOf(transaction, fields))
         if ((await this.#orderOf(stored)) === "new") this.doubts.push(fields);
   }
