@@ -8,7 +8,7 @@ const integer = { type: "integer", required: true };
 export const kinds = defineKinds({
   // PostgreSQL owns these four kinds.
   product: { area, sku, title: { type: "string" }, cents: integer },
-  // The office can redirect a delivery to another shop. Moving entries is experimental.
+  // The office can redirect a delivery to another shop. Moving entries between sites is experimental.
   delivery: { area: { ...area, fixed: false }, sku, quantity: integer },
   customer: { area, email: { type: "string", index: true }, name: { type: "string" } },
   status: { order: { reference: "order", belongs: "cascade" }, name: { type: "string" } },

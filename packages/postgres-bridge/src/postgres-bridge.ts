@@ -35,7 +35,6 @@ export interface PostgresBridge {
  * first. A row that either side rejects is set aside in the table `bridge_rejected`, and is retried.
  *
  * @throws ReplicaError `invalid_argument`.
- * @experimental
  *
  * @example
  * ```ts

@@ -5,8 +5,6 @@ export const LOCKED = "Locked: another transaction has locked a row. End that tr
  * The SQL that creates the tables and routines of `postgresBridge` in the current schema. It needs PostgreSQL 13 or
  * later, and is safe to rerun. Afterwards, call the procedure `bridge_watch` for each table that the view `published`
  * reads.
- *
- * @experimental
  */
 export const POSTGRES_BRIDGE_SQL: string = `do $$ begin
   -- A first installation must fail if the schema has an unrelated table named outbox.

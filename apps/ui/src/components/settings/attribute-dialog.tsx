@@ -188,7 +188,9 @@ export const AttributeDialog = ({ rule, kinds, onClose }: AttributeDialogProps) 
       </details>
       <div class="outcome-lines" role="alert">
         {before.fixed && !settings.fixed && (
-          <Callout tone="warning">Without a fixed area, entries can move between areas, which is experimental.</Callout>
+          <Callout tone="warning">
+            Without a fixed area, entries can move between areas, which is experimental with sites.
+          </Callout>
         )}
         {breaks > 0 && (
           <Callout tone="warning">
