@@ -24,6 +24,8 @@ export interface Table {
   readonly types: Readonly<Record<string, string>>;
   /** The number of the column `uuid`. */
   readonly uuidColumn: number;
+  /** Whether the table is not partitioned, and has a unique index that begins with the column `uuid`. */
+  readonly isIndexed: boolean;
   /** The numbers of the columns that have been dropped. */
   readonly droppedColumns: readonly number[];
   /** Whether a trigger of the table can skip a deletion. */
@@ -56,6 +58,11 @@ export const readTables = async (sql: Sql, tables: Tables): Promise<Table[]> => 
   const described = await sql.select<Table>(
     `select kind, relation::text as name, columns.*,
        array(select attnum from pg_attribute where attrelid = relation and attisdropped) as "droppedColumns",
+       exists (
+         select from pg_index join pg_class on pg_class.oid = indrelid
+         where indrelid = relation and not relhassubclass and indkey[0] = "uuidColumn"
+           and indisunique and indisvalid and indpred is null
+       ) as "isIndexed",
        exists (
          select from pg_trigger join pg_class on pg_class.oid = tgrelid
          where tgrelid = relation and relkind in ('r', 'p') and tgtype & ${BEFORE_DELETE_ROW} = ${BEFORE_DELETE_ROW}
@@ -171,8 +178,7 @@ export const comparingStatements = (tables: readonly Table[], writes: readonly T
   }));
 
 /** Rows with the same table and the same columns, and the parts of the statements for them. */
-interface RowGroup {
-  readonly name: string;
+interface RowGroup extends Pick<Table, "isIndexed" | "name"> {
   readonly uuids: readonly Uuid[];
   readonly value: string;
   /** The item of a `from` clause that reads the rows from the parameter. */
@@ -183,7 +189,7 @@ interface RowGroup {
 }
 
 const groupRows = (tables: readonly Table[], writes: readonly TableWrite[]): RowGroup[] =>
-  tables.flatMap(({ kind, name, types }) => {
+  tables.flatMap(({ isIndexed, kind, name, types }) => {
     const rows = writes.filter((write): write is Required<TableWrite> => write.kind === kind && !!write.values);
     return groupBy(rows, ({ values }) => values.columns.join("\0")).map((group) => {
       const { columns } = group[0].values;
@@ -196,6 +202,7 @@ const groupRows = (tables: readonly Table[], writes: readonly TableWrite[]): Row
       const list = (prefix = ""): string => columns.map((column) => prefix + quote(column)).join();
       return {
         name,
+        isIndexed,
         uuids: group.map(({ uuid }) => uuid),
         value: `[${group.map(({ values }) => values.json).join()}]`,
         given: `jsonb_to_recordset($1::jsonb) as given (${columns.map((column) => `${quote(column)} ${types[column]}`).join()})`,
@@ -209,12 +216,14 @@ const groupRows = (tables: readonly Table[], writes: readonly TableWrite[]): Row
  * `on conflict` would need a unique index on `uuid`, which a table that is partitioned by date cannot have. It would
  * also fire insert triggers and advance sequences for existing rows.
  */
-const upsert = ({ differs, given, list, name, uuids, value }: RowGroup): Statement[] => {
-  const isMissing = `not exists (select from ${name} as stored where stored.uuid = given.uuid)`;
+const upsert = ({ differs, given, isIndexed, list, name, uuids, value }: RowGroup): Statement[] => {
+  // Without `offset 0`, PostgreSQL scans the whole table for each batch until it has tens of thousands of rows.
+  const isPresent = `exists (select from ${name} as found where found.uuid = given.uuid${isIndexed ? " offset 0" : ""})`;
+  const isMissing = `not ${isPresent}`;
   return [
     {
       text: `update ${name} as stored set (${list()}) = row(${list("given.")}) from ${given}
-        where stored.uuid = given.uuid and ${differs} returning null`,
+        where stored.uuid = given.uuid and ${differs}${isIndexed ? ` and ${isPresent}` : ""} returning null`,
       value,
     },
     { text: `insert into ${name} (${list()}) select * from ${given} where ${isMissing} returning null`, value },
