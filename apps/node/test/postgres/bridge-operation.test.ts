@@ -153,3 +153,28 @@ describe.skipIf(!server)("the installation", () => {
     expect(await column("select created from bridge_rows order by uuid")).toEqual(records);
   });
 });
+
+it.skipIf(!server)("writes a row without scanning the rows that its table already has", async () => {
+  const { company, copy, db } = await startSingleHub(server);
+  await sell(db, 2_000);
+  await copy();
+  const scanned: number[] = [];
+  const connect = async () => {
+    const client = await company.pool.connect();
+    const countScanned = async (): Promise<number> => {
+      const { rows } = await client.query("select * from pg_stat_xact_user_tables where relname = 'lines'", []);
+      return Number(Object(rows[0]).seq_tup_read);
+    };
+    return intercept({ connect: async () => client }, async (run, text) => {
+      if (!text.includes("from bridge_try(")) return run();
+      const [before, result] = [await countScanned(), await run()];
+      scanned.push((await countScanned()) - before);
+      return result;
+    }).connect();
+  };
+  await sell(db);
+  await postgresBridge({ ...MAPPING, pool: { connect } }).catchUp(db);
+  // A join can read one row before it notices that its other side is empty.
+  expect(Math.max(...scanned)).toBeOneOf([0, 1]);
+  expect((await copy()).lines).toBe(2_002);
+});
