@@ -1,4 +1,5 @@
 import { randomUUID } from "node:crypto";
+import { EventEmitter } from "node:events";
 import type { PostgresBridgeOptions } from "@concordat/concordat/postgres";
 import type { PostgresServer } from "@concordat/storage-postgres/testing";
 import { onTestFinished } from "vitest";
@@ -16,7 +17,9 @@ interface Database {
 /** The company's PostgreSQL database, with its writers and its dump. */
 export class Company {
   /** The bridge's pool. It reaches the restored database after a restore. */
-  readonly pool: PostgresBridgeOptions["pool"] = { connect: () => this.#current.bridge.connect() };
+  readonly pool: PostgresBridgeOptions["pool"] & EventEmitter = Object.assign(new EventEmitter(), {
+    connect: () => this.#current.bridge.connect(),
+  });
   #current!: Database;
   readonly #openTransactions = new Map<number, (ending: string) => Promise<void>>();
 
@@ -98,7 +101,10 @@ export class Company {
     await this.server.query(`alter database ${name} set search_path = public, bridge;
       alter database ${name} set lock_timeout = '10s'`);
     const office = connectPool(new URL(this.server.url).port, name, "concordat");
-    return { name, office, bridge: connectPool(this.bridgePort, name, "bridge") };
+    const bridge = connectPool(this.bridgePort, name, "bridge") as Pool & EventEmitter;
+    // The bridge needs this event to survive a connection that is killed while it opens.
+    bridge.on("connect", (client) => this.pool.emit("connect", client));
+    return { name, office, bridge };
   }
 
   async #drop({ bridge, name, office }: Database): Promise<void> {
