@@ -24,7 +24,10 @@ export const localNoteOperations = (notes: WrittenLocalNotes): Operation[] => [
   })),
 ];
 
-export const readLocalNotes = async (store: Store, names: readonly string[]): Promise<(string | undefined)[]> =>
+export const readLocalNotes = async (
+  store: Pick<Store, "getMany">,
+  names: readonly string[],
+): Promise<(string | undefined)[]> =>
   (await store.getMany(names.map(localNoteKey))).map((bytes) => bytes && decodeText(bytes, 0, bytes.length));
 
 /** Removes the bridge's notes from a restored database, which may be another node's. Returns their names. */

@@ -5,8 +5,8 @@ import type { ReplicaContext } from "../../database/replica-context.js";
 import { newestDeliveredMicros } from "./live-writers.js";
 import type { KnownSite } from "./site-rights.js";
 
-/** The prefix of the local notes that record since when each site has been without write access to its former areas. */
-const FORMER_AREAS = "x.concordat/former-areas/";
+/** Returns the name of the local note that records since when a site has had no write access to its former areas. */
+export const formerAreasName = (tag: string): string => `x.concordat/former-areas/${tag}`;
 
 /**
  * Returns a site's rights without those that have expired.
@@ -35,11 +35,11 @@ export const unexpiredRights = async (
 /** Returns, for each former area, when this node first pulled from the site after the site had lost that area. */
 const trackFormerAreas = async (
   { tag, was, writes }: KnownSite,
-  { database, localNotes }: WriteBatch,
+  { localNotes, source }: WriteBatch,
   nowMicros: number,
 ): Promise<ReadonlyMap<string, number>> => {
-  const name = `${FORMER_AREAS}${tag}`;
-  const [stored = "[]"] = await readLocalNotes(database.store, [name]);
+  const name = formerAreasName(tag);
+  const [stored = "[]"] = await readLocalNotes(source, [name]);
   const before = new Map<string, number>(JSON.parse(stored));
   const former = was.filter((area) => !writes.includes(area));
   const lostAt = new Map(former.map((area) => [area, before.get(area) ?? nowMicros]));
