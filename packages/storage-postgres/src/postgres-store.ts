@@ -2,12 +2,14 @@ import {
   assertKeyLength,
   type Batch,
   copyBatch,
+  type KeyRange,
   type Snapshot,
   StorageError,
   type Store,
   type StoreSupport,
 } from "@concordat/storage";
 import { CommitQueue } from "./commit-queue.js";
+import type { Connection } from "./connection.js";
 import type { ConnectionPool } from "./connection-pool.js";
 import type { ProjectEntries } from "./entry-projection.js";
 import { toStorageError } from "./medium-error.js";
@@ -56,11 +58,13 @@ export class PostgresStore implements Store {
   async getMany(keys: readonly Uint8Array[]): Promise<(Uint8Array | undefined)[]> {
     this.#assertUsable();
     const parameter = this.#reader.keysParameter(keys);
-    try {
-      return await this.sessions.reads.run((connection) => this.#reader.getMany(connection, parameter, keys.length));
-    } catch (error) {
-      throw toStorageError(error, `Cannot read from database ${this.name}`);
-    }
+    return this.#read((connection) => this.#reader.getMany(connection, parameter, keys.length));
+  }
+
+  async findKeys(ranges: readonly KeyRange[], keysMax: number): Promise<Uint8Array[]> {
+    this.#assertUsable();
+    const bounds = this.#reader.boundsParameters(ranges);
+    return this.#read((connection) => this.#reader.findKeys(connection, bounds, keysMax));
   }
 
   async snapshot(): Promise<Snapshot> {
@@ -95,6 +99,14 @@ export class PostgresStore implements Store {
     await this.#commits.idle();
     await Promise.all([...this.#snapshots].map((snapshot) => snapshot.close()));
     this.onClose();
+  }
+
+  async #read<T>(read: (connection: Connection) => Promise<T>): Promise<T> {
+    try {
+      return await this.sessions.reads.run(read);
+    } catch (error) {
+      throw toStorageError(error, `Cannot read from database ${this.name}`);
+    }
   }
 
   /** Reuses the open read transaction if nothing has been committed since it started, and otherwise opens a new one. */

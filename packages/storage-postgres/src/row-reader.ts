@@ -18,8 +18,12 @@ export const KEY_BYTES_MAX = 1978;
 /** The maximum number of rows that the server reads per round trip. */
 const CHUNK_ROWS = 2_048;
 
+/** A bound that sorts after every valid key. */
+const AFTER_ALL_KEYS = new Uint8Array(KEY_BYTES_MAX + 1).fill(0xff);
+
 export class RowReader {
   readonly #getMany: Statement;
+  readonly #findKeys: Statement;
 
   constructor(
     private readonly table: string,
@@ -28,6 +32,13 @@ export class RowReader {
     this.#getMany = {
       name: `get_${id}`,
       text: `SELECT k.n, r.value FROM unnest($1::bytea[]) WITH ORDINALITY AS k(key, n) JOIN ${table} AS r USING (key)`,
+    };
+    // The inner ORDER BY and LIMIT make the planner use the index for each range, whatever its statistics say.
+    this.#findKeys = {
+      name: `find_${id}`,
+      text: `SELECT key FROM unnest($1::bytea[], $2::bytea[]) AS bounds(low, high),
+        LATERAL (SELECT key FROM ${table} WHERE key >= low AND key < high ORDER BY key LIMIT $3::bigint) AS found
+        LIMIT $3::bigint`,
     };
   }
 
@@ -44,6 +55,15 @@ export class RowReader {
       values[Number(n) - 1] = value;
     }
     return values;
+  }
+
+  /** Copies the bounds for `findKeys`. */
+  boundsParameters(ranges: readonly KeyRange[]): Buffer[] {
+    return [ranges.map(({ from }) => from), ranges.map(({ to }) => to ?? AFTER_ALL_KEYS)].map(byteaArrayParameter);
+  }
+
+  async findKeys(connection: Connection, bounds: readonly Buffer[], keysMax: number): Promise<Uint8Array[]> {
+    return (await connection.columns<[Uint8Array]>(this.#findKeys, [...bounds, keysMax])).map(([key]) => key);
   }
 
   /** Reads one page of `range`. The caller must not change the bounds. */

@@ -63,6 +63,20 @@ export const describeReads = (subject: Subject): void => {
       expect(texts(await reading)).toEqual(["1"]);
     });
 
+    it("finds the latest keys of several ranges up to a limit, if the store supports findKeys", async () => {
+      const findKeys = store.findKeys?.bind(store);
+      if (findKeys === undefined) return;
+      await commit(store, ...["a", "b", "b\0", "bb", "c", "d", "e", "\xff\xff"].map((key) => put(key, "1")));
+      await commit(store, remove("bb"));
+      const ranges = [{ from: bytes("e") }, { from: bytes("b"), to: bytes("c") }, { from: bytes("d"), to: bytes("a") }];
+      const expected = ["b", "b\0", "e", "\xff\xff"];
+      expect(texts(await findKeys(ranges, 10)).sort()).toEqual(expected);
+      const limited = texts(await findKeys(ranges, 3));
+      expect(limited).toHaveLength(3);
+      expect(expected).toEqual(expect.arrayContaining(limited));
+      expect(await findKeys([], 10)).toEqual([]);
+    });
+
     it("passes the latest value to the readNow callback, if the store supports readNow", async () => {
       const { readNow } = store;
       if (readNow === undefined) return;
