@@ -94,6 +94,7 @@ const commitFile = async (
   try {
     const { changeId, result: warning } = await actingAs(context.replica, `user ${rights.user}`).transact(
       async (transaction) => {
+        context.expectSameDatabase();
         ignoreMistakes(transaction);
         const found = findFile(await transaction.get(uuid), asked, rights);
         const past = await readUploadPast(transaction, rights.user, asked);
