@@ -70,12 +70,20 @@ it("converts an edited member even if converting an unchanged member again would
 });
 
 const log = { ...SILENT_LOG, warn: vi.fn() };
+const warnings = (): string[] => log.warn.mock.calls.flatMap(([, , fields]) => fields?.mistake ?? []);
 
 /** Stores `first` as another version of the application would, and then writes `edited` through `type`. */
-const overStored = async (type: z.ZodType, first: unknown, edited: unknown, merge = "register"): Promise<unknown> => {
+const overStored = async (
+  type: z.ZodType,
+  first: unknown,
+  edited: unknown,
+  merge = "register",
+  strict = false,
+): Promise<unknown> => {
   const storage = memoryStorage();
   const open = (type: z.ZodType) =>
-    openReplica({ storage, log, kinds: { note: { value: { type, merge: merge as "register" } } } });
+    openReplica({ storage, log, strict, kinds: { note: { value: { type, merge: merge as "register" } } } });
+  log.warn.mockClear();
   const other = await open(z.unknown());
   const uuid = await other.kinds.note.create({ value: first as never });
   await other.close();
@@ -218,9 +226,8 @@ describe("an older application", () => {
   });
 
   it("warns if a newer value prevents the conversion of an edit", async () => {
-    log.warn.mockClear();
     await overStored(z.object({ known, cents }), { known: "new", cents: 100 }, { known: "new", cents: 5 });
-    expect(log.warn.mock.calls.map(([, , fields]) => fields.mistake)).toContain("unconverted_value");
+    expect(warnings()).toEqual(["unconverted_value"]);
   });
 
   type Arrange = <Line extends { quantity: number }>(lines: Line[]) => Line[];
@@ -252,6 +259,86 @@ describe("an older application", () => {
       }),
     );
   });
+});
+
+describe("a strict node whose validator has been tightened", () => {
+  const positive = z.number().min(1);
+  const lines = z.array(z.object({ text: z.string(), quantity: positive }));
+  const lineOf = (quantity: number, text = "tea") => ({ text, quantity });
+
+  it.for<[string, boolean, z.ZodType, unknown, unknown, string?]>([
+    ["another invalid number", true, positive, 0, -50],
+    ["another invalid member", true, lines, [lineOf(0)], [lineOf(-50)]],
+    ["an object that still lacks a member", true, lines, [{ quantity: 1 }], [{ quantity: 2 }]],
+    ["another invalid element of a set", true, positive, [0], [-50, 0], "set"],
+    ["an edit next to an invalid member", false, lines, [lineOf(1), lineOf(0)], [lineOf(0, "cake")]],
+    ["an edit next to an invalid key of a map", false, positive, { a: 0 }, { a: 0, b: 1 }, "map"],
+  ])("stores %s (with a warning: %s)", async ([, warns, type, first, edited, merge]) => {
+    const stored = await overStored(type, first, edited, merge, true);
+    expect(stored).toEqual(merge === "set" ? expect.arrayContaining(edited as unknown[]) : edited);
+    expect(warnings().includes("invalid_edit")).toBe(warns);
+  });
+
+  const fallback = { theme: "light", size: 12, tags: [], font: null };
+  const settings = z
+    .object({ theme: z.string(), size: z.number(), tags: z.array(z.string()), font: z.string().nullable() })
+    .catch(fallback);
+  const old = { theme: "dark", tags: [], font: null };
+
+  it.for<[string, object, object?]>([
+    ["keeps the types", { theme: "blue", tags: ["a"], font: "serif" }],
+    ["changes a type", { ...old, theme: 7 }, fallback],
+    ["writes null for a string", { ...old, theme: null }, fallback],
+    ["writes an object for an array", { ...old, tags: {} }, { ...fallback, theme: "dark" }],
+    ["removes a member", { tags: [], font: null }, fallback],
+    ["adds an unknown member", { ...old, nonsense: true }, { ...fallback, theme: "dark" }],
+    ["has nothing in common with it", { nonsense: true }, fallback],
+  ])("warns if an object with a fallback lacks a member, and its edit %s", async ([, edited, expected = edited]) => {
+    expect(await overStored(settings, old, edited, "register", true)).toEqual(expected);
+    expect(warnings()).toEqual(["unconverted_value"]);
+  });
+
+  it("checks the types even if the edit keeps another member that the fallback erases", async () => {
+    const first = { ...old, font: "serif" };
+    expect(await overStored(settings, first, { ...first, theme: 7 })).toEqual({ ...fallback, font: "serif" });
+  });
+
+  it("does not warn about an edit that completes an object with a fallback", async () => {
+    expect(await overStored(settings, old, { ...old, size: 9 })).toEqual({ ...old, size: 9 });
+    expect(warnings()).toEqual([]);
+  });
+
+  const filtered = z.array(z.number()).transform((all) => all.filter((one) => one > 0));
+
+  it.for<[string, z.ZodType, unknown, unknown, unknown, string[]]>([
+    ["keeps a filtered element", filtered, [0, 1], [0, 1, 2], [0, 1, 2], ["kept_element"]],
+    [
+      "keeps a filtered element in an unedited member",
+      z.object({ filtered, count: z.number() }),
+      { filtered: [0], count: 1 },
+      { filtered: [0], count: 2 },
+      { filtered: [0], count: 2 },
+      ["kept_element"],
+    ],
+    ["removes the filtered element", filtered, [0, 1], [1, 2], [1, 2], []],
+    ["adds an element that is filtered", filtered, [1], [1, 0], [1], []],
+    ["keeps the cause of a fallback", z.array(positive).catch([]), [0], [0, 1], [0, 1], ["unconverted_value"]],
+  ])("reports the right mistakes if an edit %s", async ([, type, first, edited, expected, mistakes]) => {
+    expect(await overStored(type, first, edited, "register", true)).toEqual(expected);
+    expect(warnings()).toEqual(mistakes);
+  });
+});
+
+it("calls a sorting validator equally often for one edit of a short and of a long array", async () => {
+  const sort = vi.fn((all: { sku: string }[]) => all.toSorted((one, other) => one.sku.localeCompare(other.sku)));
+  const type = z.array(z.object({ sku: z.string().toUpperCase() })).transform(sort);
+  const callsFor = async (length: number): Promise<number> => {
+    const lines = Array.from({ length }, (_, at) => ({ sku: `S${100 + at}` }));
+    sort.mockClear();
+    expect(await overStored(type, lines, [...lines, { sku: "a" }])).toEqual([{ sku: "A" }, ...lines]);
+    return sort.mock.calls.length;
+  };
+  expect(await callsFor(200)).toBe(await callsFor(5));
 });
 
 it("warns once about a transform that a copy would repeat, and does not reject it under strict", async () => {

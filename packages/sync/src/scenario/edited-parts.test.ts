@@ -50,6 +50,76 @@ test("an older page can edit an object that has a newer value in another member"
   expect(await synced()).toEqual({ state: "new", count: 2 });
 });
 
+const quantity = v.pipe(v.number(), v.minValue(1));
+const lines = v.array(v.object({ sku: v.string(), quantity }));
+const lineOf = (sku: string, quantity: number) => ({ sku, quantity });
+const [tea, cake] = [lineOf("tea", 0), lineOf("cake", 1)];
+
+/** Returns a validator that reports each negative element with the members `issueAt`, as another library would. */
+const reporting = (issueAt: (at: number) => object) => ({
+  "~standard": {
+    version: 1,
+    vendor: "test",
+    validate: (value: number[]) => {
+      const issues = value.flatMap((one, at) => (one < 0 ? [{ message: "is negative", ...issueAt(at) }] : []));
+      return issues.length > 0 ? { issues } : { value };
+    },
+  },
+});
+const custom = v.pipe(v.number(), v.minValue(1, "is too small"));
+
+test.for<[string, object, unknown, unknown]>([
+  ["another invalid value", { type: v.object({ custom }) }, { custom: 0 }, { custom: -50 }],
+  ["another invalid value under validate", { validate: v.array(custom) }, [0], [-50]],
+  ["a copy of an invalid value", { type: lines }, [tea], [tea, lineOf("cake", 0)]],
+  ["an object that still lacks a member", { type: lines }, [{ quantity: 1 }], [{ quantity: 2 }]],
+  ["an edit next to a missing member", { type: lines }, [{ quantity: 1 }], [{ quantity: 1 }, cake]],
+  ["an edit of an array that is invalid as a whole", { type: reporting(() => ({})) }, [-1], [-50]],
+  [
+    "an edit of a set that stays too large",
+    { merge: "set", validate: v.pipe(v.array(v.number()), v.maxLength(1, "is too large")) },
+    [1, 2],
+    [1, 2, 3],
+  ],
+  [
+    "another invalid value under a key with a dot",
+    { type: v.record(v.string(), custom) },
+    { "a.b c": 0 },
+    { "a.b c": -1 },
+  ],
+])("a page with a tightened validator rejects %s", async ([, rules, first, edited]) => {
+  const { db, write } = await open("merge" in rules ? { merge: rules.merge } : {}, first, rules);
+  await expect(write(db, edited)).rejects.toMatchObject({ code: "entry_invalid" });
+});
+
+test.for<[string, object, unknown, unknown]>([
+  ["edit the line of an invalid value", { type: lines }, [tea], [lineOf("green tea", 0)]],
+  ["delete the line before an invalid value", { type: lines }, [cake, tea], [tea]],
+  ["correct one of two invalid values", { type: lines }, [tea, tea], [lineOf("tea", 1), tea]],
+  [
+    "move an invalid value whose position is in the message",
+    { type: reporting((at) => ({ message: `value at [${at}] is negative`, path: [at] })) },
+    [1, -1],
+    [-1],
+  ],
+  [
+    "edit next to an invalid key of an object",
+    { type: v.record(v.string(), custom) },
+    { "a.b c": 0 },
+    { "a.b c": 0, d: 1 },
+  ],
+  [
+    "edit a map next to a key that lacks a member",
+    { merge: "map", type: lines.item },
+    { a: { quantity: 1 } },
+    { a: { quantity: 1 }, b: cake },
+  ],
+])("a page with a tightened validator can %s", async ([, rules, first, edited]) => {
+  const { db, synced, write } = await open("merge" in rules ? { merge: rules.merge } : {}, first, rules);
+  await write(db, edited);
+  expect(await synced()).toEqual(edited);
+});
+
 test("a page without the validator can expect and overwrite its own edit of a stored object", async () => {
   const type = v.object({ label: v.pipe(v.string(), v.trim()), price: cents });
   const { db, id, synced, write } = await open({ type }, { label: "Old", price: 4 }, { type: "json" });

@@ -1,0 +1,50 @@
+import { alteredParts, idOf, idsIn, partsWithPaths, type TracedPart } from "../api/traced-part.js";
+
+/** The stored objects or arrays that a validator replaces with one fallback. The validator cannot check their edits. */
+export class ReplacedParts {
+  /** The possible causes of the fallback, by `idOf`. These are the parts that it erases, and the parts that it adds. */
+  readonly #causes = new Set<string>();
+  /** The types that the stored parts and the fallback have at each path. */
+  readonly #types = new Map<string, Set<string>>();
+  #lacksMember = false;
+
+  /** @param lost the innermost parts of `stored` that the fallback erases. */
+  add(stored: TracedPart, lost: readonly TracedPart[]): void {
+    for (const { input, path } of lost) for (const id of idsIn(path, input)) this.#causes.add(id);
+    for (const { path } of missingParts(stored)) this.#causes.add(idOf(path, undefined));
+    this.#lacksMember ||= missingParts(stored).some(isMember);
+    for (const [path, part] of [stored.input, stored.output].flatMap((value) => partsWithPaths(stored.path, value))) {
+      const key = JSON.stringify(path);
+      this.#types.set(key, (this.#types.get(key) ?? new Set<string>()).add(typeOf(part)));
+    }
+  }
+
+  /** Returns whether an edit still has one of the possible causes of the fallback. */
+  sharesCauseWith(edited: TracedPart): boolean {
+    const missing = missingParts(edited).map(({ path }) => idOf(path, undefined));
+    return [...idsIn(edited.path, edited.input), ...missing].some((id) => this.#causes.has(id));
+  }
+
+  /**
+   * Returns whether an edit may be stored unchecked. If a stored object lacks a member, every value without that member
+   * shares the cause. The edit must then keep its members and their types, and add only members of the fallback.
+   */
+  canKeep(edited: TracedPart): boolean {
+    if (!this.#lacksMember) return true;
+    const isRemoved = (part: TracedPart): boolean => isMember(part) && !this.#causes.has(idOf(part.path, undefined));
+    if (missingParts(edited).some(isRemoved)) return false;
+    return partsWithPaths(edited.path, edited.input).every(([path, part]) => {
+      const types = this.#types.get(JSON.stringify(path));
+      // Further inside, a new part may be the first element of an array, or a new key of a record.
+      if (types === undefined) return path.length > edited.path.length + 1;
+      return types.has(typeOf(part)) || (types.size === 1 && types.has(typeOf(null)));
+    });
+  }
+}
+
+const missingParts = (part: TracedPart): TracedPart[] => alteredParts(part).filter(({ input }) => input === undefined);
+
+const isMember = ({ path }: TracedPart): boolean => path.at(-1) !== null;
+
+/** Unlike `typeof`, this distinguishes objects, arrays, bytes and `null`. */
+const typeOf = (value: unknown): string => Object.prototype.toString.call(value);
