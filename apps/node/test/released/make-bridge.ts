@@ -1,10 +1,11 @@
-import { copyFileSync } from "node:fs";
+import { copyFileSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
 import type * as Library from "@concordat/concordat";
 import type * as Postgres from "@concordat/concordat/postgres";
 import { startPostgres } from "@concordat/storage-postgres/testing";
 import { BRIDGE_KINDS, BRIDGE_MAPPING } from "./shown-bridge.js";
+import { readBackup } from "./shown-erased.js";
 
 const SCHEMA = `
   create table products (uuid uuid primary key default gen_random_uuid(), sku text, cents integer);
@@ -14,13 +15,46 @@ const SCHEMA = `
   call bridge_watch('public.products');
   insert into products (sku, cents) values ('tea', 280), ('cake', 450);`;
 
+interface BridgedNode {
+  readonly db: Library.Replica<typeof BRIDGE_KINDS>;
+  readonly catchUp: () => Promise<unknown>;
+  readonly query: (sql: string) => Promise<unknown>;
+}
+
+/** Creates a node with one order that is set aside. One change waits in each direction. */
+export const makeBridge = (directory: string, packages: string): Promise<void> =>
+  makeBridgedNode(directory, packages, async ({ db, catchUp, query }) => {
+    for (const cents of [280, -1]) await db.kinds.order.create({ cents });
+    await catchUp();
+    await db.kinds.order.create({ cents: 450 });
+    await query("update products set cents = 300 where sku = 'tea'");
+  });
+
+/**
+ * Creates a node whose bridge has stamped the edit of one order from 280 to 300 cents, and the deletion of another.
+ * `directory/node.backup` lacks both changes.
+ */
+export const makeStampedBridge = (directory: string, packages: string): Promise<void> =>
+  makeBridgedNode(directory, packages, async ({ db, catchUp }) => {
+    const edited = await db.kinds.order.create({ cents: 280 });
+    const deleted = await db.kinds.order.create({ cents: 450 });
+    await catchUp();
+    writeFileSync(join(directory, "node.backup"), await readBackup(db));
+    await db.kinds.order.modify(edited, { cents: 300 });
+    await db.kinds.order.delete(deleted);
+    await catchUp();
+  });
+
 /**
  * Creates a node with an active bridge in `directory/data`, and dumps its PostgreSQL database to `directory/dump.sql`.
- * One order is set aside, and one change waits in each direction.
  *
  * @param packages the folder with the release's built packages.
  */
-export const makeBridge = async (directory: string, packages: string): Promise<void> => {
+const makeBridgedNode = async (
+  directory: string,
+  packages: string,
+  write: (node: BridgedNode) => Promise<void>,
+): Promise<void> => {
   const dist = join(packages, "concordat/dist");
   const { lmdbStorage, openReplica }: typeof Library = await import(join(dist, "index.js"));
   const { POSTGRES_BRIDGE_SQL, postgresBridge }: typeof Postgres = await import(join(dist, "postgres.js"));
@@ -31,10 +65,8 @@ export const makeBridge = async (directory: string, packages: string): Promise<v
   try {
     await server.query(POSTGRES_BRIDGE_SQL + SCHEMA);
     const db = await openReplica({ storage: lmdbStorage(join(directory, "data")), kinds: BRIDGE_KINDS });
-    for (const cents of [280, -1]) await db.kinds.order.create({ cents });
-    await postgresBridge({ ...BRIDGE_MAPPING, pool }).catchUp(db);
-    await db.kinds.order.create({ cents: 450 });
-    await server.query("update products set cents = 300 where sku = 'tea'");
+    const bridge = postgresBridge({ ...BRIDGE_MAPPING, pool });
+    await write({ db, catchUp: () => bridge.catchUp(db), query: (sql) => server.query(sql) });
     await db.close();
     await server.runProgram("pg_dump", "--file=dump.sql", server.url);
     copyFileSync(join(server.directory, "dump.sql"), join(directory, "dump.sql"));

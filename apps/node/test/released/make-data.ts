@@ -10,7 +10,7 @@ import { lmdbStorage } from "@concordat/storage-lmdb";
 import { readPackages, writePackages } from "../surface/package-declarations.js";
 import { packFolder } from "./folder-archive.js";
 import { makeArchive } from "./make-archive.js";
-import { makeBridge } from "./make-bridge.js";
+import { makeBridge, makeStampedBridge } from "./make-bridge.js";
 import { makeCluster } from "./make-cluster.js";
 import { concordat, runConcordat, startServer, stopServer } from "./make-commands.js";
 import type { MadeDatabase } from "./make-database.js";
@@ -19,6 +19,7 @@ import { makeFiles } from "./make-files.js";
 import { makeFixedAreas } from "./make-fixed-areas.js";
 import { makeHistory } from "./make-history.js";
 import { makeKeptSales } from "./make-kept.js";
+import { makeMovedEntry } from "./make-moved.js";
 import { makeNodeFiles } from "./make-node-files.js";
 import { makeOutbox } from "./make-outbox.js";
 import { makeSync } from "./make-sync.js";
@@ -74,6 +75,9 @@ const showNode = async (directory: string, deleted: readonly string[]): Promise<
   }
 };
 
+write("moved.json", await makeMovedEntry(folder("moved-nodes")));
+archive("moved-nodes");
+
 write("erased.json", await makeErasedTombstone(folder("erased-nodes")));
 archive("erased-nodes");
 
@@ -94,6 +98,9 @@ archive("kept-node");
 
 await makeBridge(folder("bridge-node"), packages);
 archive("bridge-node");
+
+await makeStampedBridge(folder("stamped-node"), packages);
+archive("stamped-node");
 
 write("cluster.json", await makeCluster(folder("cluster")));
 archive("cluster");

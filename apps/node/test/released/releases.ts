@@ -12,6 +12,7 @@ export const RELEASES = [
   "7339533",
   "efee69a",
   "8eb6811",
+  "5936d38",
 ] as const;
 
 /**
@@ -43,6 +44,9 @@ export const FIXED_AREA_RELEASES = RELEASES.slice(RELEASES.indexOf("efee69a"));
 
 /** The releases that erase the values of a tombstone that cannot be purged. Each of them has a fixture with one. */
 export const ERASURE_RELEASES = RELEASES.slice(RELEASES.indexOf("8eb6811"));
+
+/** The releases with compact counters, kept entries and the bridge's stamps. Their fixtures have all three. */
+export const COMPACT_COUNTER_RELEASES = RELEASES.slice(RELEASES.indexOf("5936d38"));
 
 /** The releases from before sites, outbound-only nodes and the shared schema. */
 export const EARLY_RELEASES = RELEASES.slice(0, RELEASES.indexOf("700e82c"));
