@@ -322,7 +322,15 @@ describe("a strict node whose validator has been tightened", () => {
     ],
     ["removes the filtered element", filtered, [0, 1], [1, 2], [1, 2], []],
     ["adds an element that is filtered", filtered, [1], [1, 0], [1], []],
-    ["keeps the cause of a fallback", z.array(positive).catch([]), [0], [0, 1], [0, 1], ["unconverted_value"]],
+    ["keeps the cause of a fallback", z.array(positive).catch([9]), [0], [0, 1], [0, 1], ["unconverted_value"]],
+    [
+      "keeps the elements of a filter that looks like a fallback",
+      z.array(z.unknown()).transform((all) => all.filter((one) => one === 1)),
+      [0, 2],
+      [0],
+      [0],
+      ["unconverted_value", "kept_element"],
+    ],
   ])("reports the right mistakes if an edit %s", async ([, type, first, edited, expected, mistakes]) => {
     expect(await overStored(type, first, edited, "register", true)).toEqual(expected);
     expect(warnings()).toEqual(mistakes);
