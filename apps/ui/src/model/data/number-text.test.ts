@@ -20,16 +20,27 @@ describe.each([
     ["1 234 567", 1234567],
     ["-1'234.50", -1234.5],
     ["1,234,567", 1234567],
+    ["12,34,567.5", 1234567.5],
+    ["-1,00,000", -100000],
+    ["1,23,45,67,890", 1234567890],
   ])("parses %s as %d", (text, value) => {
     expect(parseNumber(text)).toEqual({ value });
   });
 
-  it.each([`1${other}234`, `-12${other}000`, "1.2.3", "1,2.5", "0.125.000", "1 2", "0x10"])(
-    "rejects %s with an example",
-    (text) => {
-      expect(parseNumber(text)).toEqual({ problem: expect.stringMatching(/Enter .*\d/) });
-    },
-  );
+  it.each([
+    `1${other}234`,
+    `-12${other}000`,
+    "1.2.3",
+    "1,2.5",
+    "0.125.000",
+    "1 2",
+    "12,34,56",
+    "123,45,678",
+    "1,23,456,789",
+    "0x10",
+  ])("rejects %s with an example", (text) => {
+    expect(parseNumber(text)).toEqual({ problem: expect.stringMatching(/Enter .*\d/) });
+  });
 
   it.each([0.125, 1.125, -999.999, 1234.567, 1250, 1.25, 1.125e-7])(
     "reads %d back after any digit was edited",

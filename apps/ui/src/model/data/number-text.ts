@@ -12,13 +12,16 @@ export const formatNumber = (number: number): string =>
 
 const WITH_POINT = /^(-?(?:\d+|[1-9]\d{0,2}([,\s'’])\d{3}(?:\2\d{3})*))(?:\.(\d+))?(e[+-]?\d+)?$/i;
 const WITH_COMMA = /^(-?(?:\d+|[1-9]\d{0,2}([.\s'’])\d{3}(?:\2\d{3})*))(?:,(\d+))?(e[+-]?\d+)?$/i;
+/** Indian grouping, as in 12,34,567.5, where only the last group has three digits. */
+const WITH_LAKHS = /^(-?[1-9]\d?(,)(?:\d\d,)+\d{3})(?:\.(\d+))?$/;
 
 /**
  * Parses a number with either decimal separator. Input that has two readings, such as 1,250, is accepted only if its
  * separator is the decimal separator of the browser's locale.
  */
 export const parseNumber = (text: string): Reading => {
-  const [point, comma] = [readDigits(WITH_POINT, text), readDigits(WITH_COMMA, text)];
+  const point = readDigits(WITH_POINT, text) ?? readDigits(WITH_LAKHS, text);
+  const comma = readDigits(WITH_COMMA, text);
   const [local, foreign] = hasDecimalComma() ? [comma, point] : [point, comma];
   if (local !== undefined && !local.includes(".") && foreign?.includes("."))
     return { problem: `${text} is ambiguous. Enter ${local} or ${formatNumber(Number(foreign))}.` };
