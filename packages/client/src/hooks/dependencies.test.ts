@@ -76,3 +76,42 @@ test("objects that all refer to each other are visited once", () => {
   for (const { friends } of people) friends.push(...people);
   expect(nextDependencies(undefined, [people])[0]?.content.length).toBeLessThan(300);
 });
+
+/** Returns an object that counts how often it is read. */
+const createProbe = () => {
+  const counter = { reads: 0 };
+  const probe = {
+    get title() {
+      counter.reads += 1;
+      return "Tea";
+    },
+  };
+  return { counter, probe };
+};
+
+test.for<[string, (probe: object) => object]>([
+  ["a long list", (probe) => Array.from({ length: 2_000 }, () => probe)],
+  ["a large file", (probe) => ({ probe, bytes: new Uint8Array(100_000) })],
+  ["a form with methods", (probe) => ({ values: probe, control: { register: createProbe } })],
+  ["a context with a service", (probe) => ({ cache: { a: probe }, signal: SIGNAL })],
+  ["a ref", (probe) => ({ current: probe })],
+])("%s is read only once while it stays the same object", ([, create]) => {
+  const { counter, probe } = createProbe();
+  const [first, copy] = [create(probe), create(probe)];
+  const former = nextDependencies(undefined, [first]);
+  for (const value of [first, copy]) {
+    expect(nextDependencies(former, [value])).toBe(former);
+    counter.reads = 0;
+    expect(nextDependencies(former, [value])).toBe(former);
+    expect(counter.reads).toBe(0);
+  }
+});
+
+const SIGNAL = new AbortController().signal;
+
+test("an edit of a long list is a change once the list is copied", () => {
+  const ids = Array.from({ length: 2_000 }, (_, at) => at);
+  const former = nextDependencies(undefined, [ids]);
+  ids.pop();
+  expect(nextDependencies(former, [[...ids]])).not.toBe(former);
+});
