@@ -281,8 +281,8 @@ describe.each([
     await expect(edit).rejects.toThrow("ambiguous");
   });
 
-  it("reads a thousands separator if its other decimals show the spreadsheet's locale", async () => {
-    const attributes = await editCell({ kg: 1.125, litres: 0.5 }, /(?<=[,;])1[.,]125/, `1${otherSign}125`);
-    expect(attributes).toEqual({ kg: 1_125, litres: 0.5 });
+  it("is rejected if a number is typed again with the other separator", async () => {
+    const edit = editCell({ kg: 1.125, litres: 0.5 }, /(?<=[,;])1[.,]125/, `1${otherSign}125`);
+    await expect(edit).rejects.toThrow("ambiguous");
   });
 });

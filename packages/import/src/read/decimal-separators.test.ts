@@ -1,4 +1,6 @@
+import type { Uuid } from "@concordat/replica";
 import { describe, expect, it } from "vitest";
+import type { FileImportOptions } from "./import-file.js";
 import { openImporting } from "./testing/importing-replica.js";
 
 const BOOTS = { kind: "boot", key: "sku" };
@@ -103,5 +105,60 @@ describe("a row without a key that has an entry only under the opposite decimal 
     await load("item;kilos\nN/A;3\nsalt;2,5\n", DELIVERIES, "berlin.csv");
     await load("item;kilos\nN/A;3\nsugar;2.25\n", { ...DELIVERIES, null: ["N/A"] }, "london.csv");
     expect(await values("kilos", "item")).toEqual(["2.25 sugar", "2.5 salt", "3 "]);
+  });
+});
+
+describe.for([
+  ["point", ".", ","],
+  ["comma", ",", "."],
+] as const)("a cell with two readings in an export with a decimal %s", ([decimal, own, other]) => {
+  /** Exports a weight of 7,777 after `rowsBefore` long rows. `type` replaces that cell, and imports the file. */
+  const openExport = async (rowsBefore = 0, firstKg = 0.5) => {
+    const { exported, load, replica } = await openImporting();
+    const uuidAt = (at: number) => `00000000-0000-4000-8000-${String(at).padStart(12, "a")}` as Uuid;
+    await replica.create({ kg: firstKg, name: "Tea" }, { uuid: "00000000-0000-4000-8000-000000000000" as Uuid });
+    for (let at = 0; at < rowsBefore; at += 1)
+      await replica.create({ kg: at === rowsBefore - 1 ? 2.5 : 2, name: "x".repeat(300_000) }, { uuid: uuidAt(at) });
+    const uuid = await replica.create({ kg: 7_777, name: "Rice" }, { uuid: uuidAt(9) });
+    const file = await exported("CSV", decimal);
+    const type = async (cell: string, options: FileImportOptions = {}, former = /(?<=[,;])7777(?=[,;])/) => {
+      await load(file.replace(former, `"${cell}"`), options);
+      return (await replica.get(uuid))?.attributes;
+    };
+    return { file, load, replica, type };
+  };
+  const REJECTION = { remedy: expect.stringContaining("--decimal") };
+
+  it.for([
+    [0, 0.5],
+    [5, 0.5],
+    [5, 1],
+  ])("is rejected with the other separator, after %i long rows and the weight %d", async ([rowsBefore, firstKg]) => {
+    const { type } = await openExport(rowsBefore, firstKg);
+    await expect(type(`1${other}126`)).rejects.toMatchObject(REJECTION);
+    expect(await type(`1${own}126`)).toMatchObject({ kg: 1.126 });
+  });
+
+  it("is rejected in a new row", async () => {
+    const { file, load, replica } = await openExport();
+    const row = ["", `"-1${other}126"`, "Salt", ""].join(decimal === "comma" ? ";" : ",");
+    await expect(load(file + row, {})).rejects.toMatchObject(REJECTION);
+    expect(await replica.count()).toBe(2);
+  });
+
+  it("is read as the advised flag says", async () => {
+    const { type } = await openExport(0, 1.125);
+    expect(await type(`1${other}126`, { decimal })).toMatchObject({ kg: 1_126 });
+    const opposite = decimal === "comma" ? "point" : "comma";
+    expect(await (await openExport()).type(`1${other}126`, { decimal: opposite })).toMatchObject({ kg: 1.126 });
+  });
+
+  it("is unedited if a spreadsheet has only added a thousands separator", async () => {
+    expect(await (await openExport()).type(`7${other}777`)).toMatchObject({ kg: 7_777 });
+  });
+
+  it("is accepted in a column of strings", async () => {
+    const { type } = await openExport();
+    expect(await type(`1${other}126`, {}, /Rice/)).toMatchObject({ name: `1${other}126` });
   });
 });

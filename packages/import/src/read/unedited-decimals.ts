@@ -1,8 +1,9 @@
 import { quoted } from "../cell/cell.js";
-import type { DecimalSign } from "../cell/local-number.js";
+import { type DecimalSign, localNumber } from "../cell/local-number.js";
+import type { CellFault } from "./column.js";
 import { dependsOnSign } from "./decimal-evidence.js";
 import { UnclearFile } from "./import-options.js";
-import { findExportedDecimal, isPadded } from "./write-table.js";
+import { findExportedDecimal, isGroupedInteger, isPadded } from "./write-table.js";
 
 /** The first rows of an export, with the path of each column and the positions of `exported` and `uuid`. */
 interface ExportSample {
@@ -36,9 +37,35 @@ export const findSavedDecimal = (sample: ExportSample, chosen: DecimalSign | und
   throw new UnclearFile(`the numbers ${cells.join(" and ")} are ambiguous`, REMEDY);
 };
 
-/** Throws `UnclearFile` for an ambiguous number. Call it if the edited and the unedited decimals disagree. */
-export const expectUnambiguous = (column: string, cells: readonly string[]): void => {
-  const cell = cells.find(dependsOnSign);
-  if (cell !== undefined)
-    throw new UnclearFile(`column ${quoted(column)} has the ambiguous number ${quoted(cell)}`, REMEDY);
+/** A cell of an export, with the cells `exported` and `uuid` of its row. */
+interface ExportCell {
+  readonly cell: string;
+  readonly mark: string;
+  readonly uuid: string;
+  readonly path: readonly string[];
+}
+
+/**
+ * Returns whether a number in an export has two readings, and lacks the file's own decimal separator. An export has no
+ * thousands separators, so `1,126` next to `0.5` was probably typed in another locale.
+ *
+ * @param decimal the separator with which the cell would be read.
+ * @param savedDecimal the separator of the unedited numbers.
+ */
+export const isAmbiguousEdit = (
+  { cell: typed, mark, path, uuid }: ExportCell,
+  decimal: DecimalSign | undefined,
+  savedDecimal: DecimalSign | undefined,
+): boolean => {
+  const cell = /[０-９]/.test(typed) ? typed.normalize("NFKC") : typed;
+  if (!dependsOnSign(cell)) return false;
+  if (decimal !== (savedDecimal ?? decimal)) return true;
+  return decimal !== (cell.includes(",") ? "comma" : "point") && !isGroupedInteger(mark, uuid, path, cell);
+};
+
+/** Describes a cell for which `isAmbiguousEdit` is true, and advises the flag for each reading. */
+export const ambiguousEditFault = (cell: string): CellFault => {
+  const digits = cell.normalize("NFKC");
+  const advise = (sign: DecimalSign): string => `To read it as ${localNumber(digits, sign)}:  --decimal ${sign}`;
+  return [`has the ambiguous number ${quoted(cell)}`, `${advise("comma")}\n${advise("point")}`];
 };

@@ -7,6 +7,7 @@ import { attributesToJson, entryToJson, type JsonObject } from "@concordat/json"
 import { type Kinds, openReplica, type Replica, type StandardSchema } from "@concordat/replica";
 import { memoryStorage } from "@concordat/storage";
 import { onTestFinished } from "vitest";
+import type { DecimalSign } from "../../cell/local-number.js";
 import { textOf } from "../../write/print.js";
 import { type FileImportOptions, importFile } from "../import-file.js";
 import { tableOf } from "../write-table.js";
@@ -65,9 +66,9 @@ export const openImporting = async (kinds?: Kinds, storage = memoryStorage(), se
     (await replica.list()).entries
       .map(({ attributes }) => attributesToJson(attributes))
       .sort((one, other) => textOf(one).localeCompare(textOf(other)));
-  const exported = async (format: "CSV" | "NDJSON"): Promise<string> => {
+  const exported = async (format: "CSV" | "NDJSON", decimal: DecimalSign = "point"): Promise<string> => {
     const lines = (await replica.list()).entries.map((entry) => `${JSON.stringify(entryToJson(entry))}\n`).join("");
-    return format === "CSV" ? streamText(tableOf(() => Readable.from([Buffer.from(lines)]), "point")) : lines;
+    return format === "CSV" ? streamText(tableOf(() => Readable.from([Buffer.from(lines)]), decimal)) : lines;
   };
   return { replica, load, links, values, content, exported };
 };
