@@ -75,6 +75,37 @@ describe.each([false, true])("undelete with history: %s", (history) => {
     await transact({ op: "undelete", uuid });
     expect([await read(uuid), await read(line)]).toMatchObject([{ code: "a" }, { code: "a" }]);
   });
+
+  describe.each(["older", "newer"])("of two deleted entries with one unique value, the %s one first", (first) => {
+    const openDeleted = async () => {
+      const opened = await openOrder(history);
+      const { replica, uuid } = opened;
+      await replica.delete(uuid);
+      const newer = await replica.create({ kind: "order", code: "a" });
+      await replica.delete(newer);
+      const uuids = first === "older" ? [uuid, newer] : [newer, uuid];
+      return { ...opened, uuids, operations: uuids.map((one) => ({ op: "undelete", uuid: one })) };
+    };
+
+    it("rejects the second transaction", async () => {
+      const { operations, transact } = await openDeleted();
+      const statuses: number[] = [];
+      for (const operation of operations) statuses.push(await transact(operation));
+      expect(statuses).toEqual([200, 409]);
+    });
+
+    it("rejects the second transaction of one commit", async () => {
+      const { replica, uuids } = await openDeleted();
+      const outcomes = await Promise.allSettled(uuids.map((uuid) => replica.transact((one) => undelete(one, uuid))));
+      expect(outcomes).toMatchObject([{ status: "fulfilled" }, { reason: { code: "unique_violation" } }]);
+    });
+
+    it("rejects a transaction that restores both", async () => {
+      const { operations, replica, transact } = await openDeleted();
+      expect(await transact(...operations)).toBe(409);
+      expect(await replica.count()).toBe(0);
+    });
+  });
 });
 
 it.each(["put", "patch"])(
@@ -105,6 +136,8 @@ it.each([{ set: { fr: "Thé" } }, { remove: ["de"] }])(
   },
 );
 
+const RECURSIVE: z.ZodType = z.union([z.number(), z.lazy(() => RECURSIVE)]);
+
 it.each([
   [z.enum(["open", "paid"]).nullable(), "string", ["open", "paid"]],
   [z.union([z.literal(7), z.literal(19)]), "number", [7, 19]],
@@ -113,6 +146,11 @@ it.each([
   [z.union([z.literal("none"), z.string()]), "string", undefined],
   [z.union([z.number(), z.string()]), undefined, undefined],
   [z.bigint(), undefined, undefined],
+  [z.enum(["open", "paid"]).meta({ id: "Status" }), "string", ["open", "paid"]],
+  [z.number().meta({ id: "shop/Net weight" }).nullable(), "number", undefined],
+  [z.union([z.literal(7).meta({ id: "Reduced" }), z.literal(19)]).meta({ id: "Rate" }), "number", [7, 19]],
+  [z.int().meta({ id: "Count" }).describe("The number of items"), "integer", undefined],
+  [RECURSIVE, "number", undefined],
 ])("the schema describes the input of validator %#", async (type, inputType, choices) => {
   const { send } = await openApi({ attributes: { value: { type } } });
   const { value } = ((await (await send("GET", "/v1/schema")).json()) as SchemaJson).attributes;

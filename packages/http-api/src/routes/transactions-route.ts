@@ -1,5 +1,6 @@
 import { problemOfError } from "@concordat/json";
 import { ReplicaError, readAhead, type Transaction } from "@concordat/replica";
+import { prepareUndelete } from "@concordat/replica/internal";
 import type { Hono } from "hono";
 import { writerOf } from "../actor/request-actor.js";
 import type { EntryOperation } from "../entry/entry-operation.js";
@@ -15,8 +16,13 @@ export const registerTransactionsRoute = (app: Hono, { replica, bodyBytesMax }: 
   app.post("/v1/transactions", async (context) => {
     const operations = parseTransactionBody(await readJsonBody(context, bodyBytesMax));
     const results: OperationResult[] = [];
+    const deleted = operations.flatMap((operation) => (operation.op === "undelete" ? operation.uuid : []));
+    const continueSearch = deleted.length > 0 ? await prepareUndelete(replica, deleted) : undefined;
     const { changeId, transactionId } = await writerOf(replica, context.req.raw)
-      .transact((transaction) => applyAll(transaction, operations, results))
+      .transact(async (transaction) => {
+        if (continueSearch) await continueSearch(transaction);
+        await applyAll(transaction, operations, results);
+      })
       .catch((error: unknown) => {
         throw placed(error, results);
       });
