@@ -1,5 +1,5 @@
 import { elementKey, type Uuid } from "@concordat/crdt";
-import { referrersOf } from "../constraint/referrers.js";
+import { unreferencedAmong } from "../constraint/referrers.js";
 import type { RowSource } from "../database/combined-rows.js";
 import type { Database } from "../database/database.js";
 
@@ -24,6 +24,6 @@ export class SharedReads implements RowSource {
 
   /** Finds out which of `targets` have no references, so that no batch has to search for those targets again. */
   async searchReferences(targets: readonly Uuid[]): Promise<void> {
-    if ((await referrersOf(this.database, targets)).size === 0) for (const uuid of targets) this.unreferenced.add(uuid);
+    for (const uuid of await unreferencedAmong(this.database, targets)) this.unreferenced.add(uuid);
   }
 }
