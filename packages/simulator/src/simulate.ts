@@ -19,6 +19,7 @@ import { drawActions, drawLastActions } from "./schedule/draw-actions.js";
 import type { FaultKind, FaultProbabilities } from "./schedule/fault-profile.js";
 import { withHistory } from "./schedule/history-plan.js";
 import { drawPlan, type Plan } from "./schedule/plan.js";
+import { withRushes } from "./schedule/rushes.js";
 import { withFaultySite, withSites } from "./schedule/site-plan.js";
 import { SeededRandom } from "./seeded-random.js";
 import { type Checker, Violation } from "./violation.js";
@@ -58,6 +59,11 @@ export interface SimulationOptions {
   readonly sites?: boolean | undefined;
   /** Whether the main kind of a run with sites has a fixed area. By default, it does in 40% of the seeds. */
   readonly fixedAreas?: boolean | undefined;
+  /**
+   * Whether the seed may add the fault class `rush` to a run with sites, so that sites share commits. The default is
+   * true, unless other options specify what to run. Pass false to replay a seed from version 1.2.
+   */
+  readonly rushes?: boolean | undefined;
   /**
    * Whether the run ends with a failover, and with an additional site that sends forged changes. This option implies
    * `sites`, and excludes `memorySnapshots`. The default is false.
@@ -191,7 +197,8 @@ const planOf = (options: SimulationOptions): Plan => {
     : withKinds(drawn, options, isPlain);
   const askedProbability = drawn.faults.reverted ?? 0;
   const raced = withDeletionRaces(plan, isPlain, drawn.faults["deletion-raced"] ?? 0, SeededRandom.of(seed, 24));
-  return withHistory(raced, { history, isPlain, askedProbability }, SeededRandom.of(seed, 22));
+  const rushed = withRushes(raced, options.rushes ?? isPlain, drawn.faults.rush ?? 0, SeededRandom.of(seed, 81));
+  return withHistory(rushed, { history, isPlain, askedProbability }, SeededRandom.of(seed, 22));
 };
 
 /** A given schedule says itself whether it writes through kinds, so that recorded schedules keep their meaning. */

@@ -6,6 +6,8 @@ export class DiskFaults {
   readsFailing = 0;
   /** If true, the next commit fails, and so do all later commits until the storage is reopened. */
   nextCommitFails = false;
+  /** The simulated time before which no new commit is synced. */
+  stalledUntilMs = 0;
 
   heal(): void {
     this.isFull = false;

@@ -1,6 +1,6 @@
 import type { SimulatedNode } from "../node/simulated-node.js";
 import type { ActionKind, ActionOf } from "../schedule/action.js";
-import { clone, fillDisk, rebuild, restore, rollBack } from "./actions/disks.js";
+import { clone, fillDisk, rebuild, restore, rollBack, stallDisk } from "./actions/disks.js";
 import { follow, leaveFeed } from "./actions/followers.js";
 import { importExport, importList, undoRandomImport } from "./actions/imports.js";
 import { addPartner, duplicate, partition, removePartner, renew, slow } from "./actions/links.js";
@@ -63,6 +63,7 @@ const ACTIONS: { readonly [Kind in ActionKind["kind"]]: Perform<Kind> } = {
   slow,
   duplicate,
   "disk-full": fillDisk,
+  "disk-stall": stallDisk,
   "read-error": (_, { faults }, { reads }) => {
     faults.readsFailing += reads;
   },

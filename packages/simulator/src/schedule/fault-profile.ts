@@ -71,6 +71,9 @@ const REVERTED = "reverted";
 /** The procedure in which a deletion races with a write. Its probability is set in `deletion-races.ts`. */
 const DELETION_RACED = "deletion-raced";
 
+/** The procedure in which the streams of several sites wait together. Its probability is set in `rushes.ts`. */
+const RUSH = "rush";
+
 type KindsOf<Table extends readonly (readonly [string, ...number[]])[]> = {
   readonly [Row in keyof Table]: Table[Row][0];
 };
@@ -84,7 +87,8 @@ export type ActKind =
   | (typeof LATER_ACTS)[number][0]
   | (typeof IMPORTED)[0]
   | typeof REVERTED
-  | typeof DELETION_RACED;
+  | typeof DELETION_RACED
+  | typeof RUSH;
 
 /** The name of a fault class. Each class has its own probability. */
 export type FaultKind = TroubleKind | ActKind;
@@ -94,6 +98,7 @@ export const ALL_ACTS: readonly ActKind[] = [
   ...[...LATER_ACTS, IMPORTED].map(([kind]) => kind),
   REVERTED,
   DELETION_RACED,
+  RUSH,
 ];
 export const ALL_KINDS: readonly FaultKind[] = [...FAULT_KINDS, ...ALL_ACTS];
 

@@ -1,5 +1,7 @@
 import type { SimulatedNode } from "../../node/simulated-node.js";
+import { STALL_MS } from "../../schedule/rushes.js";
 import { SeededRandom } from "../../seeded-random.js";
+import { stallDisk } from "../actions/disks.js";
 import { partition } from "../actions/links.js";
 import { expectEqual } from "../equal-nodes.js";
 import { verify } from "../final-checks.js";
@@ -12,6 +14,8 @@ import { DETECTABLE, DETECTABLE_IF_FIXED, type Forgery, type Scene, UNDETECTABLE
 import { createTills, sell, type Till, tillProblem } from "./tills.js";
 
 const EVENTS = 32;
+/** The fraction of the events that happen during a rush, if the run has rushes. */
+const RUSH_SHARE = 0.25;
 /** The fraction of runs that end with a forgery that no hub can detect. */
 const UNDETECTABLE_SHARE = 0.3;
 /** Sales must arrive within this time, which outlasts a stalled connection and the next offer of waiting writes. */
@@ -64,6 +68,7 @@ const misbehave = async (world: World, random: SeededRandom, scenes: readonly Sc
   const unused = new Set(scenes);
   const forgeries = world.plan.siteFeatures?.fixesAreas ? DETECTABLE_IF_FIXED : DETECTABLE;
   for (let event = 0; event < EVENTS && unused.size > 0; event += 1) {
+    if (world.plan.faults.rush && random.chance(RUSH_SHARE)) await beginRush(world, random, scenes);
     const [draw, node] = [random.fraction(), random.pick(world.nodes)];
     if (draw < 0.06) crash(node, random.between(100, 6_000));
     else if (draw < 0.12)
@@ -76,6 +81,18 @@ const misbehave = async (world: World, random: SeededRandom, scenes: readonly Sc
       if (await forge(scene, forgeries)) unused.delete(scene);
     }
     await world.pass(random.between(0, 400));
+  }
+};
+
+/** Makes a sale of each honest site wait for its hub's write lock, so that the next forgery may join the sales. */
+const beginRush = async (world: World, random: SeededRandom, scenes: readonly Scene[]): Promise<void> => {
+  for (const hub of members(world)) {
+    stallDisk(world, hub, { kind: "disk-stall", node: hub.index, ms: STALL_MS });
+    if (hub.replica) world.watch(`a write at node ${hub.index}`, hub.replica.create({ area: "rush" }));
+  }
+  for (const node of world.nodes) {
+    const own = scenes.filter(({ till }) => till.site === node);
+    if (own.length > 0) await sell(world, node, random.pick(own).till);
   }
 };
 
