@@ -10,7 +10,11 @@ export type BandwidthResult =
   | { readonly ok: true; readonly bytesPerSecond: number }
   | { readonly ok: false; readonly reason: string };
 
-/** Parses a bandwidth such as `"10 Mbit/s"` into bytes per second. The unit is kbit/s, Mbit/s or Gbit/s. */
+/**
+ * Parses a bandwidth such as `"10 Mbit/s"` into bytes per second. The unit is kbit/s, Mbit/s or Gbit/s.
+ *
+ * @internal
+ */
 export const parseBandwidth = (text: string): BandwidthResult => {
   const [, digits, unit = ""] = /^(\d{1,9}(?:\.\d{1,6})?) ?([kMG]bit)\/s$/.exec(text) ?? [];
   if (digits === undefined) return { ok: false, reason: "expected a number and a unit (kbit/s, Mbit/s or Gbit/s)" };
@@ -19,5 +23,9 @@ export const parseBandwidth = (text: string): BandwidthResult => {
   return { ok: true, bytesPerSecond: Math.round(bitsPerSecond / 8) };
 };
 
-/** Formats a bandwidth in Mbit/s, in the form that `parseBandwidth` accepts. */
+/**
+ * Formats a bandwidth in Mbit/s, in the form that `parseBandwidth` accepts.
+ *
+ * @internal
+ */
 export const formatBandwidth = (bytesPerSecond: number): string => `${(bytesPerSecond * 8) / 1e6} Mbit/s`;

@@ -10,7 +10,11 @@ export type BindAddressResult =
   | { readonly ok: true; readonly address: BindAddress }
   | { readonly ok: false; readonly reason: string };
 
-/** Parses a bind address such as `127.0.0.1:8443`, `[::1]:8443` or `localhost:8443`. */
+/**
+ * Parses a bind address such as `127.0.0.1:8443`, `[::1]:8443` or `localhost:8443`.
+ *
+ * @internal
+ */
 export const parseBindAddress = (text: string): BindAddressResult => {
   const parsed = parseHostPort(text);
   return parsed.ok ? { ok: true, address: parsed.value } : parsed;
@@ -23,7 +27,11 @@ export const parseBindAddress = (text: string): BindAddressResult => {
 export const addressesOverlap = (one: BindAddress, other: BindAddress): boolean =>
   one.port !== 0 && one.port === other.port && (one.host === other.host || isEveryHost(one) || isEveryHost(other));
 
-/** Returns whether `host` is a loopback address, which only processes on this machine can connect to. */
+/**
+ * Returns whether `host` is a loopback address, which only processes on this machine can connect to.
+ *
+ * @internal
+ */
 export const isLoopbackHost = (host: string): boolean =>
   host === "localhost" || host === "::1" || /^127(\.\d{1,3}){3}$/.test(host);
 

@@ -18,6 +18,8 @@ export type DurationResult =
 /**
  * Formats an integer number of milliseconds in the largest unit (up to days) that gives a whole number, for example
  * `7d`.
+ *
+ * @internal
  */
 export const formatDuration = (ms: number): string => {
   const [unit, factor] = Object.entries(unitMs)
@@ -26,7 +28,11 @@ export const formatDuration = (ms: number): string => {
   return `${ms / factor}${unit}`;
 };
 
-/** Parses a duration such as `"7d"`. The unit is ms, s, m (minutes), h, d or w. The result is at least 1 ms. */
+/**
+ * Parses a duration such as `"7d"`. The unit is ms, s, m (minutes), h, d or w. The result is at least 1 ms.
+ *
+ * @internal
+ */
 export const parseDuration = (text: string): DurationResult => {
   const [, digits, unit] = /^(\d{1,15}(?:\.\d{1,6})?) ?([a-z]+)$/.exec(text) ?? [];
   const factor = unit === undefined || !Object.hasOwn(unitMs, unit) ? undefined : unitMs[unit];

@@ -32,6 +32,8 @@ export const parseOrigin = (text: string): OriginResult => {
 /**
  * Parses the name of an outbound-only node, which has a name instead of an address. The returned origin has port 0,
  * because other nodes cannot connect to it.
+ *
+ * @internal
  */
 export const parseCallerName = (text: string): OriginResult => {
   const name = text.toLowerCase();
@@ -43,13 +45,21 @@ export const parseCallerName = (text: string): OriginResult => {
   };
 };
 
-/** Parses a reference to another node, which is either an origin or the name of an outbound-only node. */
+/**
+ * Parses a reference to another node, which is either an origin or the name of an outbound-only node.
+ *
+ * @internal
+ */
 export const parseNodeName = (text: string): OriginResult => {
   const caller = parseCallerName(text);
   return caller.ok ? caller : parseOrigin(text);
 };
 
-/** Returns whether the node is outbound-only, which means that it has no open port and connects to the other nodes. */
+/**
+ * Returns whether the node is outbound-only, which means that it has no open port and connects to the other nodes.
+ *
+ * @internal
+ */
 export const isCaller = ({ port }: Pick<Origin, "port">): boolean => port === 0;
 
 const originText = (address: HostPort): string => `repl://${formatHostPort(address)}`;

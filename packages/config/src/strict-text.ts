@@ -20,7 +20,11 @@ export class TextError extends Error {
 /** The encodings that can be detected automatically. Any other encoding must be specified by the user. */
 export type ShownEncoding = "utf-8" | "utf-16le" | "utf-16be";
 
-/** Returns the encoding that the byte order mark indicates, or UTF-8 if there is no byte order mark. */
+/**
+ * Returns the encoding that the byte order mark indicates, or UTF-8 if there is no byte order mark.
+ *
+ * @internal
+ */
 export const shownEncoding = ([first, second]: Uint8Array): ShownEncoding => {
   if (first === 0xff && second === 0xfe) return "utf-16le";
   return first === 0xfe && second === 0xff ? "utf-16be" : "utf-8";
@@ -31,6 +35,8 @@ export const shownEncoding = ([first, second]: Uint8Array): ShownEncoding => {
  * text, such as files, pipes and request bodies.
  *
  * @throws TextError for the first line that is in another encoding or contains a NUL byte.
+ *
+ * @internal
  */
 export const strictText = (bytes: Uint8Array): string => {
   const encoding = shownEncoding(bytes);
@@ -41,6 +47,8 @@ export const strictText = (bytes: Uint8Array): string => {
  * Decodes a stream of chunks in the given encoding, as strictly as `strictText`. If the encoding is a single-byte code
  * page, UTF-8 lines that contain only characters of that code page are still decoded as UTF-8, because people
  * concatenate files from different applications.
+ *
+ * @internal
  */
 export async function* strictTexts(chunks: AsyncIterable<Uint8Array>, encoding: string): AsyncGenerator<string> {
   const decoder = new TextDecoder(encoding, { fatal: true });
@@ -113,7 +121,11 @@ const decoded = (bytes: Uint8Array, encoding: string, linesBefore: number, decod
   return text;
 };
 
-/** Returns whether a string contains U+FFFD, which Node.js substitutes for invalid bytes in command-line arguments. */
+/**
+ * Returns whether a string contains U+FFFD, which Node.js substitutes for invalid bytes in command-line arguments.
+ *
+ * @internal
+ */
 export const isDamagedText = (text: string): boolean => text.includes("\ufffd");
 
 const NEWLINE = 0x0a;

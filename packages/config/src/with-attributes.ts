@@ -6,6 +6,8 @@ import { formatDuration } from "./duration.js";
  * lines are kept. The added text is ASCII, so it does not depend on the file's encoding.
  *
  * @param rules Maps each attribute name to its options, such as `unique` or `merge=set`.
+ *
+ * @internal
  */
 export const withAttributes = (text: string, rules: Readonly<Record<string, readonly string[]>>): string => {
   let isOwn = false;
@@ -26,7 +28,11 @@ const lineOf = (rule: string): string => {
   return `${key} = ${value === undefined ? true : quoted(value)}\n`;
 };
 
-/** Appends a `[backup]` table to the text of a `server.toml` that does not have one yet. The added text is ASCII. */
+/**
+ * Appends a `[backup]` table to the text of a `server.toml` that does not have one yet. The added text is ASCII.
+ *
+ * @internal
+ */
 export const withBackup = (
   text: string,
   { everyMs, directory, keepCount, recipients }: Partial<BackupConfig>,

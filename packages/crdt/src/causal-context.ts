@@ -12,7 +12,11 @@ import type { ServerUuid } from "./uuid.js";
  */
 export type CausalContext = ReadonlyMap<ServerUuid, number>;
 
-/** The causal context of a writer that had seen no changes by other servers. */
+/**
+ * The causal context of a writer that had seen no changes by other servers.
+ *
+ * @internal
+ */
 export const NO_CONTEXT: CausalContext = new Map();
 
 /** A change together with the changes that its writer had seen. */
@@ -35,6 +39,8 @@ export const knownTo =
 /**
  * Returns whether the writer of `later` had seen `earlier`, and therefore replaced it. Also returns true if both are
  * the same change.
+ *
+ * @internal
  */
 export const isKnownTo = (later: CausalChange, earlier: ChangeId): boolean =>
   earlier.ts <=

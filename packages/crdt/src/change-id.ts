@@ -16,7 +16,11 @@ export const compareChangeIds = (left: ChangeId, right: ChangeId): number => {
   return left.server < right.server ? -1 : 1;
 };
 
-/** Returns the later of two change IDs. */
+/**
+ * Returns the later of two change IDs.
+ *
+ * @internal
+ */
 export const laterChangeId = (left: ChangeId, right: ChangeId): ChangeId =>
   compareChangeIds(left, right) >= 0 ? left : right;
 
@@ -31,5 +35,7 @@ export const nextTimestamp = (wallMicros: number, seenMicros: number): number =>
  * The timestamp used for default values. It is so early that any other write to the same location wins. The change ID
  * is still unambiguous: when an entry is created, one server writes all of its defaults, and that server uses this
  * timestamp for nothing else.
+ *
+ * @internal
  */
 export const DEFAULT_MICROS = 1;

@@ -11,6 +11,8 @@ import { isUnseen, type Seen } from "./ruv.js";
  *
  * Unlike `unseenPart`, this function never includes states that the other replica may have purged, because purged
  * states must not reappear on that replica. See docs/internals/recovery.md.
+ *
+ * @internal
  */
 export const changesBeyond = (entry: EntryState, seenThere: Seen): EntryState | undefined => {
   // Default values have an earlier timestamp than the change that created the entry, so the version vector may wrongly
@@ -23,6 +25,8 @@ export const changesBeyond = (entry: EntryState, seenThere: Seen): EntryState | 
 /**
  * Returns `entry` without the changes that a replica with the version vector `seen` has withdrawn and reissued under
  * another server UUID. Returns `undefined` if nothing remains. See docs/internals/recovery.md.
+ *
+ * @internal
  */
 export const withoutWithdrawn = (
   entry: EntryState,

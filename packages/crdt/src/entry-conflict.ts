@@ -46,7 +46,11 @@ export const conflictsIn = (entry: EntryState): EntryConflict[] => {
     : [{ kind: "creation", lostUuid: entry.conflictOf }, ...overwrites];
 };
 
-/** Returns the registers and map keys in which a value lost to a concurrent write. */
+/**
+ * Returns the registers and map keys in which a value lost to a concurrent write.
+ *
+ * @internal
+ */
 export const overwritesIn = (attributes: LiveEntry["attributes"]): OverwriteConflict[] => {
   const conflicts: OverwriteConflict[] = [];
   for (const [attribute, state] of attributes) {

@@ -11,6 +11,8 @@ import { isUnseen, type Seen } from "./ruv.js";
  * Returns the attributes with lost updates: values, elements or increments that were concurrent with all of the entry's
  * deletions. Returns `undefined` if there are none, or if a site has hidden the entry. Removals are never treated as
  * lost updates. See docs/internals/merging.md.
+ *
+ * @internal
  */
 export const lostUpdates = (tombstone: Tombstone): ReadonlyMap<string, AttributeState> | undefined => {
   if (isElsewhere(tombstone)) return undefined;
@@ -29,6 +31,8 @@ export const lostUpdates = (tombstone: Tombstone): ReadonlyMap<string, Attribute
 /**
  * Returns a tombstone's content as a live entry. If a register has values that were written concurrently with the
  * deletions, only those values are kept, so that they win over the values that the deleting writer had seen.
+ *
+ * @internal
  */
 export const undeletedEntry = ({ deletion, ...tombstone }: Tombstone): LiveEntry => {
   const known = knownToAny({ deletion, ...tombstone });
@@ -45,6 +49,8 @@ export const undeletedEntry = ({ deletion, ...tombstone }: Tombstone): LiveEntry
 /**
  * Returns the entries that share a UUID with `tombstone` and were deleted by the same change, including `tombstone`
  * itself.
+ *
+ * @internal
  */
 export const deletedWith = (tombstone: Tombstone, creations: readonly EntryState[]): Tombstone[] => {
   const isSame = ({ changeId }: Version) =>

@@ -13,7 +13,11 @@ export const KIND_NAME_BYTES_MAX = 100;
  */
 const FORM = /^[a-z0-9-]+(?:\.[a-z0-9-]+)+\/[a-z0-9._-]+$/;
 
-/** Returns whether `text` is a valid name for a custom merge type. */
+/**
+ * Returns whether `text` is a valid name for a custom merge type.
+ *
+ * @internal
+ */
 export const isNamedKind = (text: string): text is NamedKind => text.length <= KIND_NAME_BYTES_MAX && FORM.test(text);
 
 /**

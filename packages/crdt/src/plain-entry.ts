@@ -4,6 +4,8 @@ import type { EntryState } from "./entry-state.js";
 /**
  * Returns whether an entry is plain: it is live, has no UUID conflict, and contains only single-value registers. Most
  * entries are plain, and a plain entry has no conflicts and nothing to purge.
+ *
+ * @internal
  */
 export const isPlainEntry = (entry: EntryState): boolean => {
   if (entry.kind !== "live" || entry.conflictOf !== undefined) return false;

@@ -29,7 +29,11 @@ export interface RecoveryContext {
   readonly shownCopy: () => ReadonlyMap<string, AttributeState>;
 }
 
-/** Returns the UUIDs whose states `recoveredStates` needs in order to recover `discarded`. */
+/**
+ * Returns the UUIDs whose states `recoveredStates` needs in order to recover `discarded`.
+ *
+ * @internal
+ */
 export const placesOfRecovery = (discarded: EntryState): readonly Uuid[] => {
   const again = announcedAgain(discarded);
   const places = [discarded, underOtherUuid(discarded), again, asConflict(again)].map(({ uuid }) => uuid);
@@ -44,6 +48,8 @@ export const placesOfRecovery = (discarded: EntryState): readonly Uuid[] => {
  * therefore never overwrites a newer value or counts an increment twice.
  *
  * @param held The existing states for the UUIDs from `placesOfRecovery`.
+ *
+ * @internal
  */
 export const recoveredStates = (
   discarded: EntryState,

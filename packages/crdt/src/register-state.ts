@@ -38,6 +38,8 @@ export const writtenRegister = (
  * values. Without `gone`, the write stores the visible value again under a new change ID. If `gone` is omitted and the
  * register has differing concurrent values, `state` is returned unchanged, because the write could replace those
  * values.
+ *
+ * @internal
  */
 export const settledRegister = (
   state: RegisterState,
@@ -57,7 +59,11 @@ export const settledRegister = (
   );
 };
 
-/** Returns the state after a write that replaces all versions of `state` except `others`. */
+/**
+ * Returns the state after a write that replaces all versions of `state` except `others`.
+ *
+ * @internal
+ */
 export const writtenBeside = (
   state: RegisterState,
   others: readonly Version[],
@@ -68,7 +74,11 @@ export const writtenBeside = (
   return registerOf([{ changeId, value, context: contextOver(seen, changeId.server) }, ...others]);
 };
 
-/** Returns all concurrent versions of a register, newest first. */
+/**
+ * Returns all concurrent versions of a register, newest first.
+ *
+ * @internal
+ */
 export const versionsOf = (state: RegisterState): readonly Version[] =>
   state.siblings.length === 0 ? [state] : [state, ...state.siblings];
 
@@ -79,7 +89,11 @@ export const valuesIn = (state: RegisterState | undefined): readonly ValueBytes[
   return values;
 };
 
-/** Builds a register from concurrent versions, which must be sorted newest first. */
+/**
+ * Builds a register from concurrent versions, which must be sorted newest first.
+ *
+ * @internal
+ */
 export const registerOf = (versions: readonly [Version, ...Version[]]): RegisterState => {
   const { changeId, value, context } = versions[0];
   return { changeId, value, context, siblings: versions.length === 1 ? NO_SIBLINGS : versions.slice(1).map(plain) };
@@ -149,6 +163,10 @@ const expectSame = (left: Version, right: Version): void => {
   throw new DuplicateChangeError(left.changeId);
 };
 
-/** Returns whether two encoded values are equal or are both absent. */
+/**
+ * Returns whether two encoded values are equal or are both absent.
+ *
+ * @internal
+ */
 export const sameValue = (left: ValueBytes | undefined, right: ValueBytes | undefined): boolean =>
   left === undefined || right === undefined ? left === right : sameBytes(left, right);

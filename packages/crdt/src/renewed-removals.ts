@@ -19,6 +19,8 @@ import type { ServerUuid } from "./uuid.js";
  * An element tombstone is left unchanged if it won over a concurrent write or its attribute has several merge types,
  * because such a tombstone is not purged. Element tombstones in a deleted entry are left unchanged too, because the
  * deletion covers them. See docs/internals/recovery.md.
+ *
+ * @internal
  */
 export const renewedRemovals = (
   entry: EntryState,
@@ -68,6 +70,8 @@ const renewedTombstones = (
  * If the replica has seen a value in `theirs` but the value is missing from `ours`, it must have been removed. If
  * `ours` is missing, the whole entry was deleted. Changes that the replica had not seen survive or become lost updates.
  * Each removal is timestamped immediately after the value that it removes, so later writes still win.
+ *
+ * @internal
  */
 export const purgedRemovals = (
   theirs: EntryState,
@@ -101,6 +105,8 @@ export const deletedAgain = (entry: EntryState, seen: Seen, changeId: ChangeId):
  * Deletes `entry` with the change ID `changeId`. The new deletion covers the same changes as the deletion in the
  * tombstone `before`. That tombstone is the old state of the same entry, from before a fork repair reissued the entry
  * under a new server UUID. See docs/internals/recovery.md.
+ *
+ * @internal
  */
 export const deletedAsBefore = (entry: EntryState, before: Tombstone, changeId: ChangeId): EntryState => {
   const known = knownToAny(before);
@@ -112,6 +118,8 @@ export const deletedAsBefore = (entry: EntryState, before: Tombstone, changeId: 
  * Copies the removals from `before` to `entry`. `before` is the old state of the same entry, created under a server
  * UUID that has since been withdrawn. Readers see both states as one entry, but a removal hides values only in the
  * state that contains it. Returns `entry` itself if nothing is removed. See docs/internals/recovery.md.
+ *
+ * @internal
  */
 export const removedAsBefore = (entry: EntryState, before: EntryState, nextChange: () => ChangeId): EntryState => {
   const isRemovedBy = (removal: CausalChange, { ts, server }: ChangeId): boolean =>

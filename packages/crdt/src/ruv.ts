@@ -31,7 +31,11 @@ export const seenIn =
 /** Returns whether a change is newer than the timestamp that `seen` returns for the change's server. */
 export const isUnseen = (changeId: ChangeId, seen: Seen): boolean => changeId.ts > seen(changeId.server);
 
-/** Returns whether a version vector covers no changes, as is the case for a new replica. */
+/**
+ * Returns whether a version vector covers no changes, as is the case for a new replica.
+ *
+ * @internal
+ */
 export const isEmptyRuv = (ruv: Ruv): boolean => {
   for (const row of ruv.values()) if (row.seen > 0) return false;
   return true;

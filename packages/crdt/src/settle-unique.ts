@@ -27,6 +27,8 @@ export interface SettledClaims {
 /**
  * Decides which entry keeps a unique value that several entries claim. The result does not depend on the order of the
  * claims, so all nodes reach the same decision. See docs/internals/merging.md.
+ *
+ * @internal
  */
 export const settleUnique = (claims: readonly UniqueClaim[], policy: UniquePolicy): SettledClaims => {
   const newestFirst = [...claims].sort(later);

@@ -10,7 +10,11 @@ export type ServerUuid = string & { readonly uuid: "server" };
 /** Identifies a domain, which is one database together with all of its replicas. */
 export type DomainUuid = string & { readonly uuid: "domain" };
 
-/** The size of a UUID in bytes. */
+/**
+ * The size of a UUID in bytes.
+ *
+ * @internal
+ */
 export const UUID_BYTES = 16;
 
 const DIGITS = "0123456789abcdef";
@@ -66,7 +70,11 @@ export const uuidFromBytes = <U extends Uuid | ServerUuid | DomainUuid = Uuid>(b
   return String.fromCharCode.apply(undefined, characters) as U;
 };
 
-/** Writes the 16 bytes of a UUID into `target` at `offset`. */
+/**
+ * Writes the 16 bytes of a UUID into `target` at `offset`.
+ *
+ * @internal
+ */
 export const writeUuid = (uuid: Uuid | ServerUuid | DomainUuid, target: Uint8Array, offset = 0): void => {
   for (let index = 0; index < UUID_BYTES; index += 1) {
     const at = POSITIONS[index] as number;
@@ -86,7 +94,11 @@ export const uuidToBytes = (uuid: Uuid | ServerUuid | DomainUuid): Uint8Array =>
 export const randomUuid = <U extends Uuid | ServerUuid | DomainUuid = Uuid>(randomBytes: Uint8Array): U =>
   uuidFromBytes<U>(withVersion(randomBytes.slice(0, UUID_BYTES), 4));
 
-/** Creates a name-based version 5 UUID (RFC 9562) from a SHA-1 hash. */
+/**
+ * Creates a name-based version 5 UUID (RFC 9562) from a SHA-1 hash.
+ *
+ * @internal
+ */
 export const hashedUuid = (sha1: Uint8Array): Uuid => uuidFromBytes<Uuid>(withVersion(sha1.slice(0, UUID_BYTES), 5));
 
 const withVersion = (bytes: Uint8Array, version: number): Uint8Array => {

@@ -16,7 +16,11 @@ export type Value =
  */
 export type ValueBytes = Uint8Array;
 
-/** Returns whether two byte arrays have the same content. */
+/**
+ * Returns whether two byte arrays have the same content.
+ *
+ * @internal
+ */
 export const sameBytes = (left: Uint8Array, right: Uint8Array): boolean => {
   if (left.length !== right.length) return false;
   for (let index = 0; index < left.length; index += 1) if (left[index] !== right[index]) return false;

@@ -123,6 +123,8 @@ export interface CallingOptions {
 /**
  * Keeps one idle connection open so that a partner can pull over it, until `signal` aborts. As soon as the partner
  * starts to use the connection, another connection is opened, because the partner may need several. Never rejects.
+ *
+ * @internal
  */
 export const keepCalling = async (options: CallingOptions): Promise<void> => {
   const { connect, keepsSpare = () => true, onChannel, pause, signal } = options;

@@ -5,6 +5,8 @@ import { ProtocolError } from "../protocol-error.js";
  *
  * @param type The type of the received message, or `undefined` if the connection was closed.
  * @param request Describes the request in the error message, such as "a pull".
+ *
+ * @internal
  */
 export const unexpectedReply = (type: string | undefined, request: string): ProtocolError =>
   type === undefined

@@ -1,4 +1,8 @@
-/** Concatenates byte arrays. */
+/**
+ * Concatenates byte arrays.
+ *
+ * @internal
+ */
 export const joinedBytes = (pieces: readonly Uint8Array[]): Uint8Array => {
   let length = 0;
   for (const piece of pieces) length += piece.length;

@@ -55,6 +55,8 @@ export const decodeValue = (bytes: Uint8Array, depthMax: number = DEPTH_MAX): Va
 /**
  * Decodes a value without validating it. Use this only for bytes that have passed `decodeValue` or are part of a
  * validated entry. The behavior for other bytes is undefined.
+ *
+ * @internal
  */
 export const readValue = (bytes: Uint8Array): Value => {
   // Most values that are read on their own are short strings, such as the name of a kind.

@@ -16,18 +16,30 @@ import { ruvRow } from "./message-fields.js";
 
 export type Sha256 = (bytes: Uint8Array) => Uint8Array;
 
-/** Converts a version vector to wire rows. All-zero rows are omitted, because they carry no information. */
+/**
+ * Converts a version vector to wire rows. All-zero rows are omitted, because they carry no information.
+ *
+ * @internal
+ */
 export const wireRows = (ruv: Iterable<readonly [ServerUuid, RuvRow]>): WireRuvRow[] =>
   [...ruv].filter(([, row]) => row.seen > 0 || row.purged > 0).map(([server, row]) => ({ server, ...row }));
 
-/** Encodes a version vector as an array of wire rows, sorted by server UUID. */
+/**
+ * Encodes a version vector as an array of wire rows, sorted by server UUID.
+ *
+ * @internal
+ */
 export const ruvWireBytes = (rows: readonly WireRuvRow[]): Uint8Array =>
   writtenBytes((writer) => {
     writer.array(rows.length);
     for (const row of rows.toSorted((left, right) => (left.server < right.server ? -1 : 1))) ruvRow.write(writer, row);
   });
 
-/** Returns the SHA-256 hash of `ruvWireBytes`, which is used for `Incremental.frozenDigest`. */
+/**
+ * Returns the SHA-256 hash of `ruvWireBytes`, which is used for `Incremental.frozenDigest`.
+ *
+ * @internal
+ */
 export const ruvDigest = (rows: readonly WireRuvRow[], sha256: Sha256): Uint8Array => sha256(ruvWireBytes(rows));
 
 const PART_DIGEST_BYTES = 8;
@@ -41,6 +53,8 @@ let lastHashed: WeakRef<PartedRuv> | undefined;
 /**
  * Returns the 8-byte digests of all parts of a version vector, for `VectorParts.digests`. A part has an all-zero digest
  * if none of its rows covers any change.
+ *
+ * @internal
  */
 export const ruvPartDigests = (ruv: Ruv, sha256: Sha256): Uint8Array =>
   partDigestsNear(PartedRuv.of(ruv), [], sha256).slice();
@@ -107,5 +121,9 @@ export const samePartDigest = (one: Uint8Array, other: Uint8Array, index: number
   return true;
 };
 
-/** Returns the digest of a version vector that is exchanged in parts, which is the SHA-256 hash of its part digests. */
+/**
+ * Returns the digest of a version vector that is exchanged in parts, which is the SHA-256 hash of its part digests.
+ *
+ * @internal
+ */
 export const partedRuvDigest = (ruv: Ruv, sha256: Sha256): Uint8Array => sha256(ruvPartDigests(ruv, sha256));

@@ -23,6 +23,8 @@ export interface IncomingWrites {
  * @param excepted The attributes for which the fast path must not be used.
  * @param isHarmless Allows the fast path for one write to an excepted attribute, given the old and the new encoded value.
  * @param isHarmlessCounter Allows the fast path for the increments of an excepted attribute.
+ *
+ * @internal
  */
 export const overwrittenRecord = (
   record: Uint8Array,

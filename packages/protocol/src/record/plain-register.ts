@@ -13,6 +13,8 @@ export interface PlainRegister {
 /**
  * Finds one attribute in a validated record without decoding it. Returns `undefined` if the attribute does not exist,
  * and `not-plain` if the caller must decode the entry.
+ *
+ * @internal
  */
 export const plainRegister = (record: Uint8Array, name: string): PlainRegister | "not-plain" | undefined => {
   const entry = new PlainRecord(record);

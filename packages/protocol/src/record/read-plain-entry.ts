@@ -58,7 +58,11 @@ export interface PlainEntrySink {
   state?(name: string, state: AttributeState): void;
 }
 
-/** Decodes a validated record including its values. Returns `undefined` unless the entry is plain. */
+/**
+ * Decodes a validated record including its values. Returns `undefined` unless the entry is plain.
+ *
+ * @internal
+ */
 export const readPlainEntry = (record: Uint8Array, servers: ServerList): PlainEntry | undefined => {
   const attributes: PlainAttribute[] = [];
   let createdAt: ChangeId | undefined;
@@ -75,6 +79,8 @@ export const readPlainEntry = (record: Uint8Array, servers: ServerList): PlainEn
 /**
  * Reads the validated record between `start` and `end` into `sink`, without keeping a reference to `bytes`. Returns
  * `false` if the entry is not plain, in which case `sink` may have received some of its attributes.
+ *
+ * @internal
  */
 export const readPlainEntryTo = (
   sink: PlainEntrySink,

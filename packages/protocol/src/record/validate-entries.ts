@@ -8,6 +8,8 @@ import { EntryValidator, type ValidatedEntry, validateEntry } from "./validate-e
  *
  * @param servers The server table of the records, without duplicates.
  * @throws ProtocolError The error that `validateEntry` throws for the first invalid record.
+ *
+ * @internal
  */
 export const validateEntries = (records: PackedRecords, servers: ServerList, limits: EntryLimits): ValidatedEntry[] => {
   const validator = new EntryValidator(records.bytes, servers, limits);

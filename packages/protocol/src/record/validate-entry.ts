@@ -28,6 +28,8 @@ export interface ValidatedEntry {
  *
  * @param servers The record's server table, without duplicates.
  * @throws ProtocolError `shape` for an invalid record, or `clock_skew` for a change after `limits.changeMicrosMax`.
+ *
+ * @internal
  */
 export const validateEntry = (record: Uint8Array, servers: ServerList, limits: EntryLimits): ValidatedEntry => {
   const validator = new EntryValidator(record, servers, limits);

@@ -20,6 +20,8 @@ export interface ExpectedStream {
  * protocol.
  *
  * @throws ProtocolError `false_claim`.
+ *
+ * @internal
  */
 export const refuseFalseBegin = (begin: Begin, { kind, domainUuid, known, serversMax }: ExpectedStream): void => {
   if (begin.kind !== kind) throw falseClaim(`started a stream of type ${begin.kind}, but the request was for ${kind}`);
@@ -61,6 +63,8 @@ export const refuseFalseRow = ({ server, seen, purged, lineage }: WireRuvRow): v
  * Rejects the loser of a UUID conflict if its new UUID is not correctly derived from its original UUID.
  *
  * @throws ProtocolError `false_claim`.
+ *
+ * @internal
  */
 export const refuseFalsePlace = ({ uuid, conflictOf, createdAt }: EntryState): void => {
   if (conflictOf === undefined || conflictUuid(conflictOf, createdAt) === uuid) return;

@@ -10,22 +10,40 @@ export interface FeedPlace {
   readonly scanned: Uuid | undefined;
 }
 
-/** The position at the start of a scan, which sorts before every UUID. */
+/**
+ * The position at the start of a scan, which sorts before every UUID.
+ *
+ * @internal
+ */
 export const NOTHING_SCANNED = "" as Uuid;
 
-/** Returns the starting position for a consumer without a cursor, which must scan the whole database. */
+/**
+ * Returns the starting position for a consumer without a cursor, which must scan the whole database.
+ *
+ * @internal
+ */
 export const beforeScan = (head: number): FeedPlace => ({ sequence: head, scanned: NOTHING_SCANNED });
 
-/** Returns the position at which every entry up to feed sequence number `sequence` has been sent. */
+/**
+ * Returns the position at which every entry up to feed sequence number `sequence` has been sent.
+ *
+ * @internal
+ */
 export const placeAfter = (sequence: number): FeedPlace => ({ sequence, scanned: undefined });
 
-/** Returns the feed position that a cursor refers to. */
+/**
+ * Returns the feed position that a cursor refers to.
+ *
+ * @internal
+ */
 export const placeOfCursor = ({ sequence, scan }: Cursor): FeedPlace =>
   scan ? { sequence: scan.sequence, scanned: scan.uuid } : placeAfter(sequence);
 
 /**
  * Compares positions by sequence number and then by UUID. A finished scan sorts last. Returns a negative number if
  * `left` comes first.
+ *
+ * @internal
  */
 export const comparePlaces = (left: FeedPlace, right: FeedPlace): number => {
   if (left.sequence !== right.sequence) return left.sequence - right.sequence;

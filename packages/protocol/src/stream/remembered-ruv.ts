@@ -32,7 +32,11 @@ import {
 import { ProtocolError } from "../protocol-error.js";
 import { rowsTurning, tooManyRows, wrongDigest } from "./row-pages.js";
 
-/** Builds a version vector from the rows in a message. */
+/**
+ * Builds a version vector from the rows in a message.
+ *
+ * @internal
+ */
 export const ruvOfRows = (rows: readonly WireRuvRow[]): PartedRuv =>
   PartedRuv.EMPTY.with(rows.map(({ server, ...row }) => [server, row] as const));
 

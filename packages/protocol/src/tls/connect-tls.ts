@@ -78,6 +78,8 @@ export const connectTls = async (options: WithAnyIdentity<ConnectTlsOptions>): P
  *
  * @throws ProtocolError The errors of `connectTls`. `version` may also mean that the node does not support such
  * connections.
+ *
+ * @internal
  */
 export const meetTls = (
   options: Omit<ConnectTlsOptions, "pins"> & {

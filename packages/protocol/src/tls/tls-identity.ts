@@ -9,7 +9,11 @@ export const APPLICATION_PROTOCOL = "concordat/1";
 /** The ALPN name for the same protocol on a connection that an outbound-only supplier opens. */
 export const SUPPLY_PROTOCOL = "concordat-supply/1";
 
-/** The ALPN name of the protocol for nodes that may not know each other's certificates, such as a joining node. */
+/**
+ * The ALPN name of the protocol for nodes that may not know each other's certificates, such as a joining node.
+ *
+ * @internal
+ */
 export const MEETING_PROTOCOL = "concordat-membership/1";
 
 /** A node's self-signed Ed25519 certificate and its PKCS#8 private key, both in PEM format. */
