@@ -53,6 +53,7 @@ export const findConfirmed = async (
   return { ...received, first, isArriving: true };
 };
 
-const claimOf = ({ changeToken, token }: ReceivedWrite): Confirmed | undefined =>
+/** Returns the first commit that a client claims for a transaction which it resends. */
+export const claimOf = ({ changeToken, token }: ReceivedWrite): Confirmed | undefined =>
   // The marks of `token` can stem from an upload.
   token && readConfirmed(changeToken ?? { rows: token.rows, marks: [] });

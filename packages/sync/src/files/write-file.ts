@@ -1,12 +1,13 @@
 import { type FileAnswer, OPAQUE_TYPE } from "@concordat/client/internal";
-import { actingAs, type ChangeId, type Clock, type Entry } from "@concordat/replica";
+import { actingAs, type ChangeId, type Entry } from "@concordat/replica";
 import { ignoreMistakes, lastChangeOf, recordFirstCommit } from "@concordat/replica/internal";
 import type { AbortScope } from "@concordat/replica/portable";
 import { FILE_BYTES_MAX, type StoredFile } from "@concordat/replica/portable/internal";
 import { decodeToken, restate, tokenOfChange, wasRolledBack } from "@concordat/replica/sync";
 import { reportDoubt } from "../exactly-once/apply-in-order.js";
 import { readConfirmed, withConfirmed } from "../exactly-once/order-marks.js";
-import { coversToken, expectReplicated, type WaitContext } from "../exactly-once/replication-waits.js";
+import { coversToken, expectReplicated } from "../exactly-once/replication-waits.js";
+import type { TurnContext } from "../exactly-once/turn-taker.js";
 import { encodeContent } from "../request/client-token.js";
 import { descriptorOf } from "../request/delivered-values.js";
 import { declaredBytesOf, readBody } from "../request/open-requests.js";
@@ -22,9 +23,8 @@ import { type FoundFile, findFile } from "./find-file.js";
 import { FIRST_ATTEMPT, planUpload, readUploadPast } from "./plan-upload.js";
 import { recordUpload } from "./upload-receipt.js";
 
-export interface FileContext extends WaitContext {
+export interface FileContext extends TurnContext {
   readonly request: Request;
-  readonly clock: Clock;
   readonly waitForReplication: boolean;
   /** Is aborted when the response has ended. */
   readonly sending: AbortScope;

@@ -13,6 +13,10 @@ export class FairMap<Key, Value> {
     return this.#values.get(key);
   }
 
+  values(): Iterable<Value> {
+    return this.#values.values();
+  }
+
   /** Stores an item. No other user may use the same key. */
   set(user: string, key: Key, value: Value): void {
     const own = (this.#keysByUser.get(user) ?? new Set<Key>()).add(key);

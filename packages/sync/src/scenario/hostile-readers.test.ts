@@ -70,6 +70,9 @@ test("invented client IDs displace neither the wait nor the failed checks of ano
     waits.observeBehind({ user: "reader", by: `${at}` }, token);
     checks.observeFailure("reader", `${at}`);
   }
-  expect([waits.holds(ann, undefined, undefined), checks.observeFailure(ann.user, ann.by)]).toEqual([true, true]);
-  expect(waits.holds({ user: "reader", by: "0" }, undefined, undefined)).toBe(false);
+  expect([waits.awaitsAbsent(ann, undefined, undefined), checks.observeFailure(ann.user, ann.by)]).toEqual([
+    true,
+    true,
+  ]);
+  expect(waits.awaitsAbsent({ user: "reader", by: "0" }, undefined, undefined)).toBe(false);
 });

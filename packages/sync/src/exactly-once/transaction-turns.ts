@@ -1,0 +1,95 @@
+import type { Operation } from "@concordat/client/protocol";
+import { type ReceivedRequest, type ReceivedWrite, unpackWrite } from "../request/received-request.js";
+import type { UserRights } from "../request/user-rights.js";
+import { claimOf } from "./change-token.js";
+import type { PushOutcome } from "./client-position.js";
+import { readConfirmed } from "./order-marks.js";
+import { needsOrder } from "./resend-plan.js";
+import { LAST_TURN } from "./resend-turns.js";
+import type { TurnTaker } from "./turn-taker.js";
+
+/** Whether a transaction may be applied now. */
+export type Turn =
+  /** No connected client has an earlier write to resend. */
+  | "due"
+  /** The transaction is a sale or is new. It may go ahead of earlier writes, but must wait for them if it fails. */
+  | "optional"
+  /** The transaction could make earlier writes fail, and must wait for them. */
+  | "required";
+
+/** Decides when the transactions of one request have their turn, and tells the other clients what comes next. */
+export class TransactionTurns {
+  constructor(
+    private readonly taker: TurnTaker,
+    private readonly request: ReceivedRequest,
+  ) {}
+
+  /** Whether all other clients have finished their resends. */
+  get isUncontested(): boolean {
+    return this.taker.hasTurn(LAST_TURN);
+  }
+
+  /** Reserves the first place in line until the client has named its next resend. */
+  connect(): void {
+    const { hasUploads, nextUpload } = this.request;
+    this.taker.connect(hasUploads === true || nextUpload !== undefined);
+  }
+
+  /** Announces the client's next resends, once the node has accepted the request's position. */
+  begin(): void {
+    const { last, nextUpload } = this.request;
+    this.taker.announceUpload(nextUpload ? readConfirmed(nextUpload).first.micros : LAST_TURN, nextUpload);
+    this.#announceAfter(last);
+  }
+
+  turnOf(write: ReceivedWrite, rights: UserRights): Turn {
+    if (write.operations === undefined || this.taker.hasTurn(firstMicrosOf(write))) return "due";
+    const mustWait = write.isRetry && unpackWrite(write).operations.some((one) => mayDisturb(one, rights));
+    return mustWait ? "required" : "optional";
+  }
+
+  /** Waits briefly for a transaction's turn, and returns whether it has come. */
+  wait(write: ReceivedWrite): Promise<boolean> {
+    return this.taker.awaitTurn(firstMicrosOf(write));
+  }
+
+  /** Records that the node has the transactions up to `last`. */
+  advance(last: number, owed: number): void {
+    if (!this.taker.isInLine) return;
+    this.taker.observeProgress();
+    if (!this.#announceAfter(last) && last >= owed) this.taker.announceTransaction(LAST_TURN);
+  }
+
+  /**
+   * @param owed the last transaction that a node has asked the client to resend.
+   * @param asksForUploads whether the response makes the client resend its kept uploads.
+   */
+  end({ fork, last, rejected }: PushOutcome, owed: number, asksForUploads: boolean): void {
+    const { hasUploads } = this.request;
+    // The client continues under a new ID, and has resent all transactions that it keeps.
+    if (fork) this.taker.leave();
+    else if (asksForUploads && hasUploads) this.taker.connect(true);
+    else if (asksForUploads || this.request.reportsUpload) this.taker.observeProgress();
+    const settled = rejected ? last + 1 : last;
+    if (fork || last < this.request.last || this.#announceAfter(settled)) return;
+    if (settled >= owed) this.taker.announceTransaction(LAST_TURN);
+  }
+
+  /** Announces the first resend after the number `last`, and returns whether the request has one. */
+  #announceAfter(last: number): boolean {
+    const next = this.request.writes.find(({ number, token }) => number > last && token);
+    if (next) this.taker.announceTransaction(firstMicrosOf(next), next.token);
+    return next !== undefined;
+  }
+}
+
+const firstMicrosOf = (write: ReceivedWrite): number => claimOf(write)?.first.micros ?? LAST_TURN;
+
+/** Returns whether an operation could make an earlier write fail. A creation can take a unique value from it. */
+const mayDisturb = (operation: Operation, rights: UserRights): boolean => {
+  const isUnique = (stored: string): boolean => {
+    const { unique, uniqueWith } = rights.kindNamed(operation.kind)?.byStored.get(stored)?.rules ?? {};
+    return Boolean(unique || uniqueWith);
+  };
+  return needsOrder(operation) || (operation.op === "create" && Object.keys(operation.changes).some(isUnique));
+};

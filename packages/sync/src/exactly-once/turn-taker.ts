@@ -1,0 +1,162 @@
+import type { Clock } from "@concordat/replica";
+import { AbortScope } from "@concordat/replica/portable";
+import type { ClientToken } from "../request/client-token.js";
+import { SyncProblem } from "../request/sync-problem.js";
+import type { WaitContext } from "./replication-waits.js";
+import { type ClientId, LAST_TURN, NO_UPLOAD, type Place, UNKNOWN_TURN, type UploadTurn } from "./resend-turns.js";
+import type { ResendWaits } from "./resend-waits.js";
+
+/** How long one request may wait for its turns. The client then asks again. */
+const REQUEST_WAIT_MS = 3_000;
+
+/** A turn can also come because time has passed, so a waiting request checks this often. */
+const CHECK_MS = 250;
+
+export interface TurnContext extends WaitContext {
+  readonly clock: Clock;
+  readonly resendWaits: ResendWaits;
+}
+
+/** Keeps a client's place in line up to date during one request, and waits for the client's turn. */
+export class TurnTaker {
+  #leftMs: number;
+  #hasAdvanced = false;
+
+  constructor(
+    private readonly context: TurnContext,
+    readonly client: ClientId,
+  ) {
+    this.#leftMs = Math.min(REQUEST_WAIT_MS, context.replicationTimeoutMs);
+  }
+
+  get isInLine(): boolean {
+    return this.#place !== undefined;
+  }
+
+  /** Records that the client has seen writes which this node lacks, and may have to resend any of its own. */
+  connect(hasUploads: boolean): void {
+    const { clock, resendWaits } = this.context;
+    const { by, user } = this.client;
+    const activeMicros = clock.wallMicros();
+    resendWaits.turns.put({
+      by,
+      user,
+      round: resendWaits.openRound(),
+      transactionMicros: UNKNOWN_TURN,
+      upload: hasUploads ? { kind: "possible", micros: UNKNOWN_TURN, sinceMicros: activeMicros } : NO_UPLOAD,
+      activeMicros,
+      awaitsAbsent: false,
+    });
+  }
+
+  /** Takes the client out of the line. */
+  leave(): void {
+    this.#update({ transactionMicros: LAST_TURN, upload: NO_UPLOAD });
+  }
+
+  /** @param token the token that has confirmed the transaction. Without one, the client does not join the line. */
+  announceTransaction(micros: number, token?: ClientToken): void {
+    this.#update({ transactionMicros: micros }, token);
+  }
+
+  /** Records the next upload that a sync request names. Clients up to version 1.2 never name one. */
+  announceUpload(micros: number, token: ClientToken | undefined): void {
+    if (token || this.#place?.upload.kind === "announced")
+      this.#update({ upload: { kind: "announced", micros } }, token);
+  }
+
+  /** Records that a file request resends an upload. */
+  startUpload(micros: number, token: ClientToken): void {
+    const known = this.#place?.upload;
+    if (known?.kind !== "announced" || known.micros === LAST_TURN)
+      this.#update({ upload: { kind: "requested", micros } }, token);
+  }
+
+  /** Records that a resent upload has been applied, skipped or rejected. */
+  finishUpload(micros: number): void {
+    if (this.#place && this.#place.upload.kind !== "announced")
+      this.#update({ upload: { kind: "possible", micros, sinceMicros: this.context.clock.wallMicros() } });
+    this.observeProgress();
+  }
+
+  /** Records that the client has come a step further, which keeps its place. */
+  observeProgress(): void {
+    const known = this.#place?.upload;
+    if (!known) return;
+    const activeMicros = this.context.clock.wallMicros();
+    const upload: UploadTurn = known.kind === "possible" ? { ...known, sinceMicros: activeMicros } : known;
+    this.#hasAdvanced = true;
+    this.#update({ activeMicros, awaitsAbsent: false, upload });
+  }
+
+  /** Returns whether no other connected client has yet to resend a write from before `micros`. */
+  hasTurn(micros: number): boolean {
+    const { resendWaits } = this.context;
+    const round = resendWaits.roundOf(this.client);
+    return !round || !resendWaits.turns.findEarlier(this.client, round, micros);
+  }
+
+  /** Waits briefly for the turn `micros`, and returns whether it has come. */
+  async awaitTurn(micros: number): Promise<boolean> {
+    const { clock, resendWaits, signal } = this.context;
+    const [{ turns }, round] = [resendWaits, resendWaits.roundOf(this.client)];
+    for (;;) {
+      const blocker = round && turns.findBlocker(this.client, round, micros);
+      if (!blocker) return true;
+      resendWaits.observeHeld(this.client);
+      this.#update({ activeMicros: clock.wallMicros(), awaitsAbsent: blocker.awaitsAbsent });
+      if (this.#leftMs <= 0 || blocker.awaitsAbsent || this.#mayDelayOwnUpload(micros)) return false;
+      const [pause, pauseMs, startMicros] = [
+        new AbortScope([signal]),
+        Math.min(CHECK_MS, this.#leftMs),
+        clock.wallMicros(),
+      ];
+      let earlier: Place | undefined = blocker;
+      const stop = turns.changed.listen(() => {
+        // As long as one client is known to be earlier, a change costs no search of the line.
+        if (earlier && !turns.isEarlier(earlier, micros)) earlier = turns.findEarlier(this.client, round, micros);
+        if (!earlier) pause.abort();
+      });
+      await clock.sleep(pauseMs, pause.signal);
+      const elapsedMs = Math.abs(clock.wallMicros() - startMicros) / 1_000;
+      this.#leftMs -= pause.signal.aborted ? Math.max(elapsedMs, 1) : pauseMs;
+      stop();
+      pause.abort();
+      signal.throwIfAborted();
+    }
+  }
+
+  /** A client may need the response before it can send its next upload, for which the other clients are waiting. */
+  #mayDelayOwnUpload(micros: number): boolean {
+    const { upload = NO_UPLOAD } = this.#place ?? {};
+    return upload.kind === "possible" ? this.#hasAdvanced : upload.kind === "announced" && upload.micros < micros;
+  }
+
+  get #place(): Place | undefined {
+    return this.context.resendWaits.turns.placeOf(this.client);
+  }
+
+  /** Changes the client's place. A client without a place gets one only if it resends the write that has `token`. */
+  #update(changes: Partial<Place>, token?: ClientToken): void {
+    const { clock, resendWaits } = this.context;
+    const known = this.#place;
+    if (!known && !(token && resendWaits.roundOf(this.client, token))) return;
+    const round = resendWaits.openRound();
+    const { by, user } = this.client;
+    const fresh = {
+      transactionMicros: LAST_TURN,
+      upload: NO_UPLOAD,
+      activeMicros: clock.wallMicros(),
+      awaitsAbsent: false,
+    };
+    resendWaits.turns.put({ by, user, round, ...fresh, ...known, ...changes });
+  }
+}
+
+/** The status tells the client that the write was not applied. */
+export const heldBack = (): SyncProblem =>
+  new SyncProblem(
+    "server_busy",
+    "A write has to wait for earlier writes that another device has yet to resend. Keep syncing, and connect all devices.",
+    429,
+  );

@@ -1,0 +1,202 @@
+// Tests that connected devices resend their writes to a restored node in the order of their first commits.
+import type { Client } from "@concordat/client";
+import type { SyncRequest } from "@concordat/client/protocol";
+import { describe, expect, test } from "vitest";
+import { oneDevice } from "../testing/one-device.js";
+import { jpeg, photoWorld } from "../testing/photo-world.js";
+import { loadReleasedLibrary } from "../testing/released-library.js";
+import { type Board, Device, type SyncWorld } from "../testing/sync-world.js";
+
+type Kinds = Client<Board>["kinds"];
+type Syncing = Pick<Client<Board>, "sync">;
+
+const [RETRY_MS, DEADLINE_MS] = [15_000, 300_000];
+const HELD = { code: "server_busy" };
+
+/** Syncs in rounds until all devices have finished, and returns how long they have waited. */
+const syncAll = async (world: SyncWorld, ...devices: Syncing[]): Promise<number> => {
+  const startMs = world.nowMs;
+  for (let round = 0; round < 100; round += 1) {
+    const before = world.nodes[0]?.db.token();
+    const results: boolean[] = [];
+    for (const db of devices)
+      results.push(
+        await db.sync().then(
+          () => true,
+          () => false,
+        ),
+      );
+    if (results.every(Boolean)) return world.nowMs - startMs;
+    if (world.nodes[0]?.db.token() === before) world.nowMs += RETRY_MS;
+  }
+  throw new Error("The devices never finish.");
+};
+
+const setUp = async (version?: string) => {
+  const { world, node, id } = await oneDevice(1);
+  const library = version ? await loadReleasedLibrary(version) : undefined;
+  const addUser = async (name: string, areas = ["north"]) => {
+    world.grant(name, areas);
+    const device = new Device(world, name);
+    const db = await device.openTab({}, library);
+    const write = async <T>(work: (kinds: Kinds) => Promise<T>): Promise<T> => {
+      world.nowMs += 1_000;
+      await db.sync();
+      const result = await work(db.kinds);
+      await db.sync();
+      return result;
+    };
+    /** Reaches the node, but loses the connection before the first resend. */
+    const connect = async (): Promise<void> => {
+      device.failNextWrite("lose-request");
+      await expect(db.sync()).rejects.toMatchObject({ code: "offline" });
+    };
+    return { device, write, connect, sync: () => db.sync(), db };
+  };
+  const [ann, bob] = [await addUser("ann"), await addUser("bob", ["north", "south"])];
+  const state = async () => {
+    const all = [await node.db.kinds.task.query({}), await node.db.kinds.comment.query({})];
+    return all.flatMap(({ entries }) => entries.map(({ attributes, uuid }) => ({ uuid, attributes })));
+  };
+  const reports = () => [...world.rejections, ...(node.db.status().losses ?? [])];
+  return { world, node, id, ann, bob, addUser, state, reports, restore: await node.backUp() };
+};
+
+describe.for([undefined, "8eb6811"])("a calm restore loses nothing (client: %s)", (version) => {
+  test.for(["a deletion", "a move", "a closing"])("if %s arrives before the earlier work", async (later) => {
+    const { world, id, ann, bob, state, reports, restore } = await setUp(version);
+    world.grant("ann", ["north"], { allows: ({ before }) => Object(before?.attributes).status !== "closed" });
+    await ann.write(({ task }) => task.modify(id, { title: "Done", votes: { increment: 1 } }));
+    const changes = later === "a move" ? { area: "south" } : { status: "closed" };
+    await bob.write(({ task }) => (later === "a deletion" ? task.delete(id) : task.modify(id, changes)));
+    const before = await state();
+    await restore();
+    await ann.connect();
+    await expect(bob.sync()).rejects.toMatchObject(HELD);
+    expect([await syncAll(world, bob, ann), await state(), reports()]).toEqual([0, before, []]);
+  });
+
+  test("if a later creation uses a unique value again", async () => {
+    const { world, ann, bob, state, reports, restore } = await setUp(version);
+    const first = await ann.write(({ task }) => task.create({ area: "north", title: "First", code: "A" }));
+    await ann.write(({ task }) => task.delete(first));
+    await bob.write(({ task }) => task.create({ area: "north", title: "Second", code: "A" }));
+    const before = await state();
+    await restore();
+    await ann.connect();
+    await syncAll(world, bob, ann);
+    expect([await state(), reports()]).toEqual([before, []]);
+  });
+});
+
+test("a resent sale and a new edit do not wait", async () => {
+  const { node, id, ann, bob, restore } = await setUp();
+  await ann.write(({ task }) => task.modify(id, { title: "Earlier" }));
+  await bob.write(({ task }) => task.modify(id, { votes: { increment: 1 } }));
+  await restore();
+  await ann.connect();
+  await bob.write(({ task }) => task.modify(id, { status: "new" }));
+  expect((await node.db.kinds.task.get(id))?.attributes).toMatchObject({ votes: 1, status: "new" });
+});
+
+test("a waiting request continues as soon as it has its turn", async () => {
+  const { world, node, id, ann, bob, reports, restore } = await setUp();
+  await ann.write(({ task }) => task.modify(id, { title: "Earlier" }));
+  await bob.write(({ task }) => task.delete(id));
+  world.options.sync = { replicationTimeoutMs: 300 };
+  await node.restart();
+  await restore();
+  await Promise.all([ann.connect(), bob.connect()]);
+  bob.device.prepare = async (request) => {
+    if (request.writes.some(({ operations }) => operations)) setImmediate(() => void ann.sync());
+    return request;
+  };
+  await bob.sync();
+  expect([await node.db.kinds.task.get(id), reports()]).toEqual([undefined, []]);
+});
+
+test("all devices share one deadline for an absent device, and then still take turns", async () => {
+  const { world, node, ann, bob, addUser, restore } = await setUp();
+  const [absent, cook] = [await addUser("absent"), await addUser("cook")];
+  for (const [author, editor] of [
+    [absent, cook],
+    [absent, bob],
+    [ann, cook],
+    [ann, bob],
+  ] as const) {
+    const order = await author.write(({ task }) => task.create({ area: "north", title: "placed" }));
+    await editor.write(({ task }) => task.modify(order, { title: "ready" }));
+    await author.write(({ task }) => task.modify(order, { title: "served" }));
+  }
+  await restore();
+  expect(await syncAll(world, cook, bob, ann)).toBe(DEADLINE_MS);
+  expect([await node.db.kinds.task.count({ title: "served" }), world.rejections.length]).toEqual([2, 2]);
+});
+
+test("a device that disconnects loses its turn after a minute", async () => {
+  const { world, id, ann, bob, restore } = await setUp();
+  await ann.write(({ task }) => task.modify(id, { title: "Earlier" }));
+  await bob.write(({ task }) => task.modify(id, { status: "later" }));
+  await restore();
+  await ann.connect();
+  expect(await syncAll(world, bob)).toBe(60_000);
+});
+
+test.for(["its position", "a resend", "new client IDs"])(
+  "a client that keeps claiming the first turn with %s delays the others only until the deadline",
+  async (lie) => {
+    const { world, node, id, ann, bob, restore } = await setUp();
+    await ann.write(({ task }) => task.modify(id, { title: "Earlier" }));
+    await bob.write(({ task }) => task.modify(id, { status: "later" }));
+    await restore();
+    const sentBefore = ann.device.sent.length;
+    await ann.connect();
+    const requests = ann.device.sent.slice(sentBefore).map((body): SyncRequest => JSON.parse(body));
+    const request = requests.at(lie === "a resend" ? -1 : 0) as SyncRequest;
+    const writes = request.writes.map((write) => ({ ...write, operations: undefined }));
+    const clientOf = () => (lie === "new client IDs" ? `client ${world.nowMs}` : request.client);
+    const liar = { sync: async () => void (await node.post("ann", { ...request, client: clientOf(), writes })) };
+    const waitedMs = await syncAll(world, liar, bob);
+    expect(waitedMs).toBeGreaterThan(0);
+    expect(waitedMs).toBeLessThanOrEqual(DEADLINE_MS);
+  },
+);
+
+describe("an upload", () => {
+  const setUpPhotos = async () => {
+    const { addDevice, ...rest } = await photoWorld();
+    const other = await addDevice().open();
+    return { ...rest, other, restore: await rest.node.backUp() };
+  };
+
+  test.for([true, false])("precedes a later deletion (with a later edit of its device: %s)", async (hasEdit) => {
+    const { world, node, device, db, id, other, restore } = await setUpPhotos();
+    const task = await db.kinds.task.create({ area: "north", title: "Other" });
+    await db.kinds.comment.putFile(id, "photo", jpeg("signed"));
+    await syncAll(world, db, other);
+    await other.kinds.comment.delete(id);
+    await syncAll(world, other, db);
+    if (hasEdit) await db.kinds.task.modify(task, { title: "Later" }).then(() => db.sync());
+    await restore();
+    const { intercept } = device;
+    device.intercept = () => Promise.reject(new TypeError("offline"));
+    await db.sync().catch(() => undefined);
+    await expect(other.sync()).rejects.toMatchObject(HELD);
+    device.intercept = intercept;
+    await syncAll(world, other, db);
+    expect([await node.db.kinds.comment.get(id), world.rejections]).toEqual([undefined, []]);
+  });
+
+  test("waits for the absent device that has created its entry", async () => {
+    const { world, db, other, onNode, restore } = await setUpPhotos();
+    const task = await other.kinds.task.create({ area: "north", title: "Other" });
+    const comment = await other.kinds.comment.create({ task });
+    await syncAll(world, other, db);
+    await db.kinds.comment.putFile(comment, "photo", jpeg("signed"));
+    await db.sync();
+    await restore();
+    await expect(db.sync()).rejects.toMatchObject(HELD);
+    await syncAll(world, other, db);
+    expect([await onNode(comment), world.rejections]).toEqual(["signed", []]);
+  });
+});
