@@ -1,7 +1,7 @@
 // The intended differences between this build and the last release. Empty the list when a release is added.
 import type { Difference } from "./difference.js";
 import type { Schema } from "./model/schema.js";
-import { filterValues, isPlainObject, isSame, mapValues } from "./model/values.js";
+import { canonical, isSame } from "./model/values.js";
 
 /** A check that the last release has failed. */
 export interface Occasion {
@@ -21,51 +21,31 @@ interface Correction {
 
 export const CORRECTIONS: readonly Correction[] = [
   {
-    name: "A condition matched a validator's fallback or limit",
-    explains: (occasion) => occasion.hasConditions === true && usesReplacements(occasion),
+    name: "The client accepted invalid edits of values that a tightened validator rejects",
+    explains: ({ difference: { topic, values } }) =>
+      /^tightened (minimum|member), client, (register|array), outcome$/.test(topic) &&
+      isSame(values, ["accepted", "entry_invalid"]),
   },
   {
-    name: "A removal from a set removed a validator's fallback or limit",
-    explains: (occasion) => !occasion.hasConditions && usesReplacements(occasion),
+    name: "A node accepted an invalid edit of an invalid value without a warning",
+    explains: (occasion) => lacksOnlyWarning(occasion, /^tightened (minimum|member),/, "invalid_edit"),
   },
   {
-    name: "An older application erased the members that it did not declare",
-    explains: (occasion) => differsOnlyIn(occasion, /^older /, ["note"]),
+    name: "A validator's fallback let any value into an object that lacked a member",
+    explains: (occasion) =>
+      lacksOnlyWarning(occasion, /^tightened fallback,/, "unconverted_value") || storesWrongType(occasion),
   },
   {
-    name: "An edit of an array could give one element the stored values of another",
-    explains: (occasion) => differsOnlyIn(occasion, /^older .*, array$/, ["note", "status"]),
-  },
-  {
-    name: "Importing an export replaced a newer version's values with fallbacks",
-    explains: (occasion) => differsOnlyIn(occasion, /^older export/, ["note", "status"]),
-  },
-  {
-    name: "A write with `seen` conflicted with itself if it kept a newer version's value",
-    explains: ({ difference }) => /^older seen, (register|array): .*changed since it was read/.test(difference.message),
-  },
-  {
-    name: "An older client could not edit a set, a map or an object that held a newer value",
-    explains: ({ difference }) => /^older client.*, answers: .*Invalid entry .*"answers"/.test(difference.message),
+    name: "An edit kept a filtered element without a warning",
+    explains: (occasion) => lacksOnlyWarning(occasion, /^tightened filter,/, "kept_element"),
   },
 ];
 
-/** Returns whether the release agrees exactly with a model in which a fallback or a limit is a normal form. */
-const usesReplacements = async ({ recheck, schema }: Occasion): Promise<boolean> => {
-  try {
-    await recheck?.({ ...schema, item: mapValues(schema.item, (attribute) => ({ ...attribute, replaced: [] })) });
-    return recheck !== undefined;
-  } catch {
-    return false;
-  }
+const lacksOnlyWarning = ({ difference }: Occasion, topic: RegExp, warning: string): boolean => {
+  if (!topic.test(difference.topic) || !difference.topic.endsWith(", warnings")) return false;
+  const [actual, expected] = difference.values as readonly [string[], string[]];
+  return isSame([...actual, warning].sort(), expected);
 };
 
-const differsOnlyIn = ({ difference }: Occasion, topic: RegExp, members: readonly string[]): boolean => {
-  const without = (value: unknown): unknown => {
-    if (!isPlainObject(value)) return Array.isArray(value) ? value.map(without) : value;
-    const others = filterValues(value, (_, name) => !members.includes(name));
-    return mapValues(others, without);
-  };
-  const [actual, expected] = difference.values ?? [];
-  return actual !== undefined && topic.test(difference.topic) && isSame(without(actual), without(expected));
-};
+const storesWrongType = ({ difference: { topic, values } }: Occasion): boolean =>
+  /^tightened fallback, .*, value$/.test(topic) && canonical(values?.[0]).includes('"quantity": "two"');

@@ -12,6 +12,7 @@ import { exportsWithHistory, exportsWithoutHistory } from "./scenarios/exports.j
 import { overlappingCallsOnClient, overlappingCallsOnNode } from "./scenarios/overlapping-calls.js";
 import { probableMistake } from "./scenarios/probable-mistakes.js";
 import { repeatedImports } from "./scenarios/repeated-imports.js";
+import { tightenedSchema } from "./scenarios/tightened-schema.js";
 import { twoVersions } from "./scenarios/two-versions.js";
 import { World } from "./world.js";
 
@@ -25,6 +26,7 @@ const SCENARIOS: Readonly<Record<string, Scenario>> = {
   "exports without history": exportsWithoutHistory,
   "repeated imports": repeatedImports,
   "two versions": twoVersions,
+  "tightened schema": tightenedSchema,
   "probable mistake": probableMistake,
 };
 

@@ -1,14 +1,12 @@
 // An older application edits what a newer one has written, as in docs/guides/schema-changes.md. The newer version has
 // added the member `note` and the status "void". Each interface of the older version must change only the edited part.
-import type { Kinds, Uuid } from "@concordat/replica";
+import type { Kinds } from "@concordat/replica";
 import { expectAccepted, expectSame } from "../difference.js";
-import { sendWrites } from "../interfaces/client.js";
-import { httpClientOf } from "../interfaces/http-client.js";
-import { toMergePatch } from "../interfaces/json-form.js";
+import { openEdits } from "../interfaces/edits.js";
 import { reject } from "../model/rejection.js";
 import { TYPES, validatorOf } from "../model/value-types.js";
 import { canonical, type Values } from "../model/values.js";
-import { asReplica, type Node, type World } from "../world.js";
+import { asReplica, type World } from "../world.js";
 
 /** The ways in which an attribute can hold lines. */
 const SHAPES = {
@@ -18,8 +16,6 @@ const SHAPES = {
 };
 
 type Shape = keyof typeof SHAPES;
-
-type Write = (uuid: Uuid, name: string, value: unknown, seen: Values) => Promise<unknown>;
 
 const kindsOf = (isNewer: boolean, shape: Shape, merge: "set" | "map"): Kinds => {
   const statuses: unknown[] = ["open", "paid", ...(isNewer ? ["void"] : [])];
@@ -57,7 +53,8 @@ export const twoVersions = async (world: World): Promise<void> => {
   const answersOf = (...answers: string[]): unknown =>
     merge === "set" ? answers : Object.fromEntries(answers.map((answer) => [`is ${answer}`, answer]));
 
-  for (const [way, write] of Object.entries(await openWrites(world, older, newer, kindsOf(false, shape, merge)))) {
+  const edits = await openEdits(world, older, dice.pick([older, newer]), kindsOf(false, shape, merge));
+  for (const [way, write] of Object.entries(edits)) {
     const lines = [drawLine(), ...dice.several(shape === "register" ? 0 : 3, drawLine)];
     const edited = dice.pick(lines);
     const linesWith = (edit: Values) => SHAPES[shape](lines.map((one) => (one === edited ? { ...one, ...edit } : one)));
@@ -75,32 +72,4 @@ export const twoVersions = async (world: World): Promise<void> => {
       expectSame(topic, attributes, { ...seen, [name]: expected }, () => "what the newer version reads");
     });
   }
-};
-
-const openWrites = async (world: World, older: Node, newer: Node, kinds: Kinds): Promise<Record<string, Write>> => {
-  const send = httpClientOf(older);
-  const device = await world.openDevice(world.dice.pick([older, newer]), kinds);
-  const importLine = (line: Values, replace: boolean) =>
-    world.product.importFile.importFile(asReplica(older), world.writeFile("line.ndjson", JSON.stringify(line)), {
-      replace,
-    });
-  return {
-    library: (uuid, name, value, seen) => older.kinds.item.put(uuid, { ...seen, [name]: value }),
-    seen: async (uuid, name, value, seen) => {
-      for (const _ of ["first", "second"]) await older.kinds.item.modify(uuid, { [name]: value }, { seen });
-    },
-    client: async (uuid, name, value) => {
-      await device.sync();
-      await device.kinds.item.modify(uuid, { [name]: value });
-      await sendWrites(device);
-    },
-    HTTP: (uuid, name, value, seen) =>
-      send("PATCH", `/entries/${uuid}`, { attributes: { [name]: toMergePatch(seen[name], value) } }),
-    import: (uuid, name, value, seen) =>
-      importLine({ uuid, attributes: { ...seen, kind: "item", [name]: value } }, true),
-    export: async (uuid, name, value) => {
-      const entry = JSON.parse(await send("GET", `/entries/${uuid}`));
-      await importLine({ ...entry, attributes: { ...entry.attributes, [name]: value } }, false);
-    },
-  };
 };
