@@ -11,6 +11,9 @@ export const parseBytea = (text: string): Uint8Array => {
 export const byteaParameter = (bytes: Uint8Array): Buffer =>
   Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
 
+/** Converts a key to a Latin-1 string, which sorts in the same order as the key. */
+export const keyText = (key: Uint8Array): string => byteaParameter(key).toString("latin1");
+
 const BYTEA_OID = 17;
 const HEADER_BYTES = 20;
 

@@ -1,5 +1,5 @@
 import type { Operation } from "@concordat/storage";
-import { byteaArrayParameter } from "./bytea.js";
+import { byteaArrayParameter, keyText } from "./bytea.js";
 import type { Parameter, Statement } from "./connection.js";
 import { entryDeletes, entryPuts } from "./entry-table.js";
 import type { PlaceNames } from "./place.js";
@@ -28,7 +28,7 @@ const entryTables = (table: string): string => `,
  */
 export const commitParameters = (operations: Iterable<Operation>): Parameter[] => {
   const last = new Map<string, Operation>();
-  for (const operation of operations) last.set(textOf(operation.key), operation);
+  for (const operation of operations) last.set(keyText(operation.key), operation);
   const sorted = [...last].sort(([one], [other]) => (one < other ? -1 : 1)).map(([, operation]) => operation);
   const puts = sorted.filter(isPut);
   return [
@@ -40,6 +40,3 @@ export const commitParameters = (operations: Iterable<Operation>): Parameter[] =
 
 const isPut = (operation: Operation): operation is Operation & { readonly value: Uint8Array } =>
   operation.value !== undefined;
-
-/** Converts a key to a Latin-1 string, which sorts in the same order as the key. */
-const textOf = (key: Uint8Array): string => Buffer.from(key.buffer, key.byteOffset, key.byteLength).toString("latin1");

@@ -20,10 +20,13 @@ export interface PostgresStorageOptions {
    * The maximum number of sessions used for snapshots. Snapshots of the same state share a session. Defaults to 16. Up
    * to 4 more sessions are used for reads, and one for writes.
    *
-   * When all snapshot sessions are in use, `snapshot` waits until another snapshot is closed or has been idle for a
-   * second. The idle snapshot is then terminated, and any later read from it fails.
+   * Long readers, such as exports, queue for a turn. With a limit of 4 or more, they always leave two sessions to
+   * writes and short reads. An idle snapshot is terminated if another reader needs its session or its turn, and any
+   * later read from it fails.
    */
   readonly snapshotsMax?: number;
+  /** The memory in which each open database caches rows. Defaults to 16 MiB. The value 0 turns the cache off. */
+  readonly cacheBytesMax?: number;
   /** How long `open` waits for the server to release the lock of a killed process. Defaults to 5,000 ms. */
   readonly lockWaitMs?: number;
   /**
@@ -69,15 +72,19 @@ export interface PostgresStorageOptions {
  */
 export const postgresStorage = (url: string, options: PostgresStorageOptions = {}): Storage => {
   const { snapshotsMax = SNAPSHOTS_MAX_DEFAULT, lockWaitMs = 5_000, reconnectMs = 60_000 } = options;
-  const { answerWaitMs = 10_000, onWarning = warn } = options;
+  const { answerWaitMs = 10_000, cacheBytesMax = CACHE_BYTES_MAX_DEFAULT, onWarning = warn } = options;
   if (!Number.isInteger(snapshotsMax) || snapshotsMax < 1)
     throw new RangeError(`snapshotsMax must be a positive integer, but got ${snapshotsMax}.`);
+  if (!Number.isInteger(cacheBytesMax) || cacheBytesMax < 0)
+    throw new RangeError(`cacheBytesMax must be 0 or a positive integer, but got ${cacheBytesMax}.`);
   const address = parseAddress(url);
   for (const message of address.warnings) onWarning(message);
-  return new PostgresStorage(address, { snapshotsMax, lockWaitMs, reconnectMs, answerWaitMs }, options.entries);
+  const limits = { snapshotsMax, cacheBytesMax, lockWaitMs, reconnectMs, answerWaitMs };
+  return new PostgresStorage(address, limits, options.entries);
 };
 
 const SNAPSHOTS_MAX_DEFAULT = 16;
+const CACHE_BYTES_MAX_DEFAULT = 16 * 2 ** 20;
 const READERS_MAX = 4;
 
 class PostgresStorage implements Storage {
@@ -107,17 +114,17 @@ class PostgresStorage implements Storage {
     this.#sessions = "opening";
     let opened: Writer | undefined;
     try {
-      const { answerWaitMs, lockWaitMs, reconnectMs, snapshotsMax } = this.options;
+      const { answerWaitMs, cacheBytesMax, lockWaitMs, reconnectMs, snapshotsMax } = this.options;
       const server = { connector: this.#connector, answerWaitMs };
       const { writer, current } = await Writer.open({ ...server, names: this.#names, lockWaitMs, reconnectMs });
       opened = writer;
       const pool = (purpose: string, connectionsMax: number): ConnectionPool =>
         new ConnectionPool(server, purpose, connectionsMax, reconnectMs, writer);
       const reads = pool("reads", READERS_MAX);
-      const snapshots = new SnapshotSessions(pool("snapshot", snapshotsMax));
+      const snapshots = new SnapshotSessions(pool("snapshot", snapshotsMax), snapshotsMax);
       const support = await this.#support(reads);
       if (this.projection !== undefined) await this.#assertUnicode(reads);
-      this.#sessions = { names: this.#names, writer, reads, snapshots, support };
+      this.#sessions = { names: this.#names, writer, reads, snapshots, support, cacheBytesMax };
       this.#current = current;
       this.#dropped = new DroppedTables(this.#names, writer, reads);
       void this.#dropped.sweep();

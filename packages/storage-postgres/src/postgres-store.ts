@@ -3,7 +3,9 @@ import {
   type Batch,
   copyBatch,
   type KeyRange,
+  type ReadTurn,
   type Snapshot,
+  type SnapshotOptions,
   StorageError,
   type Store,
   type StoreSupport,
@@ -15,6 +17,8 @@ import type { ProjectEntries } from "./entry-projection.js";
 import { toStorageError } from "./medium-error.js";
 import type { PlaceNames } from "./place.js";
 import { PostgresSnapshot } from "./postgres-snapshot.js";
+import { Turn } from "./reader-turns.js";
+import { RowCache } from "./row-cache.js";
 import { KEY_BYTES_MAX, RowReader } from "./row-reader.js";
 import type { SharedView } from "./shared-view.js";
 import type { SnapshotSessions } from "./snapshot-sessions.js";
@@ -26,17 +30,21 @@ export interface PlaceSessions {
   readonly reads: ConnectionPool;
   readonly snapshots: SnapshotSessions;
   readonly support: StoreSupport;
+  readonly cacheBytesMax: number;
 }
 
 /**
  * A `Store` backed by one table of keys and values. Commits use the writer's session, and reads use pooled sessions.
+ * `getMany` uses a cache, but snapshots always read from the server.
  */
 export class PostgresStore implements Store {
   readonly supports: StoreSupport;
   readonly #reader: RowReader;
   readonly #commits: CommitQueue;
+  readonly #cache: RowCache;
   readonly #snapshots = new Set<Snapshot>();
   #view: Promise<SharedView> | undefined;
+  #confirming: Promise<void> | undefined;
   #closing: Promise<void> | undefined;
 
   constructor(
@@ -48,6 +56,7 @@ export class PostgresStore implements Store {
     this.supports = sessions.support;
     this.#reader = new RowReader(sessions.names.rows(id), id);
     this.#commits = new CommitQueue(sessions.writer, sessions.names, id, name);
+    this.#cache = new RowCache(sessions.cacheBytesMax, (keys) => this.#readRows(keys));
   }
 
   /** Makes all later commits update the entry table too. */
@@ -57,8 +66,17 @@ export class PostgresStore implements Store {
 
   async getMany(keys: readonly Uint8Array[]): Promise<(Uint8Array | undefined)[]> {
     this.#assertUsable();
-    const parameter = this.#reader.keysParameter(keys);
-    return this.#read((connection) => this.#reader.getMany(connection, parameter, keys.length));
+    for (const key of keys) assertKeyLength(key, KEY_BYTES_MAX);
+    const { cacheBytesMax, writer } = this.sessions;
+    // Without the writer's session, another node may have taken over, or the server may have lost commits.
+    if (cacheBytesMax === 0 || !writer.isConnected) return this.#readRows(keys);
+    if (writer.isConfirmed) return this.#cache.getMany(keys);
+    // The session may have ended unnoticed. Check that alongside the read, so that the read takes no longer.
+    this.#confirming ??= this.#read((connection) => writer.verifySession(connection)).finally(() => {
+      this.#confirming = undefined;
+    });
+    const [values] = await Promise.all([this.#readRows(keys), this.#confirming]);
+    return values;
   }
 
   async findKeys(ranges: readonly KeyRange[], keysMax: number): Promise<Uint8Array[]> {
@@ -67,10 +85,23 @@ export class PostgresStore implements Store {
     return this.#read((connection) => this.#reader.findKeys(connection, bounds, keysMax));
   }
 
-  async snapshot(): Promise<Snapshot> {
+  waitForTurn(signal?: AbortSignal): Promise<ReadTurn> {
+    return this.sessions.snapshots.waitForTurn("bulk", signal);
+  }
+
+  async snapshot({ reader, signal, turn: given }: SnapshotOptions = {}): Promise<Snapshot> {
     this.#assertUsable();
+    let turn = given instanceof Turn ? given : undefined;
+    let shared: SharedView | undefined;
+    if (reader !== undefined && turn === undefined) {
+      const latest = await this.#view?.catch(() => undefined);
+      // Joining another long reader takes no further session, and therefore needs no turn.
+      if (this.#isCurrent(latest) && latest.turn?.covers(reader)) shared = latest.share();
+      else turn = await this.sessions.snapshots.waitForTurn(reader, signal);
+    }
     try {
-      const view = await this.#currentView();
+      const view = shared ?? (await this.#currentView());
+      if (turn) view.keep(turn);
       const snapshot: PostgresSnapshot = new PostgresSnapshot(this.#reader, view, () =>
         this.#snapshots.delete(snapshot),
       );
@@ -79,6 +110,7 @@ export class PostgresStore implements Store {
       if (this.#closing !== undefined) await snapshot.close();
       return snapshot;
     } catch (error) {
+      turn?.release();
       throw toStorageError(error, `Cannot take a snapshot of database ${this.name}`);
     }
   }
@@ -87,7 +119,7 @@ export class PostgresStore implements Store {
     this.#assertUsable();
     const copy = copyBatch(batch);
     for (const { key } of copy.operations) assertKeyLength(key, KEY_BYTES_MAX);
-    return this.#commits.commit(copy);
+    return this.#cache.commit(copy, () => this.#commits.commit(copy));
   }
 
   close(): Promise<void> {
@@ -101,6 +133,12 @@ export class PostgresStore implements Store {
     this.onClose();
   }
 
+  #readRows(keys: readonly Uint8Array[]): Promise<(Uint8Array | undefined)[]> {
+    const parameter = this.#reader.keysParameter(keys);
+    const count = keys.length;
+    return this.#read((connection) => this.#reader.getMany(connection, parameter, count));
+  }
+
   async #read<T>(read: (connection: Connection) => Promise<T>): Promise<T> {
     try {
       return await this.sessions.reads.run(read);
@@ -111,11 +149,17 @@ export class PostgresStore implements Store {
 
   /** Reuses the open read transaction if nothing has been committed since it started, and otherwise opens a new one. */
   async #currentView(): Promise<SharedView> {
+    // The store may have been closed during the wait for a turn.
+    this.#assertUsable();
     const shared = await this.#view?.catch(() => undefined);
-    if (shared?.isUsable && shared.settled === this.#commits.settled) return shared.share();
+    if (this.#isCurrent(shared)) return shared.share();
     const opening = this.sessions.snapshots.open(() => this.#commits.settled);
     this.#view = opening;
     return opening;
+  }
+
+  #isCurrent(view: SharedView | undefined): view is SharedView {
+    return view?.isUsable === true && view.settled === this.#commits.settled;
   }
 
   #assertUsable(): void {

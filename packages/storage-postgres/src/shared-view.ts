@@ -1,5 +1,6 @@
 import { StorageError } from "@concordat/storage";
 import type { Connection } from "./connection.js";
+import type { Turn } from "./reader-turns.js";
 import { monotonicMs } from "./system-time.js";
 
 /**
@@ -11,6 +12,7 @@ export class SharedView {
   #reads = 0;
   #readAtMs = monotonicMs();
   #isEnded = false;
+  #turn: Turn | undefined;
 
   constructor(
     private readonly connection: Connection,
@@ -24,14 +26,29 @@ export class SharedView {
     return this.#users > 0 && !this.#isEnded && !this.connection.isLost;
   }
 
-  /** The time since the view was last read, or 0 while a read is running. */
+  /** The time since the view was last read, or 0 while a read is running or the view is ending. */
   get stillMs(): number {
-    return this.#reads > 0 ? 0 : monotonicMs() - this.#readAtMs;
+    return this.#reads > 0 || this.#isEnded ? 0 : monotonicMs() - this.#readAtMs;
+  }
+
+  /** The turn of the long readers that use this view, if there are any. */
+  get turn(): Turn | undefined {
+    return this.#turn;
   }
 
   share(): this {
     this.#users += 1;
+    this.#readAtMs = monotonicMs();
     return this;
+  }
+
+  /** Keeps `turn` until the view ends. A view needs only one turn, however many long readers share it. */
+  keep(turn: Turn): void {
+    if (this.#isEnded || this.#turn?.covers(turn.reader)) turn.release();
+    else {
+      this.#turn?.release();
+      this.#turn = turn.transfer();
+    }
   }
 
   /** Runs a read in this transaction. Throws `store_io` if the view has ended. */
@@ -63,5 +80,6 @@ export class SharedView {
     this.#isEnded = true;
     await this.connection.run("COMMIT").catch(() => {});
     this.onEnd();
+    this.#turn?.release();
   }
 }

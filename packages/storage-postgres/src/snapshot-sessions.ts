@@ -1,5 +1,7 @@
+import type { LongReader } from "@concordat/storage";
 import type { Connection } from "./connection.js";
 import type { ConnectionPool } from "./connection-pool.js";
+import { ReaderTurns, type Turn } from "./reader-turns.js";
 import { SharedView } from "./shared-view.js";
 import { later } from "./system-time.js";
 
@@ -7,16 +9,31 @@ import { later } from "./system-time.js";
 const LOOK_EVERY_MS = 250;
 /** A reader is considered stalled if it has not requested a page for this long. */
 const STILL_MS = 1_000;
+/** Long readers are more patient with each other, because no write waits for them, and a restart repeats much work. */
+const STILL_IN_TURN_MS = 5_000;
 
 /**
- * Manages the read transactions of all snapshots. If all sessions are in use and a caller is waiting, the
- * longest-stalled transaction is ended. A client that has stopped reading therefore cannot block writers and short
- * reads.
+ * Manages the read transactions of all snapshots. Long readers queue for turns, so that sessions remain for writers and
+ * short reads. If a caller is waiting for a session or a turn, the longest-stalled transaction is ended. A client that
+ * has stopped reading therefore cannot block other readers.
  */
 export class SnapshotSessions {
   readonly #views = new Set<SharedView>();
+  readonly #turns: ReaderTurns;
 
-  constructor(private readonly pool: ConnectionPool) {}
+  constructor(
+    private readonly pool: ConnectionPool,
+    sessionsMax: number,
+  ) {
+    this.#turns = new ReaderTurns(sessionsMax);
+  }
+
+  waitForTurn(reader: LongReader, signal: AbortSignal | undefined): Promise<Turn> {
+    const isInTheWay = ({ turn }: SharedView): boolean => turn !== undefined && this.#turns.isInTheWay(turn, reader);
+    return lookingUntil(this.#turns.take(reader, signal), () =>
+      endStillest([...this.#views].filter(isInTheWay), STILL_IN_TURN_MS),
+    );
+  }
 
   /**
    * Opens a read transaction. `settledNow` returns the store's commit count, which is used later to check whether the
@@ -41,21 +58,28 @@ export class SnapshotSessions {
     return this.pool.close();
   }
 
-  async #take(begin: (connection: Connection) => Promise<void>): Promise<Connection> {
-    const look = (): void => {
-      if (this.pool.isExhausted) this.#endStillReader();
-      cancel = later(LOOK_EVERY_MS, look);
-    };
-    let cancel = later(LOOK_EVERY_MS, look);
-    try {
-      return await this.pool.takeFor(begin);
-    } finally {
-      cancel();
-    }
-  }
-
-  #endStillReader(): void {
-    const [stillest] = [...this.#views].sort((one, other) => other.stillMs - one.stillMs);
-    if (stillest !== undefined && stillest.stillMs >= STILL_MS) void stillest.end();
+  #take(begin: (connection: Connection) => Promise<void>): Promise<Connection> {
+    return lookingUntil(this.pool.takeFor(begin), () => {
+      if (this.pool.isExhausted) endStillest([...this.#views], STILL_MS);
+    });
   }
 }
+
+/** Calls `look` regularly until `waiting` settles. */
+const lookingUntil = async <T>(waiting: Promise<T>, look: () => void): Promise<T> => {
+  const repeat = (): void => {
+    look();
+    cancel = later(LOOK_EVERY_MS, repeat);
+  };
+  let cancel = later(LOOK_EVERY_MS, repeat);
+  try {
+    return await waiting;
+  } finally {
+    cancel();
+  }
+};
+
+const endStillest = (views: SharedView[], stillMsMin: number): void => {
+  const [stillest] = views.sort((one, other) => other.stillMs - one.stillMs);
+  if (stillest !== undefined && stillest.stillMs >= stillMsMin) void stillest.end();
+};

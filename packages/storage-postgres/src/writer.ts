@@ -5,6 +5,7 @@ import { endsSession, READ_ONLY, sqlState, toStorageError } from "./medium-error
 import { claimPlace, createPlace, type PlaceNames, type PlaceProgress, type PlaceState, readPlace } from "./place.js";
 import { retryRolledBack } from "./retry-rolled-back.js";
 import { retryWhileUnavailable } from "./retry-while-unavailable.js";
+import { monotonicMs } from "./system-time.js";
 
 export interface WriterOptions extends ConnectionOptions {
   readonly names: PlaceNames;
@@ -23,6 +24,9 @@ interface Session {
 /** Limits the number of retries. If the session is lost on every attempt, the change itself is probably the cause. */
 const TRIES_MAX = 3;
 
+/** How long the writer trusts the server's confirmation that this node owns the schema. */
+const CONFIRMED_MS = 1_000;
+
 /**
  * Makes all changes to the schema sequentially, on the one session that holds the lock.
  *
@@ -38,6 +42,8 @@ export class Writer {
   #last: Promise<unknown> = Promise.resolve();
   /** Resolves when the latest attempt to reconnect, which increments the epoch, has finished. */
   #reconnecting: Promise<unknown> = Promise.resolve();
+  /** When the latest statement that confirmed the epoch and the commit count was sent. */
+  #confirmedAtMs = Number.NEGATIVE_INFINITY;
 
   private constructor(private readonly options: WriterOptions) {}
 
@@ -68,6 +74,16 @@ export class Writer {
   /** The error with which all calls fail until the storage is reopened, or `undefined` if the writer is healthy. */
   get broken(): StorageError | undefined {
     return this.#broken;
+  }
+
+  /** Whether the session that holds the lock is still open, as far as this process knows. */
+  get isConnected(): boolean {
+    return this.#session?.connection.isLost === false;
+  }
+
+  /** Whether a recent commit or `verifySession` has shown that the server has this node's commits, and no others. */
+  get isConfirmed(): boolean {
+    return monotonicMs() - this.#confirmedAtMs < CONFIRMED_MS;
   }
 
   /** The epoch of the current session. It increases each time the writer reconnects. */
@@ -103,16 +119,20 @@ export class Writer {
   }
 
   /**
-   * Checks that the server behind a new read session has every acknowledged commit, and that no other node has opened
+   * Checks that the server behind a read session has every acknowledged commit, and that no other node has opened
    * the schema. Otherwise, after a failover to a lagging standby, the node would serve stale rows while telling its
    * partners that it is up to date. If the check fails, this throws a `store_io` error with `isFinal` set.
    */
   async verifySession(connection: Connection): Promise<void> {
     if (this.#broken !== undefined) throw this.#broken;
     const { epoch, commits } = this.#session as Session;
+    const sentAtMs = monotonicMs();
     const found = await readPlace(connection, this.options.names);
     if (isBehind(found, { epoch, commits })) throw this.#lostCommits();
-    if (found?.epoch === epoch) return;
+    if (found?.epoch === epoch) {
+      this.#confirmedAtMs = sentAtMs;
+      return;
+    }
     await this.#reconnecting;
     if (Number(found?.epoch) > Number(this.#session?.epoch)) throw this.#broken ?? this.#fenced();
   }
@@ -136,8 +156,10 @@ export class Writer {
       // A server can stay read-only for hours, so report that immediately instead of waiting.
       const session = await this.#liveSession((error) => sqlState(error) === READ_ONLY);
       try {
+        const sentAtMs = monotonicMs();
         if (!(await retryRolledBack(() => attempt(session)))) throw this.#fenced();
         session.commits += 1;
+        this.#confirmedAtMs = sentAtMs;
         return;
       } catch (error) {
         if (!session.connection.isLost && !endsSession(error)) throw error;

@@ -1,11 +1,12 @@
 import { copyBatch } from "./batch-copy.js";
 import type { FaultInjector } from "./fault-injector.js";
 import type { StoreIntegrity } from "./integrity.js";
-import type { Batch, KeyRange, Page, PageLimits, Snapshot, Store, StoreSupport } from "./store.js";
+import type { Batch, KeyRange, Page, PageLimits, Snapshot, SnapshotOptions, Store, StoreSupport } from "./store.js";
 
 export class FaultyStore implements Store {
   readonly supports: StoreSupport;
   readonly integrity: StoreIntegrity | undefined;
+  readonly waitForTurn?: NonNullable<Store["waitForTurn"]>;
   #lastCommit: Promise<void> = Promise.resolve();
   #closing: Promise<void> | undefined;
 
@@ -16,6 +17,7 @@ export class FaultyStore implements Store {
   ) {
     this.supports = inner.supports;
     this.integrity = inner.integrity;
+    if (inner.waitForTurn) this.waitForTurn = inner.waitForTurn.bind(inner);
   }
 
   async getMany(keys: readonly Uint8Array[]): Promise<(Uint8Array | undefined)[]> {
@@ -23,9 +25,9 @@ export class FaultyStore implements Store {
     return this.faults.run("get_many", this.database, () => this.inner.getMany(keys));
   }
 
-  async snapshot(): Promise<Snapshot> {
+  async snapshot(options?: SnapshotOptions): Promise<Snapshot> {
     if (this.#closing !== undefined) await this.#closing;
-    const snapshot = await this.faults.run("snapshot", this.database, () => this.inner.snapshot());
+    const snapshot = await this.faults.run("snapshot", this.database, () => this.inner.snapshot(options));
     return new FaultySnapshot(snapshot, this.database, this.faults);
   }
 

@@ -38,7 +38,7 @@ export const countedStorage = (
         onCommit?.(batch.operations.length);
         return store.commit(batch);
       },
-      snapshot: async () => countedSnapshot(await store.snapshot()),
+      snapshot: async (options) => countedSnapshot(await store.snapshot(options)),
       ...(readNow && {
         readNow: (key, use) => {
           onRead(1);

@@ -1,5 +1,5 @@
 import { alignedRuv, differingRows, type PartedRuv } from "@concordat/crdt";
-import type { Snapshot } from "@concordat/storage";
+import type { Snapshot, SnapshotOptions } from "@concordat/storage";
 import { type AreaFeedState, readAreaFeed } from "./area-feed-state.js";
 import type { Database } from "./database.js";
 import { ruvKey } from "./key-space.js";
@@ -19,9 +19,9 @@ export interface StatedSnapshot {
  * Takes a snapshot, which the caller must close. The version vector and the head come from memory, unless a commit
  * overlaps with the call or the last commit has failed.
  */
-export const takeStatedSnapshot = async (database: Database): Promise<StatedSnapshot> => {
+export const takeStatedSnapshot = async (database: Database, options?: SnapshotOptions): Promise<StatedSnapshot> => {
   const { isInDoubt, runningCommit, state } = database;
-  const snapshot = await database.store.snapshot();
+  const snapshot = await database.store.snapshot(options);
   const isKnown = !isInDoubt && !database.isInDoubt;
   const isSettled = !runningCommit && !database.runningCommit && state === database.state;
   if (isKnown && isSettled) return { snapshot, ruv: state.ruv, head: state.head, areaFeed: state.areaFeed };
@@ -41,8 +41,9 @@ export const takeStatedSnapshot = async (database: Database): Promise<StatedSnap
 export const withStatedSnapshot = async <T>(
   database: Database,
   use: (stated: StatedSnapshot) => Promise<T>,
+  options?: SnapshotOptions,
 ): Promise<T> => {
-  const stated = await takeStatedSnapshot(database);
+  const stated = await takeStatedSnapshot(database, options);
   try {
     return await use(stated);
   } finally {

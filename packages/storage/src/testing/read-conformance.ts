@@ -150,6 +150,17 @@ export const describeReads = (subject: Subject): void => {
       await other.close();
     });
 
+    it("gives a long reader the last commit, with or without a turn", async () => {
+      const turn = await store.waitForTurn?.();
+      for (const [at, options] of ([{ turn }, { reader: "bulk" }, { reader: "stream" }] as const).entries()) {
+        await commit(store, put("a", String(at)));
+        const snapshot = await store.snapshot(options);
+        expect(texts(await snapshot.getMany([bytes("a")]))).toEqual([String(at)]);
+        await snapshot.close();
+      }
+      turn?.release();
+    });
+
     it("never exposes a partial commit in a snapshot", async () => {
       await commit(store, put("left", "-1"), put("right", "-1"));
       const writing = Array.from({ length: 40 }, (_, n) =>
