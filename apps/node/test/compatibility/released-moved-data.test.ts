@@ -12,13 +12,12 @@ import { unpackReleased } from "../testing/released-node.js";
 const { stock, order } = MOVED_UUIDS;
 
 describe.each(COMPACT_COUNTER_RELEASES)("compact counters and a kept entry stored by release %s", (release) => {
-  const { shownAt }: StoredMove = JSON.parse(
-    readFileSync(new URL(`../released/${release}/moved.json`, import.meta.url), "utf8"),
-  );
-
-  const openNodes = async () => {
+  const openNodes = async (fixture: "moved" | "left") => {
+    const { shownAt }: StoredMove = JSON.parse(
+      readFileSync(new URL(`../released/${release}/${fixture}.json`, import.meta.url), "utf8"),
+    );
     vi.useFakeTimers({ toFake: ["Date"], now: new Date(shownAt), shouldAdvanceTime: true });
-    const directory = await unpackReleased(release, "moved-nodes");
+    const directory = await unpackReleased(release, `${fixture}-nodes`);
     const open = (name: string) =>
       openReplica({ storage: lmdbStorage(join(directory, name)), kinds: MOVED_KINDS, area: "area" });
     const [hub, shop] = [await open("hub"), await open("shop")];
@@ -31,7 +30,7 @@ describe.each(COMPACT_COUNTER_RELEASES)("compact counters and a kept entry store
   };
 
   it("counts each sale once, even if a till repeats it", async () => {
-    const { hub, shop } = await openNodes();
+    const { hub, shop } = await openNodes("moved");
     const readStocks = () =>
       Promise.all([hub, shop].map(async (node) => (await node.kinds.stock.get(stock))?.attributes.quantity));
     expect(await readStocks()).toEqual([96, 95]);
@@ -47,7 +46,7 @@ describe.each(COMPACT_COUNTER_RELEASES)("compact counters and a kept entry store
   });
 
   it("hides the kept entry, and returns it to a restored hub", async () => {
-    const { hub, shop, directory } = await openNodes();
+    const { hub, shop, directory } = await openNodes("left");
     expect(await shop.get(order)).toBeUndefined();
 
     await hub.restore({ backup: createReadStream(join(directory, "hub.backup")), discardLocalChanges: true });

@@ -75,8 +75,11 @@ const showNode = async (directory: string, deleted: readonly string[]): Promise<
   }
 };
 
-write("moved.json", await makeMovedEntry(folder("moved-nodes")));
+write("moved.json", await makeMovedEntry(folder("moved-nodes"), false));
 archive("moved-nodes");
+
+write("left.json", await makeMovedEntry(folder("left-nodes"), true));
+archive("left-nodes");
 
 write("erased.json", await makeErasedTombstone(folder("erased-nodes")));
 archive("erased-nodes");

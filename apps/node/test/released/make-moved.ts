@@ -9,10 +9,12 @@ import { MOVED_KINDS, MOVED_UUIDS, type StoredMove, soldBy } from "./shown-moved
 
 /**
  * Creates the full node `hub` and its site `shop` in `directory`, with compact counters. Two tills have sold 3 and 2
- * of 100 items, in several boots of the site, and the last sale is unsent. The site keeps an order that the hub has
- * moved away. `hub.backup` lacks that order.
+ * of 100 items, in several boots of the site, and the last sale is unsent. The hub has moved an order out of the
+ * site's area. `hub.backup` lacks that order.
+ *
+ * @param isDelivered Whether the site has received the move, so that it keeps the order hidden.
  */
-export const makeMovedEntry = async (directory: string): Promise<StoredMove> => {
+export const makeMovedEntry = async (directory: string, isDelivered: boolean): Promise<StoredMove> => {
   const open = (name: string) =>
     openReplica({ storage: lmdbStorage(join(directory, name)), kinds: MOVED_KINDS, area: "area" });
   const { stock, order } = MOVED_UUIDS;
@@ -34,9 +36,12 @@ export const makeMovedEntry = async (directory: string): Promise<StoredMove> => 
   writeFileSync(join(directory, "hub.backup"), await readBackup(hub));
   await shop.kinds.order.create({ area: "north", status: "open" }, { uuid: order });
   await shop.waitUntilSent();
+  if (!isDelivered) unlinkAgain();
   await hub.kinds.order.modify(order, { area: "south" });
-  await until("the order has left the site", async () => (await shop.get(order)) === undefined);
-  unlinkAgain();
+  if (isDelivered) {
+    await until("the order has left the site", async () => ((await shop.get(order)) ? undefined : true));
+    unlinkAgain();
+  }
   await shop.kinds.stock.modify(stock, soldBy("till 1", 3));
   await Promise.all([hub.close(), shop.close()]);
   return { shownAt: new Date().toISOString() };
