@@ -60,7 +60,7 @@ const watchedStorage = () => {
   return { disk, storage };
 };
 
-/** Opens a hub and five sites, each of which has delivered one sale. The site `d` has no access to the area `shared`. */
+/** Opens a hub and five sites, each of which has delivered one sale. The site `d` cannot read the area `shared`. */
 const openChain = async () => {
   const options = { attributes: {}, kinds, chunk: undefined };
   const { disk, storage } = watchedStorage();

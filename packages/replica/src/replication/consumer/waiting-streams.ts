@@ -3,7 +3,7 @@ import type { ReplicaContext } from "../../database/replica-context.js";
 import { REPLICA_LIMITS } from "../../runtime/replica-limits.js";
 import { SharedCommit, type SharingStream } from "./shared-commit.js";
 
-/** The number of commits that a stream may try to join. Streams that all change one entry cause no more work than this. */
+/** The number of commits that a stream may try to join. It bounds the work for streams that change one entry. */
 const ATTEMPTS_MAX = 2;
 
 /** How long a site shares no commit after its stream has made a shared commit fail. */
