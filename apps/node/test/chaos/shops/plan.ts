@@ -41,8 +41,12 @@ export interface PlanOptions {
 export const createPlan = (seed: number, { faults = "all", isSoak, procedures }: PlanOptions): Plan => {
   const random = new Random(seed);
   // The mutants rely on the choices of their seed, so the later procedures have generators of their own.
-  const ofCounters = Random.ofCase(seed, 101);
-  const randomOf = (name: ProcedureName): Random => (name === "counters" ? ofCounters : random);
+  const ownGenerators: Partial<Record<ProcedureName, Random>> = {
+    counters: Random.ofCase(seed, 101),
+    "running-hub": Random.ofCase(seed, 102),
+    "running-shop": Random.ofCase(seed, 103),
+  };
+  const randomOf = (name: ProcedureName): Random => ownGenerators[name] ?? random;
   const isDrawn = (name: ProcedureName): boolean =>
     (name === "restore" ? Random.ofCase(seed, 100) : randomOf(name)).oneIn(2);
   const drawn = parseNames("all", PROCEDURES).filter((name) => (isSoak ? name === "retention" : isDrawn(name)));
