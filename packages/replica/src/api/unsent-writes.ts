@@ -20,5 +20,8 @@ export interface WaitUntilSentOptions extends WaitOptions {
   readonly token?: string | undefined;
 }
 
-/** The result of `Replica.waitUntilSent`. After a timeout, the writes are still stored locally and are sent later. */
+/**
+ * The result of `Replica.waitUntilSent`. After a timeout, the writes are sent later, unless a restore, a refresh or a
+ * rolled-back disk has discarded them.
+ */
 export type SentOutcome = { readonly kind: "sent" } | { readonly kind: "timeout" };

@@ -9,6 +9,7 @@ import { sizeOf } from "../read/value-budget.js";
 import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
 import type { Eventual } from "./entry-transaction.js";
 import type { ApplicationTransaction } from "./kind-writer.js";
+import { expectPreviousBatch } from "./previous-batch.js";
 
 export interface BatchedWrite {
   readonly queries: Queries;
@@ -23,12 +24,14 @@ export interface BatchedWrite {
 /**
  * Writes the matches of a query in several transactions, and returns their number. The candidates are selected once, so
  * the job's own writes cannot select an entry again. Each transaction skips the candidates that no longer match.
+ *
+ * @throws ReplicaError `database_replaced` if the node has lost the previous batch.
  */
 export const writeInBatches = async (job: BatchedWrite): Promise<number> => {
   const { queries, query, transact } = job;
   const selector = new EntrySelector(query);
   // The selection does not hold the write lock, but must see the writes that were queued before this call.
-  await transact(async () => undefined);
+  let previous = await transact(async () => expectPreviousBatch(queries.database, undefined));
   const remaining = await queries.byIndex(({ database }) =>
     readingUnmasked(database, async (context) => new Set((await selector.all(new SnapshotSource(context))).toSorted())),
   );
@@ -37,7 +40,8 @@ export const writeInBatches = async (job: BatchedWrite): Promise<number> => {
   let postponed: readonly Uuid[] = [];
   let count = 0;
   while (remaining.size > 0) {
-    const written = await transact(async (transaction) => {
+    const { changeId, written, wrote } = await transact(async (transaction) => {
+      expectPreviousBatch(queries.database, previous);
       const uuids = await loadBatch(transaction, postponed, candidates, job.batchSize);
       const matches = await selector.among(transaction, uuids);
       const done = await writeBatch(transaction, matches, job);
@@ -45,8 +49,9 @@ export const writeInBatches = async (job: BatchedWrite): Promise<number> => {
       const kept = new Set(postponed);
       for (const uuid of uuids) if (!kept.has(uuid)) remaining.delete(uuid);
       count += done;
-      return transaction.written;
+      return { changeId: transaction.changeId, written: transaction.written, wrote: transaction.wrote };
     });
+    if (wrote) previous = changeId;
     // A deletion can cascade to later candidates, which a single transaction would have counted.
     for (const [uuid, { kind }] of written) if (kind === "tombstone" && remaining.delete(uuid)) count += 1;
   }
