@@ -10,6 +10,7 @@ import type { UnpackedWrite } from "../request/received-request.js";
 import { applyOperations, type WriteContext } from "../write/apply-operations.js";
 import { writeFieldReceipts } from "../write/field-receipts.js";
 import { UnchangedFields } from "../write/unchanged-fields.js";
+import { assignmentReceiptsOf, findLateIncrements } from "./late-increments.js";
 import { hashFields } from "./order-marks.js";
 import type { Resend } from "./order-rules.js";
 import { needsOrder, type PlanContext, ResendPlan } from "./resend-plan.js";
@@ -40,6 +41,7 @@ export const applyInOrder = async (context: OrderContext, write: UnpackedWrite):
   // A new sale only creates and increments, so it has no order to keep.
   if (!resend && !assignsValues(write)) {
     await applyOperations(context, write);
+    await writeFieldReceipts(transaction, assignmentReceiptsOf(context, write));
     return { kind: "applied", repeatsHash: 0, warnings: [] };
   }
   const confirmed = resend?.kind === "confirmed" ? resend : undefined;
@@ -49,6 +51,7 @@ export const applyInOrder = async (context: OrderContext, write: UnpackedWrite):
   // Another client's sale may need the missing value, if `allows` reads it.
   const isEarly = plan?.early.some(({ merge }) => merge !== "set" || rights.hasAllows) && isUnexpected(plan.early);
   if (isEarly && !confirmed?.isArriving && context.awaitsOthers()) return { kind: "held" };
+  const lateIncrements = confirmed ? await findLateIncrements(context, write, confirmed) : [];
   const unchanged = new UnchangedFields(context);
   await applyOperations(
     { ...context, held: plan?.held, unchanged },
@@ -56,10 +59,15 @@ export const applyInOrder = async (context: OrderContext, write: UnpackedWrite):
   );
   await unchanged.finish();
   if (plan) await writeFieldReceipts(transaction, plan.hidden);
+  if (!confirmed) await writeFieldReceipts(transaction, assignmentReceiptsOf(context, write));
   if (confirmed && write.operations.some(needsOrder)) await recordFirstCommit(transaction, confirmed.first);
   if (resend?.kind === "unanswered" && resend.isFromElsewhere && write.operations.some(needsOrder))
     await recordRetry(transaction);
-  const doubts = [...(plan?.doubts ?? []), ...(isUnexpected(unchanged.repeated) ? unchanged.rejected : [])];
+  const doubts = [
+    ...(plan?.doubts ?? []),
+    ...lateIncrements,
+    ...(isUnexpected(unchanged.repeated) ? unchanged.rejected : []),
+  ];
   const warnings = [...new Set(doubts.map((field) => reportDoubt(transaction, rights.user, field)))];
   return { kind: "applied", repeatsHash: hashFields(unchanged.repeated), warnings };
 };
