@@ -65,14 +65,17 @@ export class TransactionTurns {
    * @param asksForUploads whether the response makes the client resend its kept uploads.
    */
   end({ fork, last, rejected }: PushOutcome, owed: number, asksForUploads: boolean): void {
-    const { hasUploads } = this.request;
-    // The client continues under a new ID, and has resent all transactions that it keeps.
-    if (fork) this.taker.leave();
-    else if (asksForUploads && hasUploads) this.taker.connect(true);
-    else if (asksForUploads || this.request.reportsUpload) this.taker.observeProgress();
-    const settled = rejected ? last + 1 : last;
-    if (fork || last < this.request.last || this.#announceAfter(settled)) return;
-    if (settled >= owed) this.taker.announceTransaction(LAST_TURN);
+    if (fork) {
+      // The client continues under a new ID, and has resent all transactions that it keeps.
+      this.taker.leave();
+    } else if (last < this.request.last || (asksForUploads && this.request.hasUploads)) {
+      // Only the client's next request will show what it resends first.
+      if (asksForUploads) this.connect();
+    } else {
+      if (this.request.reportsUpload) this.taker.observeProgress();
+      const settled = rejected ? last + 1 : last;
+      if (!this.#announceAfter(settled) && settled >= owed) this.taker.announceTransaction(LAST_TURN);
+    }
   }
 
   /** Announces the first resend after the number `last`, and returns whether the request has one. */

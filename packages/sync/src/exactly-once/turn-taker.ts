@@ -68,6 +68,8 @@ export class TurnTaker {
   /** Records that a file request resends an upload. */
   startUpload(micros: number, token: ClientToken): void {
     const known = this.#place?.upload;
+    // A client resends the transactions that precede an upload first.
+    if (this.#place?.transactionMicros === UNKNOWN_TURN) this.#update({ transactionMicros: micros });
     if (known?.kind !== "announced" || known.micros === LAST_TURN)
       this.#update({ upload: { kind: "requested", micros } }, token);
   }

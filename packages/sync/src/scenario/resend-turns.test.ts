@@ -187,6 +187,26 @@ describe("an upload", () => {
     expect([await node.db.kinds.comment.get(id), world.rejections]).toEqual([undefined, []]);
   });
 
+  test("of a released client precedes a later deletion", async () => {
+    const { world, id, addDevice, node } = await photoWorld();
+    const [camera, other] = [addDevice(), await addDevice().open()];
+    const db = await camera.open({}, await loadReleasedLibrary("5936d38"));
+    const restore = await node.backUp();
+    await db.sync();
+    await db.kinds.comment.putFile(id, "photo", jpeg("signed"));
+    await syncAll(world, db, other);
+    await other.kinds.comment.delete(id);
+    await other.sync();
+    await restore();
+    camera.intercept = () => Promise.reject(new TypeError("offline"));
+    await db.sync().catch(() => undefined);
+    world.nowMs += RETRY_MS;
+    await expect(other.sync()).rejects.toMatchObject(HELD);
+    camera.intercept = (deliver) => deliver();
+    await syncAll(world, db, other);
+    expect([await node.db.kinds.comment.get(id), world.rejections]).toEqual([undefined, []]);
+  });
+
   test("waits for the absent device that has created its entry", async () => {
     const { world, db, other, onNode, restore } = await setUpPhotos();
     const task = await other.kinds.task.create({ area: "north", title: "Other" });
