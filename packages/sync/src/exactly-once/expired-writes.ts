@@ -1,0 +1,20 @@
+import type { ReceivedRequest } from "../request/received-request.js";
+import { DomainVisits } from "./domain-visits.js";
+import { coversToken, type WaitContext } from "./replication-waits.js";
+
+/**
+ * Returns, for each expired write that a client is about to delete, whether this node lacks it. A write that another
+ * domain has confirmed is not missing, because this domain never replays it.
+ */
+export const findLackedWrites = async (
+  context: WaitContext,
+  expired: NonNullable<ReceivedRequest["expired"]>,
+): Promise<boolean[]> => {
+  const lacks: boolean[] = [];
+  for (const { changeToken, token } of expired) {
+    const { isFromElsewhere } = new DomainVisits(context.replica.domainUuid, token);
+    const isCovered = (await coversToken(context, changeToken ?? token, 0)) || (await coversToken(context, token, 0));
+    lacks.push(!isFromElsewhere && !isCovered);
+  }
+  return lacks;
+};
