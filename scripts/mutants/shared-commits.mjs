@@ -58,8 +58,8 @@ export const mutants = [
     replace: "",
   },
   {
-    ...example("if it has a change that an earlier stream's version vector covers"),
-    name: "a relayed change is judged by the version vector from before the shared commit",
+    ...example("if it names a new writer in a causal context"),
+    name: "a draft may charge a new writer to its site's quota",
     file: RULES,
     find: "isPlainWrite(draft, state) && !relaysChange(draft, site, state)",
     replace: "isPlainWrite(draft, state)",

@@ -1,5 +1,6 @@
 // The streams of several sites share a commit if they wait for the hub's write lock at the same time.
-import type { Uuid } from "@concordat/crdt";
+import { type ServerUuid, type Uuid, writtenRegister } from "@concordat/crdt";
+import { encodeValue } from "@concordat/protocol";
 import { memoryStorage, type Storage, StorageError, type Store } from "@concordat/storage";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { defineKinds, type SiteOptions } from "../index.js";
@@ -20,6 +21,7 @@ const kinds = defineKinds({
 });
 
 const MISSING = "0192f0c1-0000-4000-8000-000000000001" as Uuid;
+const UNKNOWN_WRITER = "0192f0c1-0000-4000-8000-000000000002" as ServerUuid;
 const APPLIED = JSON.stringify({ kind: "applied", entries: 2 });
 
 const rightsOf = ({ name }: TestNode): SiteOptions => ({
@@ -94,7 +96,7 @@ const openChain = async () => {
       const { createdAt } = (await hub.replica.get(shared)) ?? { createdAt: own };
       const states = [madeUpEntry(createdAt, { uuid: shared, ...attributes })];
       const hello = { serverUuid: liar.replica.serverUuid, features: ["compact-counters", "site", "vector-parts"] };
-      const servers = [own.server, createdAt.server, writerOf(a)];
+      const servers = [own.server, createdAt.server, writerOf(a), UNKNOWN_WRITER];
       return () => dialLiar(hub, { hello, begin: { servers, rows: [claimOf(own.server, own.ts)], head: 99 }, states });
     },
   };
@@ -186,6 +188,17 @@ describe("a stream takes its own commit", () => {
     onTestFinished(() => relayed.mockRestore());
     await pullTogether(hub, [...dialsOf([a]), await forge({ attributes })]);
     expect((await read(shared))?.count).not.toBe(9);
+  });
+
+  test("if it names a new writer in a causal context", async () => {
+    const { hub, a, dialsOf, forge, liar, read, shared } = await openChain();
+    await sell(a);
+    const at = { server: writerOf(liar), ts: liar.clock.micros };
+    const context = new Map([[UNKNOWN_WRITER, at.ts - 1]]);
+    const register = { ...writtenRegister(undefined, at, encodeValue("forged")), context };
+    const forged = await forge({ attributes: new Map([["note", { register }]]) });
+    expect(await pullTogether(hub, [...dialsOf([a]), forged])).toMatchObject({ commits: 2 });
+    expect(await read(shared)).toMatchObject({ note: "forged" });
   });
 
   test("if the hub holds one of its writes for review", async () => {
