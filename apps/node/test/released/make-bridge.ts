@@ -16,7 +16,7 @@ const SCHEMA = `
   insert into products (sku, cents) values ('tea', 280), ('cake', 450);`;
 
 interface BridgedNode {
-  readonly db: Library.Replica<typeof BRIDGE_KINDS>;
+  readonly db: Library.KindReplica<typeof BRIDGE_KINDS>;
   readonly catchUp: () => Promise<unknown>;
   readonly query: (sql: string) => Promise<unknown>;
 }
