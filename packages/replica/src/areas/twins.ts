@@ -16,7 +16,7 @@ import {
 import { hasClientUuid, isConfined, isResent, withResentNote } from "../batch/resent-note.js";
 import type { Database } from "../database/database.js";
 import { deletionMarksIn, isCopy, lineNoteOf } from "../database/line-note.js";
-import { withElements, withPlainValue, writeKey } from "../merge-type/merge-type-writes.js";
+import { withElements, withKeys, withPlainValue } from "../merge-type/merge-type-writes.js";
 import { hasOtherTypes, visibleEntry, visibleState } from "../merge-type/visible-state.js";
 import { visibleValue } from "../merge-type/visible-value.js";
 import { parentOf } from "./parents.js";
@@ -74,8 +74,10 @@ export const withoutReplacedValues = (
     let after = state;
     if (!hasOtherTypes(state, "register") && isReplaced(({ register }) => register))
       after = withPlainValue(after, undefined, nextChange());
-    for (const key of state.map?.keys.keys() ?? [])
-      if (isReplaced(({ map }) => map?.keys.get(key))) after = writeKey(after, key, undefined, nextChange());
+    const removals = [...(state.map?.keys.keys() ?? [])]
+      .filter((key) => isReplaced(({ map }) => map?.keys.get(key)))
+      .map((key) => ({ key, value: undefined, changeId: nextChange() }));
+    after = withKeys(after, removals);
     const elements = [...(state.set?.elements ?? [])].flatMap(([key, element]) => {
       const elementIn = ({ set }: AttributeState = {}): SetElement | undefined => set?.elements.get(key);
       const isRemoved = twins.some((other) => removesLater(other, elementIn(other.attributes.get(name)), element));

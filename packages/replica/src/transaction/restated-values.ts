@@ -2,7 +2,7 @@ import { type AttributeState, type ChangeId, elementKey, type Uuid, type Value }
 import { encodeValue } from "@concordat/protocol";
 import type { Transaction } from "../api/transaction.js";
 import { withRemovalStamp } from "../batch/removal-stamp.js";
-import { withPlainValue, writeKey } from "../merge-type/merge-type-writes.js";
+import { withKeys, withPlainValue } from "../merge-type/merge-type-writes.js";
 import { visibleState } from "../merge-type/visible-state.js";
 import { visibleValue } from "../merge-type/visible-value.js";
 import { ownTransaction } from "./own-transaction.js";
@@ -40,7 +40,10 @@ const restated = (state: AttributeState, part: AttributePart, changeId: ChangeId
       return withPlainValue(state, value === undefined ? value : encodeValue(value), changeId);
     }
     case "map":
-      return part.keys.reduce((after, key) => writeKey(after, key, visible.map?.keys.get(key)?.value, changeId), state);
+      return withKeys(
+        state,
+        part.keys.map((key) => ({ key, value: visible.map?.keys.get(key)?.value, changeId })),
+      );
     case "set": {
       const elements = new Map(state.set?.elements);
       for (const key of part.elements.map((element) => elementKey(encodeValue(element))))

@@ -1,6 +1,12 @@
 import type { AttributeState, ChangeId, ElementKey, LiveEntry } from "@concordat/crdt";
 import { withRemovalStamp } from "../../batch/removal-stamp.js";
-import { changeElements, withPlainValue, writeCounts, writeKey } from "../../merge-type/merge-type-writes.js";
+import {
+  changeElements,
+  type KeyWrite,
+  withKeys,
+  withPlainValue,
+  writeCounts,
+} from "../../merge-type/merge-type-writes.js";
 import type { EntryPlan } from "./plan-entry.js";
 
 /**
@@ -25,17 +31,22 @@ const withFields = (
 ): Map<string, AttributeState> => {
   const attributes = new Map(before);
   const sets = new Map<string, { readonly add: ElementKey[]; readonly remove: ElementKey[] }>();
+  const maps = new Map<string, KeyWrite[]>();
   for (const { attribute, type, part, value, isDifferent } of fields) {
     if (!isDifferent) continue;
     const state = attributes.get(attribute) ?? {};
     if (type === "register") attributes.set(attribute, withPlainValue(state, value, changeId));
-    else if (type === "map") attributes.set(attribute, writeKey(state, part, value, changeId));
-    else {
+    else if (type === "map") {
+      const writes = maps.get(attribute) ?? [];
+      writes.push({ key: part, value, changeId });
+      maps.set(attribute, writes);
+    } else {
       const elements = sets.get(attribute) ?? { add: [], remove: [] };
       elements[value ? "add" : "remove"].push(part as ElementKey);
       sets.set(attribute, elements);
     }
   }
+  for (const [attribute, writes] of maps) attributes.set(attribute, withKeys(attributes.get(attribute) ?? {}, writes));
   for (const [attribute, { add, remove }] of sets) {
     const state = changeElements(attributes.get(attribute), remove, add, changeId);
     if (state) attributes.set(attribute, state);
