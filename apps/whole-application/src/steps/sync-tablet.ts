@@ -26,7 +26,7 @@ export const syncTablet = async (
   const hasCrashed = (): boolean =>
     tablet.disk.hasCrashed || server.disk.hasCrashed || run.events.counts.get("crashes of a node") !== crashesBefore;
   const isRacing = server.racingWork !== undefined;
-  const mayBeBehind = tablet.hasChangedServer || server.hasSwitchedHub || server.isRestored;
+  const mayBeBehind = tablet.hasChangedServer || server.hasSwitchedHub;
   const hasFailed = (): boolean => network.hasFailed || (network.isHeldBack && mayBeBehind);
   network.resume(faults);
   let failure: unknown;

@@ -11,7 +11,7 @@ export interface ClientRequest {
   readonly url: URL;
   readonly method: string;
   readonly headers: Readonly<Record<string, string>>;
-  readonly body: string | Uint8Array | undefined;
+  readonly body: string | Uint8Array | ReadableStream<Uint8Array> | undefined;
   /** The parsed body, unless the request is for a file. */
   readonly sync: SyncRequest | undefined;
 }

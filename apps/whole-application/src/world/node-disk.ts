@@ -6,6 +6,9 @@ import type { Library } from "./library.js";
 import type { Crash } from "./party.js";
 import { turns } from "./test-clock.js";
 
+/** An operator's new database needs far fewer turns of the event loop than a few slow commits take. */
+const SLOW_COMMIT_TURNS = 20;
+
 /** The storage of one node, which outlives its process. It counts commits, and can lose power during one. */
 export class NodeDisk {
   /** Grows whenever the stored data may have changed. */
@@ -16,6 +19,9 @@ export class NodeDisk {
   readonly #memory = memoryStorage();
   readonly #pending = new Set<Promise<unknown>>();
   #opened: Storage | undefined;
+  #storeCount = 0;
+  /** How many of the first stores commit slowly. */
+  #slowCount = 0;
 
   /** @param mayCrash adds fault injection, which hides the adapter's fast paths from the replica. */
   constructor(
@@ -23,6 +29,10 @@ export class NodeDisk {
     private readonly mayCrash: boolean,
   ) {
     this.#directory = usesLmdb ? mkdtempSync(join(tmpdir(), "concordat-application-")) : undefined;
+  }
+
+  get isBusy(): boolean {
+    return this.#pending.size > 0;
   }
 
   /** Returns the storage for a new process. */
@@ -44,6 +54,14 @@ export class NodeDisk {
       seen = this.revision;
       await Promise.allSettled(this.#pending);
     }
+  }
+
+  /** Slows down the commits to the current database during `work`. A new database is written at full speed. */
+  async slowDown<T>(work: () => Promise<T>): Promise<T> {
+    this.#slowCount = this.#storeCount;
+    return work().finally(() => {
+      this.#slowCount = 0;
+    });
   }
 
   erase(): void {
@@ -71,7 +89,9 @@ export class NodeDisk {
       openStore: async (name) => {
         const store = await this.#track(storage.openStore(name));
         const commit = store.commit.bind(store);
-        store.commit = (batch) => this.#track(commit(batch));
+        const position = this.#storeCount++;
+        store.commit = (batch) =>
+          this.#track(position < this.#slowCount ? turns(SLOW_COMMIT_TURNS).then(() => commit(batch)) : commit(batch));
         return store;
       },
     };

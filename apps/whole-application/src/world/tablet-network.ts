@@ -39,7 +39,7 @@ export const sendRequest = async (
   user: string | undefined,
   signal?: AbortSignal,
 ): Promise<Reply> => {
-  const init = { method, headers: { ...headers, ...(user && { [USER_HEADER]: user }) }, body, signal };
+  const init = { method, headers: { ...headers, ...(user && { [USER_HEADER]: user }) }, body, signal, duplex: "half" };
   const response = await node.route(new Request(url, init as RequestInit));
   return { status: response.status, headers: response.headers, body: new Uint8Array(await response.arrayBuffer()) };
 };
@@ -60,6 +60,10 @@ export class TabletNetwork {
   /** The client ID in the latest request. */
   clientId: string | undefined;
   readonly delayed: (() => Promise<unknown>)[] = [];
+  /** Grows with each request and each response. */
+  activity = 0;
+  /** Is called when a node starts to read the body of an upload, which arrives once the promise has resolved. */
+  delayUpload: (() => Promise<void>) | undefined;
   #requests = 0;
   #waiting: (() => void)[] | undefined = [];
   /** Writing requests are delivered one at a time, so that the effect of each can be observed. */
@@ -101,8 +105,10 @@ export class TabletNetwork {
     // Files are read by the checks, which do not resume the connection.
     const isRead = request.method === "GET";
     if (!isRead) await this.#passable(signal);
+    this.activity += 1;
     const reply = await this.#exchange(request, isRead ? undefined : this.#takeFault(request), signal);
     if (!isRead) await this.#passable(signal);
+    this.activity += 1;
     return new Response(reply.body.length > 0 ? reply.body : null, reply);
   };
 
@@ -153,7 +159,7 @@ export class TabletNetwork {
 
   async #deliver(node: TestNode, request: ClientRequest, signal?: AbortSignal): Promise<Reply> {
     const send = async (): Promise<Reply> => {
-      const reply = await sendRequest(node, request, this.user, signal);
+      const reply = await sendRequest(node, this.#withDelay(request), this.user, signal);
       this.watcher.checkReply(node, request, reply);
       return reply;
     };
@@ -169,6 +175,17 @@ export class TabletNetwork {
       if (!signal?.aborted) this.onError(error);
       throw error;
     }
+  }
+
+  #withDelay(request: ClientRequest): ClientRequest {
+    const [{ body }, { delayUpload }] = [request, this];
+    if (delayUpload === undefined || !(body instanceof Uint8Array)) return request;
+    const pull = async (controller: ReadableStreamDefaultController<Uint8Array>): Promise<void> => {
+      await delayUpload();
+      controller.enqueue(body);
+      controller.close();
+    };
+    return { ...request, body: new ReadableStream({ pull }, { highWaterMark: 0 }) };
   }
 
   async #passable(signal: AbortSignal): Promise<void> {

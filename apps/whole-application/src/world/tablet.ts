@@ -22,6 +22,8 @@ export interface TabletOptions {
   readonly user: string;
   readonly rights: Rights;
   readonly server: TestNode;
+  /** The storage of a device that another user works on too. */
+  readonly disk?: TabletDisk | undefined;
   /** Creates the checks of the tablet's requests. */
   readonly watcherOf: (tablet: Tablet) => RequestWatcher;
 }
@@ -32,12 +34,13 @@ export class Tablet implements Party {
   readonly role = "tablet";
   readonly clock: TestClock;
   readonly network: TabletNetwork;
-  readonly disk = new TabletDisk();
+  readonly disk: TabletDisk;
   readonly outbox = new OutboxModel();
   rights: Rights;
   schemaVersion: SchemaVersion = 1;
   library = CURRENT_LIBRARY;
   autoSync = false;
+  fileCacheBytesMax: number | undefined;
   hasChangedServer = false;
   /** Whether the last sync has succeeded, with the current server and the current rights. */
   isUpToDate = false;
@@ -74,10 +77,12 @@ export class Tablet implements Party {
 
   constructor(
     private readonly run: RunContext,
-    { rights, server, user, watcherOf }: TabletOptions,
+    { disk = new TabletDisk(), rights, server, user, watcherOf }: TabletOptions,
   ) {
     this.name = user;
     this.rights = rights;
+    this.disk = disk;
+    this.fileCacheBytesMax = run.has("smallCache") ? SMALL_CACHE_BYTES : undefined;
     ({ clock: this.clock, random: this.#random } = run.createPorts(user));
     this.network = new TabletNetwork(server, user, watcherOf(this), (error) => run.errors.push(error));
   }
@@ -124,7 +129,7 @@ export class Tablet implements Party {
       storage: this.disk.mount(),
       fetch: this.network.fetch,
       autoSync: this.autoSync,
-      fileCacheBytesMax: this.run.has("smallCache") ? SMALL_CACHE_BYTES : undefined,
+      fileCacheBytesMax: this.fileCacheBytesMax,
       ports: { clock: this.clock, random: this.#random },
     };
     this.db = await this.library.openClient(options);

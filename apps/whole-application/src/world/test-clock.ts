@@ -26,16 +26,28 @@ export const eventually = async (attempt: () => unknown): Promise<void> => {
   }
 };
 
+/** A sleep that has not ended yet. */
+export interface Timer {
+  readonly lengthMs: number;
+  /** The true time at which a real timer would fire. */
+  readonly dueMs: number;
+  readonly fire: () => void;
+}
+
 /** The clock of one node or device. Its timers fire only on request, so that the steps decide what happens when. */
 export class TestClock implements Clock {
   /** How far this clock is ahead of the true time. */
   offsetMs = 0;
-  readonly #timers = new Map<() => void, number>();
+  readonly #timers = new Map<() => void, Timer>();
 
   constructor(private readonly trueTimeMs: () => number) {}
 
   get nowMs(): number {
     return this.trueTimeMs() + this.offsetMs;
+  }
+
+  get timers(): Timer[] {
+    return [...this.#timers.values()];
   }
 
   readonly wallMicros = (): number => this.nowMs * 1_000;
@@ -51,13 +63,13 @@ export class TestClock implements Clock {
         signal?.removeEventListener("abort", wake);
         resolve();
       };
-      this.#timers.set(wake, ms);
+      this.#timers.set(wake, { lengthMs: ms, dueMs: this.trueTimeMs() + ms, fire: wake });
       signal?.addEventListener("abort", wake);
     });
   };
 
   /** Ends the sleeps whose length is accepted by `isDue`. */
   fire(isDue: (ms: number) => boolean): void {
-    for (const [wake, ms] of [...this.#timers]) if (isDue(ms)) wake();
+    for (const { fire, lengthMs } of this.timers) if (isDue(lengthMs)) fire();
   }
 }

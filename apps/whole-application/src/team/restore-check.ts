@@ -1,0 +1,72 @@
+import type { RejectedTransaction } from "@concordat/client";
+import { checkRows, type Rows } from "../model/row.js";
+import { check } from "../model/violation.js";
+import type { Write } from "../model/write.js";
+import { assignedBy } from "../model/write-order.js";
+import { writeOfRejected } from "../world/client-messages.js";
+import type { Party } from "../world/party.js";
+import type { RunContext } from "../world/run-context.js";
+import type { Tablet } from "../world/tablet.js";
+import { findLateWork } from "./late-work.js";
+import type { Team } from "./team.js";
+
+/** Checks the outcome of restores after which the tablets only resend, against the state from before them. */
+export class RestoreCheck {
+  readonly #rejected: ReadonlySet<string>;
+  readonly #reportCount: number;
+
+  private constructor(
+    private readonly run: RunContext,
+    private readonly team: Team,
+    private readonly rows: Rows,
+  ) {
+    this.#rejected = new Set(team.tablets.flatMap((tablet) => team.rejectedOf(tablet).map(({ id }) => id)));
+    this.#reportCount = team.watcher.reported.size;
+  }
+
+  /** Records the state once all tablets have delivered their writes. */
+  static async begin(run: RunContext, team: Team): Promise<RestoreCheck> {
+    await team.watcher.review(team.node);
+    return new RestoreCheck(run, team, await team.read());
+  }
+
+  /**
+   * Checks the state once all tablets have resent their writes.
+   *
+   * @param late the clients that have missed the start of the resends.
+   * @param uploadedTo the job whose upload was open during a restore.
+   */
+  async end(late: ReadonlySet<Party>, uploadedTo: string | undefined): Promise<void> {
+    const { run, team } = this;
+    const { history, reported } = team.watcher;
+    const lateWork = findLateWork(history, late, (uuid) => team.work.jobsByUuid.get(uuid) ?? uuid);
+    const isCalm = lateWork.length === 0;
+    run.events.add(isCalm ? "team: calm restores" : "team: restores with a late device");
+    const rule = isCalm ? "a calm restore rejects a write" : "a restore rejects a write that needs no late device";
+    for (const tablet of team.tablets) {
+      const excused = lateWork.filter(({ author }) => author === tablet).flatMap(({ writes }) => writes.map(keyOf));
+      for (const item of this.#newItemsOf(tablet)) {
+        const isExcused = item.writes.every((write) => excused.includes(keyOf(writeOfRejected(write))));
+        check(isExcused, rule, () => `${team.nameOf(tablet)}: ${JSON.stringify(item)}`);
+        run.events.add("team: rejections that a late device has caused");
+      }
+    }
+    if (!isCalm) return;
+    const withoutUpload = (await team.read()).map((row) =>
+      row.uuid === uploadedTo ? { ...row, fields: { ...row.fields, image: undefined } } : row,
+    );
+    checkRows(withoutUpload, this.rows, "a calm restore changes the data", team.node.name);
+    await team.watcher.review(team.node);
+    check(reported.size === this.#reportCount, "a calm restore causes a finding", () => [...reported].join());
+  }
+
+  #newItemsOf(tablet: Tablet): RejectedTransaction[] {
+    return this.team.rejectedOf(tablet).filter(({ id }) => !this.#rejected.has(id));
+  }
+}
+
+/** Identifies a write as far as a rejected item shows it. */
+const keyOf = (write: Write): string => {
+  const assigned = write.op === "modify" ? assignedBy(write) : [];
+  return JSON.stringify([write.op, write.uuid, write.increment, assigned.map(String).sort()]);
+};
