@@ -1,4 +1,4 @@
-import { checkOwnWrites, checkSynced, reviewGaps, reviewRejections } from "../checks/tablet-check.js";
+import { checkOwnWrites, checkSynced, observeOverdue, reviewGaps, reviewRejections } from "../checks/tablet-check.js";
 import { findRow } from "../model/row.js";
 import { check } from "../model/violation.js";
 import type { RunContext } from "../world/run-context.js";
@@ -28,6 +28,7 @@ export const syncTablet = async (
   const isRacing = server.racingWork !== undefined;
   const mayBeBehind = tablet.hasChangedServer || server.hasSwitchedHub;
   const hasFailed = (): boolean => network.hasFailed || (network.isHeldBack && mayBeBehind);
+  if (run.mayHaveGaps) await observeOverdue(tablet);
   network.resume(faults);
   let failure: unknown;
   try {

@@ -117,7 +117,9 @@ export class TeamWork {
       has("deletions") && tasks.length > 0 && (() => this.#delete(kinds, chance.pick(tasks))),
     ];
     const any = [edit, edit, edit, ...contributions, ...endings, ...others];
-    const actions = { any, contribute: contributions, finish: endings }[purpose ?? "any"].filter((one) => one !== false);
+    const actions = { any, contribute: contributions, finish: endings }[purpose ?? "any"].filter(
+      (one) => one !== false,
+    );
     return actions.length > 0 ? chance.pick(actions)() : edit();
   }
 
