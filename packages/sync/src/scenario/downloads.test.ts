@@ -117,3 +117,19 @@ test("on a node without an area feed, a kind whose area has no index causes a wa
   await db.sync();
   expect(world.logged).toEqual([expect.stringContaining("task.area")]);
 });
+
+test("each page of a download of several areas continues where the last page ended in all areas", async () => {
+  const { world, node, device, db } = await oneDevice(1);
+  const areas = Array.from({ length: 8 }, (_, at) => `team ${at}`);
+  world.grant("ann", areas);
+  await node.db.transact(async ({ kinds }) => {
+    for (let at = 0; at < 240; at += 1) await kinds.task.create({ area: `team ${at % 8}`, title: "x" });
+  });
+  device.prepare = async (request) => ({ ...request, pageBytes: 8_000 });
+  await db.sync();
+  // The client stores an entry in the row that the first two digits of its UUID name.
+  const rows = device.heard.flatMap((page) => [...new Set(page.match(/(?<="uuid":")../g))].sort());
+  expect(rows).toEqual([...new Set(rows)].sort());
+  expect(device.heard.length).toSatisfy((pages: number) => pages > 5 && pages < 12);
+  expect(await db.kinds.task.count()).toBe(240);
+});
