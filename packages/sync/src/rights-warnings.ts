@@ -1,6 +1,7 @@
 import type { Replica } from "@concordat/replica";
 import type { EntryKind } from "@concordat/replica/portable";
 import { misspelt } from "@concordat/replica/text";
+import { DistinctWarnings } from "./request/distinct-warnings.js";
 import type { Layout } from "./request/user-rights.js";
 
 /** The top level of the rights, or one of their grants, after `UserRights` has validated it. */
@@ -9,6 +10,7 @@ interface GivenGrant {
   readonly writes?: readonly string[] | undefined;
   readonly kinds: readonly string[];
   readonly allows?: unknown;
+  readonly onDemand?: unknown;
 }
 
 interface GivenRights extends GivenGrant {
@@ -17,13 +19,16 @@ interface GivenRights extends GivenGrant {
 
 /** Warns once about each mistake that keeps valid rights from doing what their author meant. */
 export class RightsWarnings {
-  readonly #warned = new Set<string>();
+  readonly #warnings: DistinctWarnings;
   readonly #checkedKinds = new WeakSet<EntryKind>();
 
   constructor(
     private readonly replica: Replica,
-    private readonly onWarning: (message: string) => void,
-  ) {}
+    private readonly hasSubscriptions: boolean,
+    onWarning: (message: string) => void,
+  ) {
+    this.#warnings = new DistinctWarnings(onWarning);
+  }
 
   observe(rights: GivenRights, layout: Layout): void {
     for (const grant of [rights, ...(rights.grants ?? [])]) {
@@ -31,6 +36,11 @@ export class RightsWarnings {
       this.#checkAreas(grant);
       this.#checkKinds(grant, layout);
     }
+    if (!this.hasSubscriptions && rights.grants?.some(({ onDemand }) => onDemand === true))
+      this.#warnings.warn(
+        "onDemand",
+        'A grant has "onDemand", which is ignored without the option "subscriptionsOf", so the user receives all entries of that grant. Pass "subscriptionsOf" to createSync.',
+      );
   }
 
   /** An application may spread its session into its rights, so only functions that look like a rule are reported. */
@@ -41,7 +51,7 @@ export class RightsWarnings {
       const member: unknown = resemblesAllows(name) ? Reflect.get(grant, name) : undefined;
       if (typeof member !== "function" || member === rights.allows) continue;
       const place = grant === rights ? "in the rights" : "inside a grant";
-      this.#warn(
+      this.#warnings.warn(
         `${name} ${place}`,
         `The function "${name}" ${place} is never called, so it rejects no write. Return it as "allows" at the top level of the rights, where it checks the writes of all grants.`,
       );
@@ -52,7 +62,7 @@ export class RightsWarnings {
     for (const access of ["reads", "writes"] as const)
       for (const area of grant[access] ?? [])
         if (area.includes("*"))
-          this.#warn(
+          this.#warnings.warn(
             "wildcard",
             `The area ${JSON.stringify(area)} in "${access}" matches only entries with exactly that area, because a user's rights have no wildcards. List every area by its name. See docs/guides/sharing.md.`,
           );
@@ -65,17 +75,11 @@ export class RightsWarnings {
       this.#checkedKinds.add(kind);
       // A site puts a new entry without an area into its own area.
       if (canHaveArea(kind, layout) || this.replica.status().site !== undefined) continue;
-      this.#warn(
+      this.#warnings.warn(
         `kind ${name}`,
         `The kind "${name}" is granted, but declares no area, so the entries that are created on this node reach no user. Declare ${layout.areaAttribute}: { type: "string", index: true } in that kind, or let it belong to a kind that has an area.`,
       );
     }
-  }
-
-  #warn(mistake: string, message: string): void {
-    if (this.#warned.has(mistake)) return;
-    this.#warned.add(mistake);
-    this.onWarning(`createSync: ${message}`);
   }
 }
 

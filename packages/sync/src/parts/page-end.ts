@@ -1,5 +1,5 @@
 import type { Uuid } from "@concordat/replica";
-import type { Item, Part } from "./part.js";
+import type { Item, PartContent } from "./part.js";
 
 /** Sorts after every UUID. */
 export const NO_END = "g";
@@ -9,7 +9,7 @@ const CLIENT_ROWS = 256;
 
 /** A part of which the client has only the entries up to `cursor`. */
 export interface Download {
-  readonly part: Part;
+  readonly part: PartContent;
   readonly cursor: string;
 }
 
@@ -19,13 +19,13 @@ export interface Download {
  */
 export const findPageEnd = (downloads: readonly Download[], pageBytes: number): string => {
   if (downloads.reduce((sum, { part }) => sum + part.length, 0) <= pageBytes) return NO_END;
-  const queues = downloads.map(({ cursor, part }) => ({ items: part.items, due: part.uuidsAfter(cursor), next: 0 }));
+  const queues = downloads.map(({ cursor, part }) => ({ part, due: part.uuidsAfter(cursor), next: 0 }));
   let bytes = 0;
   for (let row = 0; row < CLIENT_ROWS; row += 1) {
     const [end, isFirstRow] = [prefixOf(row + 1), bytes === 0];
     for (const queue of queues)
       for (; bytes <= pageBytes && (queue.due[queue.next] ?? end) < end; queue.next += 1)
-        bytes += (queue.items.get(queue.due[queue.next] as Uuid) as Item).length;
+        bytes += (queue.part.itemOf(queue.due[queue.next] as Uuid) as Item).length;
     // A row that is larger than a page takes several pages.
     if (bytes > pageBytes) return isFirstRow ? end : prefixOf(row);
   }

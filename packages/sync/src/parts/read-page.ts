@@ -1,7 +1,8 @@
-import { keyOfPart, type PartChange, PROTOCOL_LIMITS } from "@concordat/client/protocol";
+import { type PartChange, PROTOCOL_LIMITS } from "@concordat/client/protocol";
+import type { EntryKind } from "@concordat/replica/portable";
 import type { VisitEntries } from "@concordat/replica/sync";
 import { type ByteString, encodeEntry } from "./encode-entry.js";
-import type { Item, Part } from "./part.js";
+import type { Item, PartContent } from "./part.js";
 import type { Lease, PartCache } from "./part-cache.js";
 import { type PageRequest, type PlannedPage, planPage } from "./plan-page.js";
 
@@ -15,11 +16,14 @@ export interface EncodedPartChange extends Omit<PartChange, "entries"> {
 /** The entries of one response. They count against the cache's memory limit until the page is released. */
 export interface Page extends Omit<PlannedPage, "parts"> {
   readonly parts: readonly EncodedPartChange[];
+  /** How many parts the user would receive without the limit on their number. */
+  readonly partCount: number;
   release(): void;
 }
 
 /** A planned page, with the texts that have been found so far. */
 interface Draft {
+  readonly parts: readonly PartContent[];
   readonly plan: PlannedPage;
   readonly texts: Map<Item, ByteString>;
   readonly isComplete: boolean;
@@ -44,7 +48,7 @@ export const readPage = (
     if (!draft?.isComplete)
       draft = await advance(async (visit) => {
         const current = newDraft();
-        if (current) await readMissing(cache, lease, current, visit);
+        if (current) await readMissing(lease, current, visit);
         return current;
       });
     if (draft === undefined || !lease.isValid()) return undefined;
@@ -53,15 +57,16 @@ export const readPage = (
       ...part,
       entries: items.map((item) => texts.get(item) as ByteString),
     }));
-    return { ...plan, parts, release: cache.texts.pin(user, texts) };
+    return { ...plan, parts, partCount: draft.parts.length, release: cache.texts.pin(user, texts) };
   });
 
 /** Plans a page that fits into the user's share of the memory, and into the memory that other users have left. */
 const draftOf = (cache: PartCache, lease: Lease, user: string, request: PageRequest): Draft => {
+  const parts = lease.parts();
   let availableBytes = lease.spareBytes() - cache.texts.pinnedBytesOf(user);
   for (const _attempt of [1, 2]) {
     const bytesMax = Math.min(Math.max(PAGE_SHARE * availableBytes, 1), PROTOCOL_LIMITS.pageBytesMax);
-    const plan = planPage(lease.parts, {
+    const plan = planPage(parts.slice(0, PROTOCOL_LIMITS.partsMax), {
       ...request,
       pageBytes: request.pageBytes && Math.min(request.pageBytes, bytesMax),
     });
@@ -74,27 +79,21 @@ const draftOf = (cache: PartCache, lease: Lease, user: string, request: PageRequ
       if (json !== undefined) texts.set(item, json);
     }
     availableBytes = cache.free(cost);
-    if (cost <= availableBytes) return { plan, texts, isComplete: texts.size === items.length };
+    if (cost <= availableBytes) return { parts, plan, texts, isComplete: texts.size === items.length };
   }
   throw cache.reportFull();
 };
 
-const readMissing = async (
-  cache: PartCache,
-  lease: Lease,
-  { plan, texts }: Draft,
-  visit: VisitEntries,
-): Promise<void> => {
-  const parts = new Map(lease.parts.map((part) => [keyOfPart([part.area, part.kind.name]), part]));
+const readMissing = async (lease: Lease, { parts, plan, texts }: Draft, visit: VisitEntries): Promise<void> => {
+  const kinds = new Map(parts.map(({ kind }) => [kind.name, kind]));
   for (const { area, kind, items } of plan.parts) {
-    const uuids = items.filter((item) => !texts.has(item)).map(({ uuid }) => uuid);
-    if (uuids.length === 0) continue;
-    const part = parts.get(keyOfPart([area, kind])) as Part;
-    await visit(uuids, (uuid, entry) => {
-      const [item, encoded] = [part.items.get(uuid), entry && encodeEntry(entry, area, part.kind)];
+    const missing = new Map(items.filter((item) => !texts.has(item)).map((item) => [item.uuid, item]));
+    if (missing.size === 0) continue;
+    await visit([...missing.keys()], (uuid, entry) => {
+      const [item, encoded] = [missing.get(uuid), entry && encodeEntry(entry, area, kinds.get(kind) as EntryKind)];
       if (item && encoded?.hash === item.version) texts.set(item, encoded.json);
       // A change of schema can alter an entry without appearing in the change feed.
-      else cache.unload(part);
+      else lease.unload([area, kind]);
     });
   }
 };

@@ -62,12 +62,12 @@ export const parseWindows = (given: object = {}): ReadonlyMap<string, WindowSett
 };
 
 /** Applies windows to a schema, and finds the kinds that follow them through `belongs`. */
-export const resolveWindows = (given: ReadonlyMap<string, WindowSettings>, { byName }: EntryKinds): WindowRules => {
+export const resolveWindows = (given: ReadonlyMap<string, WindowSettings>, kinds: EntryKinds): WindowRules => {
   const windows = new Map<string, KindWindow>();
   const ignored: WindowRules["ignored"][number][] = [];
   for (const [name, settings] of given) {
     try {
-      windows.set(name, resolveWindow(settings, byName.get(name)));
+      windows.set(name, resolveWindow(settings, kinds.byName.get(name)));
     } catch (error) {
       ignored.push({ kind: name, message: `The window of the kind "${name}" is ignored. ${messageOf(error)}` });
     }
@@ -75,15 +75,21 @@ export const resolveWindows = (given: ReadonlyMap<string, WindowSettings>, { byN
   const followers = new Map<string, Follower>();
   const limited = new Set(windows.keys());
   for (const parent of limited)
-    for (const referrer of byName.get(parent)?.referrers.values() ?? []) {
-      const kind = byName.get(referrer.kind) as EntryKind;
-      const reference = kind.attributes.get(referrer.attribute);
-      if (!reference?.rules.belongs || limited.has(kind.name)) continue;
-      limited.add(kind.name);
-      followers.set(kind.name, { kind, parent, reference });
+    for (const follower of childKindsOf(parent, kinds)) {
+      if (limited.has(follower.kind.name)) continue;
+      limited.add(follower.kind.name);
+      followers.set(follower.kind.name, follower);
     }
   return { windows, followers, ignored };
 };
+
+/** Returns the kinds that belong to the kind `parent`. */
+export const childKindsOf = (parent: string, { byName }: EntryKinds): Follower[] =>
+  [...(byName.get(parent)?.referrers.values() ?? [])].flatMap((referrer) => {
+    const kind = byName.get(referrer.kind) as EntryKind;
+    const reference = kind.attributes.get(referrer.attribute);
+    return reference?.rules.belongs ? { kind, parent, reference } : [];
+  });
 
 const resolveWindow = (settings: WindowSettings, kind: EntryKind | undefined): KindWindow => {
   if (kind === undefined) throw invalid("The schema has no such kind. Correct the name, or declare the kind.");

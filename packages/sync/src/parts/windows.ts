@@ -117,7 +117,8 @@ const dateMsOf = (entry: Entry, { by, kind }: KindWindow): number => {
   return Number((attribute && acceptedOf(entry, attribute)) ?? instead);
 };
 
-const childConditions = ({ reference }: Follower, parents: readonly Uuid[]): Where[] =>
+/** Returns the conditions that together find the children of these entries. */
+export const childConditions = ({ reference }: Follower, parents: readonly Uuid[]): Where[] =>
   Array.from({ length: Math.ceil(parents.length / PARENTS_PER_SEARCH) }, (_, at) => ({
     [reference.name]: { in: parents.slice(at * PARENTS_PER_SEARCH, (at + 1) * PARENTS_PER_SEARCH) },
   }));

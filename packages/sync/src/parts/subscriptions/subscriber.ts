@@ -1,0 +1,140 @@
+import type { Uuid } from "@concordat/replica";
+import { Mutex } from "@concordat/replica/portable";
+import { Family, isSamePart, type Location, type MemberChange } from "./family.js";
+import { Overlays } from "./overlays.js";
+import type { Selection } from "./selection.js";
+
+/** The estimated memory usage, including the cache's indexes. A member takes further memory in its overlay. */
+const OVERHEAD_BYTES = { subscriber: 1_500, root: 700, family: 600, member: 600, selectedRoot: 150 };
+
+/** A subscribed UUID. Only its location is loaded at first, so an unreadable entry costs the same as a missing one. */
+export interface Root {
+  readonly uuid: Uuid;
+  readonly subscriber: Subscriber;
+  /** The root's families, by `Access.key`. There are several only if the user's sessions have different rights. */
+  readonly families: Map<string, Family>;
+  isLocated: boolean;
+  location: Location | undefined;
+  usedAtMs: number;
+}
+
+/** The kinds that a user may read in one area. */
+export interface Access {
+  readonly kinds: ReadonlySet<string>;
+  /** Is equal for equal sets of kinds. */
+  readonly key: string;
+}
+
+/** Keeps the cache's indexes and its total memory usage up to date. */
+export interface SubscriberObserver {
+  observeBytes(change: number): void;
+  observeRoot(root: Root, isCached: boolean): void;
+  observeMember(change: MemberChange): void;
+}
+
+/**
+ * The cached subscriptions of one user. Users share none of them, so each user pays for exactly their own, and cannot
+ * learn what others have subscribed to.
+ */
+export class Subscriber {
+  readonly overlays = new Overlays((bytes) => this.#charge(bytes));
+  /** The lists of the requests in progress. */
+  readonly selections = new Set<Selection>();
+  /** Makes a request wait for the families that another request of the user is loading. */
+  readonly loading = new Mutex();
+  bytes = 0;
+  /** What the user's whole parts leave of the user's share of the memory. */
+  bytesMax = 0;
+  usedAtMs = 0;
+  isClosed = false;
+  readonly #roots = new Map<Uuid, Root>();
+
+  constructor(
+    readonly user: string,
+    private readonly observer: SubscriberObserver,
+  ) {
+    this.#charge(OVERHEAD_BYTES.subscriber);
+  }
+
+  addSelection(selection: Selection): void {
+    this.selections.add(selection);
+    this.#charge(OVERHEAD_BYTES.selectedRoot * selection.roots.size);
+  }
+
+  removeSelection(selection: Selection): void {
+    if (this.selections.delete(selection)) this.#charge(-OVERHEAD_BYTES.selectedRoot * selection.roots.size);
+  }
+
+  useRoot(uuid: Uuid, nowMs: number): Root {
+    let root = this.#roots.get(uuid);
+    if (root === undefined) {
+      root = { uuid, subscriber: this, families: new Map(), isLocated: false, location: undefined, usedAtMs: nowMs };
+      this.#roots.set(uuid, root);
+      this.#charge(OVERHEAD_BYTES.root);
+      this.observer.observeRoot(root, true);
+    }
+    root.usedAtMs = nowMs;
+    return root;
+  }
+
+  /** Records where a root is now. A root that has left its part loses its families, because other rights apply there. */
+  moveRoot(root: Root, location: Location | undefined): void {
+    if (root.isLocated && !isSamePart(root.location, location)) {
+      for (const selection of this.selections) selection.observeMove(root, location);
+      this.#dropFamilies(root);
+    }
+    root.location = location;
+    root.isLocated = true;
+  }
+
+  addFamily(root: Root, area: string, { key, kinds }: Access): Family {
+    const family = new Family(root.uuid, area, kinds, this.#observeMember);
+    root.families.set(key, family);
+    this.#charge(OVERHEAD_BYTES.family);
+    return family;
+  }
+
+  /** Drops the roots that no request is using, and that were last used before `beforeMs`. */
+  dropUnused(beforeMs = Number.POSITIVE_INFINITY): void {
+    const selections = [...this.selections];
+    for (const root of this.#roots.values())
+      if (root.usedAtMs < beforeMs && !selections.some(({ roots }) => roots.has(root))) this.#dropRoot(root);
+    this.overlays.dropEmpty();
+  }
+
+  /** Drops everything, and wakes the waiting requests. */
+  close(): void {
+    for (const root of this.#roots.values()) this.#dropRoot(root);
+    this.#charge(-this.bytes);
+    this.isClosed = true;
+    for (const selection of this.selections) selection.invalidate();
+  }
+
+  readonly #observeMember = (change: MemberChange): void => {
+    const { after, before, family } = change;
+    this.#charge((after ? OVERHEAD_BYTES.member : 0) - (before ? OVERHEAD_BYTES.member : 0));
+    this.#charge((after?.json?.length ?? 0) - (before?.json?.length ?? 0));
+    this.overlays.observe(change);
+    this.observer.observeMember(change);
+    for (const selection of this.selections) selection.observeChange(family);
+  };
+
+  #dropRoot(root: Root): void {
+    this.#dropFamilies(root);
+    this.#roots.delete(root.uuid);
+    this.#charge(-OVERHEAD_BYTES.root);
+    this.observer.observeRoot(root, false);
+  }
+
+  #dropFamilies({ families }: Root): void {
+    for (const family of families.values()) family.close();
+    this.#charge(-OVERHEAD_BYTES.family * families.size);
+    families.clear();
+  }
+
+  #charge(bytes: number): void {
+    if (this.isClosed) return;
+    this.bytes += bytes;
+    this.observer.observeBytes(bytes);
+  }
+}
