@@ -2,7 +2,8 @@ import type { Replica } from "@concordat/replica";
 import { type BridgeFacts, type BridgeProblem, bridgeReportsOf, internalsOf } from "@concordat/replica/internal";
 import { readExpiryRules } from "./to-postgres/expiry-rules.js";
 import type { PostgresBridgeOptions } from "./turn/bridge-options.js";
-import type { Findings } from "./turn/turn.js";
+import { isOwnerRunning, type Standby } from "./turn/standby.js";
+import type { Findings, Progress, TurnOutcome } from "./turn/turn.js";
 
 /** A bridge is stalled if a direction has failed this often in a row, or has tried for this long without success. */
 const STALLED_FAILURES = 3;
@@ -22,6 +23,7 @@ export class BridgeHealth {
   lastError: { readonly at: Date; readonly message: string } | undefined;
   readonly #attempts: Record<Direction, Attempts> = { toConcordat: { failures: 0 }, toPostgres: { failures: 0 } };
   #findings: Findings | undefined;
+  #standby: (Standby & Pick<Progress, "home">) | undefined;
   #isRunning = false;
   #loggedCodes = new Set<string>();
 
@@ -61,17 +63,18 @@ export class BridgeHealth {
   }
 
   /** Runs a turn, and records how it has ended. A turn on standby has no findings. */
-  async observe<Outcome extends { readonly findings?: Findings }>(
+  async observe(
     direction: Direction,
-    turn: () => Promise<Outcome>,
+    turn: () => Promise<TurnOutcome>,
     signal: AbortSignal | undefined,
-  ): Promise<Outcome> {
+  ): Promise<TurnOutcome> {
     const { clock } = internalsOf(this.db);
     this.#isRunning = true;
     this.#attempts[direction].sinceMs ??= clock.monotonicMs();
     try {
       const outcome = await turn();
-      const { findings } = outcome;
+      const { findings, standby } = outcome;
+      this.observeStandby(standby);
       this.#findings = findings && { ...this.#findings, ...findings };
       for (const one of findings ? [direction] : (["toConcordat", "toPostgres"] as const))
         this.#attempts[one] = { failures: 0, succeededAtMs: clock.wallMicros() / 1_000 };
@@ -82,6 +85,17 @@ export class BridgeHealth {
       this.lastError = { at: new Date(clock.wallMicros() / 1_000), message: describeError(error) };
       throw error;
     }
+  }
+
+  /** @param progress is what the node has read on standby, or `undefined` if the node owns the bridge. */
+  observeStandby(progress: Progress | undefined): void {
+    this.#standby = progress && {
+      home: progress.home,
+      owner: progress.owner,
+      heartbeat: progress.viewChecks?.heartbeat,
+      nowMs: progress.nowMs,
+      sinceMs: this.#standby?.sinceMs ?? progress.nowMs,
+    };
   }
 
   /** Removes a bridge that was stopped on purpose from the node's health. */
@@ -100,7 +114,23 @@ export class BridgeHealth {
 
   /** @param findings is `undefined` on standby, because the active node reports the state of the database. */
   listProblems(findings: Findings | undefined): BridgeProblem[] {
-    return [...this.#checkProgress(), ...(findings ? [...checkDatabase(findings), ...this.#checkRules()] : [])];
+    const others = findings ? [...checkDatabase(findings), ...this.#checkRules()] : this.#checkOwner();
+    return [...this.#checkProgress(), ...others];
+  }
+
+  *#checkOwner(): Generator<BridgeProblem> {
+    const standby = this.#standby;
+    if (standby === undefined || isOwnerRunning(standby, this.db.status().partners)) return;
+    const { heartbeat, home, owner } = standby;
+    const lastSeen =
+      heartbeat?.server === owner
+        ? `, was last seen at ${new Date(heartbeat.atMs).toISOString()}`
+        : ", is not a connected partner";
+    yield {
+      code: "bridge-standby",
+      message: `The PostgreSQL bridge stands by, and no node is known to run it. Its owner, server ${owner}${lastSeen}.`,
+      remedy: `If the owner still exists, start its bridge. To continue on this node instead, call bridge.takeOver(db) once, or in PostgreSQL run: update ${home}.bridge_position set owner = '${this.db.serverUuid}'`,
+    };
   }
 
   *#checkProgress(): Generator<BridgeProblem> {

@@ -16,6 +16,7 @@ const DIRECTIONS: readonly Direction[] = ["toConcordat", "toPostgres"];
 
 /** Implements `PostgresBridge.catchUp`. */
 export const catchUp = async (db: Replica, options: PostgresBridgeOptions): Promise<PostgresBridgeStatus["state"]> => {
+  const health = BridgeHealth.of(db, options);
   const directions = new Set(DIRECTIONS);
   const errors: unknown[] = [];
   let hasMore: boolean;
@@ -24,7 +25,10 @@ export const catchUp = async (db: Replica, options: PostgresBridgeOptions): Prom
     for (const direction of directions) {
       try {
         const outcome = await copyBatch(db, options, direction);
-        if (outcome === "standby") return "standby";
+        if (outcome === "standby") {
+          health.logProblems();
+          return "standby";
+        }
         hasMore ||= outcome === "more";
       } catch (error) {
         errors.push(error);
@@ -32,7 +36,7 @@ export const catchUp = async (db: Replica, options: PostgresBridgeOptions): Prom
       }
     }
   } while (hasMore);
-  BridgeHealth.of(db, options).logProblems();
+  health.logProblems();
   if (errors.length > 0) throw errors[0];
   return "active";
 };

@@ -57,6 +57,7 @@ export const readStatus = async (db: Replica, options: PostgresBridgeOptions): P
   const health = BridgeHealth.of(db, options);
   const { lastError, lastSuccessMs } = health;
   const isActive = await isOwner(db, progress);
+  health.observeStandby(isActive ? undefined : progress);
   const last = progress.viewChecks?.last;
   return {
     state: isActive ? "active" : "standby",

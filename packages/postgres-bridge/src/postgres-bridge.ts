@@ -1,4 +1,5 @@
 import { type Archive, type Replica, ReplicaError } from "@concordat/replica";
+import { BridgeHealth } from "./bridge-health.js";
 import { catchUp, runBridge } from "./bridge-loop.js";
 import { type PostgresBridgeStatus, readStatus } from "./bridge-status.js";
 import { inTransaction } from "./sql/sql-transaction.js";
@@ -66,7 +67,10 @@ export const postgresBridge = (options: PostgresBridgeOptions): PostgresBridge =
     },
     catchUp: onFullNode((db) => catchUp(db, options)),
     status: onFullNode((db) => readStatus(db, options)),
-    takeOver: onFullNode((db) => inTransaction(options, (sql) => becomeOwner(db, sql))),
+    takeOver: onFullNode(async (db) => {
+      await inTransaction(options, (sql) => becomeOwner(db, sql));
+      BridgeHealth.of(db, options).observeStandby(undefined);
+    }),
     archive: (rows) => inTransaction(options, (sql) => archiveRows(sql, options, rows)),
   };
 };

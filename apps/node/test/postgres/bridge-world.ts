@@ -436,6 +436,8 @@ export class BridgeWorld {
       for (let index = 0; index < count; index += 1)
         await tx.kinds.order.create({ area: "north", placedAt: new Date() });
     });
+    // The count must not depend on whether a heartbeat happens to be due.
+    await this.query("update bridge_position set view_checks = jsonb_set(view_checks, '{heartbeat,atMs}', '0')");
     let work = 0;
     const pool = intercept(this.pools.bridge, async (run) => {
       const result = await run();

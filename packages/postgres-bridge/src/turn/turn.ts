@@ -5,6 +5,7 @@ import { BRIDGE_NOTE, internalsOf, withEntrySnapshot } from "@concordat/replica/
 import { type ConnectionOptions, inTransaction, type Sql } from "../sql/sql-transaction.js";
 import type { UnwatchedTable } from "../sql/view-sources.js";
 import type { PostgresBridgeOptions } from "./bridge-options.js";
+import { type Heartbeat, nextHeartbeat } from "./standby.js";
 
 /** Limits the time for which one direction holds its locks, and keeps the other direction waiting. */
 export const BATCH_SIZE = 500;
@@ -50,6 +51,7 @@ interface ViewChecks {
    * When the records of old deletions were last removed. A 1.1 bridge drops this field, which shows that it has run.
    */
   readonly maintainedAtMs?: number;
+  readonly heartbeat?: Heartbeat;
 }
 
 interface ViewComparison {
@@ -79,6 +81,8 @@ export type Findings = Pick<Progress, "home" | "isInstalled" | "setAside" | "vie
 export interface TurnOutcome {
   readonly kind: "more" | "done" | "standby";
   readonly findings?: Findings;
+  /** What a turn on standby has read. It has no findings, because the active node reports those. */
+  readonly standby?: Progress;
 }
 
 /**
@@ -94,8 +98,9 @@ export const takeTurn = (
   inTransaction(options, async (sql) => {
     const { serverUuid } = db;
     const stored = await readProgress(sql, options);
-    if (!(await isOwner(db, stored))) return { kind: "standby" };
-    if (stored.owner !== serverUuid) await becomeOwner(db, sql);
+    if (!(await isOwner(db, stored))) return { kind: "standby", standby: stored };
+    // An operator can name the owner in SQL, and the node must then recognize itself after a restore too.
+    if (stored.owner !== serverUuid || stored.viewChecks?.heartbeat?.server !== serverUuid) await becomeOwner(db, sql);
     const progress = { ...stored };
     if (stored.checkpoint === null || (await isReset(db, stored.checkpoint))) progress.position = null;
     const turn: Turn = { ...options, db, sql, progress };
@@ -106,6 +111,8 @@ export const takeTurn = (
       return { kind: "more", findings: stored };
     }
     progress.checkpoint = db.changes().position;
+    const heartbeat = nextHeartbeat(stored.viewChecks?.heartbeat, serverUuid, stored.nowMs);
+    progress.viewChecks = { ...progress.viewChecks, heartbeat };
     if (!progress.storesViewChecks) unstoredViewChecks.set(options.pool, progress.viewChecks);
     else if (!isDeepStrictEqual(progress.viewChecks, stored.viewChecks))
       await sql.run("update bridge_position set view_checks = $1", progress.viewChecks);

@@ -4,7 +4,12 @@ import { internalsOf } from "./internals-of.js";
 
 /** A health condition of the PostgreSQL bridge. */
 export interface BridgeProblem {
-  readonly code: "bridge-stalled" | "bridge-rows-rejected" | "bridge-unwatched" | "bridge-misconfigured";
+  readonly code:
+    | "bridge-stalled"
+    | "bridge-standby"
+    | "bridge-rows-rejected"
+    | "bridge-unwatched"
+    | "bridge-misconfigured";
   readonly message: string;
   readonly remedy: string;
 }
