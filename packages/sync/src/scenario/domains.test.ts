@@ -87,7 +87,7 @@ test("a client that leaves its cluster in the middle of a replay replays nothing
 });
 
 test("a client's new ID does not inherit the transactions that were declined under its old ID", async () => {
-  const { world, cluster, visit } = await setUp();
+  const { world, cluster, db, visit } = await setUp();
   world.options.sync = { replicationTimeoutMs: 0 };
   const rebuilt = await cluster(3);
   const restore = await rebuilt.backUp();
@@ -95,6 +95,10 @@ test("a client's new ID does not inherit the transactions that were declined und
   // The client can no longer resend that sale, so the gap gives the client a new ID.
   world.nowMs += 6.5 * DAY_MS;
   await restore();
+  await db.sync();
+  // Only that sale is listed, and none of those that the other cluster has confirmed.
+  expect(db.status().rejected).toMatchObject([{ code: "outcome_unknown" }]);
+  for (const { id } of db.status().rejected) await db.discard(id);
   expect(await visit(rebuilt, 2)).toBe(5);
 });
 

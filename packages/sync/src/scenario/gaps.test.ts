@@ -202,7 +202,9 @@ test.for([true, false])("an unanswered edit survives repeated gaps (first confir
   device.failNextWrite("lose-response");
   await expect(db.sync()).rejects.toThrow();
   for (const next of [isInGap ? restore : restoreRecent, restore, restore]) await next().then(() => db.sync());
-  expect([(await node.db.kinds.task.get(id))?.attributes.status, db.status().rejected]).toEqual(["done", []]);
+  // The device may list the expired creation that has caused the gap, but not the edit.
+  const edits = db.status().rejected.filter(({ writes }) => writes.some(({ op }) => op !== "create"));
+  expect([(await node.db.kinds.task.get(id))?.attributes.status, edits]).toEqual(["done", []]);
 });
 
 const LATE_TOTALS = [1, 2, 3, 4].flatMap((shared) =>

@@ -42,7 +42,13 @@ test("an unanswered increment is rejected by a node that lacks the client's earl
   device.failNextWrite("lose-request");
   await expect(book(5, a)).rejects.toMatchObject({ code: "offline" });
   await book(1, b);
-  expect(db.status().rejected).toMatchObject([{ code: "outcome_unknown", mayHaveBeenApplied: true }]);
+  // The first increment is listed too, because it has expired, and this node lacks it.
+  const listed = [50, 5].map((increment) => ({
+    code: "outcome_unknown",
+    mayHaveBeenApplied: true,
+    writes: [{ changes: { votes: { increment } } }],
+  }));
+  expect(db.status().rejected).toMatchObject(listed);
   await world.meet();
   expect(await votesOn(a)).toBe(51);
 });
