@@ -126,6 +126,15 @@ export interface ModifyOptions extends WriteOptions, TransformOptions {
    */
   readonly seen?: GivenAttributes | undefined;
   /**
+   * Stores every assignment, addition and removal that the call names, even if this node already shows that result. The
+   * write then wins over an earlier write that has not reached this node yet. Use it to grant and revoke rights. By
+   * default, a write that changes nothing is not stored.
+   *
+   * The call throws `invalid_change` for a counter, a custom merge type, or a whole set or map. It throws
+   * `invalid_argument` if `seen` is set too.
+   */
+  readonly always?: boolean | undefined;
+  /**
    * If `seen` is set, treats each change as a complete value, even a map that looks like `{ set: … }`.
    *
    * @internal

@@ -8,7 +8,7 @@ import type { Writer } from "../transaction/writer.js";
 export const ACTOR = "retention";
 
 export interface RetentionContext
-  extends Pick<ReplicaContext, "clock" | "closing" | "database" | "log" | "random" | "wakeJobs"> {
+  extends Pick<ReplicaContext, "clock" | "closing" | "database" | "live" | "log" | "random" | "wakeJobs"> {
   readonly queries: Queries;
   /** Returns the writer, or throws if the replica is closed, damaged or read-only. */
   readonly writable: () => Writer;

@@ -1,7 +1,11 @@
 import { type AttributeState, type ChangeId, elementKey, type Uuid, type Value } from "@concordat/crdt";
 import { encodeValue } from "@concordat/protocol";
+import type { AttributeChange } from "../api/entry.js";
+import { operationOf } from "../api/parsed-change.js";
+import { ReplicaError } from "../api/replica-error.js";
 import type { Transaction } from "../api/transaction.js";
 import { withRemovalStamp } from "../batch/removal-stamp.js";
+import type { AttributeWrite, WriteAttribute } from "../batch/write-attribute.js";
 import { withKeys, withPlainValue } from "../merge-type/merge-type-writes.js";
 import { visibleState } from "../merge-type/visible-state.js";
 import { visibleValue } from "../merge-type/visible-value.js";
@@ -29,6 +33,37 @@ export const restate = async (
   const state = entry.attributes.get(attribute) ?? {};
   const attributes = new Map(entry.attributes).set(attribute, restated(state, part, own.changeId));
   own.written.set(uuid, withRemovalStamp(entry, { ...entry, attributes }, own.changeId));
+};
+
+/** Adapts `write` to the option `always`, so that it also stores the parts that a change names but does not alter. */
+export const restating =
+  (write: WriteAttribute): WriteAttribute =>
+  (state, change, context) => {
+    const part = partNamedBy(change, context);
+    const written = write(state, change, context);
+    const names = part.merge === "set" ? part.elements : part.merge === "map" ? part.keys : undefined;
+    const isComplete = names ? names.length === 0 : written !== state;
+    return isComplete ? written : restated(written ?? {}, part, context.changeId);
+  };
+
+/** @throws ReplicaError `invalid_change` if the change cannot replace the writes that this node has not seen. */
+const partNamedBy = (change: AttributeChange, { merge, held = merge }: AttributeWrite): AttributePart => {
+  const operation = operationOf(change, held);
+  if (operation && "add" in operation) return { merge: "set", elements: [...operation.add, ...operation.remove] };
+  if (operation && "set" in operation)
+    return { merge: "map", keys: [...Object.keys(operation.set), ...operation.remove] };
+  if (merge === "register" && held !== "counter") return { merge };
+  if (merge === "set" || merge === "map") {
+    const [parts, example] = merge === "set" ? ["elements", "add: […]"] : ["keys", "set: {…}"];
+    throw new ReplicaError(
+      "invalid_change",
+      `The option always cannot replace or remove a whole ${merge}, because this node may not know all of its ${parts}. Name the ${parts} with { ${example}, remove: […] }.`,
+    );
+  }
+  throw new ReplicaError(
+    "invalid_change",
+    `The option always does not apply to ${held === "counter" ? "a counter" : "a custom merge type"}, whose concurrent writes are combined instead of replaced. Change this attribute in a separate call without the option.`,
+  );
 };
 
 const restated = (state: AttributeState, part: AttributePart, changeId: ChangeId): AttributeState => {

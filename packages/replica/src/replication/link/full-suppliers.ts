@@ -1,9 +1,15 @@
 import type { ServerUuid } from "@concordat/crdt";
 import type { PullOutcome } from "../../api/pull-outcome.js";
 import { ReplicaError } from "../../api/replica-error.js";
-import { type KnownSupplier, type SupplierName, supplierKey } from "../../database/known-suppliers.js";
+import {
+  type KnownSupplier,
+  type KnownSuppliers,
+  type SupplierName,
+  supplierKey,
+} from "../../database/known-suppliers.js";
 import type { ReplicaContext } from "../../database/replica-context.js";
 import { AbortScope, within } from "../../runtime/abort-scope.js";
+import { elapsedMs, type Moment, momentOf, shiftedBy } from "../../runtime/moment.js";
 import type { PartnerLink } from "./partner-link.js";
 
 /** How current the database is with one full node. Times are by this node's wall clock. */
@@ -11,6 +17,11 @@ export interface SupplierState {
   readonly origin: string;
   /** The database has everything that the node had at this time. It is 0 before the first pull. */
   readonly currentAtMs: number;
+  /**
+   * Like `currentAtMs`, but 0 if another supplier has been restored or refreshed since. That supplier may have passed its
+   * writes to this node before it discarded them.
+   */
+  readonly settledAtMs: number;
   /** The time of the last pull, or else the start of the wait. */
   readonly sinceMs: number;
   /** Whether the node is disconnected or behind, rather than between two pulls. */
@@ -24,6 +35,8 @@ const PULL_TIMEOUT_MS = 10_000;
 /** Decides which full nodes this node has to pull from before its data counts as current. */
 export class FullSuppliers {
   #planned: readonly string[] | undefined;
+  /** When each database was last in sync with any supplier. A restore or a refresh replaces the key. */
+  readonly #syncedAt = new WeakMap<KnownSuppliers, Moment>();
 
   constructor(
     private readonly context: Pick<ReplicaContext, "clock" | "closing" | "database">,
@@ -50,7 +63,32 @@ export class FullSuppliers {
     suppliers.remove((supplier) => !counts(supplier));
     const names = [...links.map(({ name }) => name), ...(planned ?? []).map((origin) => ({ origin }))];
     suppliers.expect(names.filter(counts), this.context.clock.wallMicros());
+    if (!this.#syncedAt.has(suppliers)) this.#recallSync(suppliers);
     return suppliers.all;
+  }
+
+  /** Records that the database with the list `suppliers` had everything that one of them had at `moment`. */
+  observeSync(suppliers: KnownSuppliers, moment: Moment): void {
+    const before = this.#syncedAt.get(suppliers);
+    if (before === undefined || before.monotonicMs <= moment.monotonicMs) this.#syncedAt.set(suppliers, moment);
+  }
+
+  /** Returns whether this node has suppliers, but has not been in sync with any of them for more than `ms`. */
+  isOutOfSyncFor(ms: number): boolean {
+    if (this.states().length === 0) return false;
+    const now = momentOf(this.context.clock);
+    const moments = [
+      this.#syncedAt.get(this.context.database().suppliers),
+      ...this.#connected().map((link) => link.quietUntil),
+    ];
+    return !moments.some((moment) => moment && elapsedMs(moment, now) <= ms);
+  }
+
+  /** Takes the last sync from the stored pull times, so that a restart does not make old data count as recent. */
+  #recallSync(suppliers: KnownSuppliers): void {
+    const now = momentOf(this.context.clock);
+    for (const { atMicros, state } of suppliers.all)
+      if (state === "pulled") this.observeSync(suppliers, shiftedBy(now, atMicros / 1_000 - now.wallMs));
   }
 
   /**
@@ -63,13 +101,16 @@ export class FullSuppliers {
     expectKnown(without, known);
     const connected = new Set(this.#connected().map(({ name }) => supplierKey(name)));
     const nowMicros = this.context.clock.wallMicros();
+    const renewedAtMicros = Math.max(0, ...known.map((supplier) => supplier.renewedAtMicros ?? 0));
     return known
       .filter(({ origin, state }) => state !== "forgotten" && !without.includes(origin))
       .map((supplier) => {
         const { atMicros, origin, state } = supplier;
         const currentAtMicros = state === "pulled" ? atMicros : 0;
         const isAwaited = !connected.has(supplierKey(supplier)) || nowMicros - currentAtMicros > LAG_MICROS_MAX;
-        return { origin, currentAtMs: currentAtMicros / 1_000, sinceMs: Math.floor(atMicros / 1_000), isAwaited };
+        const currentAtMs = currentAtMicros / 1_000;
+        const settledAtMs = currentAtMicros >= renewedAtMicros ? currentAtMs : 0;
+        return { origin, currentAtMs, settledAtMs, sinceMs: Math.floor(atMicros / 1_000), isAwaited };
       });
   }
 
@@ -92,9 +133,12 @@ export class FullSuppliers {
   async recording(origin: string, server: ServerUuid, pull: () => Promise<PullOutcome>): Promise<PullOutcome> {
     const { suppliers } = this.context.database();
     const startMicros = this.context.clock.wallMicros();
+    const start = momentOf(this.context.clock);
     const outcome = await pull();
-    if (outcome.kind === "applied" || outcome.kind === "up-to-date")
+    if (outcome.kind === "applied" || outcome.kind === "up-to-date") {
       suppliers.observePull({ origin }, server, startMicros);
+      this.observeSync(suppliers, start);
+    }
     return outcome;
   }
 
