@@ -1,6 +1,6 @@
 import type { Uuid } from "@concordat/crdt";
 import { afterEach, describe, expect, it } from "vitest";
-import type { AttributeChanges, Attributes, ReplicaOptions } from "../index.js";
+import type { AttributeChanges, Attributes, Replica, ReplicaOptions } from "../index.js";
 import { max } from "../testing/custom-merge-types.js";
 import { closeAll, expectConverged, heal, SCHEMA, type TestNode, topology } from "../testing/test-topology.js";
 
@@ -44,12 +44,13 @@ describe("modify with always", () => {
     await expectConverged(nodes);
   });
 
-  it("stores the normalized value under the stored name of a kind's attribute", async () => {
+  it("stores the normalized elements and the JSON values of a kind", async () => {
     const kinds = { pass: { days: { merge: "set", type: "date" }, data: { type: "json" } } } as const;
     const [a, b, uuid] = await pairWith({ kind: "pass", data: { remove: [1] } }, { kinds, attributes: {} });
-    await a.replica.kinds.pass?.modify(uuid, { days: { add: [new Date("2030-01-01T00:00:00Z")] }, data: 1 } as never);
+    const passes = ({ replica }: TestNode) => (replica as unknown as { kinds: { pass: Replica } }).kinds.pass;
+    await passes(a).modify(uuid, { days: { add: [new Date("2030-01-01T00:00:00Z")] }, data: 1 });
     const later = { days: { remove: ["2030-01-01T01:00:00+01:00"] }, data: { remove: [1] } };
-    await b.replica.kinds.pass?.modify(uuid, later as never, ALWAYS);
+    await passes(b).modify(uuid, later, ALWAYS);
     await heal(nodes);
     expect((await a.replica.get(uuid))?.attributes).toEqual({ kind: "pass", data: { remove: [1] } });
   });
