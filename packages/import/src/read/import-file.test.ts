@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type Kinds, openReplica } from "@concordat/replica";
 import { memoryStorage } from "@concordat/storage";
-import { expect, it, onTestFinished } from "vitest";
+import { describe, expect, it, onTestFinished } from "vitest";
 import { undoImport } from "../write/undo-import.js";
 import { type FileImportOptions, importFile } from "./import-file.js";
 
@@ -61,6 +61,58 @@ it("an LDIF import matches the case of attribute names, including the key, to th
     ]),
   );
   expect(await importing("second.ldif", second, { key: "mailbox" })).toMatchObject({ unchanged: 2 });
+});
+
+describe("an LDIF import with a key other than dn", () => {
+  const person = (uid: string, mail?: string, more = "") =>
+    `dn: uid=${uid}\nuid: ${uid}\n${mail ? `mail: ${mail}\n` : ""}${more}\n`;
+  const openDirectory = async () => {
+    const { replica, importing } = await openImporter({}, { person: { mail: { type: "string", unique: true } } });
+    const people = async () =>
+      Object.fromEntries(
+        (await replica.list()).entries.map(({ uuid, attributes }) => [attributes.dn, [uuid, attributes.mail]]),
+      );
+    const load = (text: string, key?: string) => importing("people.ldif", text, { kind: "person", key });
+    return { people, load };
+  };
+  const others = Array.from({ length: 500 }, (_, at) => person(`u${at}`, `u${at}@x`)).join("");
+
+  it.each([
+    ["share a key", person("ann", "a@x") + person("bob", "a@x"), undefined],
+    ["share a key, but not their attributes", person("ann", "a@x") + person("bob", "a@x", "cn: Bob\n"), undefined],
+    ["share a key in different batches", person("ann", "a@x") + others + person("bob", "a@x"), undefined],
+    ["share a chosen key", person("ann", "a@x", "cn: A\n") + person("bob", "b@x", "cn: A\n"), "cn"],
+    ["share a dn, but not their key", person("ann", "a@x") + person("ann", "b@x"), undefined],
+  ])("writes nothing if two entries %s", async (_, text, key) => {
+    const { people, load } = await openDirectory();
+    await expect(load(text, key)).rejects.toThrow(/line [\d,]+ was rejected: "uid=/);
+    expect(await people()).toEqual({});
+  });
+
+  it("accepts an entry that the file repeats", async () => {
+    const { people, load } = await openDirectory();
+    await load(person("ann", "a@x") + person("ann", "a@x", "cn: Ann\n"));
+    expect(Object.keys(await people())).toEqual(["uid=ann"]);
+  });
+
+  it("keeps an entry's UUID if either its key or its dn changes", async () => {
+    const { people, load } = await openDirectory();
+    const bob = person("bob", "b@x");
+    await load(person("ann", "a@x") + bob);
+    const before = await people();
+    for (const [uid, mail] of [["ann", "new@x"], ["ann"], ["ann", "a@x"], ["anna", "a@x"]]) {
+      expect(await load(person(uid ?? "", mail) + bob)).toMatchObject({ created: 0, updated: 1 });
+      expect(await people()).toEqual({ [`uid=${uid}`]: [before["uid=ann"][0], mail], "uid=bob": before["uid=bob"] });
+    }
+  });
+
+  it("writes nothing if a person's former key has passed to somebody else", async () => {
+    const { people, load } = await openDirectory();
+    await load(person("ann", "a@x"));
+    const before = await people();
+    await expect(load(person("bob", "a@x") + person("ann", "new@x"))).rejects.toThrow("match the same entry");
+    expect(await people()).toEqual(before);
+  });
 });
 
 it("a JSON import keeps a name that differs from an existing attribute only in case, and warns about it", async () => {
