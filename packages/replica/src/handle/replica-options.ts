@@ -44,7 +44,7 @@ export interface ReplicaOptions<S extends Schema = Schema, All extends Kinds | u
   /**
    * How to handle a merge that leaves several entries with the same unique value. With `earliest` (the default), the
    * entry that claimed the value first keeps it. With `all`, the value is hidden in all of those entries. The option
-   * must be the same on every node.
+   * must be the same on every node. It applies only to `attributes`, and does not affect the unique keys of kinds.
    */
   readonly uniqueConflict?: UniquePolicy | undefined;
   /**

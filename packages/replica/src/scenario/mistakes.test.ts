@@ -259,3 +259,11 @@ describe("a default", () => {
     expect(await start({ default: new Date(2) })).toEqual([]);
   });
 });
+
+test('uniqueConflict "all" causes one warning if a kind has a unique key, even with strict', async () => {
+  const warningsWith = async (options: object) => (await open({ strict: true, ...options })).warnings;
+  expect(await warningsWith({ uniqueConflict: "all" })).toEqual(["ignored_unique_conflict"]);
+  expect(await warningsWith({ uniqueConflict: "earliest" })).toEqual([]);
+  const withoutKeys = { kinds: { note: { text: { type: "string" } } }, attributes: { tag: { unique: true } } };
+  expect(await warningsWith({ uniqueConflict: "all", ...withoutKeys })).toEqual([]);
+});
