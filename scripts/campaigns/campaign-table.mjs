@@ -104,6 +104,13 @@ export const CAMPAIGNS = {
     tests: ["@concordat/sync", "outbox-model.property"],
     env: ({ first, count }) => ({ FC_SEED: first, CONCORDAT_PROPERTY_RUNS: count }),
   },
+  revocations: {
+    about: "Grants and revocations on three to five full nodes, through long outages, against a ledger",
+    count: 1_000,
+    builds: [],
+    tests: ["@concordat/replica", "scenario/revocations"],
+    env: ({ first, count }) => ({ CONCORDAT_REVOCATIONS_FIRST: first, CONCORDAT_REVOCATIONS_COUNT: count }),
+  },
   reassignments: {
     about: "Histories of the field-service application in the guide on sharing",
     count: 200,

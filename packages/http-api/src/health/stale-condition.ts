@@ -1,0 +1,21 @@
+import type { ReplicaStatus } from "@concordat/replica";
+import { type Condition, conditionOf } from "./condition.js";
+import { doing, type Remedy, run } from "./remedy.js";
+
+const MESSAGE =
+  "This node has not been in sync with any full partner within max_staleness, so its data may be outdated.";
+
+const REMEDY: Remedy = [
+  {
+    when: "if another full node is left",
+    steps: [doing("make-reachable", "repair the link to a full partner (`concordat status` shows what is wrong)")],
+  },
+  {
+    when: "if this is the last full node, and must serve the data that it has",
+    steps: [doing("edit-configuration", "remove max_staleness from server.toml"), run("reload")],
+  },
+];
+
+/** Takes a node out of service while its data may be older than `max_staleness`. */
+export const staleConditions = ({ isStale }: ReplicaStatus): Condition[] =>
+  isStale ? [conditionOf("node", "stale", MESSAGE, REMEDY, "unready")] : [];
