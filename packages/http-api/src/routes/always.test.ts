@@ -26,8 +26,8 @@ describe.each(["route", "transaction"])("always in a modify %s", (via) => {
   });
 
   it.each([
-    [{ attributes, always: "true" }, 400],
-    [{ attributes, always: true, seen: { tags: ["x"] } }, 400],
+    [{ attributes, always: "true" }, 422],
+    [{ attributes, always: true, seen: { tags: ["x"] } }, 422],
     [{ attributes: { tags: ["y"] }, always: true }, 422],
   ])("rejects %j", async (body, status) => {
     const modify = await open();

@@ -130,8 +130,8 @@ export interface ModifyOptions extends WriteOptions, TransformOptions {
    * write then wins over an earlier write that has not reached this node yet. Use it to grant and revoke rights. By
    * default, a write that changes nothing is not stored.
    *
-   * The call throws `invalid_change` for a counter, a custom merge type, or a whole set or map. It throws
-   * `invalid_argument` if `seen` is set too.
+   * The call throws `invalid_change` for a counter, a custom merge type, or a whole set or map, and if `seen` is set
+   * too.
    */
   readonly always?: boolean | undefined;
   /**

@@ -100,8 +100,11 @@ describe("modify with always", () => {
     expect(a.replica.token()).toBe(token);
   });
 
-  it.each([{ always: true, seen: { name: "ann" } }, { always: "false" as never }])("rejects %o", async (options) => {
+  it.each([
+    [{ always: true, seen: { name: "ann" } }, "invalid_change"],
+    [{ always: "false" as never }, "invalid_argument"],
+  ])("rejects %o", async (options, code) => {
     const [a, , uuid] = await pairWith({ name: "ann" });
-    await expect(a.replica.modify(uuid, { name: "bob" }, options)).rejects.toMatchObject({ code: "invalid_argument" });
+    await expect(a.replica.modify(uuid, { name: "bob" }, options)).rejects.toMatchObject({ code });
   });
 });

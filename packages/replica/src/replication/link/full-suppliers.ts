@@ -101,7 +101,9 @@ export class FullSuppliers {
     expectKnown(without, known);
     const connected = new Set(this.#connected().map(({ name }) => supplierKey(name)));
     const nowMicros = this.context.clock.wallMicros();
-    const renewedAtMicros = Math.max(0, ...known.map((supplier) => supplier.renewedAtMicros ?? 0));
+    // A time in the future came from a wrong clock, and no pull could start after it.
+    const renewals = known.map((supplier) => supplier.renewedAtMicros ?? 0).filter((micros) => micros <= nowMicros);
+    const renewedAtMicros = Math.max(0, ...renewals);
     return known
       .filter(({ origin, state }) => state !== "forgotten" && !without.includes(origin))
       .map((supplier) => {
