@@ -33,7 +33,7 @@ const openShop = async () => {
   const [paid, open] = [await addOrder("paid", 0), await addOrder("open", 10)];
   const till = await new Device(world, "ann").openTab<Shop>({ kinds });
   await till.sync();
-  return { ...till.kinds, world, till, paid, open };
+  return { ...till.kinds, kinds, world, till, paid, open };
 };
 
 type Write = (shop: Awaited<ReturnType<typeof openShop>>) => Promise<unknown>;
@@ -83,4 +83,18 @@ test("the guide's window keeps an old order with its lines for a week after its 
     counts.push(await line.count({ order: open.order }));
   }
   expect(counts).toEqual([1, 1, 0]);
+});
+
+test("with the guide's rounded date, two tills can pay the same order at different times", async () => {
+  const { kinds, open, till, world } = await openShop();
+  world.grant("ann", ["north"], { kinds: ["order", "line"] as never });
+  const dayOf = new Function(`${/const dayOf = .*/.exec(GUIDE)?.[0]} return dayOf;`)();
+  const other = await new Device(world, "ann").openTab<Shop>({ kinds });
+  await other.sync();
+  for (const db of [till, other]) {
+    world.nowMs += 60_000;
+    await db.kinds.order.modify(open.order, { status: "paid", statusAt: dayOf(world.nowMs) });
+    await db.sync();
+  }
+  expect(other.status()).toMatchObject({ rejected: [], unsent: 0 });
 });
