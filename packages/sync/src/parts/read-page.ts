@@ -2,8 +2,9 @@ import { type PartChange, PROTOCOL_LIMITS } from "@concordat/client/protocol";
 import type { EntryKind } from "@concordat/replica/portable";
 import type { VisitEntries } from "@concordat/replica/sync";
 import { type ByteString, encodeEntry } from "./encode-entry.js";
+import type { Lease } from "./lease.js";
 import type { Item, PartContent } from "./part.js";
-import type { Lease, PartCache } from "./part-cache.js";
+import type { PartCache } from "./part-cache.js";
 import { type PageRequest, type PlannedPage, planPage } from "./plan-page.js";
 
 /** A page takes at most this share of the available memory, so that stalled downloads leave space for others. */

@@ -12,6 +12,7 @@ const HALF_LENGTH = 15;
 export class ExtendedPart implements PartContent {
   readonly area: string;
   readonly kind: EntryKind;
+  readonly key: string;
   readonly tag: string;
   readonly length: number;
   readonly isEmpty: boolean;
@@ -22,6 +23,7 @@ export class ExtendedPart implements PartContent {
   ) {
     this.area = shared.area;
     this.kind = shared.kind;
+    this.key = shared.key;
     this.tag = overlay.isEmpty ? shared.tag : shared.tag.slice(0, HALF_LENGTH) + overlay.tag.slice(0, HALF_LENGTH);
     this.length = shared.length + overlay.length;
     this.isEmpty = shared.isEmpty && overlay.isEmpty;

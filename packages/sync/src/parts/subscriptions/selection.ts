@@ -1,4 +1,3 @@
-import { keyOfPart } from "@concordat/client/protocol";
 import type { Uuid } from "@concordat/replica";
 import { CommitSignal } from "@concordat/replica/portable";
 import type { Part, PartContent } from "../part.js";
@@ -60,9 +59,8 @@ export class Selection {
   extend(whole: readonly Part[]): PartContent[] {
     const overlays = new Map(this.subscriber.overlays.select(this.#families));
     const extended = whole.map((part) => {
-      const key = keyOfPart([part.area, part.kind.name]);
-      const overlay = overlays.get(key)?.part;
-      overlays.delete(key);
+      const overlay = overlays.get(part.key)?.part;
+      overlays.delete(part.key);
       return overlay ? new ExtendedPart(part, overlay) : part;
     });
     // With a fixed order, every node omits the same parts if there are too many.
