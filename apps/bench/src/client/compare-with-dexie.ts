@@ -23,13 +23,14 @@ const kinds = defineKinds({
 });
 
 const ENTRIES = 50_000;
+const AREAS = Array.from({ length: 10 }, (_, at) => `team-${at}`);
 const OWNERS = 500;
 const BATCH = 2_000;
 const ROUNDS = 5;
 const CALLS = 50;
 
 const taskAt = (at: number) => ({
-  area: "home",
+  area: AREAS[at % AREAS.length] as string,
   title: `Task number ${at} of the list`,
   status: at % 3 ? "done" : "open",
   owner: `user-${at % OWNERS}`,
@@ -99,7 +100,7 @@ export const compareWithDexie = async (browser: BrowserContext, client: string):
     await db.transact(async (tx) => {
       for (const task of batchAt(from)) await tx.kinds.task.create(task);
     });
-  const sync = createSync(db, { rightsOf: () => ({ user: "ann", reads: ["home"], writes: [], kinds: ["task"] }) });
+  const sync = createSync(db, { rightsOf: () => ({ user: "ann", reads: AREAS, writes: [], kinds: ["task"] }) });
   const scripts = new Map([
     ["/client.js", client],
     ["/concordat.js", SOURCES.concordat],
