@@ -30,6 +30,7 @@ export const restoreWithIdentity = async (
   await writeIdentityFiles(config.dbPath, identity);
   const access = await (await import("@concordat/daemon/internal")).readAccessList(config.dbPath);
   return {
+    ...answer,
     json: answer.json.map((outcome) => ({ ...Object(outcome), ...access })),
     says: [
       ...(answer.says ?? []),
