@@ -63,9 +63,9 @@ it("running the remedy on a site recovers the changes that a version 0.4 hub los
 
   const { path } = await shop.daemon.logged("discarded_exported");
   const { remedies = [] } = (await findingsOf(shop)).find(({ code }) => code === "discarded-entries-kept") ?? {};
-  const command = remedies[1]?.steps.find(({ argv }) => argv?.[1] === "import");
+  const command = remedies[2]?.steps.find(({ argv }) => argv?.[1] === "import");
   expect(command?.on).toBe("that full node");
-  const [, filter = ""] = /jq -c '(.*?)'/.exec(remedies[1]?.steps[0]?.words ?? "") ?? [];
+  const [, filter = ""] = /jq -c '(.*?)'/.exec(remedies[2]?.steps[0]?.words ?? "") ?? [];
   await writeFile(join(hub.directory, "FILE"), execFileSync("jq", ["-c", filter, String(path)]));
   const args = command?.argv?.slice(1) ?? [];
   expect(await hub.run(...args)).toMatchObject({ exitCode: 0 });
