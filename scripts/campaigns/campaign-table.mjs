@@ -148,6 +148,17 @@ export const CAMPAIGNS = {
     env: ({ first, count }) => ({ CONCORDAT_CHAOS_SEED: first, CONCORDAT_CHAOS_RUNS: count }),
     options: SHOP_OPTIONS,
   },
+  drill: {
+    about: "Drills of the runbooks in the chain of shops, with devices and the PostgreSQL bridge",
+    count: 10,
+    tests: endToEnd("chaos/shops"),
+    env: ({ first, count }) => ({
+      CONCORDAT_CHAOS_SEED: first,
+      CONCORDAT_CHAOS_RUNS: count,
+      CONCORDAT_CHAOS_DRILL: "true",
+    }),
+    options: SHOP_OPTIONS,
+  },
   soak: {
     about: "Runs of the chain of shops for 20 minutes, in which no node may leak memory or files",
     count: 1,

@@ -17,6 +17,7 @@ export const RELEASE_PARTS = {
   "same-call-seeds": ["campaign.mjs", "same-call", "--count", "200"],
   "operator-seeds": ["campaign.mjs", "operator", "--count", "200"],
   "starter-seeds": ["campaign.mjs", "starter", "--count", "100"],
+  "drill-seeds": ["campaign.mjs", "drill", "--count", "2"],
   mutants: ["campaign.mjs", "mutants"],
   installations: ["test-install.mjs"],
   platforms: ["test-platforms.mjs"],

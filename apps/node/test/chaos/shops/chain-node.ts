@@ -40,6 +40,8 @@ export class ChainNode {
   readonly admin: TestNode;
   /** The script that the node was last started with. It differs from `command` in the middle of an upgrade. */
   startedScript: string | undefined;
+  /** The address at which the other nodes reach a hub. */
+  origin: string | undefined;
   isRepeatingCommand = false;
   #process: DaemonProcess | undefined;
 

@@ -1,6 +1,7 @@
 import { Mutex } from "@concordat/replica/portable";
 import type { PostgresServer } from "@concordat/storage-postgres/testing";
 import type { ApiWriter } from "./api-writer.js";
+import type { BackOffice } from "./back-office.js";
 import type { ChainNode } from "./chain-node.js";
 import type { Installation } from "./installation.js";
 import type { Issuer } from "./issuer.js";
@@ -34,6 +35,8 @@ export class Chain {
   readonly tablets: Tablet[] = [];
   readonly writers: ApiWriter[] = [];
   readonly backups: Backup[] = [];
+  /** Only a drill has a bridge, and therefore a back office. */
+  backOffice: BackOffice | undefined;
   readonly #locks = new Map<string, Mutex>();
   readonly #operated = new Set<string>();
 
@@ -54,7 +57,7 @@ export class Chain {
   }
 
   get sellers(): Seller[] {
-    return [...this.tablets, ...this.writers];
+    return [...this.tablets, ...this.writers, ...(this.backOffice ? [this.backOffice] : [])];
   }
 
   node(name: string): ChainNode {

@@ -17,13 +17,15 @@ export interface Installation {
 }
 
 export const APPLICATION = "shop-application.mjs";
+export const HEADQUARTERS_APPLICATION = "headquarters-application.mjs";
 
-/** Copies the built package and the shop's application into a run's directory, where no later build disturbs them. */
+/** Copies the built package and the applications into a run's directory, where no later build disturbs them. */
 export const installCurrent = async (directory: string): Promise<Installation> => {
   const installed = await copyPackage(directory);
-  for (const name of ["lmdb", "@hono"])
+  for (const name of ["lmdb", "pg", "@hono"])
     await symlink(join(ROOT, "node_modules", name), join(directory, "node_modules", name));
-  await cp(new URL(APPLICATION, import.meta.url), join(directory, APPLICATION));
+  for (const name of [APPLICATION, HEADQUARTERS_APPLICATION])
+    await cp(new URL(name, import.meta.url), join(directory, name));
   const mutant = process.env.CONCORDAT_CHAOS_MUTANT;
   if (mutant) await cp(mutant, join(installed, "dist"), { recursive: true });
   return { command: join(installed, "dist/cli.cjs"), client: await import(join(installed, "dist/client/index.js")) };

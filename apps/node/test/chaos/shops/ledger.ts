@@ -4,6 +4,7 @@ const area = { type: "string", index: true } as const;
 
 export const KINDS = {
   product: { area, revision: { type: "integer" } },
+  price: { area, cents: { type: "integer" } },
   stock: { area, sold: { merge: "counter" }, voided: { merge: "counter" } },
   till: { area, transactions: { type: "integer" }, unpaid: { merge: "set", type: "string" } },
   sale: { area, receipt: { type: "string" }, state: { type: "string" }, placedAt: { type: "date", ordered: true } },

@@ -7,9 +7,14 @@ export class ManualSection {
     private readonly heading: string,
   ) {}
 
-  /** Returns the arguments of the first printed `concordat` command that begins with `words`. */
-  command(words: string): string[] {
-    return this.#find(new RegExp(`(?<=concordat )${words}[^\`\\n]*`)).split(" ");
+  /**
+   * Returns the arguments of the first printed `concordat` command that begins with `words`.
+   *
+   * @param values The replacements for the command's placeholders.
+   */
+  command(words: string, values: Readonly<Record<string, string>> = {}): string[] {
+    const printed = this.#find(new RegExp(`(?<=concordat )${words}[^\`\\n]*`));
+    return printed.split(" ").map((word) => values[word] ?? word);
   }
 
   /** Returns the contents of the first code block in the given language. */

@@ -4,10 +4,11 @@ import type { Uuid } from "@concordat/client";
 import { Random } from "../../fuzz/random.js";
 import { freePort } from "../../testing/free-port.js";
 import { ApiWriter } from "./api-writer.js";
+import { BackOffice, installBridge } from "./back-office.js";
 import { type Chain, DAEMON_SHOP, EMBEDDED_SHOP, LMDB_HUB, POSTGRES_HUB, SHOPS } from "./chain.js";
 import { ChainNode, type NodeSettings, wifi } from "./chain-node.js";
 import { formatToml } from "./format-toml.js";
-import { APPLICATION, type Installation, installReleased } from "./installation.js";
+import { APPLICATION, HEADQUARTERS_APPLICATION, type Installation, installReleased } from "./installation.js";
 import { AUDIENCE } from "./issuer.js";
 import { type Attributes, expectRows, KINDS } from "./ledger.js";
 import type { Plan } from "./plan.js";
@@ -38,6 +39,7 @@ const CLERK_RULE = {
   writes: ["shop-{match}"],
   kinds: ["sale", "line", "stock", "till"],
 };
+const READ_ONLY_KINDS = ["product", "price"];
 const POLL_SECONDS = 5;
 const OFFLINE_GRACE_MS = 86_400_000;
 
@@ -51,7 +53,7 @@ interface Setup {
 export const openChain = async (chain: Chain, plan: Plan, nextShop: string | undefined): Promise<void> => {
   const isUpgraded = plan.procedures.some(({ name }) => name === "upgrade");
   const setup = { chain, plan, installation: isUpgraded ? await installReleased(chain.directory) : chain.current };
-  const first = await startLmdbHub(setup);
+  const first = await (plan.isDrill ? startBridgedHub(setup) : startLmdbHub(setup));
   await Promise.all([
     startDaemonShop(setup, first),
     startPostgresHub(setup, first).then((second) => startEmbeddedShop(setup, second, nextShop)),
@@ -69,6 +71,21 @@ const startLmdbHub = async (setup: Setup): Promise<ChainNode> => {
   await startDaemon(setup, hub);
   await writeFile(join(hub.settings.directory, "kinds.json"), JSON.stringify(KINDS));
   await hub.run("schema", "apply", "kinds.json");
+  return hub;
+};
+
+/** Starts the first hub as an application, because a daemon cannot run the bridge. */
+const startBridgedHub = async (setup: Setup): Promise<ChainNode> => {
+  const { directory, postgres } = setup.chain;
+  await installBridge(postgres);
+  const hub = await addNode(setup, LMDB_HUB, { application: join(directory, HEADQUARTERS_APPLICATION) });
+  const bindAddress = await exposeHub(setup, hub);
+  await configureApplication(setup, hub, {
+    backupEveryMs: 86_400_000,
+    bridgeUrl: postgres.url,
+    listener: { origin: hub.origin, bindAddress },
+  });
+  await hub.start();
   return hub;
 };
 
@@ -91,21 +108,27 @@ const startDaemonShop = async (setup: Setup, hub: ChainNode): Promise<void> => {
 };
 
 const startEmbeddedShop = async (setup: Setup, hub: ChainNode, nextShop: string | undefined): Promise<void> => {
-  const { chain, plan } = setup;
+  const { chain } = setup;
   const shop = await addNode({ ...setup, installation: chain.current }, EMBEDDED_SHOP, {
     areas: ["all", EMBEDDED_SHOP],
     application: nextShop ?? join(chain.directory, APPLICATION),
     stopExitCode: nextShop ? 143 : 0,
   });
-  const rights = { clerk: { ...CLERK_RULE, readOnlyKinds: ["product"] } };
-  const settings = {
-    port: shop.settings.syncPort,
-    replica: { kinds: KINDS, pollIntervalMs: POLL_SECONDS * 1_000, switchAfterMs: plan.switchAfterMs },
-    login: { issuer: chain.issuer.url, audience: AUDIENCE, offlineGraceMs: OFFLINE_GRACE_MS, rights },
-  };
-  await writeFile(join(shop.settings.directory, shop.configName), JSON.stringify(settings));
+  await configureApplication(setup, shop);
   await writeFile(join(shop.settings.directory, "invitation"), await inviteShop(hub, shop));
   await shop.start();
+};
+
+const configureApplication = async ({ chain, plan }: Setup, node: ChainNode, more?: object): Promise<void> => {
+  const { areas, directory, syncPort } = node.settings;
+  const rights = { clerk: { ...CLERK_RULE, readOnlyKinds: READ_ONLY_KINDS } };
+  const settings = {
+    port: syncPort,
+    replica: { kinds: KINDS, pollIntervalMs: POLL_SECONDS * 1_000, switchAfterMs: plan.switchAfterMs },
+    login: { issuer: chain.issuer.url, audience: AUDIENCE, rights, ...(areas && { offlineGraceMs: OFFLINE_GRACE_MS }) },
+    ...more,
+  };
+  await writeFile(join(directory, node.configName), JSON.stringify(settings));
 };
 
 const addNode = async (
@@ -123,11 +146,18 @@ const addNode = async (
 };
 
 const initializeHub = async (setup: Setup, name: string, more?: Partial<NodeSettings>): Promise<ChainNode> => {
-  const { network, nodes } = setup.chain;
-  const [hub, port] = [await addNode(setup, name, more), await freePort()];
-  await hub.run("init", "--origin", `repl://127.0.0.1:${await network.expose(name, port, nodes)}`);
-  await hub.admin.editConfig((text) => text.replace(/^bindaddress = .*/m, `bindaddress = "127.0.0.1:${port}"`));
+  const hub = await addNode(setup, name, more);
+  const bindAddress = await exposeHub(setup, hub);
+  await hub.run("init", "--origin", String(hub.origin));
+  await hub.admin.editConfig((text) => text.replace(/^bindaddress = .*/m, `bindaddress = "${bindAddress}"`));
   return hub;
+};
+
+/** Gives a hub an origin behind a proxy, and returns the address on which the hub must listen. */
+const exposeHub = async ({ chain }: Setup, hub: ChainNode): Promise<string> => {
+  const port = await freePort();
+  hub.origin = `repl://127.0.0.1:${await chain.network.expose(hub.name, port, chain.nodes)}`;
+  return `127.0.0.1:${port}`;
 };
 
 const startDaemon = async ({ chain, plan }: Setup, node: ChainNode, moreSync: object = {}): Promise<void> => {
@@ -139,7 +169,7 @@ const startDaemon = async ({ chain, plan }: Setup, node: ChainNode, moreSync: ob
     deleted_references: "reject",
     ...moreSync,
   });
-  const rule = formatToml({ ...CLERK_RULE, read_only_kinds: ["product"] });
+  const rule = formatToml({ ...CLERK_RULE, read_only_kinds: READ_ONLY_KINDS });
   await admin.addReplicationLines(
     formatToml({ task_poll_interval: POLL_SECONDS, switch_after: `${plan.switchAfterMs}ms` }),
   );
@@ -175,4 +205,6 @@ const addSellers = async ({ chain, installation, plan }: Setup, hub: ChainNode):
     const settings = await prepare(`the writer at ${home}`, home, area);
     chain.writers.push(new ApiWriter(settings, await create({ kind: "product", area: productArea })));
   }
+  if (plan.isDrill)
+    chain.backOffice = new BackOffice(await prepare("the back office", LMDB_HUB, "shop-9"), chain.postgres);
 };

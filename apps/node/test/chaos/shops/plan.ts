@@ -1,5 +1,7 @@
 import { Random } from "../../fuzz/random.js";
-import { HUBS } from "./chain.js";
+import { type Chain, HUBS } from "./chain.js";
+import type { ChainNode } from "./chain-node.js";
+import { RUNBOOKS } from "./drill.js";
 import { FAULTS, type FaultChoices } from "./faults.js";
 import { OUTAGE_KINDS } from "./network.js";
 import { PROCEDURES } from "./procedures.js";
@@ -15,16 +17,23 @@ export interface PlannedFault extends FaultChoices {
   readonly pauseMs: number;
 }
 
+export interface PlannedProcedure {
+  readonly name: ProcedureName | keyof typeof RUNBOOKS;
+  readonly target: string;
+  run(chain: Chain, target: ChainNode): Promise<void>;
+}
+
 /** The choices that a seed makes. The timing of a run is not reproducible. */
 export interface Plan {
   readonly seed: number;
   readonly isSoak: boolean;
+  readonly isDrill: boolean;
   /** Whether the embedded shop runs in a production build of Next.js. */
   readonly usesNext: boolean;
   readonly switchAfterMs: number;
   /** The longest pause between two transactions of one seller. */
   readonly salePauseMsMax: number;
-  readonly procedures: readonly { readonly name: ProcedureName; readonly target: string }[];
+  readonly procedures: readonly PlannedProcedure[];
   readonly faultNames: readonly FaultName[];
   readonly faults: Iterator<PlannedFault, never>;
 }
@@ -56,14 +65,49 @@ export const createPlan = (seed: number, { faults = "all", isSoak, procedures }:
   return {
     seed,
     isSoak,
+    isDrill: false,
     usesNext: !isSoak && seed % 4 !== 1,
     // With the shorter time, an ordinary fault makes a shop switch to the other hub.
     switchAfterMs: random.oneIn(2) ? 6_000 : 600_000,
     // A light load lets several runs share a machine. A soak run needs more, so that a leak adds up.
     salePauseMsMax: isSoak ? 3_000 : 12_000,
-    procedures: chosen.map((name) => ({ name, target: randomOf(name).pick(PROCEDURES[name].targets) })),
+    procedures: chosen.map((name) => ({
+      name,
+      run: PROCEDURES[name].run,
+      target: randomOf(name).pick(PROCEDURES[name].targets),
+    })),
     faultNames,
     faults: dealFaults(random, faultNames, isSoak ? 15_000 : 3_000),
+  };
+};
+
+/** Plans a drill, which runs every runbook in a random order. By default, a drill has no faults. */
+export const createDrillPlan = (seed: number, options: Omit<PlanOptions, "isSoak">): Plan => {
+  const { faults, procedures = "all" } = options;
+  const random = new Random(seed);
+  const planned: PlannedProcedure[] = [];
+  for (const name of parseNames(procedures, RUNBOOKS)) {
+    const { run, targets } = RUNBOOKS[name];
+    const procedure: PlannedProcedure = {
+      name,
+      target: random.pick(targets),
+      run: (chain, node) => run(chain, node, seed),
+    };
+    planned.splice(random.below(planned.length + 1), 0, procedure);
+  }
+  // Headquarters is an application in a drill, and these two faults need a daemon.
+  const faultNames = (faults ? parseNames(faults, FAULTS) : []).filter((name) => !["reload", "renew"].includes(name));
+  return {
+    seed,
+    isSoak: false,
+    isDrill: true,
+    usesNext: false,
+    switchAfterMs: 600_000,
+    // The procedures make the sales that they need.
+    salePauseMsMax: 40_000,
+    procedures: planned,
+    faultNames,
+    faults: dealFaults(random, faultNames, 3_000),
   };
 };
 

@@ -1,4 +1,4 @@
-// The embedded shop's replica and sync route, which both of its servers use.
+// The embedded shop's replica and sync route, which both of its servers use. In a drill, headquarters uses them too.
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import { serve, sharedReplica } from "concordat";
 import { createSync, jwtRights } from "concordat/http";
@@ -7,9 +7,14 @@ import { createSync, jwtRights } from "concordat/http";
 const home = process.env.SHOP_HOME ?? process.cwd();
 const pathOf = (name) => [home, name].join("/");
 const [directory, invitation] = [pathOf("data"), pathOf("invitation")];
-export const { login, port, replica } = JSON.parse(
-  readFileSync(/* turbopackIgnore: true */ pathOf("settings.json"), "utf8"),
-);
+export const {
+  backupEveryMs = 60_000,
+  bridgeUrl,
+  listener,
+  login,
+  port,
+  replica,
+} = JSON.parse(readFileSync(/* turbopackIgnore: true */ pathOf("settings.json"), "utf8"));
 
 const logAt = (level) => (event, msg) =>
   process.stderr.write(`${JSON.stringify({ level, time: new Date(), event, msg })}\n`);
@@ -17,10 +22,10 @@ const logAt = (level) => (event, msg) =>
 export const getDb = sharedReplica({
   ...replica,
   directory,
-  backup: { directory: `${home}.backups`, everyMs: 60_000 },
+  backup: { directory: `${home}.backups`, everyMs: backupEveryMs },
   log: { debug: () => undefined, info: logAt("info"), warn: logAt("warn"), error: logAt("error") },
   onOpen: async (db) => {
-    const { members } = await serve(db, { directory, memberFile: pathOf("shop.member") });
+    const { members } = await serve(db, { ...listener, directory, memberFile: pathOf("shop.member") });
     if (!existsSync(/* turbopackIgnore: true */ invitation)) return;
     await members.join(readFileSync(/* turbopackIgnore: true */ invitation, "utf8"));
     rmSync(invitation);

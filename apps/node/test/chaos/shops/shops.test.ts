@@ -17,10 +17,11 @@ import { type PostgresServer, startPostgres } from "@concordat/storage-postgres/
 import { afterAll, it } from "vitest";
 import { audit } from "./audit.js";
 import { Chain } from "./chain.js";
+import { finishDrill } from "./drill.js";
 import { buildNextShop, installCurrent } from "./installation.js";
 import { signIn, startIssuer, type Tokens } from "./issuer.js";
 import { CLERKS, openChain } from "./open-chain.js";
-import { createPlan, type Plan } from "./plan.js";
+import { createDrillPlan, createPlan, type Plan } from "./plan.js";
 import { WAL_ARCHIVING } from "./procedures.js";
 import { runSoak } from "./soak.js";
 import type { Tablet } from "./tablet.js";
@@ -30,12 +31,13 @@ import { runTradingDay } from "./trading-day.js";
 const option = (name: string): string | undefined => process.env[`CONCORDAT_CHAOS_${name}`];
 
 const isSoak = option("SOAK") === "true";
-const durationMs = 1_000 * Number(option("SECONDS") ?? (isSoak ? 1_200 : 90));
+const isDrill = option("DRILL") === "true";
+const durationMs = 1_000 * Number(option("SECONDS") ?? (isSoak ? 1_200 : isDrill ? 10 : 90));
 const seeds = Array.from({ length: Number(option("RUNS") ?? 1) }, (_, run) => Number(option("SEED") ?? 1) + run);
 const isDefaultRun = !isSoak && option("SEED") === undefined && option("RUNS") === undefined;
 const procedures = option("PROCEDURES") ?? (isDefaultRun ? "all" : undefined);
 /** The time for the setup, for procedures that overrun, and for the audit, on a busy machine. */
-const OVERTIME_MS = 900_000;
+const OVERTIME_MS = 1_800_000;
 
 const say = (line: string): void => void process.stdout.write(`${line}\n`);
 
@@ -48,7 +50,8 @@ it.for(seeds)(
   "seed %i: every copy of the sales agrees with the ledger",
   { timeout: durationMs + OVERTIME_MS },
   async (seed, { onTestFinished, skip }) => {
-    const plan = createPlan(seed, { isSoak, procedures, faults: option("FAULTS") });
+    const choices = { isSoak, procedures, faults: option("FAULTS") };
+    const plan = isDrill ? createDrillPlan(seed, choices) : createPlan(seed, choices);
     const postgres =
       process.platform === "linux" && (await startPostgres({ fsync: false, moreSettings: WAL_ARCHIVING }));
     if (!postgres) {
@@ -89,6 +92,7 @@ const run = async (chain: Chain, plan: Plan): Promise<void> => {
     : { faultCount: await runTradingDay(chain, plan, durationMs), growths: [] };
   for (const { description } of growths) say(description);
 
+  if (isDrill) await finishDrill(chain);
   await audit(chain, plan, earlyTokens);
   const leaks = growths.filter(({ isLevel }) => !isLevel).map(({ description }) => description);
   if (leaks.length > 0) throw new Error(`A node leaks. ${leaks.join(" ")}`);

@@ -1,7 +1,6 @@
 import { type Chain, POSTGRES_HUB } from "./chain.js";
 import { FAULTS } from "./faults.js";
 import type { Plan, PlannedFault } from "./plan.js";
-import { PROCEDURES } from "./procedures.js";
 
 const OVERLAPPING_FAULTS = 2;
 /** The procedures start within this time, so that a long run has retention almost throughout. */
@@ -31,7 +30,7 @@ export const runTradingDay = async (chain: Chain, plan: Plan, durationMs: number
   // Waiting for a busy target would leave a procedure without overlapping faults.
   const postponedByName = new Map<string, PlannedFault>();
   const causeFaults = async (): Promise<void> => {
-    while (isOpen) {
+    while (isOpen && plan.faultNames.length > 0) {
       const fault = [...postponedByName.values()].find((one) => canBegin(chain, one)) ?? plan.faults.next().value;
       postponedByName.delete(fault.name);
       if (canBegin(chain, fault)) await chain.operate(fault.target, () => causeFault(fault));
@@ -43,9 +42,9 @@ export const runTradingDay = async (chain: Chain, plan: Plan, durationMs: number
     const startMs = performance.now();
     const intervalMs = Math.min(durationMs, PROCEDURES_WITHIN_MS) / (plan.procedures.length + 1);
     const passUntil = (offsetMs: number) => timeline.pass(Math.max(0, startMs + offsetMs - performance.now()));
-    for (const [index, { name, target }] of plan.procedures.entries()) {
+    for (const [index, { name, run, target }] of plan.procedures.entries()) {
       await passUntil((index + 1) * intervalMs);
-      await recordStep(`procedure ${name} at ${target}`, () => PROCEDURES[name].run(chain, chain.node(target)));
+      await recordStep(`procedure ${name} at ${target}`, () => run(chain, chain.node(target)));
     }
     await passUntil(durationMs);
     isOpen = false;
