@@ -68,7 +68,8 @@ export const withSeen = (change: ValueChange, had: Value | undefined): ValueChan
   if (change.merge === "register" && !change.isDefault)
     return { ...change, seen: had === undefined ? undefined : valueToJson(had) };
   if (change.merge !== "map") return change;
-  const isNamed = ([key]: [string, unknown]): boolean => Object.hasOwn(change.set, key) || change.remove.includes(key);
+  const removed = new Set(change.remove);
+  const isNamed = ([key]: [string, unknown]): boolean => Object.hasOwn(change.set, key) || removed.has(key);
   return { ...change, seen: jsonOf(Object.fromEntries(Object.entries(keysOf(had)).filter(isNamed))) };
 };
 
@@ -99,7 +100,8 @@ export const combinedChange = (earlier: ValueChange, later: ValueChange): ValueC
       remove: [...without(earlier.remove, later.add), ...later.remove],
     };
   if (earlier.merge !== "map" || later.merge !== "map") return later;
-  const kept = Object.entries(earlier.set).filter(([key]) => !later.remove.includes(key));
+  const removed = new Set(later.remove);
+  const kept = Object.entries(earlier.set).filter(([key]) => !removed.has(key));
   return {
     ...later,
     set: { ...Object.fromEntries(kept), ...later.set },
