@@ -137,6 +137,16 @@ export class ByteWriter {
     this.#at += length;
   }
 
+  /** Writes one byte for each character of `text`, without a header. */
+  latin1(text: string): void {
+    const { length } = text;
+    this.#reserve(length);
+    const target = this.#bytes;
+    const at = this.#at;
+    for (let index = 0; index < length; index += 1) target[at + index] = text.charCodeAt(index);
+    this.#at += length;
+  }
+
   /** Writes a part of the current result again. */
   repeat(start: number, end: number): void {
     this.raw(this.#bytes, this.#start + start, this.#start + end);
