@@ -1,8 +1,6 @@
 import {
   type AttributeState,
   type ChangeId,
-  type EntryState,
-  type LiveEntry,
   laterChangeId,
   type ServerUuid,
   type Value,
@@ -15,12 +13,13 @@ import type { Constraints, DeclaredMerges } from "../database/constraint-index.j
 import { isAlone, visibleState } from "../merge-type/visible-state.js";
 import { kindOfEntry, stateFor, visibleValue } from "../merge-type/visible-value.js";
 import { cachedByPair } from "../runtime/cached-by-pair.js";
+import type { CheckedEntry } from "./checked-entry.js";
 import { encodeKey } from "./composite-key.js";
 import { encodeCompound, IRREGULAR } from "./compound-index.js";
 import { hasFittingValue, typeCheckOf } from "./plain-value.js";
 
 /** Returns an entry's values in one column or attribute, as a state with a single merge type. */
-type ReadState = (entry: LiveEntry, merges: DeclaredMerges) => AttributeState | undefined;
+type ReadState = (entry: CheckedEntry, merges: DeclaredMerges) => AttributeState | undefined;
 
 /** One set of index rows. */
 export interface Column {
@@ -37,7 +36,7 @@ type AttributeUse = Exclude<ColumnUse, "member">;
 
 /** Returns the columns of an entry. During an index change, they depend on whether the change has reached the entry. */
 export const columnPlanOf = (
-  { attributes, uuid }: LiveEntry,
+  { attributes, uuid }: CheckedEntry,
   { declared, former, merges }: Constraints,
 ): ColumnPlan => {
   const isReached = former?.reached !== undefined && uuid <= former.reached;
@@ -50,8 +49,8 @@ export const columnPlanOf = (
  * considered.
  */
 export const haveSameRows = (
-  before: EntryState | undefined,
-  after: EntryState | undefined,
+  before: CheckedEntry | undefined,
+  after: CheckedEntry | undefined,
   { ruling }: Pick<Constraints, "ruling">,
 ): boolean => {
   if (before?.kind !== "live" || after?.kind !== "live") return false;
@@ -59,7 +58,7 @@ export const haveSameRows = (
 };
 
 /** Returns the attributes whose states are not identical in two states of an entry. */
-export const changedNames = ({ attributes: had }: EntryState, { attributes: has }: EntryState): string[] => {
+export const changedNames = ({ attributes: had }: CheckedEntry, { attributes: has }: CheckedEntry): string[] => {
   const names: string[] = [];
   let kept = 0;
   for (const name of has.keys()) {

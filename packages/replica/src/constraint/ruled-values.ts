@@ -1,7 +1,6 @@
 import {
   type AttributeState,
   type ChangeId,
-  type EntryState,
   elementBytes,
   parseUuid,
   type UniqueClaim,
@@ -21,6 +20,7 @@ import { visibleState } from "../merge-type/visible-state.js";
 import { hexadecimal, hexadecimalBytes, writeHexadecimal } from "../runtime/hexadecimal.js";
 import { remembered } from "../runtime/remembered.js";
 import { sha256Of } from "../runtime/sha256-of.js";
+import type { CheckedEntry } from "./checked-entry.js";
 import { columnPlanOf } from "./column-plan.js";
 
 /** One visible value of an entry: an element of a set, or the value of a register. */
@@ -35,7 +35,11 @@ export type ValueKey = string & { readonly claim: true };
 
 export const CLAIM_KEY_BYTES = 20;
 
-export const visibleValues = (state: EntryState, names: readonly string[], merges: DeclaredMerges): VisibleValue[] => {
+export const visibleValues = (
+  state: CheckedEntry,
+  names: readonly string[],
+  merges: DeclaredMerges,
+): VisibleValue[] => {
   const values: VisibleValue[] = [];
   for (const attribute of names) {
     const stored = state.attributes.get(attribute);
@@ -70,13 +74,13 @@ const prefixOf = remembered((attribute) => {
 
 /** Returns the unique values of `state`. If `names` is given, only those attributes are considered, and no columns. */
 export const uniqueValuesOf = (
-  state: EntryState | undefined,
+  state: CheckedEntry | undefined,
   { constraints, createHash }: RowRules,
   names?: readonly string[],
 ): Map<ValueKey, UniqueClaim & VisibleValue> => {
   const claims = new Map<ValueKey, UniqueClaim & VisibleValue>();
   for (const { attribute, bytes, changeId } of ruledValues(state, constraints, "unique", names)) {
-    const claim = { uuid: (state as EntryState).uuid, attribute, bytes, changeId };
+    const claim = { uuid: (state as CheckedEntry).uuid, attribute, bytes, changeId };
     claims.set(valueKeyOf(claim, createHash), claim);
   }
   return claims;
@@ -84,7 +88,7 @@ export const uniqueValuesOf = (
 
 /** Returns the values of a live entry to which a rule applies. */
 const ruledValues = (
-  state: EntryState | undefined,
+  state: CheckedEntry | undefined,
   constraints: Constraints,
   rule: "unique" | "reference",
   names: readonly string[] | undefined,
@@ -120,7 +124,7 @@ export interface Reference extends VisibleValue {
 
 /** Returns the references in `state`. If `names` is given, only those attributes are considered, and no columns. */
 export const referencesOf = (
-  state: EntryState | undefined,
+  state: CheckedEntry | undefined,
   constraints: Constraints,
   names?: readonly string[],
 ): Reference[] =>
@@ -147,6 +151,8 @@ export const readTargets = async (
   const rows = await visibleRows(database, source).getMany(all.map(entryKey));
   const kinds = rows.map((row) => row && readEntryKind(storedEntryOf(row).record));
   const live = new Set(all.filter((_, at) => kinds[at] === "live"));
-  if (all.length < uuids.size) for (const uuid of uuids) if (!all.includes(uuid)) live.add(uuid);
+  if (all.length === uuids.size) return live;
+  const read = new Set(all);
+  for (const uuid of uuids) if (!read.has(uuid)) live.add(uuid);
   return live;
 };

@@ -18,6 +18,7 @@ import type { RowRules } from "../database/constraint-index.js";
 import { contestedKey, NOTHING, NUMBER_BYTES, readNumber, writeNumber } from "../database/key-space.js";
 import { inTurns } from "../runtime/in-turns.js";
 import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
+import { changedExcerpts } from "./changed-excerpts.js";
 import { haveSameRows } from "./column-plan.js";
 import { uniqueRowKey, uniqueValuesOf, type ValueKey, type VisibleValue, valueKeyOf } from "./ruled-values.js";
 
@@ -73,7 +74,8 @@ export class UniqueChanges {
   /** Records that an entry changes from `before` to `after`, and returns the values that it newly claims. */
   replace(uuid: Uuid, before: EntryState | undefined, after: EntryState | undefined): [ValueKey, VisibleValue][] {
     if (haveSameRows(before, after, this.index.constraints)) return [];
-    return this.#change(uuid, before && uniqueValuesOf(before, this.index), uniqueValuesOf(after, this.index));
+    const [had, has] = changedExcerpts(before, after, this.index.constraints, "rows");
+    return this.#change(uuid, had && uniqueValuesOf(had, this.index), uniqueValuesOf(has, this.index));
   }
 
   /** Records that an unchanged entry is indexed under other rules. */

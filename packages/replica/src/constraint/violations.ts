@@ -1,4 +1,4 @@
-import { type AttributeState, type EntryState, shownNamed, type Value, visibleKind } from "@concordat/crdt";
+import { type AttributeState, shownNamed, type Value, visibleKind } from "@concordat/crdt";
 import type { Violation } from "../api/conflict.js";
 import { type EntryAttribute, type EntryKind, fitsType, KIND } from "../api/entry-kinds.js";
 import { withDates } from "../api/given-value.js";
@@ -9,6 +9,7 @@ import type { Constraints, DeclaredMerge } from "../database/constraint-index.js
 import { visibleState } from "../merge-type/visible-state.js";
 import { kindOfEntry, visibleValue } from "../merge-type/visible-value.js";
 import { cachedByPair } from "../runtime/cached-by-pair.js";
+import type { CheckedEntry } from "./checked-entry.js";
 import { changedNames } from "./column-plan.js";
 import { hasFittingValue, type TypeCheck, typeCheckOf } from "./plain-value.js";
 import { referencesOf } from "./ruled-values.js";
@@ -20,9 +21,9 @@ import { referencesOf } from "./ruled-values.js";
  * @param other another state of the same entry. Attributes that are identical in both states are skipped.
  */
 export const violationsOf = (
-  state: EntryState | undefined,
+  state: CheckedEntry | undefined,
   constraints: Constraints,
-  other?: EntryState,
+  other?: CheckedEntry,
 ): Violation[] => {
   if (state?.kind !== "live" || constraints.named.size === 0) return [];
   const { attributes } = state;
@@ -50,7 +51,7 @@ interface AttributeCheck {
   readonly isOfKind: boolean;
   /** A plain value that passes this check has no problems. */
   readonly check: TypeCheck | undefined;
-  readonly problems: (stored: AttributeState | undefined, entry: EntryState) => readonly string[];
+  readonly problems: (stored: AttributeState | undefined, entry: CheckedEntry) => readonly string[];
 }
 
 /** Compiles the checks for the entries of one kind, and lists the attributes that they may be required to have. */
@@ -115,7 +116,9 @@ export const problemsInKind = (
   const notDay = rules.format && dayProblem(value, merge);
   if (notDay) return [notDay];
   if (fitsType(value, rules)) return rejectionsOf(value, rules);
-  return [(isValueType(type) && typeProblem(type, value)) || `must be a ${merge}, but is stored as another type`];
+  return [
+    (isValueType(type) && typeProblem(type, value, merge)) || `must be a ${merge}, but is stored as another type`,
+  ];
 };
 
 /** Returns the messages from the attribute's `validate` rule, and from its `type` if that is a validator. */

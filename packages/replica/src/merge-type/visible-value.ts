@@ -22,6 +22,7 @@ import { messageOf } from "../api/replica-error.js";
 import type { AttributeSchema } from "../api/schema.js";
 import type { Constraints, DeclaredMerge, DeclaredMerges } from "../database/constraint-index.js";
 import { countedIn } from "./client-counts.js";
+import { largePartsFit } from "./large-parts.js";
 import { soleTypeOf } from "./sole-type.js";
 import { isAlone, isLeft, PARTED_TYPES, statesOf, takesValue, visibleState, visibleType } from "./visible-state.js";
 
@@ -65,7 +66,7 @@ export const partedFor = (
   rules: AttributeSchema,
   own?: ChangeId,
 ): { readonly seen: AttributeState; readonly left: AttributeState } | undefined => {
-  if (isDefinedKind(rules.merge)) return undefined;
+  if (isDefinedKind(rules.merge) || (!state.register && largePartsFit(state, rules))) return undefined;
   const fits = (value: Value | undefined): boolean => value === undefined || fitsType(value, rules);
   const isSeen = ({ changeId, value }: Version): boolean =>
     fits(value && readValue(value)) || (own !== undefined && compareChangeIds(changeId, own) === 0);

@@ -12,6 +12,8 @@ import {
 import { joinedBytes, readValue } from "@concordat/protocol";
 import type { Operation, Row, Store } from "@concordat/storage";
 import { KIND } from "../api/entry-kinds.js";
+import { changedExcerpts } from "../constraint/changed-excerpts.js";
+import type { CheckedEntry } from "../constraint/checked-entry.js";
 import { type Column, changedNames, columnPlanOf } from "../constraint/column-plan.js";
 import { encodedName, entriesOfRow, fitsRow, indexedBytes, indexKeyOf, isMany } from "../constraint/indexed-values.js";
 import { keepsRowsOf } from "../constraint/keeps-rows.js";
@@ -45,7 +47,7 @@ import { hasConflicts } from "./visible-conflicts.js";
  *
  * @param changed if given, the index rows that depend on none of these attributes are skipped.
  */
-const ruledKeysOf = (state: EntryState | undefined, index: RowRules, changed?: ReadonlySet<string>): Uint8Array[] => {
+const ruledKeysOf = (state: CheckedEntry | undefined, index: RowRules, changed?: ReadonlySet<string>): Uint8Array[] => {
   const { constraints, createHash } = index;
   if (state?.kind !== "live" || constraints.named.size === 0) return [];
   const plan = columnPlanOf(state, constraints);
@@ -146,9 +148,12 @@ export class RowChanges {
     )
       return;
     const changed = names && !names.includes(KIND) ? new Set(names) : undefined;
-    if (names?.some((name) => constraints.ruling.has(name)) ?? true)
-      this.#replaceKeys(uuid, ruledKeysOf(before, index, changed), ruledKeysOf(after, index, changed));
-    if (violationsOf(before, constraints, after).length + violationsOf(after, constraints, before).length === 0) return;
+    if (names?.some((name) => constraints.ruling.has(name)) ?? true) {
+      const [had, has] = changedExcerpts(before, after, constraints, "rows");
+      this.#replaceKeys(uuid, ruledKeysOf(had, index, changed), ruledKeysOf(has, index, changed));
+    }
+    const [had, has] = changedExcerpts(before, after, constraints, "violations");
+    if (violationsOf(had, constraints, has).length + violationsOf(has, constraints, had).length === 0) return;
     const [wasInvalid, isInvalid] = [before, after].map((state) => violationsOf(state, constraints).length > 0);
     if (wasInvalid !== isInvalid) this.write(invalidKey(uuid), isInvalid ? NOTHING : undefined);
   }

@@ -18,6 +18,7 @@ import {
 import { encodeValue } from "@concordat/protocol";
 import { isDefinedKind } from "../../api/merge-kind.js";
 import type { DeclaredMerge, DeclaredMerges } from "../../database/constraint-index.js";
+import { pickParts } from "../../merge-type/large-parts.js";
 import { partedType, visibleEntry, visibleState } from "../../merge-type/visible-state.js";
 import { visibleValue } from "../../merge-type/visible-value.js";
 
@@ -89,11 +90,16 @@ export const typeOf = (declared: DeclaredMerge, states: readonly (AttributeState
   return "register";
 };
 
-/** Returns the concurrent versions of each field of an attribute, newest first, by `Field.part`. */
+/**
+ * Returns the concurrent versions of each field of an attribute, newest first, by `Field.part`.
+ *
+ * @param keys if given, only these elements of a set or keys of a map are returned.
+ */
 export const versionsByPart = (
   state: AttributeState | undefined,
   type: Field["type"],
   declared: DeclaredMerge,
+  keys?: readonly string[],
 ): Map<string, readonly FieldVersion[]> => {
   const parts = new Map<string, readonly FieldVersion[]>();
   if (state === undefined) return parts;
@@ -103,9 +109,10 @@ export const versionsByPart = (
   }
   const { register, set, map } = visibleState(state, type);
   if (type === "register" && register) parts.set("", versionsOf(register));
-  if (type === "map") for (const [key, one] of map?.keys ?? []) parts.set(key, versionsOf(one));
-  if (type === "set")
-    for (const [key, { changeId, present }] of set?.elements ?? [])
+  if (type === "map" && map)
+    for (const [key, one] of keys ? pickParts(map.keys, keys) : map.keys) parts.set(key, versionsOf(one));
+  if (type === "set" && set)
+    for (const [key, { changeId, present }] of keys ? pickParts(set.elements, keys) : set.elements)
       parts.set(key, [{ changeId, value: present ? PRESENT : undefined }]);
   return parts;
 };
