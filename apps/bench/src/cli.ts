@@ -241,6 +241,18 @@ bench
   });
 
 bench
+  .command("parts")
+  .description("Measure how the CPU time of each operation grows with the number of parts in one attribute.")
+  .option("--shape <name>", "Measure only one shape, such as `map`, in this process and without a time limit.")
+  .option("--limit <seconds>", "Stop a shape after this time.", Number, 60)
+  .action(async ({ limit, shape }: { readonly limit: number; readonly shape?: string }) => {
+    const { measureAllShapes, measureShape } = await import("./parts/measure-parts.js");
+    const print = (line: string): unknown => process.stdout.write(`${line}\n`);
+    if (shape !== undefined) await measureShape(shape, print);
+    else if (!measureAllShapes(limit, print)) process.exitCode = 1;
+  });
+
+bench
   .command("sizes")
   .description("Measure the disk space and memory of a node, and a refresh over a slow link.")
   .action(async () => {
