@@ -200,6 +200,15 @@ bench
   });
 
 bench
+  .command("devices")
+  .description("Measure what a download of several areas writes to a device, and what subscriptions cost the server.")
+  .action(async () => {
+    const { measureSubscriptions } = await import("./client/measure-subscriptions.js");
+    const { measureDownloadWrites } = await import("./client/measure-download-writes.js");
+    process.stdout.write(`${await measureSubscriptions()}\n${await measureDownloadWrites()}`);
+  });
+
+bench
   .command("till")
   .description("Measure a till's first screen and a payment in Chromium, on the first day and after a week.")
   .argument("[version]", "A commit or a built checkout to compare with.")
