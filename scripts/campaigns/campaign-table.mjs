@@ -76,6 +76,11 @@ export const CAMPAIGNS = {
     count: 1_000,
     ...fromSources("packages/sync/test/counters-cli.ts"),
   },
+  "large-sets": {
+    about: "Histories of large sets and maps, with and without the shortcut that checks only their changed parts",
+    count: 1_000,
+    ...fromSources("packages/replica/test/large-sets-cli.ts"),
+  },
   operator: {
     about: "Edits, undos and repeated actions in the web UI's forms and the entry commands",
     count: 1_000,
