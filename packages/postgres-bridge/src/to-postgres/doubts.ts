@@ -14,12 +14,13 @@ const OF_EXPIRY = { keep: "To keep the row", follow: "If somebody has deleted th
 const EXPLANATIONS: Readonly<Record<Doubt, Explanation>> = {
   outdated: {
     cause:
-      "Outdated: this node's entry may be older than the table's data, as after a restore. This ends when the newer writes return.",
+      "Outdated: this node's entry may be older than the table's data, as after a restore. If this remains after every device and site has synced, it needs your decision. Compare the row with the entry first, because either may have the newer values.",
     keep: "To leave the table as it is",
     follow: "To make the table follow this node",
   },
   missing: {
-    cause: "Missing: this node lacks the row's entry, as after a restore. This ends when the entry returns.",
+    cause:
+      "Missing: this node lacks the row's entry, as after a restore. This ends when the entry returns. If it remains after every device and site has synced, it needs your decision.",
     keep: "To keep the row",
     follow: "To delete the row",
   },

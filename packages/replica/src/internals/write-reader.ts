@@ -24,6 +24,7 @@ import { isCopy } from "../database/line-note.js";
 import { orderReceiptUuidOf, parseFirstCommit, RETRY_SCOPE } from "../database/order-receipt.js";
 import { creationsOf, readStates } from "../database/stored-state.js";
 import { commitsAfter, lastCommitMicros } from "../lineage/own-history.js";
+import { type CounterParts, type Field, listFields, splitCounter } from "./value-parts.js";
 
 /** The last write to an attribute, or the creation or deletion of an entry. */
 export interface LastWrite {
@@ -38,6 +39,10 @@ export interface LastWrite {
   readonly origin: "new" | "resent" | "retried" | "arriving";
   /** Whether the write replaces the whole value, unlike a write to a set, a map or a counter. */
   readonly isWhole: boolean;
+  /** Set for a counter whose contributions are known. */
+  readonly counter?: CounterParts | undefined;
+  /** The last write to each element of a set, or to each key of a map, unless there are too many. */
+  readonly fields?: readonly (Field & Place)[] | undefined;
   /** Returns whether the node has merged a change to the same value. */
   includes(change: ChangeId): boolean;
   /** Returns whether the writer had seen a change to the same value. */
@@ -97,8 +102,11 @@ export class WriteReader {
       entries.push(state && creations && { state, creations, edited });
       if (state?.kind === "tombstone") wanted.push(...listReceipts(state.deletion.changeId, []));
       else if (state && creations)
-        for (const name of edited)
+        for (const name of edited) {
           wanted.push(...listReceipts(findLastChange(state, creations, name), [state.uuid, name]));
+          for (const { changeId } of findFields(state, creations, name) ?? [])
+            wanted.push(...listReceipts(changeId, []));
+        }
     }
     await this.#readReceipts(new Map(wanted.map((name) => [keyOf(name), name])));
     return entries.map(
@@ -151,6 +159,11 @@ export class WriteReader {
       changes: [...newest.values()].sort(compareChangeIds),
       ...this.#place(last, creations, [state.uuid, name]),
       isWhole: type === undefined || type === "register",
+      counter: splitCounter(state.attributes.get(name) ?? {}),
+      fields: findFields(state, creations, name)?.map((field) => ({
+        ...field,
+        ...this.#place(field.changeId, creations),
+      })),
       includes: (change) =>
         knows(versions, change) || this.#isWithdrawn(change) || (this.#isCovered(change) && !isSkipped(change)),
       follows: (change) => knows(ofLast, change),
@@ -211,6 +224,12 @@ const listEdited = ({ createdAt }: EntryState, creations: readonly EntryState[])
 
 const listVersions = (creations: readonly EntryState[], name: string): CausalChange[] =>
   liveCreations(creations).flatMap(({ attributes }) => [...causalChangesOfAttribute(attributes.get(name) ?? {})]);
+
+const findFields = (state: EntryState, creations: readonly EntryState[], name: string): Field[] | undefined =>
+  listFields(
+    state.attributes.get(name) ?? {},
+    liveCreations(creations).map(({ attributes }) => attributes.get(name) ?? {}),
+  );
 
 /** Returns the change that wrote the visible value. A combined entry has no removals, so its creations supply those. */
 const findLastChange = (state: EntryState, creations: readonly EntryState[], name: string): ChangeId =>
