@@ -920,6 +920,12 @@ importers:
       '@concordat/storage':
         specifier: workspace:~
         version: link:../storage
+      '@types/pg':
+        specifier: 8.23.1
+        version: 8.23.1
+      pg:
+        specifier: 8.23.1
+        version: 8.23.1
 
   packages/protocol:
     dependencies:

@@ -46,7 +46,7 @@ export const SUITE_RULES = [
   ["retention", ["apps/node/test/retention/**"]],
   ["ui", ["apps/node/test/ui/**", "apps/ui/test/operator/*"]],
   ["browser", ["apps/node/test/{client,login}/**", "packages/concordat/test/nextjs"]],
-  ["postgres", ["apps/node/test/postgres/**", "packages/storage-postgres/src/**"]],
+  ["postgres", ["apps/node/test/postgres/**", "packages/postgres-bridge/test/**", "packages/storage-postgres/src/**"]],
   ["package", ["packages/concordat/test/**", "apps/docs/test/**"]],
   ["examples", ["examples/*/test/**"]],
   [

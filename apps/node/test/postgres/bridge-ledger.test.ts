@@ -5,11 +5,10 @@
 import { afterAll, it } from "vitest";
 import { installedProgram } from "../testing/installed-program.js";
 import { MAPPING, startCluster } from "./ledger/cluster.js";
-import { Company } from "./ledger/company.js";
 import { startPgBouncer } from "./ledger/pgbouncer.js";
 import { settle } from "./ledger/settlement.js";
 import { TradingDay } from "./ledger/trading-day.js";
-import { postgresBridge, SEEDS, startOrderServer } from "./order-database.js";
+import { Company, postgresBridge, SEEDS, startOrderServer } from "./order-database.js";
 
 const server = await startOrderServer();
 afterAll(() => server?.stop());
@@ -22,6 +21,8 @@ const WEIGHTS = {
   sellLongAgo: 1,
   edit: 9,
   editOnDevices: 3,
+  pay: 4,
+  payAcrossRestore: 1,
   remark: 3,
   cancel: 4,
   revert: 3,
@@ -65,6 +66,7 @@ it.for(SEEDS)("the bridge keeps its promise in every commit: seed %i", async (se
   const rush = STEP_COUNT - 1 - day.draw(STEP_COUNT / 4);
   for (let step = 0; step < STEP_COUNT; step += 1) {
     await day[day.pick(STEPS)]();
+    if (step === rush) await day.payAcrossRestore();
     if (step === rush && seed % 7 === 2) await day.sellMany(12, 45);
     if (step === rush && seed % 11 === 4) await day.sellMany(1, 2_100);
     if (day.draw(3) === 0) day.startBridges();

@@ -9,8 +9,7 @@ import type * as Http from "@concordat/concordat/http";
 import { afterAll, expect, it, onTestFinished } from "vitest";
 import { freePort } from "../testing/free-port.js";
 import { KINDS as LEDGER_KINDS, MAPPING } from "./ledger/cluster.js";
-import { Company } from "./ledger/company.js";
-import { concordat, importDependency, postgresBridge, startOrderServer } from "./order-database.js";
+import { Company, concordat, importDependency, postgresBridge, startOrderServer } from "./order-database.js";
 
 const { memoryClientStorage, openClient }: typeof Client = await importDependency("concordat/client");
 const { createSync }: typeof Http = await importDependency("concordat/http");

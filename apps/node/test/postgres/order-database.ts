@@ -1,100 +1,27 @@
-import { randomUUID } from "node:crypto";
+// The bridge's own tests define the databases. The tests in this folder run them with the built package, as the example does.
 import { createRequire } from "node:module";
 import { pathToFileURL } from "node:url";
 import type * as Library from "@concordat/concordat";
 import type * as Postgres from "@concordat/concordat/postgres";
-import { type PostgresServer, startPostgres } from "@concordat/storage-postgres/testing";
-import { onTestFinished } from "vitest";
-import { ROOT, textOfFile } from "../testing/repository-files.js";
+import { ROOT } from "../testing/repository-files.js";
+
+export { Company } from "../../../../packages/postgres-bridge/test/databases/company.js";
+export {
+  CREATE_VIEW,
+  connectPool,
+  createOrderDatabase,
+  intercept,
+  MAPPING,
+  type OrderDatabase,
+  startOrderServer,
+} from "../../../../packages/postgres-bridge/test/databases/order-database.js";
 
 export const EXAMPLE = new URL("examples/postgres-bridge/", ROOT);
 export const importDependency = (name: string) => import(pathToFileURL(createRequire(EXAMPLE).resolve(name)).href);
 
 export const concordat: typeof Library = await importDependency("concordat");
 export const { POSTGRES_BRIDGE_SQL, postgresBridge }: typeof Postgres = await importDependency("concordat/postgres");
-const { default: pg } = await importDependency("pg");
-
-type BridgePool = Postgres.PostgresBridgeOptions["pool"];
-
-interface Result {
-  readonly rows: Record<string, unknown>[];
-  readonly rowCount: number | null;
-}
-
-export interface Pool extends BridgePool {
-  query(text: string, values?: readonly unknown[]): Promise<Result>;
-  end(): Promise<void>;
-}
-
-/** The pools of the tables' owner, the existing application, the bridge and the superuser. */
-export type OrderDatabase = Readonly<Record<"owner" | "office" | "bridge" | "concordat", Pool>>;
-
-/** The mapping between the example's kinds and `order-database.sql`. */
-export const MAPPING: Omit<Postgres.PostgresBridgeOptions, "pool"> = {
-  published: ["product", "delivery"],
-  tables: {
-    order: { name: "sales.orders", toColumns: ({ area, placedAt }) => ({ shop: area, PlacedAt: placedAt }) },
-    line: {
-      name: "sales.order_lines",
-      toColumns: ({ order, sku, quantity, cents }) => ({ order, sku, quantity, price: Number(cents) / 100 }),
-    },
-  },
-};
-
-const SCHEMA = textOfFile("apps/node/test/postgres/order-database.sql");
-
-/** The statements that create the view `published` again after a migration. */
-export const CREATE_VIEW: string = `drop view if exists published; ${/create view bridge\.published[^;]*;/.exec(SCHEMA)}
-  grant select on published to bridge;`;
 
 /** `CONCORDAT_BRIDGE_SEEDS=100-149` runs other seeds. */
 const [first = 1, last = first] = (process.env.CONCORDAT_BRIDGE_SEEDS ?? "1-3").split("-").map(Number);
 export const SEEDS: readonly number[] = Array.from({ length: last - first + 1 }, (_, index) => first + index);
-
-export const connectPool = (port: string, database: string, user: string, settings?: object): Pool =>
-  new pg.Pool({ host: "127.0.0.1", port, database, user, ...settings }).on("error", () => undefined);
-
-export const startOrderServer = async (): Promise<PostgresServer | undefined> => {
-  const server = await startPostgres({ fsync: false });
-  await server?.query(`create role owner login; create role office login; create role bridge login;
-    alter role all set search_path = bridge, sales; alter role all set timezone = 'Asia/Kathmandu'`);
-  return server;
-};
-
-/** Creates a database from `order-database.sql`. Its pools close when the test ends. */
-export const createOrderDatabase = async (
-  server: PostgresServer | undefined,
-  encoding = "UTF8",
-): Promise<OrderDatabase> => {
-  if (!server) throw new Error("PostgreSQL is not installed.");
-  const database = `orders_${randomUUID().slice(0, 8)}`;
-  await server.query(`create database ${database} owner owner template template0 encoding '${encoding}'`);
-  const connect = (user: string): Pool => connectPool(new URL(server.url).port, database, user);
-  const pools = {
-    owner: connect("owner"),
-    office: connect("office"),
-    bridge: connect("bridge"),
-    concordat: connect("concordat"),
-  };
-  onTestFinished(async () => {
-    await Promise.all(Object.values(pools).map((pool) => pool.end()));
-    await server.query(`drop database ${database} with (force)`);
-  });
-  await pools.owner.query(`create schema bridge; create schema sales; ${POSTGRES_BRIDGE_SQL}
-    ${SCHEMA}`);
-  return pools;
-};
-
-/** Returns a pool whose statements pass through `around`. */
-export const intercept = (
-  pool: BridgePool,
-  around: (run: () => Promise<Result>, text: string) => Promise<Result>,
-): BridgePool => ({
-  connect: async () => {
-    const client = await pool.connect();
-    return {
-      query: (text, values) => around(() => client.query(text, values) as Promise<Result>, text),
-      release: (destroy) => client.release(destroy),
-    };
-  },
-});

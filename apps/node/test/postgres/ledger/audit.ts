@@ -19,7 +19,13 @@ export interface Order {
   mayBeLost?: boolean;
 }
 
-type Row = Readonly<Record<"note" | "remark", number>> & { readonly uuid: Uuid; readonly order_uuid?: Uuid };
+interface Row extends Readonly<Record<"note" | "remark", number>> {
+  readonly uuid: Uuid;
+  readonly order_uuid?: Uuid;
+  /** Payments and tags are only ever added. */
+  readonly paid: number | null;
+  readonly tags: readonly number[] | null;
+}
 
 export interface AuditRow {
   readonly xid: string;
@@ -53,6 +59,10 @@ function* judgeOrder(order: Order, writes: readonly AuditRow[]): Generator<strin
     for (const name of ["note", "remark"] as const)
       if (after && before && after[name] < before[name] && !order.revived.has(`${name} ${after[name]}`))
         yield `${name} went back from ${before[name]} to ${after[name]}`;
+  for (const { new: after, old: before } of select("orders", "UPDATE")) {
+    if (Number(after?.paid) < Number(before?.paid)) yield `paid went back from ${before?.paid} to ${after?.paid}`;
+    for (const tag of before?.tags ?? []) if (!after?.tags?.includes(tag)) yield `lost the tag ${tag}`;
+  }
   if (select("lines", "DELETE").some((line) => deletions.every(({ xid }) => xid !== line.xid)))
     yield "lines deleted without their order";
   const firstLines = select("lines", "INSERT").filter(({ xid }) => xid === insertions[0]?.xid);

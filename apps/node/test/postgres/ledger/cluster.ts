@@ -4,61 +4,23 @@ import { join } from "node:path";
 import type { Archive } from "@concordat/concordat";
 import type * as Client from "@concordat/concordat/client";
 import type * as Http from "@concordat/concordat/http";
-import type { PostgresBridgeOptions } from "@concordat/concordat/postgres";
 import { onTestFinished } from "vitest";
+import { KINDS, type Node, openNode } from "../../../../../packages/postgres-bridge/test/databases/company-node.js";
 import { freePort } from "../../testing/free-port.js";
-import { concordat, importDependency } from "../order-database.js";
+import { concordat, importDependency, postgresBridge } from "../order-database.js";
+
+export {
+  KEEP_MS,
+  KINDS,
+  MAPPING,
+  type Node,
+} from "../../../../../packages/postgres-bridge/test/databases/company-node.js";
 
 const { memoryClientStorage, openClient }: typeof Client = await importDependency("concordat/client");
 const { createSync }: typeof Http = await importDependency("concordat/http");
-const { defineKinds, memoryStorage, openReplica, serve, systemClock } = concordat;
+const { memoryStorage, openReplica, serve, systemClock } = concordat;
 
-export const KEEP_MS = 90 * 86_400_000;
-
-const [string, integer] = [{ type: "string" }, { type: "integer" }] as const;
-const area = { ...string, index: true, fixed: true } as const;
-const order = { reference: "order", belongs: "cascade" } as const;
-
-export const KINDS = defineKinds({
-  product: { area, sku: string, cents: integer },
-  customer: { area },
-  order: {
-    area,
-    customer: { reference: "customer", belongs: "cascade" },
-    placedAt: { type: "date", ordered: true },
-    total: integer,
-    note: integer,
-    remark: integer,
-  },
-  line: { order, cents: integer },
-  status: { order, name: string },
-});
-
-export const MAPPING: Omit<PostgresBridgeOptions, "pool"> = {
-  published: ["product", "customer", "status"],
-  tables: {
-    order: {
-      name: "orders",
-      toColumns: ({ note, remark, total }, { isArchived }) => ({ note, remark, total, archived: isArchived }),
-    },
-    line: { name: "lines", toColumns: ({ cents, order }) => ({ cents, order_uuid: order }) },
-  },
-};
-
-/** Opens a node whose clock can be set ahead. With an archive, the node has the retention rule. */
-export const openNode = async (archive?: Archive, time = { aheadMs: 0 }) => {
-  const db = await openReplica({
-    storage: memoryStorage(),
-    kinds: KINDS,
-    history: true,
-    clock: { ...systemClock, wallMicros: () => systemClock.wallMicros() + 1_000 * time.aheadMs },
-    retention: archive ? { order: { by: "placedAt", keepMs: KEEP_MS, archive } } : {},
-  });
-  onTestFinished(() => db.close());
-  return db;
-};
-
-export type Node = Awaited<ReturnType<typeof openNode>>;
+export const BUILT_LIBRARY = { memoryStorage, openReplica, postgresBridge };
 
 /** Opens two devices that write to the area "web" of `node`. */
 export const openDevices = async (node: Node) => {
@@ -102,7 +64,8 @@ export const startCluster = async (archive: Archive | undefined) => {
   const directory = await mkdtemp(join(tmpdir(), "concordat-bridge-"));
   onTestFinished(() => rm(directory, { recursive: true, maxRetries: 3 }));
   const time = { aheadMs: 0 };
-  const [hub, second, site] = [await openNode(archive, time), await openNode(), await openNode()];
+  const open = () => openNode(undefined, undefined, BUILT_LIBRARY);
+  const [hub, second, site] = [await openNode(archive, time, BUILT_LIBRARY), await open(), await open()];
   const link = async (node: Node, name: string) => {
     const origin = node === site ? undefined : `repl://127.0.0.1:${await freePort()}`;
     return (await serve(node, { directory: join(directory, name), origin })).members;

@@ -8,6 +8,8 @@ interface OrderRow {
   readonly uuid: Uuid;
   readonly note: number;
   readonly remark: number;
+  readonly paid: number | null;
+  readonly tags: readonly number[] | null;
   readonly status: string;
   readonly lineCount: number;
 }
@@ -104,7 +106,9 @@ const listOvertaken = async (day: TradingDay): Promise<Set<Uuid>> => {
 const compareNodes = async ({ cluster: { devices, hub, second, site } }: TradingDay): Promise<string[]> => {
   const list = async (node: Node, area: string | undefined): Promise<string[]> => {
     const { entries } = await node.kinds.order.query({ where: area ? { area } : {} });
-    return entries.map(({ attributes: { note, remark }, uuid }) => `${uuid} ${note} ${remark}`).sort();
+    return entries
+      .map(({ attributes: { note, paid, remark, tags }, uuid }) => `${uuid} ${note} ${remark} ${paid} ${tags}`)
+      .sort();
   };
   const others = [[second], [site, "north"], ...devices.map((device) => [device, "web"])] as [Node, string?][];
   const differences: string[] = [];
@@ -127,8 +131,10 @@ const compareOrders = async (day: TradingDay, orders: readonly Order[]): Promise
     // A device's write can be rejected, and a hub's write can be lost. Otherwise, the ledger knows the outcome.
     const isCertain = order.area === "north" || (order.area === "office" && !order.mayBeLost);
     const isLive = isCertain ? order.cancellations === order.undeletions : entry !== undefined;
-    const expected = isLive ? [isCertain ? order.note : entry?.note, entry?.remark ?? 0, order.lineCount] : undefined;
-    const found = row && [row.note, row.remark, row.lineCount];
+    const expected = isLive
+      ? [isCertain ? order.note : entry?.note, entry?.remark ?? 0, order.lineCount, entry?.paid, entry?.tags]
+      : undefined;
+    const found = row && [row.note, row.remark, row.lineCount, row.paid, row.tags];
     if (String(found) !== String(expected)) differences.push(`${order.area} ${order.uuid}: ${found}, not ${expected}`);
   }
   return differences;

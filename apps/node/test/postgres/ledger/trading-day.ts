@@ -3,9 +3,9 @@ import { Readable } from "node:stream";
 import type { Uuid } from "@concordat/concordat";
 import type { PostgresBridge } from "@concordat/concordat/postgres";
 import { expect } from "vitest";
+import type { Company } from "../order-database.js";
 import { type AuditRow, judgeAudit, type Order } from "./audit.js";
 import { type Cluster, KEEP_MS, type Node } from "./cluster.js";
-import type { Company } from "./company.js";
 
 /** The errors of a killed connection, a deadlock with the office and a replaced store. */
 const EXPECTED_ERRORS = /terminat|connection error|server conn|server login|deadlock|EPIPE|ECONNRESET|closed/i;
@@ -112,14 +112,45 @@ export class TradingDay {
 
   /** The devices take turns at one order, so that the order of their resends matters. */
   async editOnDevices(): Promise<void> {
-    const isOpen = ({ area, cancellations }: Order): boolean => area === "web" && cancellations === 0;
-    const order = [...this.orders.values()].find(isOpen) ?? (await this.#sell("web", 1));
+    const order = this.#listOpenOnDevices()[0] ?? (await this.#sell("web", 1));
     for (const device of this.cluster.devices) {
       await this.syncDevice(device);
       this.#edits += 1;
       if (await device.kinds.order.get(order.uuid)) await device.kinds.order.modify(order.uuid, { note: this.#edits });
       await this.syncDevice(device);
     }
+  }
+
+  /** A device books a payment and adds a tag, and may send them only later. */
+  async pay(order = this.pick(this.#listOpenOnDevices().slice(-2))): Promise<void> {
+    const device = this.pick(this.cluster.devices);
+    const [paid, tags] = [{ increment: 1 + this.draw(9) }, { add: [this.#draws] }];
+    const changes = this.pick([{ paid }, { tags }, { paid, tags }]);
+    if (order && (await device.kinds.order.get(order.uuid))) await device.kinds.order.modify(order.uuid, changes);
+    if (this.draw(3) > 0) await this.syncDevice(device);
+  }
+
+  /** The devices change one order before, during and after a restore. Only they can return its lost writes. */
+  async payAcrossRestore(): Promise<void> {
+    const { devices, hub, second } = this.cluster;
+    const syncAll = async (): Promise<void> => {
+      for (const device of [...devices, ...devices]) await this.syncDevice(device);
+    };
+    await this.takeOver(hub);
+    if (!this.#offline.has(second)) await this.toggleLink(second);
+    const order = await this.#sell("web", 1);
+    await syncAll();
+    if (this.draw(2) === 0) await this.backUpHub();
+    for (let count = 2 + this.draw(3); count > 0; count -= 1) await this.pay(order);
+    await syncAll();
+    await this.runBridges();
+    await this.restoreHub(async () => {
+      for (let count = 2 + this.draw(3); count > 0; count -= 1) await this.pay(order);
+    });
+  }
+
+  #listOpenOnDevices(): Order[] {
+    return [...this.orders.values()].filter(({ area, cancellations }) => area === "web" && cancellations === 0);
   }
 
   /** The hub edits another attribute than the order's writer does. */
@@ -272,12 +303,13 @@ export class TradingDay {
   }
 
   /** The partners are often offline, because they would otherwise return the lost writes at once. */
-  async restoreHub(): Promise<void> {
+  async restoreHub(beforeResends?: () => Promise<void>): Promise<void> {
     const { hub, second, site } = this.cluster;
     for (const node of [second, site]) if (this.draw(3) > 0 && !this.#offline.has(node)) await this.toggleLink(node);
     await hub.restore({ backup: Readable.from(this.#backup), discardLocalChanges: true });
     this.#revertible = undefined;
     for (const order of this.#atRisk) order.mayBeLost = true;
+    await beforeResends?.();
     if (this.draw(2) === 0) return;
     await this.syncDevice();
     await this.runBridges();

@@ -1,22 +1,16 @@
 // Runs the bridge on one node, against the constraints, triggers, roles and column types of an existing database.
 import { Readable } from "node:stream";
-import type { PostgresBridgeOptions } from "@concordat/concordat/postgres";
+import { connect, defineKinds, openReplica, SILENT_LOG } from "@concordat/replica";
+import { memoryStorage } from "@concordat/storage";
 import { afterAll, describe, expect, it, onTestFinished } from "vitest";
-import {
-  concordat,
-  createOrderDatabase,
-  intercept,
-  MAPPING,
-  POSTGRES_BRIDGE_SQL,
-  postgresBridge,
-  startOrderServer,
-} from "./order-database.js";
+import { POSTGRES_BRIDGE_SQL, type PostgresBridgeOptions, postgresBridge } from "../src/index.js";
+import { createOrderDatabase, intercept, MAPPING, startOrderServer } from "./databases/order-database.js";
 
 const server = await startOrderServer();
 afterAll(() => server?.stop());
 
 const [string, integer] = [{ type: "string" }, { type: "integer", required: true }] as const;
-const kinds = concordat.defineKinds({
+const kinds = defineKinds({
   product: {
     area: string,
     sku: { type: "string", unique: true },
@@ -41,7 +35,7 @@ const start = async (options: Partial<PostgresBridgeOptions> = {}, encoding?: st
   const through = (pool: PostgresBridgeOptions["pool"]) => postgresBridge({ ...MAPPING, ...options, pool });
   const bridge = through(pools.bridge);
   const retention = { order: { by: "placedAt", archive: bridge.archive } } as const;
-  const db = await concordat.openReplica({ storage: concordat.memoryStorage(), kinds, retention });
+  const db = await openReplica({ storage: memoryStorage(), kinds, retention, log: { ...SILENT_LOG } });
   onTestFinished(() => db.close());
   await pools.office.query(`insert into products (sku, title) values ('tea', 'Tea'), ('jam', 'Jam');
     insert into prices select id, id from products`);
@@ -454,7 +448,11 @@ describe.skipIf(!server)("a migration", () => {
 
 describe.skipIf(!server)("a running bridge", () => {
   it("needs ten statements while it is idle", async () => {
-    const { db, pools, through } = await start();
+    const { db, pools, sql, through } = await start();
+    // A heartbeat needs one more statement, so the last one is dated as late as possible.
+    await sql(
+      `update bridge_position set view_checks = jsonb_set(view_checks, '{heartbeat,atMs}', '${Date.now() + 14_000}')`,
+    );
     let count = 0;
     await through(intercept(pools.bridge, (statement) => statement().finally(() => count++))).catchUp(db);
     expect(count).toBe(10);
@@ -482,13 +480,13 @@ describe.skipIf(!server)("a running bridge", () => {
     const events: string[] = [];
     const ignore = (): void => undefined;
     const log = { debug: ignore, info: ignore, error: ignore, warn: (event: string) => void events.push(event) };
-    const other = await concordat.openReplica({ storage: concordat.memoryStorage(), kinds, log });
+    const other = await openReplica({ storage: memoryStorage(), kinds, log });
     onTestFinished(() => other.close());
     const backup = await Readable.from(db.backup()).toArray();
     for (const node of [other, db]) await node.restore({ backup: Readable.from(backup), discardLocalChanges: true });
     expect([await bridge.catchUp(other), await run()]).toEqual(["standby", "active"]);
     expect((await bridge.status(other)).remedy).toContain("takeOver");
-    expect(events).toEqual(["bridge_not_restored"]);
+    expect(events).toEqual(["bridge_not_restored", "bridge_problem"]);
   });
 
   it.for(["backlog", "full comparison"])("publishes a price in the middle of a %s", async (cause) => {
@@ -510,9 +508,9 @@ describe.skipIf(!server)("a running bridge", () => {
 
   it("stands by on a second node until it takes over, and stays active after a restore", async () => {
     const { bridge, db, run, sell, sql } = await start();
-    const other = await concordat.openReplica({ storage: concordat.memoryStorage(), kinds });
+    const other = await openReplica({ storage: memoryStorage(), kinds });
     onTestFinished(() => other.close());
-    const link = concordat.connect(db, other);
+    const link = connect(db, other);
     await sell();
     await other.waitFor(db.token());
     link.disconnect();
@@ -526,6 +524,46 @@ describe.skipIf(!server)("a running bridge", () => {
     await bridge.takeOver(other);
     expect([await run(), await bridge.catchUp(other)]).toEqual(["standby", "active"]);
     expect(await sql("select from orders")).toHaveLength(3);
+  });
+
+  it("is reported on standby only while no node is known to run it", async () => {
+    const { bridge, db, run, sql } = await start();
+    const other = await openReplica({ storage: memoryStorage(), kinds });
+    onTestFinished(() => other.close());
+    const listProblems = async () => (await bridge.status(other)).problems ?? [];
+    const backup = await Readable.from(db.backup()).toArray();
+    await other.restore({ backup: Readable.from(backup) });
+    expect(await listProblems()).toMatchObject([{ code: "bridge-standby" }]);
+    connect(db, other);
+    await run();
+    await expect.poll(listProblems).toEqual([]);
+
+    await sql("update bridge_position set view_checks = jsonb_set(view_checks, '{heartbeat,atMs}', '0')");
+    const [problem] = await listProblems();
+    await run();
+    expect([problem?.code, await listProblems()]).toEqual(["bridge-standby", []]);
+
+    await sql(String(/(?<=run: ).*/.exec(String(problem?.remedy))));
+    expect([await bridge.catchUp(other), await run()]).toEqual(["active", "standby"]);
+    await other.restore({ backup: Readable.from(backup), discardLocalChanges: true });
+    expect(await bridge.catchUp(other)).toBe("active");
+  });
+
+  it("warns once of the attributes that only a published entry has", async () => {
+    const { bridge, sql } = await start();
+    const warnings: unknown[] = [];
+    const log = {
+      ...SILENT_LOG,
+      warn: (event: string, _: string, fields?: object) => void warnings.push([event, fields]),
+    };
+    const { since: _, ...product } = kinds.product;
+    const counting = { ...kinds, product: { ...product, sold: { merge: "counter" } } } as const;
+    const db = await openReplica({ storage: memoryStorage(), kinds: counting, log });
+    onTestFinished(() => db.close());
+    await sql("insert into deliveries (shop, sku, quantity) values ('north', 'tea', 1)");
+    await bridge.takeOver(db);
+    await bridge.catchUp(db);
+    expect(warnings).toEqual([["bridge_unpublished_attributes", { kind: "product", attributes: ["sold"] }]]);
   });
 
   it("rejects a mapping that does not fit the kinds or the tables", async () => {

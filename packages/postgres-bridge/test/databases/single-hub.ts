@@ -1,10 +1,9 @@
 import { Readable } from "node:stream";
-import type { Archive, Uuid } from "@concordat/concordat";
-import type { PostgresBridge } from "@concordat/concordat/postgres";
+import type { Archive, Uuid } from "@concordat/replica";
 import type { PostgresServer } from "@concordat/storage-postgres/testing";
-import { postgresBridge } from "../order-database.js";
-import { MAPPING, type Node, openNode } from "./cluster.js";
+import type { PostgresBridge } from "../../src/index.js";
 import { Company } from "./company.js";
+import { MAPPING, type Node, OWN_LIBRARY, openNode } from "./company-node.js";
 
 /** Writes an order with its lines in one transaction. */
 export const sell = async (
@@ -25,11 +24,12 @@ export const sell = async (
 export const startSingleHub = async (
   server: PostgresServer | undefined,
   selectArchive = (bridge: PostgresBridge): Archive => bridge.archive,
+  library = OWN_LIBRARY,
 ) => {
   const company = await Company.start(server as PostgresServer);
-  const bridge = postgresBridge({ ...MAPPING, pool: company.pool });
+  const bridge = library.postgresBridge({ ...MAPPING, pool: company.pool });
   const time = { aheadMs: 0 };
-  const db = await openNode(selectArchive(bridge), time);
+  const db = await openNode(selectArchive(bridge), time, library);
   await bridge.catchUp(db);
   const column = async (text: string): Promise<unknown[]> => (await company.query(text)).flatMap(Object.values);
   return {

@@ -1,9 +1,11 @@
 // Checks that the bridge deletes a row only if somebody has deleted its entry, and that it keeps families together.
-import type { Uuid } from "@concordat/concordat";
+import { openReplica, type Uuid } from "@concordat/replica";
+import { memoryStorage } from "@concordat/storage";
 import { afterAll, describe, expect, it, onTestFinished } from "vitest";
-import { KINDS, MAPPING, type Node, startCluster } from "./ledger/cluster.js";
-import { sell, startSingleHub } from "./ledger/single-hub.js";
-import { concordat, intercept, postgresBridge, startOrderServer } from "./order-database.js";
+import { postgresBridge } from "../src/index.js";
+import { KINDS, MAPPING, type Node } from "./databases/company-node.js";
+import { intercept, startOrderServer } from "./databases/order-database.js";
+import { sell, startSingleHub } from "./databases/single-hub.js";
 
 const server = await startOrderServer();
 afterAll(() => server?.stop());
@@ -71,7 +73,7 @@ describe.skipIf(!server)("a deletion that may be an expiry", () => {
       const { bridge, column, company } = await startSingleHub(server);
       const kinds = { ...KINDS, customer: { ...KINDS.customer, since: KINDS.order.placedAt } };
       const retention = { customer: { by: "since", archive: hasArchive ? bridge.archive : undefined } } as const;
-      const db = await concordat.openReplica({ storage: concordat.memoryStorage(), kinds, retention });
+      const db = await openReplica({ storage: memoryStorage(), kinds, retention });
       onTestFinished(() => db.close());
       await company.query(`create or replace view bridge.published as
       select uuid, 'customer' as kind, '{"since": "2020-01-01T00:00:00Z"}'::jsonb as attributes from customers`);
@@ -88,19 +90,6 @@ describe.skipIf(!server)("a deletion that may be an expiry", () => {
       ]);
     },
   );
-
-  it("includes every deletion while another member has the rule", async () => {
-    const { bridge, copy } = await startSingleHub(server);
-    const { hub, second } = await startCluster(bridge.archive);
-    await bridge.takeOver(second);
-    await expect.poll(() => bridge.status(second)).toMatchObject({ problems: [{ code: "bridge-misconfigured" }] });
-    const order = await sell(second);
-    await copy(second);
-    await second.delete(order);
-    expect(await copy(second)).toEqual({ ...ONE_ORDER, reasons: ["Expired"] });
-    await bridge.takeOver(hub);
-    await expect.poll(() => copy(hub)).toEqual(NOTHING);
-  });
 });
 
 describe.skipIf(!server)("a published parent that leaves the view", () => {

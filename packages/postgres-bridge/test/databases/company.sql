@@ -8,6 +8,8 @@ create table orders (
   total integer,
   note integer,
   remark integer,
+  paid integer,
+  tags integer[],
   archived boolean,
   status text default 'new',
   status_uuid uuid unique default gen_random_uuid(),

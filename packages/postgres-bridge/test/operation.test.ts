@@ -1,9 +1,10 @@
 // Checks the bridge's loop, its timeouts and its installation, and how it gets along with the application around it.
 import type { EventEmitter } from "node:events";
 import { afterAll, describe, expect, it, onTestFinished } from "vitest";
-import { MAPPING } from "./ledger/cluster.js";
-import { sell, startSingleHub } from "./ledger/single-hub.js";
-import { connectPool, intercept, POSTGRES_BRIDGE_SQL, postgresBridge, startOrderServer } from "./order-database.js";
+import { POSTGRES_BRIDGE_SQL, postgresBridge } from "../src/index.js";
+import { MAPPING } from "./databases/company-node.js";
+import { connectPool, intercept, startOrderServer } from "./databases/order-database.js";
+import { sell, startSingleHub } from "./databases/single-hub.js";
 
 const server = await startOrderServer();
 afterAll(() => server?.stop());

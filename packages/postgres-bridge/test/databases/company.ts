@@ -1,12 +1,12 @@
 import { randomUUID } from "node:crypto";
 import { EventEmitter } from "node:events";
-import type { PostgresBridgeOptions } from "@concordat/concordat/postgres";
+import { readFileSync } from "node:fs";
 import type { PostgresServer } from "@concordat/storage-postgres/testing";
 import { onTestFinished } from "vitest";
-import { textOfFile } from "../../testing/repository-files.js";
-import { connectPool, POSTGRES_BRIDGE_SQL, type Pool } from "../order-database.js";
+import { POSTGRES_BRIDGE_SQL, type PostgresBridgeOptions } from "../../src/index.js";
+import { connectPool, type Pool } from "./order-database.js";
 
-const SCHEMA = textOfFile("apps/node/test/postgres/ledger/company.sql");
+const SCHEMA = readFileSync(new URL("company.sql", import.meta.url), "utf8");
 
 interface Database {
   readonly name: string;
