@@ -32,6 +32,8 @@ export const changedExcerpts = (
   purpose: Purpose,
 ): Excerpts => {
   if (before?.kind !== "live" || after?.kind !== "live") return [before, after];
+  // Only a declared set or map has rules that could be narrowed.
+  if (constraints.merges.size === 0 && constraints.merges.ofKinds === undefined) return [before, after];
   let kept: Map<string, readonly string[]> | undefined;
   for (const [name, state] of after.attributes) {
     if (state.register) continue;
