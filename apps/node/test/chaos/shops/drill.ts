@@ -86,12 +86,13 @@ const restoreOfflineShop = (chain: Chain, shop: ChainNode): Promise<void> =>
     const reconnect = await confirmUnsentSales(chain, shop);
     const admitTablets = chain.network.interrupt("refusing", wifi(shop));
     await shop.run(...RESTORE.command("restore", { "/var/backups/node-a.concordat": backup }));
+    reconnect();
+    chain.writerAt(shop).resume();
+    // The remedy begins with this wait.
+    await Promise.all(chain.hubs.map((hub) => chain.writerAt(hub).reach(shop)));
     const findings = await followDoctor(chain, shop, "offline");
     expect(findings.map(({ code }) => code)).toContain("discarded-entries-kept");
-    reconnect();
     admitTablets();
-    chain.writerAt(shop).resume();
-    await Promise.all(chain.hubs.map((hub) => chain.writerAt(hub).reach(shop)));
   });
 
 /** The runbooks of a drill. A seed chooses their order. */
