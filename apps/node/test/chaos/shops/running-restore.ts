@@ -35,10 +35,12 @@ const restore = async (chain: Chain, node: ChainNode): Promise<void> => {
   const { losses = [] } = await node.admin.status();
   reconnect();
   chain.writerAt(node).resume();
-  await sellOnTablets(chain, node);
   await catchUp(chain, node);
+  // A tablet resends only after its node has waited 30 seconds for replication. At a hub, no step depends on that.
+  if (!node.settings.areas) return;
+  await sellOnTablets(chain, node);
   // A site reports the sales that it has discarded. A gap or a write of unknown order must still fail the run.
-  for (const { gaps, id, origin, unorderedWrites } of node.settings.areas ? losses : [])
+  for (const { gaps, id, origin, unorderedWrites } of losses)
     if (!gaps && !origin && !unorderedWrites)
       await chain.node(LMDB_HUB).runPatiently(...LOSSES.command("acknowledge-loss").slice(0, -1), id);
 };
