@@ -1,6 +1,7 @@
 // Tests the calls that refer to an earlier write of a node, after something has replaced the node's database.
+import { memoryStorage } from "@concordat/storage";
 import { describe, expect, onTestFinished, test } from "vitest";
-import type { ChangeId, KindReplica } from "../index.js";
+import { type ChangeId, type KindReplica, openReplica } from "../index.js";
 import { internalsOf } from "../internals/internals-of.js";
 import { tokenOfChange } from "../read/ruv-token.js";
 import { backupOf, inPieces } from "../testing/backups.js";
@@ -26,6 +27,14 @@ const openPair = async (options: Parameters<typeof topology>[1] = {}) => {
 const restore = async ({ replica }: TestNode, backup: Uint8Array): Promise<void> => {
   const outcome = await replica.restore({ backup: inPieces(backup), discardLocalChanges: true });
   expect(outcome.kind).toBe("restored");
+};
+
+const restoreOnNewDisk = async (node: TestNode, backup: Uint8Array): Promise<void> => {
+  await node.replica.close();
+  node.clock.advance(1_000);
+  const options = { ...node.options, storage: memoryStorage() };
+  Object.assign(node, { options, replica: await openReplica(options) });
+  await restore(node, backup);
 };
 
 const answerOf = async ({ replica }: TestNode, token: string) =>
@@ -54,11 +63,13 @@ const LOSSES: Record<string, Loss> = {
   },
   "a restore on a new disk": async (laptop) => {
     const backup = await backupOf(laptop);
-    return async () => {
-      await laptop.replica.close();
-      Object.assign(laptop, await testNode(laptop.name));
-      await restore(laptop, backup);
-    };
+    return () => restoreOnNewDisk(laptop, backup);
+  },
+  "a restore on a new disk, under a server UUID that only a partner knows": async (laptop, office) => {
+    const backup = await backupOf(laptop);
+    await refreshFrom(laptop, office);
+    await writeAndSend(laptop, office);
+    return () => restoreOnNewDisk(laptop, backup);
   },
   "a discarding refresh": async (laptop, office) => () => refreshFrom(laptop, office, { discardLocalChanges: true }),
   "a rollback of the disk": async (laptop) => {
@@ -110,6 +121,20 @@ describe("waitUntilSent", () => {
     await restore(laptop, await backupOf(owner === "its own" ? laptop : office));
     const { changeId } = await office.replica.transact((transaction) => transaction.create({ order: 1 }));
     expect(await answerOf(laptop, tokenOfChange(changeId as ChangeId))).toBe("sent");
+  });
+
+  test("ignores the writes of a partner and of a newer node after a restore on a new disk", async () => {
+    const [office, laptop] = await openPair();
+    const newer = await testNode("newer");
+    onTestFinished(() => closeAll([newer]));
+    await writeAndSend(laptop, office);
+    const backup = await backupOf(laptop);
+    office.clock.advance(500);
+    await office.replica.create({ order: 1 });
+    await restoreOnNewDisk(laptop, backup);
+    newer.clock.advance(2_000);
+    await newer.replica.create({ order: 2 });
+    for (const { replica } of [office, newer]) expect(await answerOf(laptop, replica.token())).toBe("sent");
   });
 
   test("ignores the writes of a running partner from whose backup the node was started", async () => {
