@@ -35,11 +35,16 @@ export class TransactionTurns {
     this.taker.connect(hasUploads === true || nextUpload !== undefined);
   }
 
-  /** Announces the client's next resends, once the node has accepted the request's position. */
-  begin(): void {
-    const { last, nextUpload } = this.request;
+  /**
+   * Announces the client's next resends, once the node has accepted the request's position.
+   *
+   * @param asksForUploads whether the response will make the client resend its kept uploads.
+   */
+  begin(owed: number, asksForUploads: boolean): void {
+    const { hasUploads, last, nextUpload } = this.request;
     this.taker.announceUpload(nextUpload ? readConfirmed(nextUpload).first.micros : LAST_TURN, nextUpload);
-    this.#announceAfter(last);
+    // A client with only new work must give up the first place, or it would block the resends that this work awaits.
+    if (!(asksForUploads && hasUploads)) this.#announceNext(last, owed);
   }
 
   turnOf(write: ReceivedWrite, rights: UserRights): Turn {
@@ -57,7 +62,7 @@ export class TransactionTurns {
   advance(last: number, owed: number): void {
     if (!this.taker.isInLine) return;
     this.taker.observeProgress();
-    if (!this.#announceAfter(last) && last >= owed) this.taker.announceTransaction(LAST_TURN);
+    this.#announceNext(last, owed);
   }
 
   /**
@@ -73,16 +78,15 @@ export class TransactionTurns {
       if (asksForUploads) this.connect();
     } else {
       if (this.request.reportsUpload) this.taker.observeProgress();
-      const settled = rejected ? last + 1 : last;
-      if (!this.#announceAfter(settled) && settled >= owed) this.taker.announceTransaction(LAST_TURN);
+      this.#announceNext(rejected ? last + 1 : last, owed);
     }
   }
 
-  /** Announces the first resend after the number `last`, and returns whether the request has one. */
-  #announceAfter(last: number): boolean {
+  /** Announces the first resend after the number `last`, or that none is left. */
+  #announceNext(last: number, owed: number): void {
     const next = this.request.writes.find(({ number, token }) => number > last && token);
     if (next) this.taker.announceTransaction(firstMicrosOf(next), next.token);
-    return next !== undefined;
+    else if (last >= owed) this.taker.announceTransaction(LAST_TURN);
   }
 }
 

@@ -99,6 +99,23 @@ test("a resent sale and a new edit do not wait", async () => {
   expect((await node.db.kinds.task.get(id))?.attributes).toMatchObject({ votes: 1, status: "new" });
 });
 
+test.for(["is connected", "connects later"])(
+  "a device with only new work does not hold up the resend that it needs, if the other device %s",
+  async (when) => {
+    const { world, node, ann, bob, reports, restore } = await setUp();
+    const order = await ann.write(({ task }) => task.create({ area: "north", title: "placed" }));
+    await ann.write(({ task }) => task.modify(order, { title: "ready" }));
+    await bob.sync();
+    await restore();
+    await bob.db.kinds.task.modify(order, { title: "served" });
+    if (when === "is connected") await ann.connect();
+    await expect(bob.sync()).rejects.toMatchObject(HELD);
+    await ann.sync();
+    expect(await syncAll(world, bob)).toBe(0);
+    expect([(await node.db.kinds.task.get(order))?.attributes.title, reports()]).toEqual(["served", []]);
+  },
+);
+
 test("a waiting request continues as soon as it has its turn", async () => {
   const { world, node, id, ann, bob, reports, restore } = await setUp();
   await ann.write(({ task }) => task.modify(id, { title: "Earlier" }));
