@@ -6,6 +6,9 @@ import type { Receipts } from "./receipts.js";
 /** How long clients wait for an absent client. A till cannot send any later sale meanwhile. */
 export const WAIT_MICROS = 300_000_000;
 
+/** Ends all turns of a round, because the delays of several users add up. */
+const ROUND_MICROS_MAX = 1_800_000_000;
+
 /** A client that has neither advanced nor been held back for this long has left. It retries within 15 seconds. */
 const SILENCE_MICROS = 60_000_000;
 
@@ -54,6 +57,14 @@ export interface Place extends ClientId {
   readonly awaitsAbsent: boolean;
 }
 
+/** The last time that a write was found waiting for a user's client. */
+interface Hold {
+  readonly blockingUser: string;
+  readonly atMicros: number;
+  /** That user's total delay at the time. Writes that wait at the same time therefore count only once. */
+  readonly delayMicros: number;
+}
+
 /**
  * Lines up the connected clients by the first commit of their next resend. Clients choose the turns that they claim, so
  * each user may keep the others waiting only for a limited time. Nothing is stored.
@@ -61,10 +72,7 @@ export interface Place extends ClientId {
 export class ResendTurns {
   readonly changed = new CommitSignal();
   readonly #places = new FairMap<string, Place>();
-  /** The client that was last found to keep another client waiting. */
-  #blocker: { readonly place: Place; readonly sinceMicros: number } | undefined;
-  /** The turn that the other client is waiting for. */
-  #awaitedMicros = UNKNOWN_TURN;
+  readonly #holdsByWrite = new FairMap<string, Hold>();
 
   constructor(private readonly clock: Clock) {}
 
@@ -75,13 +83,8 @@ export class ResendTurns {
   /** Stores a client's place. A client with nothing left to resend leaves the line. */
   put(place: Place): void {
     const { by, transactionMicros, upload, user } = place;
-    const wasBlocker = this.#blocker?.place.by === by;
-    if (wasBlocker) this.#chargeBlocker();
     if (transactionMicros === LAST_TURN && upload.micros === LAST_TURN) this.#places.delete(user, by);
     else this.#places.set(user, by, place);
-    // The waiting clients may not ask again for a while. The delay continues until this client passes their turn.
-    if (wasBlocker && this.isEarlier(place, this.#awaitedMicros))
-      this.#blocker = { place, sinceMicros: this.clock.wallMicros() };
     this.changed.notify();
   }
 
@@ -103,31 +106,44 @@ export class ResendTurns {
     return first;
   }
 
-  /** Like `findEarlier`, for a client that will wait. The wait counts against the user of the returned client. */
+  /**
+   * Like `findEarlier`, for a client that will wait. A write that finds the same user ahead of it twice has waited for
+   * that user in between, whatever the user's clients have claimed meanwhile.
+   */
   findBlocker(client: ClientId, round: Round, micros: number): Place | undefined {
-    const known = this.#blocker?.place;
-    this.#chargeBlocker();
-    const place = this.findEarlier(client, round, micros);
-    // The blocker itself has its turn, which does not end the wait of the others.
-    if (!place && known?.by === client.by) this.#blocker = { place: known, sinceMicros: this.clock.wallMicros() };
-    if (place) [this.#blocker, this.#awaitedMicros] = [{ place, sinceMicros: this.clock.wallMicros() }, micros];
+    const key = `${client.by} ${micros}`;
+    const hold = this.#holdsByWrite.get(key);
+    let place = this.findEarlier(client, round, micros);
+    if (hold && place?.user === hold.blockingUser) {
+      this.#charge(place, hold);
+      if (!this.isEarlier(place, micros)) place = this.findEarlier(client, round, micros);
+    }
+    if (place) {
+      const delayMicros = place.round.delayMicrosByUser.get(place.user) ?? 0;
+      const next = { blockingUser: place.user, atMicros: this.clock.wallMicros(), delayMicros };
+      this.#holdsByWrite.set(client.user, key, next);
+    } else this.#holdsByWrite.delete(client.user, key);
     return place;
   }
 
-  #chargeBlocker(): void {
-    if (!this.#blocker) return;
-    const { place, sinceMicros } = this.#blocker;
-    const { delayMicrosByUser } = place.round;
-    this.#blocker = undefined;
-    if (this.#isExcused(place)) return;
-    // A client that has left has delayed the others only until then.
-    const micros = Math.min(elapsedSince(this.clock, sinceMicros), silenceMaxOf(place));
-    delayMicrosByUser.set(place.user, (delayMicrosByUser.get(place.user) ?? 0) + micros);
+  /** Adds the time since `hold` to the delay that a client's user has caused. */
+  #charge(place: Place, hold: Hold): void {
+    const { round, user } = place;
+    const heldMicros = elapsedSince(this.clock, hold.atMicros);
+    const overdueMicros = Math.max(Math.min(heldMicros, ageOf(this.clock, round) - WAIT_MICROS), 0);
+    const delayMicros = Math.max(
+      round.delayMicrosByUser.get(user) ?? 0,
+      // A client that waits for an absent client cannot advance before the deadline.
+      hold.delayMicros + (awaitsAbsent(place) ? overdueMicros : heldMicros),
+      // After the deadline, a user has only as much time left as a client needs to retry.
+      overdueMicros > 0 ? WAIT_MICROS - silenceMaxOf(place) + overdueMicros : 0,
+    );
+    round.delayMicrosByUser.set(user, delayMicros);
   }
 
   #turnOf({ round, transactionMicros, upload, user }: Place): number {
     const delayMicros = round.delayMicrosByUser.get(user) ?? 0;
-    if (delayMicros >= WAIT_MICROS) return LAST_TURN;
+    if (delayMicros >= WAIT_MICROS || ageOf(this.clock, round) >= ROUND_MICROS_MAX) return LAST_TURN;
     // Pauses for uploads that may not exist must leave time for the client's transactions.
     const isRuledOut =
       upload.kind === "possible" &&
@@ -136,16 +152,19 @@ export class ResendTurns {
   }
 
   #hasLeft(place: Place): boolean {
-    return !this.#isExcused(place) && elapsedSince(this.clock, place.activeMicros) >= silenceMaxOf(place);
-  }
-
-  /** A client that waits for an absent client cannot advance until it retries after the deadline. */
-  #isExcused(place: Place): boolean {
-    const { startMicros } = place.round;
-    if (!place.awaitsAbsent || startMicros === undefined) return false;
-    return elapsedSince(this.clock, startMicros) < WAIT_MICROS + silenceMaxOf(place);
+    const silenceMicrosMax = silenceMaxOf(place);
+    // A client that waits for an absent client need not ask again before the deadline.
+    if (awaitsAbsent(place) && ageOf(this.clock, place.round) < WAIT_MICROS + silenceMicrosMax) return false;
+    return elapsedSince(this.clock, place.activeMicros) >= silenceMicrosMax;
   }
 }
+
+/** Returns the time since the first wait of a round. */
+export const ageOf = (clock: Clock, { startMicros }: Round): number =>
+  startMicros === undefined ? 0 : elapsedSince(clock, startMicros);
+
+/** The wait for an absent client counts only if it has a deadline. */
+const awaitsAbsent = (place: Place): boolean => place.awaitsAbsent && place.round.startMicros !== undefined;
 
 const silenceMaxOf = ({ transactionMicros, upload }: Place): number =>
   upload.kind !== "possible" && upload.micros < transactionMicros ? UPLOAD_SILENCE_MICROS : SILENCE_MICROS;
