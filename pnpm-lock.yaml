@@ -419,6 +419,15 @@ importers:
         specifier: 3.1.0
         version: 3.1.0
 
+  examples/directory:
+    dependencies:
+      concordat:
+        specifier: workspace:@concordat/concordat@*
+        version: link:../../packages/concordat
+      zod:
+        specifier: ^4.6.7
+        version: 4.6.7
+
   examples/minimal-peer:
     devDependencies:
       '@concordat/conformance':

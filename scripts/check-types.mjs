@@ -17,7 +17,11 @@ const check = (name, base, { compilerOptions, ...rest }) => {
   if (status !== 0) process.exit(status ?? 1);
 };
 
-const pathsTo = (fileOf) => Object.fromEntries([...sources].map(([name, source]) => [name, [fileOf(source)]]));
+/** The examples import the bundle under its published name, as in `concordat/postgres`. */
+const namesOf = (name) => [name, name.replace(/^@concordat\/(?=concordat\b)/, "")];
+
+const pathsTo = (fileOf) =>
+  Object.fromEntries([...sources].flatMap(([name, source]) => namesOf(name).map((one) => [one, [fileOf(source)]])));
 
 mkdirSync(cache, { recursive: true });
 const emit = { noEmit: false, emitDeclarationOnly: true, outDir: cache };

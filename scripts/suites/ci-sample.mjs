@@ -22,5 +22,6 @@ export const CI_SAMPLE = [
   "apps/node/test/sites/{fixed-areas,site-lifecycle,sites,stolen-site}",
   "apps/node/test/ui/{access,concurrent-writes,forms}",
   "apps/ui/test/operator/operator",
+  "examples/directory/test/*",
   "examples/minimal-peer/test/vectors",
 ];

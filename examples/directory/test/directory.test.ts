@@ -1,0 +1,174 @@
+// The tests share one cluster, and each test has its own person. The nodes use LMDB, or PostgreSQL if
+// DIRECTORY_POSTGRES_URL names a database in which the tests may create schemas.
+import { randomBytes } from "node:crypto";
+import type { Storage, Uuid } from "concordat";
+import { postgresStorage } from "concordat/postgres";
+import { afterAll, expect, onTestFinished, test } from "vitest";
+import { ATTEMPTS_MAX, Authentication, LOCK_OUT_MS, SESSION_MS, type Session } from "../src/authentication.js";
+import { type DirectoryNode, STALENESS_MAX_MS } from "../src/directory-node.js";
+import { LocalCluster, waitUntil } from "../src/local-cluster.js";
+import { StaleNodeError } from "../src/lookup.js";
+
+const PASSWORD = "first password";
+const POSTGRES_URL = process.env.DIRECTORY_POSTGRES_URL;
+
+const openPostgres = (name: string): Storage => {
+  const url = new URL(POSTGRES_URL ?? "");
+  url.searchParams.set("schema", `directory_${name}_${randomBytes(4).toString("hex")}`);
+  return postgresStorage(url.href);
+};
+
+const cluster = await LocalCluster.start(POSTGRES_URL ? openPostgres : undefined);
+const [a, b, c] = cluster.nodes;
+afterAll(() => cluster.close());
+
+const createPerson = async (name: string): Promise<Uuid> => {
+  const person = await a.admin.createPerson(name);
+  await a.admin.setPassword(person, PASSWORD);
+  await cluster.sync();
+  return person;
+};
+
+const logIn = async ({ auth }: Pick<DirectoryNode, "auth">, name: string, password = PASSWORD): Promise<Session> => {
+  const outcome = await auth.logIn(name, password);
+  if (outcome.kind !== "accepted") throw new Error(`The log-in of ${name} was ${outcome.kind}.`);
+  return outcome;
+};
+
+const read = (node: DirectoryNode, name: string) => node.read(new Request(`http://localhost/people/${name}`));
+
+const rightsOf = async (node: DirectoryNode, name: string) => {
+  const body = (await (await read(node, name)).json()) as { groups: { name: string }[]; sshKeys: string[] };
+  return [...body.groups.map((group) => group.name), ...body.sshKeys];
+};
+
+/** Ends the partition, and expects the same answer from every node. */
+const expectEverywhere = async (ask: (node: DirectoryNode) => Promise<unknown>, expected: unknown): Promise<void> => {
+  await cluster.sync();
+  expect(await Promise.all(cluster.nodes.map(ask))).toEqual([expected, expected, expected]);
+};
+
+test("a member, a subgroup, a key and a session are revoked by a node that never saw them", async () => {
+  const [admins, team] = [await a.admin.createGroup("admins"), await a.admin.createGroup("team")];
+  const ann = await createPerson("ann");
+  await cluster.isolate(c);
+  await a.admin.addMember(team, ann);
+  await a.admin.addMember(admins, ann);
+  await a.admin.addSubgroup(admins, team);
+  await a.admin.setSshKey(ann, "laptop", "ssh-ed25519 AAAA");
+  const { token, sessionId } = await logIn(a, "ann");
+  expect([await rightsOf(a, "ann"), await a.auth.verify(token)]).toEqual([["admins", "team", "ssh-ed25519 AAAA"], ann]);
+
+  await c.admin.removeMember(admins, ann);
+  await c.admin.removeSubgroup(admins, team);
+  await c.admin.removeSshKey(ann, "laptop");
+  await c.admin.endSession(ann, sessionId);
+  await expectEverywhere((node) => rightsOf(node, "ann"), ["team"]);
+  await expectEverywhere((node) => node.auth.verify(token), undefined);
+});
+
+test("disabling an account ends a session that the node has not seen, even if the account is enabled again", async () => {
+  const bob = await createPerson("bob");
+  await cluster.isolate(c);
+  const { token } = await logIn(c, "bob");
+  await a.admin.disable(bob);
+  expect(await c.auth.verify(token)).toBe(bob);
+  await expectEverywhere((node) => node.auth.logIn("bob", PASSWORD), { kind: "rejected" });
+  expect((await read(c, "bob")).status).toBe(404);
+
+  await b.admin.enable(bob);
+  await expectEverywhere((node) => node.auth.verify(token), undefined);
+  const later = await logIn(c, "bob");
+  await expectEverywhere((node) => node.auth.verify(later.token), bob);
+});
+
+test("an account is disabled by a node that missed that it had been enabled", async () => {
+  const cy = await createPerson("cy");
+  await a.admin.disable(cy);
+  await cluster.sync();
+  await cluster.isolate(c);
+  await a.admin.enable(cy);
+  await logIn(a, "cy");
+  await c.admin.disable(cy);
+  await expectEverywhere((node) => node.auth.logIn("cy", PASSWORD), { kind: "rejected" });
+});
+
+test("a new password replaces the old one, and ends the sessions of other nodes", async () => {
+  const dee = await createPerson("dee");
+  await cluster.isolate(c);
+  await a.admin.setPassword(dee, "second password");
+  const { token } = await logIn(c, "dee");
+  await expectEverywhere((node) => node.auth.verify(token), undefined);
+  expect(await c.auth.logIn("dee", PASSWORD)).toEqual({ kind: "rejected" });
+  expect(await c.auth.verify((await logIn(c, "dee", "second password")).token)).toBe(dee);
+});
+
+test("failed attempts on all nodes lock an account, until time passes or the password is set", async () => {
+  const eve = await createPerson("eve");
+  await cluster.isolate(c);
+  for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt += 1) await (attempt % 2 ? a : c).auth.logIn("eve", "wrong");
+  await expectEverywhere((node) => node.auth.logIn("eve", PASSWORD), { kind: "locked" });
+  await logIn({ auth: new Authentication(b.db, () => Date.now() + LOCK_OUT_MS) }, "eve");
+
+  const guesses = await Promise.all(Array.from({ length: ATTEMPTS_MAX + 2 }, () => b.auth.logIn("eve", "wrong")));
+  expect(guesses.filter(({ kind }) => kind === "rejected")).toHaveLength(ATTEMPTS_MAX);
+  await b.admin.setPassword(eve, "second password");
+  await logIn(b, "eve", "second password");
+});
+
+test("a session expires, and the next log-in removes it", async () => {
+  const fay = await createPerson("fay");
+  const { token } = await logIn(a, "fay");
+  const auth = new Authentication(a.db, () => Date.now() + SESSION_MS);
+  expect(await auth.verify(token)).toBeUndefined();
+  const { sessionId } = await logIn({ auth }, "fay");
+  expect(Object.keys((await a.db.kinds.person.get(fay))?.attributes.sessions ?? {})).toEqual([sessionId]);
+  for (const invalid of ["", "fay", `${fay}.guess`]) expect(await auth.verify(invalid)).toBeUndefined();
+});
+
+test("nested groups may form a cycle, and a deleted group grants nothing", async () => {
+  const [north, south] = [await a.admin.createGroup("north"), await a.admin.createGroup("south")];
+  const gus = await createPerson("gus");
+  await cluster.isolate(c);
+  await a.admin.addMember(north, gus);
+  await a.admin.addSubgroup(south, north);
+  await c.admin.addSubgroup(north, south);
+  await expectEverywhere((node) => rightsOf(node, "gus"), ["north", "south"]);
+  await b.admin.deleteGroup(north);
+  await expectEverywhere((node) => rightsOf(node, "gus"), []);
+});
+
+test("a name that two nodes gave to different people identifies nobody until one of them is deleted", async () => {
+  await cluster.isolate(c);
+  const [first, second] = [await a.admin.createPerson("jsmith"), await c.admin.createPerson("jsmith")];
+  await expectEverywhere(async (node) => (await read(node, "jsmith")).status, 404);
+  await b.admin.deletePerson(first);
+  await expectEverywhere(
+    async (node) => (await read(node, "jsmith")).json(),
+    expect.objectContaining({ uuid: second }),
+  );
+});
+
+test("a reader receives no hash and no session", async () => {
+  const uuid = await createPerson("hal");
+  await logIn(a, "hal");
+  expect(await (await read(a, "hal")).json()).toEqual({ uuid, name: "hal", groups: [], sshKeys: [] });
+  expect((await read(a, "No%20Name")).status).toBe(404);
+});
+
+test("a stale node decides nothing, but accepts a revocation, and its purge waits for its partners", async () => {
+  const ivy = await createPerson("ivy");
+  const { token } = await logIn(c, "ivy");
+  await cluster.isolate(c);
+  c.db.adjust({ stalenessMaxMs: 100 });
+  onTestFinished(() => c.db.adjust({ stalenessMaxMs: STALENESS_MAX_MS }));
+  await waitUntil(() => c.db.status().isStale);
+  await expect(c.auth.logIn("ivy", PASSWORD)).rejects.toThrow(StaleNodeError);
+  await expect(c.auth.verify(token)).rejects.toThrow(StaleNodeError);
+  expect((await read(c, "ivy")).status).toBe(503);
+  expect(new Set(c.db.status().purgeWaitsFor?.map(({ origin }) => origin))).toEqual(new Set([a.origin, b.origin]));
+
+  await c.admin.disable(ivy);
+  c.db.adjust({ stalenessMaxMs: STALENESS_MAX_MS });
+  await expectEverywhere((node) => node.auth.logIn("ivy", PASSWORD), { kind: "rejected" });
+});
