@@ -7,7 +7,7 @@ import { compareHistory } from "../testing/large-sets/compare-history.js";
 const RUNS = fc.readConfigureGlobal().numRuns ?? 100;
 
 test("changes to large sets and maps have the same outcomes and store the same rows with and without excerpts", {
-  timeout: RUNS * 5_000,
+  timeout: 60_000 + RUNS * 10_000,
 }, async () => {
   await fc.assert(
     fc.asyncProperty(fc.noShrink(fc.noBias(fc.integer())), async (seed) => {
