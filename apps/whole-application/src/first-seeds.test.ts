@@ -7,5 +7,7 @@ it.each([1, 4])("the application passes seed %i", async (seed) => {
 });
 
 it("pulls stop writing once a site is up to date, even if its hub has not written since a crash", async () => {
-  expect((await runSeed(3201058, { steps: [3, 5, 12, 47] })).failure).toBeUndefined();
+  expect(
+    (await runSeed(3201058, { steps: [3, 5, 12, 47], overrides: { subscriptions: false } })).failure,
+  ).toBeUndefined();
 });

@@ -2,7 +2,6 @@
 import type { Fact } from "../model/ledger.js";
 import { familyOf, findRow, isSameRow, type Row, type Rows } from "../model/row.js";
 import { check } from "../model/violation.js";
-import { rowsInWindow } from "../model/window-model.js";
 import { describeWrite, type Write } from "../model/write.js";
 import type { RunContext } from "../world/run-context.js";
 import type { Tablet } from "../world/tablet.js";
@@ -38,9 +37,9 @@ export const checkIntent = (run: RunContext, tablet: Tablet, rows: Rows, writes:
     // The client follows the parents that it sees, so a child with a new parent may belong to another family there.
     const family = familyOf(rows, row).map(({ uuid }) => uuid);
     if (family.some((uuid) => ledger.entry(uuid).reparentedOn.size > 0 || tablet.reparentedUuids.has(uuid))) continue;
-    // A client cannot relate an upload to its ancestors once the entries between them have left the window.
-    const delivered = tablet.server.hasWindow ? rowsInWindow(rows, tablet.server.clock.nowMs) : rows;
-    const related = familyOf(delivered, row);
+    // A client cannot relate an upload to its ancestors once the entries between them have left the device.
+    const { server, subscriptions } = tablet;
+    const related = familyOf(server.rowsFor({ rights: server.rights, subscriptions }, rows), row);
     const overtaken = related.flatMap(({ uuid }) => ledger.entry(uuid).facts).find(isOvertaken);
     check(!overtaken, "a transaction overtakes an upload", () => `${describeWrite(write)} before ${overtaken?.id}`);
   }

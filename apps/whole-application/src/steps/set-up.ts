@@ -5,6 +5,7 @@ import { loadReleasedLibrary } from "../released-library.js";
 import { refresh } from "../world/replication.js";
 import type { World } from "../world/world.js";
 import { randomValue } from "./random-value.js";
+import { randomSubscriptions, setSubscriptions } from "./subscription-step.js";
 import { syncTablet } from "./sync-tablet.js";
 import { createEntry, recordWrites } from "./write-transaction.js";
 
@@ -31,6 +32,7 @@ export const setUp = async (world: World): Promise<void> => {
   for (const tablet of tablets) {
     tablet.autoSync = run.has("autoSync") && chance.is(0.7);
     tablet.network.pageBytes = run.has("pages") ? chance.pick([600, 2_000]) : undefined;
+    if (run.has("subscriptions")) setSubscriptions(run, tablet, randomSubscriptions(run));
     await tablet.open();
     await syncTablet(run, tablet);
   }

@@ -1,4 +1,11 @@
-import { checkOwnWrites, checkSynced, observeOverdue, reviewGaps, reviewRejections } from "../checks/tablet-check.js";
+import {
+  checkOwnWrites,
+  checkSynced,
+  extraRowsOf,
+  observeOverdue,
+  reviewGaps,
+  reviewRejections,
+} from "../checks/tablet-check.js";
 import { findRow } from "../model/row.js";
 import { check } from "../model/violation.js";
 import type { RunContext } from "../world/run-context.js";
@@ -57,6 +64,7 @@ export const syncTablet = async (
   tablet.isUpToDate = failure === undefined && !isWrongSite && !isRacing && !(tablet.autoSync && isDisturbed);
   tablet.serverToken = server.db.token();
   if (tablet.isUpToDate) await checkSynced(tablet);
+  if (tablet.isUpToDate && (await extraRowsOf(tablet)).length > 0) run.events.add("syncs with subscribed entries");
   if (!isRacing && !server.isDeadEnd) await checkOwnWrites(run, tablet);
 };
 
@@ -68,7 +76,7 @@ const observeCache = async ({ ledger }: RunContext, tablet: Tablet): Promise<voi
     const { image, line } = findRow(rows, fact.uuid)?.fields ?? {};
     const mayDrop = tablet.hasRunReleased || tablet.deletionTargets.has(fact.uuid);
     if (fact.executions > 0 || fact.isStray) fact.isEvicted ||= mayDrop && image !== fact.id;
-    else fact.isOutOfWindow ||= tablet.server.hasWindow && !findRow(rows, line);
+    else fact.isOutOfWindow ||= (tablet.server.hasWindow || tablet.server.hasSubscriptions) && !findRow(rows, line);
   }
 };
 
@@ -96,5 +104,10 @@ const letSync = (run: RunContext, tablet: Tablet, isDisturbed: () => boolean, is
     if (isWrongSite)
       return check(db.status().problem?.code === "wrong_site", "a site serves a user whose areas it lacks", () => name);
     check(network.pollingAt === server, "autoSync has stalled", () => `${name}: ${db.status().problem}`);
+    if (await server.hasOutdatedList(name, tablet.subscriptions)) {
+      server.endLongPolls();
+      await network.quiet();
+      if (isDisturbed()) return;
+    }
     await checkSynced(tablet);
   });

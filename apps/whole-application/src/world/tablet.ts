@@ -3,6 +3,7 @@ import type { Kinds, Random } from "@concordat/replica";
 import { OutboxModel } from "../model/outbox-model.js";
 import { includesAreas, type Rights } from "../model/rights.js";
 import type { Rows } from "../model/row.js";
+import { NO_SUBSCRIPTIONS } from "../model/subscription-model.js";
 import type { Write } from "../model/write.js";
 import { readRows } from "./conversions.js";
 import { type AllKindCalls, kindCallsOf } from "./kind-calls.js";
@@ -37,12 +38,13 @@ export class Tablet implements Party {
   readonly disk: TabletDisk;
   readonly outbox = new OutboxModel();
   rights: Rights;
+  subscriptions = NO_SUBSCRIPTIONS;
   schemaVersion: SchemaVersion = 1;
   library = CURRENT_LIBRARY;
   autoSync = false;
   fileCacheBytesMax: number | undefined;
   hasChangedServer = false;
-  /** Whether the last sync has succeeded, with the current server and the current rights. */
+  /** Whether the last sync has succeeded, with the current server, rights and subscriptions. */
   isUpToDate = false;
   /** The server's token after the last sync. A site no longer covers that token after a copy from a lagging hub. */
   serverToken = "";
