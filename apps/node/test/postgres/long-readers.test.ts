@@ -1,6 +1,6 @@
 import { type Channel, channelPair } from "@concordat/protocol";
 import { openReplica, type Replica } from "@concordat/replica";
-import { memoryStorage } from "@concordat/storage";
+import { memoryStorage, type ReadTurn } from "@concordat/storage";
 import { postgresStorage } from "@concordat/storage-postgres";
 import { type PostgresServer, startPostgres } from "@concordat/storage-postgres/testing";
 import { afterAll, describe, expect, it, onTestFinished } from "vitest";
@@ -30,6 +30,19 @@ const countSnapshots = async (): Promise<number> =>
       "SELECT FROM pg_stat_activity WHERE application_name = 'concordat snapshot' AND xact_start IS NOT NULL",
     )
   ).length;
+
+/** Opens a hub that has one turn for bulk readers, and takes that turn. */
+const openWithoutFreeTurn = async (schema: string) => {
+  const storage = postgresStorage(`${server.url}?schema=${schema}`, { snapshotsMax: 4 });
+  const openStore = storage.openStore.bind(storage);
+  let turn: Promise<ReadTurn> | undefined;
+  storage.openStore = async (name) => {
+    const store = await openStore(name);
+    turn ??= store.waitForTurn?.();
+    return store;
+  };
+  return { hub: await open(storage), releaseTurn: async () => (await turn)?.release() };
+};
 
 describe.runIf(server !== undefined)("long readers of a hub on PostgreSQL", () => {
   it("sends copies to 40 sites that ask at once, while sales continue", async () => {
@@ -104,16 +117,7 @@ describe.runIf(server !== undefined)("long readers of a hub on PostgreSQL", () =
   });
 
   it("makes a backup, a verification and a compaction wait for their turn without the write lock", async () => {
-    const storage = postgresStorage(`${server.url}?schema=turns`, { snapshotsMax: 4 });
-    const openStore = storage.openStore.bind(storage);
-    const turns: Promise<{ release(): void } | undefined>[] = [];
-    storage.openStore = async (name) => {
-      const store = await openStore(name);
-      // Take the only turn for bulk readers.
-      if (turns.length === 0) turns.push(Promise.resolve(store.waitForTurn?.()));
-      return store;
-    };
-    const hub = await open(storage);
+    const { hub, releaseTurn } = await openWithoutFreeTurn("turns");
     const backUp = async (signal?: AbortSignal): Promise<void> => {
       for await (const _ of hub.backup(signal && { signal }));
     };
@@ -125,7 +129,23 @@ describe.runIf(server !== undefined)("long readers of a hub on PostgreSQL", () =
     cancel.abort(new Error("cancelled"));
     expect(await cancelled).toBe(cancel.signal.reason);
     expect(ended).toBe(0);
-    (await turns[0])?.release();
+    await releaseTurn();
     expect(await Promise.all(readers)).toMatchObject([undefined, { problems: [] }, { kind: "compacted" }]);
+  });
+
+  it("lets a transaction read all entries without a turn", async () => {
+    const { hub } = await openWithoutFreeTurn("inside");
+    const sale = await hub.create({ area: "all" });
+    const uuids: string[] = [];
+    await hub.transact(async () => {
+      for await (const { uuid } of hub.entries()) uuids.push(uuid);
+    });
+    expect(uuids).toEqual([sale]);
+  });
+
+  it("rejects a verification inside a transaction without waiting for a turn", async () => {
+    const { hub } = await openWithoutFreeTurn("nested");
+    const verify = async (): Promise<unknown> => await hub.verify();
+    await expect(hub.transact(verify)).rejects.toThrow("Cannot call the replica inside a transaction");
   });
 });

@@ -9,11 +9,12 @@ import type { Database } from "./database.js";
  */
 export const beginLongRead = async <T>(
   { store }: Database,
-  writeLock: Pick<Mutex, "run">,
+  writeLock: Pick<Mutex, "deadlock" | "run">,
   signals: readonly (AbortSignal | undefined)[],
   begin: (options: SnapshotOptions) => Promise<T>,
 ): Promise<T> => {
-  if (!store.waitForTurn) return writeLock.run(() => begin({}));
+  // Inside a transaction, the lock rejects the call, so a wait for a turn would only hold up all writes.
+  if (!store.waitForTurn || writeLock.deadlock()) return writeLock.run(() => begin({}));
   const waiting = new AbortScope(signals);
   const turn = await store
     .waitForTurn(waiting.signal)
