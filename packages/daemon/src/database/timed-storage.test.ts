@@ -21,3 +21,21 @@ it.each(["getMany", "snapshot"] as const)(
     expect(observe.mock.calls).toEqual([[0, errors[1]]]);
   },
 );
+
+// A wrapper that drops one of these still works, so no other test would notice.
+it("forwards findKeys, waitForTurn and the options of a snapshot", async () => {
+  const inner = memoryStorage();
+  await inner.open();
+  const turn = { release: vi.fn() };
+  const optional = { findKeys: vi.fn(async () => []), waitForTurn: vi.fn(async () => turn) };
+  const store = Object.assign(await inner.openStore("main"), optional);
+  vi.spyOn(inner, "openStore").mockResolvedValue(store);
+  const snapshot = vi.spyOn(store, "snapshot");
+  const timed = await timedStorage(inner, vi.fn()).openStore("main");
+  const { signal } = new AbortController();
+  await timed.findKeys?.([], 5);
+  await (await timed.snapshot({ turn: await timed.waitForTurn?.(signal) })).close();
+  expect(optional.findKeys).toHaveBeenCalledWith([], 5);
+  expect(optional.waitForTurn).toHaveBeenCalledWith(signal);
+  expect(snapshot).toHaveBeenCalledWith({ turn });
+});
