@@ -79,6 +79,28 @@ test("no change of an unreadable entry ends a long poll", async () => {
   expect(await (await response).text()).toContain("news");
 });
 
+test("new descendants of an entry that the user may no longer read do not take the user's share", async () => {
+  const { createIssue, grant, post, server, wait, world } = await open({ limits });
+  const [secret] = await createIssue("south");
+  await (await post("eve", [secret])).text();
+  grant("eve", { grants: [] });
+  await wait("eve", [secret]);
+  await server().transact(async ({ kinds }) => {
+    for (let at = 0; at < 400; at += 1) await kinds.comment.create({ issue: secret });
+  });
+  await (await post("ann", [])).text();
+  expect([world.waitingRequests, world.logged]).toEqual([1, []]);
+});
+
+test("after a change of the list during a wait, only the new list counts towards the user's share", async () => {
+  const { createIssue, lists, server, wait, world } = await open({ limits });
+  const [[first], [second]] = [await createIssue("south", 130), await createIssue("south", 130)];
+  const { response } = await wait("ann", [first]);
+  lists.set("ann", [second]);
+  await server().kinds.issue.modify(first, { title: "news" });
+  expect([(await response).status, world.logged]).toEqual([200, []]);
+});
+
 test("the node reads no descendants of an unreadable entry", async () => {
   let rows = 0;
   const storage = withCountedReads(memoryStorage(), (count) => {

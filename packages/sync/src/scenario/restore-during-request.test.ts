@@ -1,7 +1,8 @@
 // Tests requests that are open while the node is restored. The client's token was checked against the former database.
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { oneDevice } from "../testing/one-device.js";
 import { jpeg, photoWorld } from "../testing/photo-world.js";
+import { trackerWorld } from "../testing/tracker-world.js";
 
 test("a device with an open long poll resends its writes after a restore", async () => {
   const { world, node, device } = await oneDevice(0);
@@ -16,6 +17,30 @@ test("a device with an open long poll resends its writes after a restore", async
   await db.sync();
   expect([await node.db.kinds.task.count(), db.status().rejected, world.logged]).toEqual([1, [], []]);
 });
+
+test.for(["subscriptionsOf", "the wait"])(
+  "a restore during %s ends a long poll that has no entries",
+  async (moment) => {
+    const subscriptionsOf = async (): Promise<never[]> => {
+      if (moment === "subscriptionsOf") await restore();
+      return [];
+    };
+    const { grant, node, world } = await trackerWorld({ subscriptionsOf });
+    onTestFinished(() => world.close());
+    const restore = await node.backUp();
+    grant("ann", { reads: [] });
+    let status: number | undefined;
+    void node.post("ann", { waitMs: 25_000 }).then((response) => {
+      status = response.status;
+    });
+    if (moment === "the wait") {
+      await expect.poll(() => world.waitingRequests).toBe(1);
+      await restore();
+    }
+    await expect.poll(() => status !== undefined || (moment !== "the wait" && world.waitingRequests > 0)).toBe(true);
+    expect(status).toBe(503);
+  },
+);
 
 test("a transaction that was queued behind a restore is applied only after the device's earlier writes", async () => {
   const { world, node, device } = await oneDevice(0);

@@ -43,6 +43,7 @@ export class Selection {
     for (const root of this.roots) {
       const { location } = root;
       const access = this.#accessTo(location);
+      this.subscriber.dropOtherFamilies(root, access);
       if (location === undefined || access === undefined) continue;
       const known = root.families.get(access.key);
       const family = known ?? this.subscriber.addFamily(root, location.area, access);
@@ -73,8 +74,12 @@ export class Selection {
     if (this.roots.has(root) && (this.#accessTo(root.location) || this.#accessTo(to))) this.invalidate();
   }
 
+  uses(family: Family): boolean {
+    return this.#families.has(family);
+  }
+
   observeChange(family: Family): void {
-    if (this.#families.has(family)) this.changed.notify();
+    if (this.uses(family)) this.changed.notify();
   }
 
   invalidate(): void {

@@ -94,6 +94,19 @@ export class Subscriber {
     return family;
   }
 
+  /**
+   * Drops the families that a root has under other rights than `access`, unless a request is using them. They would
+   * otherwise keep growing after the user has lost those rights, for as long as the root is subscribed.
+   */
+  dropOtherFamilies({ families }: Root, access: Access | undefined): void {
+    for (const [key, family] of families) {
+      if (key === access?.key || [...this.selections].some((selection) => selection.uses(family))) continue;
+      families.delete(key);
+      family.close();
+      this.#charge(-OVERHEAD_BYTES.family);
+    }
+  }
+
   /** Drops the roots that no request is using, and that were last used before `beforeMs`. */
   dropUnused(beforeMs = Number.POSITIVE_INFINITY): void {
     const selections = [...this.selections];
