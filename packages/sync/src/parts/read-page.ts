@@ -1,6 +1,7 @@
 import { type PartChange, PROTOCOL_LIMITS } from "@concordat/client/protocol";
 import type { EntryKind } from "@concordat/replica/portable";
 import type { VisitEntries } from "@concordat/replica/sync";
+import type { CacheMemory } from "./cache-memory.js";
 import { type ByteString, encodeEntry } from "./encode-entry.js";
 import type { Lease } from "./lease.js";
 import type { Item, PartContent } from "./part.js";
@@ -43,7 +44,8 @@ export const readPage = (
   request: PageRequest,
 ): Promise<Page | undefined> =>
   cache.exclusively(async (isUpToDate, advance) => {
-    const newDraft = (): Draft | undefined => (lease.isValid() ? draftOf(cache, lease, user, request) : undefined);
+    const newDraft = (): Draft | undefined =>
+      lease.isValid() ? draftOf(cache.memory, lease, user, request) : undefined;
     // Most responses contain only recent changes, and need no snapshot.
     let draft = isUpToDate ? newDraft() : undefined;
     if (!draft?.isComplete)
@@ -58,13 +60,13 @@ export const readPage = (
       ...part,
       entries: items.map((item) => texts.get(item) as ByteString),
     }));
-    return { ...plan, parts, partCount: draft.parts.length, release: cache.texts.pin(user, texts) };
+    return { ...plan, parts, partCount: draft.parts.length, release: cache.memory.texts.pin(user, texts) };
   });
 
 /** Plans a page that fits into the user's share of the memory, and into the memory that other users have left. */
-const draftOf = (cache: PartCache, lease: Lease, user: string, request: PageRequest): Draft => {
+const draftOf = (memory: CacheMemory, lease: Lease, user: string, request: PageRequest): Draft => {
   const parts = lease.parts();
-  let availableBytes = lease.spareBytes() - cache.texts.pinnedBytesOf(user);
+  let availableBytes = lease.spareBytes() - memory.texts.pinnedBytesOf(user);
   for (const _attempt of [1, 2]) {
     const bytesMax = Math.min(Math.max(PAGE_SHARE * availableBytes, 1), PROTOCOL_LIMITS.pageBytesMax);
     const plan = planPage(parts.slice(0, PROTOCOL_LIMITS.partsMax), {
@@ -72,17 +74,17 @@ const draftOf = (cache: PartCache, lease: Lease, user: string, request: PageRequ
       pageBytes: request.pageBytes && Math.min(request.pageBytes, bytesMax),
     });
     const items = plan.parts.flatMap((part) => part.items);
-    const cost = cache.texts.costOf(items);
+    const cost = memory.texts.costOf(items);
     if (cost > Math.max(availableBytes, 0)) break;
     const texts = new Map<Item, ByteString>();
     for (const item of items) {
-      const json = cache.texts.get(item);
+      const json = memory.texts.get(item);
       if (json !== undefined) texts.set(item, json);
     }
-    availableBytes = cache.free(cost);
+    availableBytes = memory.free(cost);
     if (cost <= availableBytes) return { parts, plan, texts, isComplete: texts.size === items.length };
   }
-  throw cache.reportFull();
+  throw memory.reportFull();
 };
 
 const readMissing = async (lease: Lease, { parts, plan, texts }: Draft, visit: VisitEntries): Promise<void> => {
