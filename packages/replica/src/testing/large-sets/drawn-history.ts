@@ -36,7 +36,8 @@ export class DrawnHistory {
     this.#random = seededRandom(Math.imul(seed, 0x9e3779b1));
     const all = Object.keys(DECLARATIONS);
     // References interact with each other, so a third of the histories have several sets of references.
-    const references = this.#below(3) === 0 ? ["members", this.#pick(["admins", "guests"])] : [this.#pick(all)];
+    const references =
+      this.#below(3) === 0 ? ["members", this.#pick(["admins", "guests", "seats"])] : [this.#pick(all)];
     this.#names = [...new Set([...references, this.#pick(all)])];
   }
 
@@ -112,7 +113,8 @@ export class DrawnHistory {
 
   #create({ replica }: TestNode, uuid: Uuid): Promise<unknown> {
     // The two entries start with different unique values.
-    const offsetOf = (name: string): number => (uuid === GROUPS[0] || !/mails|aliases/.test(name) ? 0 : this.size + 2);
+    const offsetOf = (name: string): number =>
+      uuid === GROUPS[0] || !/mails|aliases|seats/.test(name) ? 0 : this.size + 2;
     const values = this.#names.map((name) => [
       name,
       this.#wholeValue(name, this.size + 1 - this.#below(3), offsetOf(name)),
