@@ -91,9 +91,10 @@ bench
 bench
   .command("sale")
   .description("Compare the CPU time of one sale in a transaction, through the sync route and in a pull with SQLite.")
-  .action(async () => {
+  .option("--runs <number>", "The number of runs, each in new processes. The table shows the medians.", Number, 5)
+  .action(async ({ runs }: { readonly runs: number }) => {
     const { compareSales } = await import("./sqlite/compare-sales.js");
-    process.stdout.write(`${await compareSales()}\n`);
+    process.stdout.write(`${await compareSales(runs)}\n`);
   });
 
 bench
@@ -119,11 +120,23 @@ bench
 
 bench
   .command("capacity")
-  .description("Measure the complete sales per second that one hub sustains, on LMDB and on PostgreSQL.")
+  .description("Measure the complete sales per second that one hub applies, on LMDB and on a distant PostgreSQL.")
+  .argument("[version]", "A commit or a built checkout to compare with.")
   .option("--sites <number>", "The number of live sites.", Number, 100)
-  .action(async ({ sites }: { readonly sites: number }) => {
-    const { measureCapacity } = await import("./fleet/measure-capacity.js");
-    process.stdout.write(`${await measureCapacity(sites)}\n`);
+  .option("--rounds <number>", "The number of measured rounds. Twice as many rounds warm up each hub.", Number, 7)
+  .action(async (against: string | undefined, options: Readonly<Record<"rounds" | "sites", number>>) => {
+    const { measureCapacity } = await import("./capacity/measure-capacity.js");
+    process.stdout.write(`${await measureCapacity({ ...options, against })}\n`);
+  });
+
+bench
+  .command("postgres-hub")
+  .description("Count a hub's disk space, WAL and page reads per sale on PostgreSQL, also during a long snapshot.")
+  .option("--sales <number>", "The number of sales before the measurements.", Number, 2_000)
+  .option("--commits <number>", "The number of commits during the snapshot.", Number, 2_000)
+  .action(async (options: Readonly<Record<"commits" | "sales", number>>) => {
+    const { measurePostgresHub } = await import("./storage/measure-postgres-hub.js");
+    process.stdout.write(`${await measurePostgresHub(options)}\n`);
   });
 
 bench

@@ -10,11 +10,19 @@ const BENCHMARK = join("apps", "bench", "dist", "cli.js");
  * Returns the benchmark program for another version. `version` is either a commit or the directory of a built checkout.
  * A commit is built on first use, and the build is cached in the user's cache directory.
  */
-export const benchmarkOf = (version: string): string => {
+export const benchmarkOf = (version: string): string => locate(version, BENCHMARK);
+
+/**
+ * Returns a path from which another version's packages can be resolved. Unlike `benchmarkOf`, it accepts a checkout in
+ * which only the packages are built.
+ */
+export const packagesOf = (version: string): string => locate(version, join("packages", "replica", "dist", "index.js"));
+
+const locate = (version: string, built: string): string => {
   // npm runs the benchmark in its own package, but a relative path must be resolved against the user's working
   // directory.
-  const given = resolve(process.env.INIT_CWD ?? ".", version, BENCHMARK);
-  if (existsSync(given)) return given;
+  const given = resolve(process.env.INIT_CWD ?? ".", version);
+  if (existsSync(join(given, built))) return join(given, BENCHMARK);
   const commit = commitOf(version);
   const directory = join(process.env.XDG_CACHE_HOME ?? join(homedir(), ".cache"), "concordat-bench", commit);
   const finished = join(directory, ".built");

@@ -1,11 +1,11 @@
 import type { Session } from "node:inspector/promises";
 import { promiseHooks } from "node:v8";
-import type { Clock, Random } from "@concordat/replica";
 import { lmdbStorage } from "@concordat/storage-lmdb";
 import { countedStorage } from "../fleet/counted-storage.js";
 import type { Counts } from "./grown-counts.js";
 import { Nodes } from "./nodes.js";
 import type { Operation } from "./operation.js";
+import { countablePorts } from "./ports.js";
 
 /** The work of an operation, per item. */
 export interface CountedWork {
@@ -23,7 +23,7 @@ const SEARCHES = ["getBinaryFast", "position"];
  */
 export const countOperation = async (operation: Operation, session: Session): Promise<CountedWork> => {
   let totals = noWork();
-  const ports = { clock: stoppedClock, random: seededRandom() };
+  const ports = countablePorts();
   const add = (name: keyof typeof totals, amount: number): void => {
     totals[name] += amount;
   };
@@ -79,31 +79,3 @@ const noWork = () => ({
   commits: 0,
   messages: 0,
 });
-
-/** Short sleeps are pauses within a task, and end at once. Longer sleeps are timers, and never expire. */
-const PAUSE_MS_MAX = 50;
-
-const stoppedClock: Clock = {
-  wallMicros: () => Date.UTC(2027, 0, 1) * 1_000,
-  monotonicMs: () => 0,
-  sleep: (ms, signal) =>
-    new Promise((resolve) => {
-      if (signal?.aborted || ms < PAUSE_MS_MAX) setImmediate(resolve);
-      else signal?.addEventListener("abort", () => resolve());
-    }),
-};
-
-const seededRandom = (): Random => {
-  let seed = 1;
-  return {
-    bytes: (length) => {
-      const bytes = new Uint8Array(length);
-      for (let at = 0; at < length; at += 1) {
-        seed = Math.imul(seed, 1_664_525) + 1_013_904_223;
-        bytes[at] = seed >>> 24;
-      }
-      return bytes;
-    },
-    fraction: () => 0.5,
-  };
-};

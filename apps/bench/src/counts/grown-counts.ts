@@ -1,4 +1,4 @@
-/** The counts of one operation per item, by name. They are rounded to one decimal place. */
+/** The counts of one operation per item, by name. They are rounded to one or two decimal places. */
 export type Counts = Readonly<Record<string, number>>;
 
 const GROWTH_MAX = 1.02;

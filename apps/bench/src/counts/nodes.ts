@@ -31,7 +31,10 @@ export class Nodes {
     private readonly onMessage: () => void = () => undefined,
   ) {}
 
-  async open<K extends Kinds>(kinds: K, options?: Pick<ReplicaOptions, "area">): Promise<Node<KindReplica<K>>> {
+  async open<K extends Kinds>(
+    kinds: K,
+    options?: Partial<Pick<ReplicaOptions, "area" | "storage">>,
+  ): Promise<Node<KindReplica<K>>> {
     const directory = temporaryDirectory("counts");
     const open = () =>
       openReplica({ ...this.ports, storage: this.storageIn(directory), ...options, kinds }) as Promise<KindReplica<K>>;

@@ -6,7 +6,6 @@ import { freePort } from "../../../node/test/testing/free-port.js";
 import { type Remote, startSubject } from "../subject/start-subject.js";
 import type { Subjects } from "../subject/subject-process.js";
 import { temporaryDirectory } from "../subject/temporary-directory.js";
-import type { FleetOptions } from "./hub.js";
 import { standingBytes } from "./traffic.js";
 
 /** The number of processes that run the sites. A single process could not complete a thousand handshakes in time. */
@@ -25,12 +24,10 @@ export class Fleet {
   #price = 0;
   #sales = 0;
 
-  private constructor(private readonly options: FleetOptions) {}
-
-  static async start(formerWriters: number, options: FleetOptions = {}): Promise<Fleet> {
-    const fleet = new Fleet(options);
+  static async start(formerWriters: number): Promise<Fleet> {
+    const fleet = new Fleet();
     fleet.#origin = `repl://127.0.0.1:${await freePort()}`;
-    await fleet.hub.open(fleet.#directoryOf("hub"), fleet.#origin, options);
+    await fleet.hub.open(fleet.#directoryOf("hub"), fleet.#origin);
     fleet.#product = await fleet.hub.seed(formerWriters);
     return fleet;
   }
@@ -40,10 +37,9 @@ export class Fleet {
     const added = Array.from({ length: count - this.names.length }, () => this.#nextName());
     const sites = added.map((name) => ({ name, directory: this.#directoryOf(name) }));
     await this.#restartHub(() => enrolSites(this.#directoryOf("hub"), sites));
-    const start = this.options.isRetail ? "startRetailShop" : "startShop";
     const work = async (): Promise<void> => {
       for (let site = sites.shift(); site !== undefined; site = sites.shift())
-        await this.#processOf(site.name)[start](site.name, site.directory);
+        await this.#processOf(site.name).startShop(site.name, site.directory);
     };
     await Promise.all(Array.from({ length: STARTS_AT_ONCE }, work));
     await this.#untilInSync();
@@ -87,12 +83,6 @@ export class Fleet {
     return ((await this.hub.sample()).processorMs - before.processorMs) / TIMED_SALES;
   }
 
-  /** Makes complete sales at a fixed rate across all retail shops, and returns their delays in milliseconds. */
-  async trade(salesPerSecond: number, durationMs: number): Promise<number[]> {
-    const rate = salesPerSecond / this.names.length;
-    return (await Promise.all(this.#processes.map((one) => one.trade(rate, durationMs)))).flat();
-  }
-
   /** Advances the named shops' version vectors to `token`. An idle site receives such an update every four hours. */
   async catchUp(names: readonly string[], token: string): Promise<void> {
     await Promise.all(names.map((name) => this.#processOf(name).waitFor(name, token)));
@@ -119,7 +109,7 @@ export class Fleet {
     await this.hub.crash().catch(() => undefined);
     await meanwhile();
     this.hub = startSubject("hub");
-    await this.hub.open(this.#directoryOf("hub"), this.#origin, this.options);
+    await this.hub.open(this.#directoryOf("hub"), this.#origin);
   }
 
   async #untilInSync(): Promise<void> {

@@ -4,8 +4,6 @@ import { type ReplicaMembers, serve } from "@concordat/cluster";
 import type { Uuid } from "@concordat/crdt";
 import { openReplica, type Replica } from "@concordat/replica";
 import { lmdbStorage } from "@concordat/storage-lmdb";
-import { postgresStorage } from "@concordat/storage-postgres";
-import { SHOP_KINDS } from "../sample/sample-shop.js";
 import { processorMs } from "../subject/processor-time.js";
 import { addFormerWriters } from "./former-writers.js";
 import { type TrafficSample, watchTraffic } from "./traffic.js";
@@ -19,21 +17,8 @@ let replica: Replica;
 let members: ReplicaMembers;
 let throttle: NodeJS.Timeout | undefined;
 
-export interface FleetOptions {
-  /** Whether the nodes declare the kinds of a shop, and record the history. */
-  readonly isRetail?: boolean;
-  /** The hub's database. By default, the hub uses LMDB. */
-  readonly postgresUrl?: string | undefined;
-}
-
-export const open = async (
-  directory: string,
-  origin: string,
-  { isRetail, postgresUrl }: FleetOptions,
-): Promise<void> => {
-  const storage = postgresUrl ? postgresStorage(postgresUrl) : lmdbStorage(directory);
-  replica = await (isRetail ? openReplica({ storage, kinds: SHOP_KINDS }) : openReplica({ storage }));
-  if (isRetail) await replica.setHistory({ enabled: true });
+export const open = async (directory: string, origin: string): Promise<void> => {
+  replica = await openReplica({ storage: lmdbStorage(directory) });
   ({ members } = await serve(replica, { directory, origin }));
 };
 

@@ -3,7 +3,7 @@ import { type ReplicaMembers, serve } from "@concordat/cluster";
 import type { Uuid } from "@concordat/crdt";
 import { openReplica, type Replica } from "@concordat/replica";
 import { memoryStorage } from "@concordat/storage";
-import { SHOP_KINDS, type Shop, writeSale } from "../sample/sample-shop.js";
+import { createSaleProducts, SHOP_KINDS, type Shop, writeSale } from "../sample/sample-shop.js";
 
 /*
  * The sites of the fleet benchmark. Up to a few hundred sites share one process. They keep their data in memory, but
@@ -14,45 +14,53 @@ const PATIENCE = { timeoutMs: 900_000 };
 
 const shops = new Map<string, Replica>();
 const memberships = new Map<string, ReplicaMembers>();
-/** For each retail shop, a function that makes one sale, and resolves when the hub has it. */
-const tills: (() => Promise<void>)[] = [];
+/** The retail shops, each with a function that makes one sale. */
+const tills: { readonly shop: Shop; sell(): Promise<unknown> }[] = [];
+let sales = 0;
+
+/** The time in which the last sales reach the sockets. */
+const SENDING_MS = 50;
 
 /** Starts a shop. If no token is given, the shop's directory must have been prepared by `enrolSites`. */
 export const startShop = async (name: string, directory: string, token?: string): Promise<void> =>
   connectShop(await openReplica({ storage: memoryStorage() }), name, directory, token);
 
-/** Starts a prepared shop with declared kinds and three products, for `trade`. */
+/** Starts a prepared shop with declared kinds and three products. */
 export const startRetailShop = async (name: string, directory: string): Promise<void> => {
   const shop: Shop = await openReplica({ storage: memoryStorage(), kinds: SHOP_KINDS });
   await connectShop(shop, name, directory);
-  const products = await Promise.all(
-    ["Tea", "Coffee", "Cake"].map((title) => shop.kinds.product.create({ sku: `${name} ${title}`, title, cents: 320 })),
-  );
-  let number = 0;
-  tills.push(async () => {
-    await shop.transact((transaction) => {
-      number += 1;
-      return writeSale(transaction, number, name, products);
+  const products = await createSaleProducts(shop, name);
+  const sell = (): Promise<unknown> =>
+    shop.transact((transaction) => {
+      sales += 1;
+      return writeSale(transaction, sales, name, products);
     });
-    const { kind } = await shop.waitUntilSent(PATIENCE);
-    if (kind !== "sent") throw new Error(`A sale of ${name} has not reached the hub.`);
-  });
+  tills.push({ shop, sell });
 };
 
-/**
- * Lets the retail shops sell in turn. Returns each sale's delay in milliseconds, from its scheduled time until the hub
- * has acknowledged it.
- */
-export const trade = (salesPerShopAndSecond: number, durationMs: number): Promise<number[]> => {
-  const intervalMs = 1_000 / (salesPerShopAndSecond * tills.length);
-  const startedAtMs = performance.now();
-  return Promise.all(
-    Array.from({ length: Math.round(durationMs / intervalMs) }, async (_, at) => {
-      await wait(at * intervalMs);
-      await tills[at % tills.length]?.();
-      return performance.now() - startedAtMs - at * intervalMs;
-    }),
-  );
+/** Makes one sale in every retail shop, without waiting for the hub. */
+export const sellEverywhere = async (): Promise<void> => {
+  for (const till of tills) await till.sell();
+  await wait(SENDING_MS);
+};
+
+/** Lets the retail shops take turns, and makes each sale only after the hub has acknowledged the previous sale. */
+export const sellInTurn = async (count: number): Promise<void> => {
+  for (let done = 0; done < count; done += 1) {
+    const till = tills[sales % tills.length] as (typeof tills)[number];
+    await till.sell();
+    await untilAcknowledged(till.shop);
+  }
+};
+
+/** Resolves when the hub has acknowledged all writes of the retail shops. */
+export const untilSent = async (): Promise<void> => {
+  await Promise.all(tills.map(({ shop }) => untilAcknowledged(shop)));
+};
+
+const untilAcknowledged = async (shop: Replica): Promise<void> => {
+  const { kind } = await shop.waitUntilSent(PATIENCE);
+  if (kind !== "sent") throw new Error(`A write has not reached the hub. ${JSON.stringify(shop.status().partners)}`);
 };
 
 const connectShop = async (replica: Replica, name: string, directory: string, token?: string): Promise<void> => {
@@ -69,8 +77,7 @@ export const sell = async (names: readonly string[]): Promise<void> => {
     names.map(async (name) => {
       const replica = shops.get(name) as Replica;
       await replica.create({ product: "Tea", quantity: 1 });
-      const { kind } = await replica.waitUntilSent(PATIENCE);
-      if (kind !== "sent") throw new Error(`The order of ${name} has not reached the hub.`);
+      await untilAcknowledged(replica);
     }),
   );
 };

@@ -78,6 +78,14 @@ const PRODUCTS = Array.from({ length: PRODUCTS_OF_SITE }, (_, at) => sampleUuid(
 export const productsOfSale = (number: number): Uuid[] =>
   Array.from({ length: LINES }, (_, line) => PRODUCTS[(number * LINES + line) % PRODUCTS_OF_SITE] as Uuid);
 
+/** Creates the three products that one shop of a chain sells. */
+export const createSaleProducts = ({ kinds }: Shop, area: string): Promise<Uuid[]> =>
+  Promise.all(
+    ["Tea", "Coffee", "Cake"].map((title) =>
+      kinds.product.create({ area, sku: `${area} ${title}`, title, cents: 320 }),
+    ),
+  );
+
 /** Creates an order with three lines, decrements their stock, and returns the order's UUID. */
 export const writeSale = async (
   { kinds }: KindTransaction<typeof SHOP_KINDS> | ClientTransaction<typeof SHOP_KINDS>,

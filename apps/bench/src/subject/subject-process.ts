@@ -16,9 +16,11 @@ export interface Reply {
  */
 const SUBJECTS = {
   "aged-nodes": () => import("../fleet/aged-nodes.js"),
+  "capacity-hub": () => import("../capacity/capacity-hub.js"),
   concordat: () => import("./concordat.js"),
   hub: () => import("../fleet/hub.js"),
   "large-hub": () => import("../fleet/large-hub.js"),
+  "latency-proxy": () => import("../capacity/latency-proxy.js"),
   "merge-alone": () => import("./merge-alone.js"),
   orders: () => import("../sqlite/measure-orders.js"),
   peer: () => import("../peer/peer-replica.js"),
