@@ -62,3 +62,12 @@ test("an upload that has waited for an absent client keeps its turn until its cl
 test("any number of users delay a client for at most half an hour", () => {
   expect(secondsUntilTurn(({ claim, seconds }) => claim(`liar ${seconds}`))).toBe(1_800);
 });
+
+test("a client keeps its turn while it waits for an earlier upload of the client behind it", () => {
+  const seconds = secondsUntilTurn(({ claim, seconds }) => {
+    const upload = seconds < DEADLINE_SECONDS + 120 ? ({ kind: "announced", micros: 1 } as const) : NO_UPLOAD;
+    claim(HONEST.user, { transactionMicros: HONEST_TURN, upload });
+    claim("behind the upload", { transactionMicros: upload === NO_UPLOAD ? LAST_TURN : 2 });
+  });
+  expect(seconds).toBe(DEADLINE_SECONDS + 120);
+});

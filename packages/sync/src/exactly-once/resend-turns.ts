@@ -114,7 +114,8 @@ export class ResendTurns {
     const key = `${client.by} ${micros}`;
     const hold = this.#holdsByWrite.get(key);
     let place = this.findEarlier(client, round, micros);
-    if (hold && place?.user === hold.blockingUser) {
+    // The other client is not to blame while it waits for an earlier upload of this client.
+    if (hold && place?.user === hold.blockingUser && !this.isEarlier(client, this.#turnOf(place))) {
       this.#charge(place, hold);
       if (!this.isEarlier(place, micros)) place = this.findEarlier(client, round, micros);
     }
