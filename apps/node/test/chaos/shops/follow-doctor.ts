@@ -8,7 +8,8 @@ import type { ChainNode } from "./chain-node.js";
 import { acceptWaitingWrites } from "./procedures.js";
 
 /** The test's proxies and its PostgreSQL server cause these findings, before and after any restore. */
-const OF_THE_TEST_BED: readonly Finding["code"][] = ["origin-elsewhere", "checksums-off"];
+const isOfTheTestBed = ({ about, code }: Finding): boolean =>
+  code === "origin-elsewhere" || (code === "checksums-off" && about === "storage");
 
 const WAITS_FOR_DEVICES = /^let every user of every device sync/;
 
@@ -22,7 +23,7 @@ export const followDoctor = async (
   devices: "offline" | "synced",
 ): Promise<Finding[]> => {
   const examination: Examination = JSON.parse((await node.attempt("doctor", "--json")).stdout);
-  const findings = examination.findings.filter(({ code }) => !OF_THE_TEST_BED.includes(code));
+  const findings = examination.findings.filter((finding) => !isOfTheTestBed(finding));
   for (const finding of findings) {
     const { code, remedies = [], remedy } = finding;
     chain.timeline.record(`  ${node.name} reports ${code}: ${remedy}`);
@@ -44,7 +45,7 @@ const followStep = async (chain: Chain, node: ChainNode, { code }: Finding, step
   if (code === "conflicts-waiting") return acceptWaitingWrites(node);
   if (code === "writes-lost" && WAITS_FOR_DEVICES.test(words)) return expectOnlyDiscardedWrites(node);
   if (code === "bridge-standby") return chain.postgres.query(String(/(?<=run: ).*/.exec(words)));
-  if (code === "bridge-rows-rejected") return makeRowsFollow(chain);
+  if (code === "bridge-rows-rejected") return recordRowsSetAside(chain);
   throw new Error(`The drill cannot follow this remedy for ${code} on ${node.name}: ${JSON.stringify(step)}`);
 };
 
@@ -61,11 +62,11 @@ const expectOnlyDiscardedWrites = async ({ admin, name }: ChainNode): Promise<vo
   expect(others, `the losses of ${name} that the devices cannot repair`).toEqual([]);
 };
 
-/** Runs the statement that each error prints for making its row follow the node. */
-const makeRowsFollow = async ({ postgres, timeline }: Chain): Promise<void> => {
-  for (const { error, kind } of await postgres.query("select kind, error from bridge.bridge_rejected")) {
-    const [statement] = /select \S+\('[^']+', 'follow'\)/.exec(String(error)) ?? [];
-    timeline.record(`  the bridge has set a ${kind} aside: ${String(error).slice(0, 80)}`);
-    if (statement) await postgres.query(statement);
-  }
+/**
+ * The errors say to decide only on the rows that remain after every device has synced. Every lost write of a drill
+ * returns, so no row may remain, and a decision would hide a bridge that fails to notice the return.
+ */
+const recordRowsSetAside = async ({ postgres, timeline }: Chain): Promise<void> => {
+  for (const { error, kind, uuid } of await postgres.query("select uuid, kind, error from bridge.bridge_rejected"))
+    timeline.record(`  the bridge has set the ${kind} ${uuid} aside: ${String(error).slice(0, 80)}`);
 };
