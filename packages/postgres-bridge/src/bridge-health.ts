@@ -2,7 +2,7 @@ import type { Replica } from "@concordat/replica";
 import { type BridgeFacts, type BridgeProblem, bridgeReportsOf, internalsOf } from "@concordat/replica/internal";
 import { readExpiryRules } from "./to-postgres/expiry-rules.js";
 import type { PostgresBridgeOptions } from "./turn/bridge-options.js";
-import { isOwnerRunning, type Standby } from "./turn/standby.js";
+import { findLastTurnMs, isOwnerMissing, type Standby } from "./turn/standby.js";
 import type { Findings, Progress, TurnOutcome } from "./turn/turn.js";
 
 /** A bridge is stalled if a direction has failed this often in a row, or has tried for this long without success. */
@@ -93,6 +93,8 @@ export class BridgeHealth {
       home: progress.home,
       owner: progress.owner,
       heartbeat: progress.viewChecks?.heartbeat,
+      maintainedAtMs: progress.viewChecks?.maintainedAtMs,
+      isFromOwnersBackup: progress.owner !== null && internalsOf(this.db).isFormerServer(progress.owner),
       nowMs: progress.nowMs,
       sinceMs: this.#standby?.sinceMs ?? progress.nowMs,
     };
@@ -120,15 +122,14 @@ export class BridgeHealth {
 
   *#checkOwner(): Generator<BridgeProblem> {
     const standby = this.#standby;
-    if (standby === undefined || isOwnerRunning(standby, this.db.status().partners)) return;
-    const { heartbeat, home, owner } = standby;
-    const lastSeen =
-      heartbeat?.server === owner
-        ? `, was last seen at ${new Date(heartbeat.atMs).toISOString()}`
-        : ", is not a connected partner";
+    if (standby === undefined || !isOwnerMissing(standby, this.db.status().partners)) return;
+    const { home, owner } = standby;
+    const lastTurnMs = findLastTurnMs(standby);
+    const lastTurn =
+      lastTurnMs === undefined ? "" : ` The last recorded turn was at ${new Date(lastTurnMs).toISOString()}.`;
     yield {
       code: "bridge-standby",
-      message: `The PostgreSQL bridge stands by, and no node is known to run it. Its owner, server ${owner}${lastSeen}.`,
+      message: `The PostgreSQL bridge stands by, and no node is known to run it. Its owner is server ${owner}.${lastTurn}`,
       remedy: `If the owner still exists, start its bridge. To continue on this node instead, call bridge.takeOver(db) once, or in PostgreSQL run: update ${home}.bridge_position set owner = '${this.db.serverUuid}'`,
     };
   }

@@ -66,6 +66,7 @@ export const runBridge = async (db: Replica, options: PostgresBridgeOptions, sto
   }
 };
 
+/** @param signal ends `run`. A turn of `catchUp` has none. */
 const copyBatch = async (
   db: Replica,
   options: PostgresBridgeOptions,
@@ -76,7 +77,7 @@ const copyBatch = async (
   const turn = async (): Promise<TurnOutcome> => {
     // The node can join a cluster as a site, or lose a kind, while the bridge runs.
     expectBridgeNode(db, options);
-    return takeTurn(db, { ...options, signal }, WORK[direction]);
+    return takeTurn(db, { ...options, signal, isContinuous: signal !== undefined }, WORK[direction]);
   };
   const { kind } = await health.observe(direction, turn, signal);
   if (!health.isFailing) TimeLimit.of(options.pool, options.timeoutMs).observeSuccess();

@@ -63,6 +63,11 @@ const start = async (options: Partial<PostgresBridgeOptions> = {}, encoding?: st
   };
 };
 
+/** Returns the statement that moves the traces of the bridge's last turn into the past. */
+const backDate = (ageMs: number): string =>
+  `update bridge_position set view_checks = jsonb_set(view_checks, '{heartbeat,atMs}', '${Date.now() - ageMs}')
+     || '{"maintainedAtMs": ${Date.now() - ageMs}}'`;
+
 const withView = (attributes: string, from = "products join prices on product_id = id"): string =>
   `create or replace view published as
    select uuid, 'product' as kind, jsonb_build_object('sku', sku, ${attributes}) as attributes from ${from}`;
@@ -538,7 +543,7 @@ describe.skipIf(!server)("a running bridge", () => {
     await run();
     await expect.poll(listProblems).toEqual([]);
 
-    await sql("update bridge_position set view_checks = jsonb_set(view_checks, '{heartbeat,atMs}', '0')");
+    await sql(backDate(2 * 86_400_000));
     const [problem] = await listProblems();
     await run();
     expect([problem?.code, await listProblems()]).toEqual(["bridge-standby", []]);
@@ -547,6 +552,25 @@ describe.skipIf(!server)("a running bridge", () => {
     expect([await bridge.catchUp(other), await run()]).toEqual(["active", "standby"]);
     await other.restore({ backup: Readable.from(backup), discardLocalChanges: true });
     expect(await bridge.catchUp(other)).toBe("active");
+  });
+
+  it("is quiet on standby between the calls of catchUp and next to 1.2, but not once run has ended", async () => {
+    const { bridge, db, sql } = await start();
+    const other = await openReplica({ storage: memoryStorage(), kinds });
+    onTestFinished(() => other.close());
+    const listProblemsAfter = async (statement: string) => {
+      await sql(statement);
+      return (await bridge.status(other)).problems?.map(({ code }) => code);
+    };
+    expect(await listProblemsAfter(backDate(600_000))).toEqual([]);
+    expect(await listProblemsAfter("update bridge_position set view_checks = view_checks - 'heartbeat'")).toEqual([]);
+
+    const stop = new AbortController();
+    const running = bridge.run(db, { signal: stop.signal });
+    await expect.poll(() => sql("select from bridge_position where view_checks ? 'heartbeat'")).toHaveLength(1);
+    stop.abort();
+    await running;
+    expect(await listProblemsAfter(backDate(600_000))).toEqual(["bridge-standby"]);
   });
 
   it("warns once of the attributes that only a published entry has", async () => {

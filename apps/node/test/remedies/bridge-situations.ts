@@ -43,7 +43,12 @@ export const BRIDGE_SITUATIONS = {
       "alter table lost rename to outbox",
     ),
   ],
-  "bridge-standby": [withFault("update bridge_position set owner = gen_random_uuid()", "active 0")],
+  "bridge-standby": [
+    withFault(
+      `update bridge_position set owner = gen_random_uuid(), view_checks = '{"maintainedAtMs": 0}'`,
+      "active 0",
+    ),
+  ],
   "bridge-rows-rejected": [
     withFault(
       "insert into sales (title) values ('tea'); insert into sales table sales",

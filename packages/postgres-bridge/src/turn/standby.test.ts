@@ -1,33 +1,58 @@
 import type { ServerUuid } from "@concordat/crdt";
 import { expect, it } from "vitest";
-import { isOwnerRunning, nextHeartbeat } from "./standby.js";
+import { type Heartbeat, isOwnerMissing, nextHeartbeat, type Standby } from "./standby.js";
 
 const [owner, other] = ["owner", "other"] as unknown as [ServerUuid, ServerUuid];
 
-type Partner = Parameters<typeof isOwnerRunning>[1][number];
+type Partner = Parameters<typeof isOwnerMissing>[1][number];
 
-const linkTo = (serverUuid: ServerUuid, connected = true): Partner => ({ connected, peer: { serverUuid } }) as Partner;
-const unmet = { connected: false } as Partner;
-const site = { connected: false, site: {} } as Partner;
+const linkTo = (serverUuid: ServerUuid): Partner => ({ peer: { serverUuid } }) as Partner;
+const unmet = {} as Partner;
+const site = { site: {} } as Partner;
 
-// The node has stood by since second 100, and it is now second 110.
-it.for<[string, [ServerUuid, number] | undefined, Partner[], boolean]>([
-  ["a partner has a recent heartbeat", [owner, 95], [linkTo(owner)], true],
-  ["a partner with a recent heartbeat is unreachable", [owner, 95], [linkTo(owner, false)], true],
-  ["the link to a full node has yet to connect", [owner, 95], [unmet], true],
-  ["a node that is no partner has had a heartbeat since", [owner, 105], [linkTo(other)], true],
-  ["a partner runs an earlier release", undefined, [linkTo(owner)], true],
-  ["a partner has just taken over", [other, 0], [linkTo(owner)], true],
-  ["a partner has stopped its bridge", [owner, 45], [linkTo(owner)], false],
-  ["this node has just replaced the owner", [owner, 95], [site, linkTo(other)], false],
-  ["a partner with an earlier release is lost", undefined, [linkTo(owner, false), unmet], false],
-])("knows whether the owner runs the bridge if %s", ([, last, partners, isRunning]) => {
-  const heartbeat = last && { server: last[0], atMs: 1_000 * last[1] };
-  expect(isOwnerRunning({ owner, heartbeat, sinceMs: 100_000, nowMs: 110_000 }, partners)).toBe(isRunning);
+const HOUR = 3_600;
+const NOW_MS = 1_000_000_000;
+const ago = (seconds: number): number => NOW_MS - 1_000 * seconds;
+const ran = (seconds: number, server = owner): Heartbeat => ({ server, atMs: ago(seconds), isContinuous: true });
+const caughtUp = (seconds: number): Heartbeat => ({ ...ran(seconds), isContinuous: false });
+
+// The node has stood by for ten seconds.
+const STANDBY: Standby = {
+  owner,
+  heartbeat: undefined,
+  maintainedAtMs: undefined,
+  nowMs: NOW_MS,
+  sinceMs: ago(10),
+  isFromOwnersBackup: false,
+};
+
+it.for<[string, Partial<Standby>, boolean]>([
+  ["runs the bridge", { heartbeat: ran(15) }, false],
+  ["has stopped its bridge", { heartbeat: ran(75), maintainedAtMs: ago(70) }, true],
+  ["calls catchUp every few minutes", { heartbeat: caughtUp(600) }, false],
+  ["no longer calls catchUp", { heartbeat: caughtUp(26 * HOUR) }, true],
+  ["has just taken over", { heartbeat: ran(600, other) }, false],
+  ["runs 1.1", {}, false],
+  ["runs 1.2", { maintainedAtMs: ago(HOUR) }, false],
+  ["has gone back to 1.2", { heartbeat: ran(48 * HOUR), maintainedAtMs: ago(HOUR) }, false],
+  ["ran 1.2, and is lost", { maintainedAtMs: ago(26 * HOUR) }, true],
+])("judges an owner that %s, whether or not it is a partner", ([, read, isMissing]) => {
+  for (const partners of [[linkTo(owner)], [linkTo(other)], [unmet], []])
+    expect(isOwnerMissing({ ...STANDBY, ...read }, partners)).toBe(isMissing);
 });
 
-it("renews the heartbeat only if it is old, in the future, or another node's", () => {
-  const last = { server: owner, atMs: 100_000 };
-  expect([101_000, 120_000, 0].map((nowMs) => nextHeartbeat(last, owner, nowMs).atMs)).toEqual([100_000, 120_000, 0]);
-  expect(nextHeartbeat(last, other, 101_000)).toEqual({ server: other, atMs: 101_000 });
+it.for<[string, Heartbeat | undefined, Partner[], boolean]>([
+  ["the owner is no partner", ran(15), [site, linkTo(other)], true],
+  ["the owner is no partner, and has recorded no turn", undefined, [], true],
+  ["the owner has had a turn since", ran(5), [linkTo(other)], false],
+  ["the owner is a partner", ran(15), [linkTo(owner)], false],
+  ["the link to a full node has yet to connect", ran(15), [unmet], false],
+])("judges the owner of a restored backup if %s", ([, heartbeat, partners, isMissing]) => {
+  expect(isOwnerMissing({ ...STANDBY, heartbeat, isFromOwnersBackup: true }, partners)).toBe(isMissing);
+});
+
+it("renews the heartbeat only if it is old, in the future, another node's, or from another method", () => {
+  const last = ran(20);
+  expect(nextHeartbeat(last, ran(19))).toBe(last);
+  for (const turn of [ran(0), ran(100), ran(19, other), caughtUp(19)]) expect(nextHeartbeat(last, turn)).toBe(turn);
 });

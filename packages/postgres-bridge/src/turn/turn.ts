@@ -92,7 +92,7 @@ export interface TurnOutcome {
  */
 export const takeTurn = (
   db: Replica,
-  options: PostgresBridgeOptions & ConnectionOptions,
+  options: PostgresBridgeOptions & ConnectionOptions & Pick<Heartbeat, "isContinuous">,
   work: (turn: Turn) => Promise<boolean>,
 ): Promise<TurnOutcome> =>
   inTransaction(options, async (sql) => {
@@ -111,7 +111,8 @@ export const takeTurn = (
       return { kind: "more", findings: stored };
     }
     progress.checkpoint = db.changes().position;
-    const heartbeat = nextHeartbeat(stored.viewChecks?.heartbeat, serverUuid, stored.nowMs);
+    const current = { server: serverUuid, atMs: stored.nowMs, isContinuous: options.isContinuous };
+    const heartbeat = nextHeartbeat(stored.viewChecks?.heartbeat, current);
     progress.viewChecks = { ...progress.viewChecks, heartbeat };
     if (!progress.storesViewChecks) unstoredViewChecks.set(options.pool, progress.viewChecks);
     else if (!isDeepStrictEqual(progress.viewChecks, stored.viewChecks))
