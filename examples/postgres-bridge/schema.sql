@@ -209,6 +209,10 @@ begin
         changed record;
         bridge_uuids uuid[];
       begin
+        -- A logical replica of the whole database receives the outbox's rows, and its own would collide with them.
+        if current_setting('session_replication_role') = 'replica' then
+          if exists (select from pg_subscription_rel where srrelid = %3$L::regclass) then return null; end if;
+        end if;
         begin
           if tg_op in ('UPDATE', 'DELETE') then changed := old; bridge_uuids := %1$s; end if;
           if tg_op in ('UPDATE', 'INSERT') then changed := new; bridge_uuids := bridge_uuids || %1$s; end if;
@@ -220,7 +224,7 @@ begin
         insert into %2$I.outbox (uuid) select distinct unnest(coalesce(bridge_uuids, array[null::uuid]));
         return null;
       end
-    $body$, uuids, home));
+    $body$, uuids, home, format('%I.outbox', home)));
   execute format('revoke all on function %s from public', routine);
   execute format('insert into %I.outbox (uuid) values (null)', home);
   -- Replacing a trigger blocks the application, so triggers that work are left alone.
