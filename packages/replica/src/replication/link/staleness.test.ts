@@ -1,9 +1,11 @@
+import { type Channel, DEFAULT_LIMITS, decodeMessage } from "@concordat/protocol";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { backupOf, inPieces } from "../../testing/backups.js";
 import { eventually, link, refused, statusOf } from "../../testing/links.js";
 import {
   closeAll,
   createEntries,
+  dial,
   originOf,
   partner,
   pullOnce,
@@ -11,6 +13,7 @@ import {
   type TestNode,
   topology,
 } from "../../testing/test-topology.js";
+import { wrapped } from "../../testing/wire.js";
 
 const MAX_MS = 5_000;
 
@@ -54,6 +57,29 @@ describe("stalenessMaxMs", () => {
     await link(a, b);
     b.clock.advance(30_000 + MAX_MS + 1);
     expect(isStale(b)).toBe(true);
+  });
+
+  it("keeps a node stale after a slow pull, until it has the writes that were made during that pull", async () => {
+    await b.replica.restore({ backup: inPieces(await backupOf(b)) });
+    await createEntries(a, 1);
+    const staleAtEnds: boolean[] = [];
+    const slowly = (channel: Channel): Channel =>
+      wrapped(channel, {
+        receive: async (options) => {
+          const payload = await channel.receive(options);
+          if (payload === undefined || decodeMessage(payload, "reply", DEFAULT_LIMITS).type !== "end") return payload;
+          if (staleAtEnds.length === 0) {
+            await createEntries(a, 1);
+            for (const { clock } of [a, b]) clock.advance(2 * MAX_MS);
+          }
+          staleAtEnds.push(isStale(b));
+          return payload;
+        },
+      });
+    b.replica.setPartners([partner(b, a, { connect: async () => slowly(dial(b, a)) })]);
+    await eventually(() => expect(staleAtEnds).toHaveLength(2));
+    expect(staleAtEnds).toEqual([true, true]);
+    await eventually(() => expect(isStale(b)).toBe(false));
   });
 
   it("counts the time that passes while the clock is set back, or while the machine is suspended", async () => {
