@@ -2,7 +2,7 @@ import type { Uuid } from "@concordat/crdt";
 import { afterEach, describe, expect, it } from "vitest";
 import type { AttributeChanges, Attributes, Replica, ReplicaOptions } from "../index.js";
 import { max } from "../testing/custom-merge-types.js";
-import { closeAll, expectConverged, heal, SCHEMA, type TestNode, topology } from "../testing/test-topology.js";
+import { closeAll, expectConverged, heal, restart, SCHEMA, type TestNode, topology } from "../testing/test-topology.js";
 
 const ALWAYS = { always: true };
 
@@ -99,6 +99,16 @@ describe("modify with always", () => {
     });
     expect(a.replica.token()).toBe(token);
   });
+
+  it.each<AttributeChanges>([{ tags: undefined }, { tags: ["x"] }, { settings: { k: 1 } }, { hits: 1 }])(
+    "rejects %o on a node that stores the attribute, but does not declare its merge type",
+    async (changes) => {
+      const [, b, uuid] = await pairWith({ tags: ["x"], settings: { k: 1 }, hits: 1 });
+      await restart(b, { attributes: {} });
+      await expect(b.replica.modify(uuid, changes, ALWAYS)).rejects.toMatchObject({ code: "invalid_change" });
+      await b.replica.modify(uuid, { tags: { remove: ["y"] }, name: "ann" }, ALWAYS);
+    },
+  );
 
   it.each([
     [{ always: true, seen: { name: "ann" } }, "invalid_change"],

@@ -52,12 +52,12 @@ const partNamedBy = (change: AttributeChange, { merge, held = merge }: Attribute
   if (operation && "add" in operation) return { merge: "set", elements: [...operation.add, ...operation.remove] };
   if (operation && "set" in operation)
     return { merge: "map", keys: [...Object.keys(operation.set), ...operation.remove] };
-  if (merge === "register" && held !== "counter") return { merge };
-  if (merge === "set" || merge === "map") {
-    const [parts, example] = merge === "set" ? ["elements", "add: […]"] : ["keys", "set: {…}"];
+  if (held === "register") return { merge: "register" };
+  if (held === "set" || held === "map") {
+    const [parts, example] = held === "set" ? ["elements", "add: […]"] : ["keys", "set: {…}"];
     throw new ReplicaError(
       "invalid_change",
-      `The option always cannot replace or remove a whole ${merge}, because this node may not know all of its ${parts}. Name the ${parts} with { ${example}, remove: […] }.`,
+      `The option always cannot replace or remove a whole ${held}, because this node may not know all of its ${parts}. Name the ${parts} with { ${example}, remove: […] }.`,
     );
   }
   throw new ReplicaError(
