@@ -110,7 +110,10 @@ describe("an LDIF import with a key other than dn", () => {
     const { people, load } = await openDirectory();
     await load(person("ann", "a@x"));
     const before = await people();
-    await expect(load(person("bob", "a@x") + person("ann", "new@x"))).rejects.toThrow("match the same entry");
+    await expect(load(person("bob", "a@x") + person("ann", "new@x"))).rejects.toMatchObject({
+      message: expect.stringContaining("match the same entry"),
+      remedy: expect.stringMatching(/--key dn\n.*separate file/),
+    });
     expect(await people()).toEqual(before);
   });
 });
