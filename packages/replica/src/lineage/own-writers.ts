@@ -1,4 +1,4 @@
-import { type ChangeId, type ServerUuid, seenIn } from "@concordat/crdt";
+import { type ServerUuid, seenIn } from "@concordat/crdt";
 import type { Database } from "../database/database.js";
 import type { InheritedWriters } from "../database/inherited-writers.js";
 import { isWriterOf } from "../database/writer-uuid.js";
@@ -10,13 +10,6 @@ import { writersAfter } from "./own-history.js";
  */
 export const isOwnWriter = ({ inherited, serverUuid }: Database, writer: ServerUuid): boolean =>
   isWriterOf(serverUuid, writer) || inherited?.writers.includes(writer) === true;
-
-/**
- * Returns whether the database lacks a change that was made on this node, for example after a restore. A withdrawn
- * change is not lost, because it has been republished under a new server UUID.
- */
-export const hasLostChange = ({ state, withdrawn }: Database, { server, ts }: ChangeId): boolean =>
-  !withdrawn.has(server) && ts > Math.max(seenIn(state.ruv)(server), state.uncovered.get(server) ?? 0);
 
 /**
  * Returns the time of the newest change by one of this node's writers, in microseconds. For an inherited writer,

@@ -1,6 +1,6 @@
 import type { LiveSettings } from "../api/live-settings.js";
 import type { ReplicaStatus } from "../api/replica-status.js";
-import type { SupplierState } from "../replication/link/full-suppliers.js";
+import type { SupplierState } from "../database/supplier-state.js";
 
 /** The time that a new or restored node has to reach its partners before a wait is overdue. */
 const FIRST_PULL_MS_MAX = 86_400_000;

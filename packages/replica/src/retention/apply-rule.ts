@@ -1,5 +1,5 @@
 import type { RetentionStatus, RunRetentionOptions } from "../api/retention.js";
-import type { SupplierState } from "../replication/link/full-suppliers.js";
+import type { SupplierState } from "../database/supplier-state.js";
 import { durationText } from "../runtime/duration-text.js";
 import { entriesText } from "../runtime/entries-text.js";
 import { becomeOwner, checkOwner } from "./archive-owner.js";

@@ -1,5 +1,5 @@
 import type { RetentionStatus } from "../api/retention.js";
-import type { SupplierState } from "../replication/link/full-suppliers.js";
+import type { SupplierState } from "../database/supplier-state.js";
 import { DAY_MS } from "./job-time.js";
 import type { RetentionContext } from "./retention-context.js";
 

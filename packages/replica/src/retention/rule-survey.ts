@@ -1,5 +1,5 @@
 import type { RetentionReport } from "../api/retention.js";
-import type { SupplierState } from "../replication/link/full-suppliers.js";
+import type { SupplierState } from "../database/supplier-state.js";
 import { type ActiveRule, DeletionOrder, type OrderContext } from "./deletion-order.js";
 import type { RuleRecord } from "./job-record.js";
 import { type AgeLimits, countInvalidDates, isDue, oldEntries } from "./old-entries.js";

@@ -2,9 +2,9 @@
 
 import type { Uuid } from "@concordat/crdt";
 import { expect, test } from "vitest";
-import { prepareUndelete } from "../conflict/prepare-undelete.js";
 import { undelete } from "../conflict/undelete.js";
 import { defineKinds, type Replica } from "../index.js";
+import { prepareUndelete } from "../internals/prepare-undelete.js";
 import { historyNodes } from "../testing/history-nodes.js";
 import { expectConverged, heal } from "../testing/test-topology.js";
 

@@ -1,7 +1,7 @@
 import { type ChangeId, seenIn } from "@concordat/crdt";
 import { ReplicaError } from "../api/replica-error.js";
 import type { Database } from "../database/database.js";
-import { hasLostChange } from "../lineage/own-writers.js";
+import { hasLostChange } from "../database/lost-change.js";
 
 /**
  * Checks that the node still has the previous batch of a job that writes in several transactions. Call it inside each

@@ -1,8 +1,7 @@
 import { randomUUID } from "node:crypto";
 import { POSTGRES_BRIDGE_SQL } from "@concordat/concordat/postgres";
 import type { PostgresServer } from "@concordat/storage-postgres/testing";
-import type { Chain } from "./chain.js";
-import { type Attributes, expectRows } from "./ledger.js";
+import { type Attributes, expectRows, type Ledger } from "./ledger.js";
 import { Seller, type SellerSettings } from "./seller.js";
 
 const TABLES = `
@@ -30,7 +29,13 @@ export const installBridge = async (postgres: PostgresServer): Promise<void> => 
 };
 
 /** Throws unless the tables that the bridge writes equal the ledger. */
-export const expectBridgedTables = async ({ ledger, postgres }: Chain): Promise<void> => {
+export const expectBridgedTables = async ({
+  ledger,
+  postgres,
+}: {
+  readonly ledger: Ledger;
+  readonly postgres: PostgresServer;
+}): Promise<void> => {
   for (const [kind, query] of Object.entries(QUERIES_BY_KIND)) {
     const found: readonly Attributes[] = await postgres.query(query);
     const rows = found.map(({ uuid, ...columns }) => ({ uuid: String(uuid), attributes: { kind, ...columns } }));

@@ -8,25 +8,10 @@ import {
   supplierKey,
 } from "../../database/known-suppliers.js";
 import type { ReplicaContext } from "../../database/replica-context.js";
+import type { SupplierState } from "../../database/supplier-state.js";
 import { AbortScope, within } from "../../runtime/abort-scope.js";
 import { elapsedMs, type Moment, momentOf, shiftedBy } from "../../runtime/moment.js";
 import type { PartnerLink } from "./partner-link.js";
-
-/** How current the database is with one full node. Times are by this node's wall clock. */
-export interface SupplierState {
-  readonly origin: string;
-  /** The database has everything that the node had at this time. It is 0 before the first pull. */
-  readonly currentAtMs: number;
-  /**
-   * Like `currentAtMs`, but 0 if another supplier has been restored or refreshed since. That supplier may have passed its
-   * writes to this node before it discarded them.
-   */
-  readonly settledAtMs: number;
-  /** The time of the last pull, or else the start of the wait. */
-  readonly sinceMs: number;
-  /** Whether the node is disconnected or behind, rather than between two pulls. */
-  readonly isAwaited: boolean;
-}
 
 /** An idle link pulls after every heartbeat, so a link that has missed ten of them is behind. */
 const LAG_MICROS_MAX = 300_000_000;

@@ -3,7 +3,7 @@ import { CommitSignal } from "@concordat/replica/portable";
 import type { Part, PartContent } from "../part.js";
 import { ExtendedPart } from "./extended-part.js";
 import type { Family, Location } from "./family.js";
-import type { Access, Root, Subscriber } from "./subscriber.js";
+import type { Access, OpenSelection, Root, Subscriber } from "./subscriber.js";
 
 /** The entries that one request receives in addition to its whole parts. */
 export interface Subscriptions {
@@ -14,7 +14,7 @@ export interface Subscriptions {
 }
 
 /** The cached subscriptions that one request is using. */
-export class Selection {
+export class Selection implements OpenSelection {
   /** Is never notified of an unreadable entry, because an early response would reveal that the entry exists. */
   readonly changed = new CommitSignal();
   readonly roots: ReadonlySet<Root>;

@@ -2,7 +2,6 @@ import type { Uuid } from "@concordat/replica";
 import { Mutex } from "@concordat/replica/portable";
 import { Family, isSamePart, type Location, type MemberChange } from "./family.js";
 import { Overlays } from "./overlays.js";
-import type { Selection } from "./selection.js";
 
 /** The estimated memory usage, including the cache's indexes. A member takes further memory in its overlay. */
 const OVERHEAD_BYTES = { subscriber: 1_500, root: 700, family: 600, member: 600, selectedRoot: 150 };
@@ -25,6 +24,15 @@ export interface Access {
   readonly key: string;
 }
 
+/** The roots that a request in progress has selected. The subscriber tells the request about their changes. */
+export interface OpenSelection {
+  readonly roots: ReadonlySet<Root>;
+  uses(family: Family): boolean;
+  observeMove(root: Root, location: Location | undefined): void;
+  observeChange(family: Family): void;
+  invalidate(): void;
+}
+
 /** Keeps the cache's indexes and its total memory usage up to date. */
 export interface SubscriberObserver {
   observeBytes(change: number): void;
@@ -39,7 +47,7 @@ export interface SubscriberObserver {
 export class Subscriber {
   readonly overlays = new Overlays((bytes) => this.#charge(bytes));
   /** The lists of the requests in progress. */
-  readonly selections = new Set<Selection>();
+  readonly selections = new Set<OpenSelection>();
   /** Makes a request wait for the families that another request of the user is loading. */
   readonly loading = new Mutex();
   bytes = 0;
@@ -56,12 +64,12 @@ export class Subscriber {
     this.#charge(OVERHEAD_BYTES.subscriber);
   }
 
-  addSelection(selection: Selection): void {
+  addSelection(selection: OpenSelection): void {
     this.selections.add(selection);
     this.#charge(OVERHEAD_BYTES.selectedRoot * selection.roots.size);
   }
 
-  removeSelection(selection: Selection): void {
+  removeSelection(selection: OpenSelection): void {
     if (this.selections.delete(selection)) this.#charge(-OVERHEAD_BYTES.selectedRoot * selection.roots.size);
   }
 
