@@ -27,7 +27,7 @@ const faults = [
   {
     name: "a change to a subscribed entry does not wake a long poll",
     file: `${ROUTE}/parts/subscriptions/selection.ts`,
-    find: "if (this.#families.has(family)) this.changed.notify();",
+    find: "if (this.uses(family)) this.changed.notify();",
     replace: "",
   },
 ];
