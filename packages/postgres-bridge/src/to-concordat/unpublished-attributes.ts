@@ -22,7 +22,8 @@ export const warnOfUnpublished = (
     .filter(({ name, stored }) => !Object.hasOwn(row.attributes, name) && stored !== inherited)
     .map(({ name }) => name);
   if (attributes.length === 0) return;
-  (internals.log === SILENT_LOG ? processWarnings : internals.log).warn(
+  const log = internals.log === SILENT_LOG ? processWarnings : internals.log;
+  log.warn(
     "bridge_unpublished_attributes",
     `The view published has no key for ${attributes.map((name) => `"${name}"`).join(", ")} of the kind "${kind}". If a row leaves the view even briefly, its entry is deleted, and loses those values. Keep such values in a kind that is not published, or reload the tables in one transaction.`,
     { kind, attributes },
