@@ -116,7 +116,16 @@ it("the configuration page lists every key in its table", () => {
 });
 
 /** Names from PostgreSQL, which occur in the docs but not in the code. */
-const EXTERNAL_NAMES = ["jsonb_strip_nulls", "postgres_fdw", "xact_start"];
+const EXTERNAL_NAMES = [
+  "hot_standby_feedback",
+  "jsonb_strip_nulls",
+  "max_standby_streaming_delay",
+  "pg_stat_wal",
+  "pg_wal",
+  "postgres_fdw",
+  "wal_keep_size",
+  "xact_start",
+];
 
 const namesInCode = new Set(
   REPOSITORY_FILES.filter((file) => /\.(tsx?|m?js|json)$/.test(file)).flatMap(
