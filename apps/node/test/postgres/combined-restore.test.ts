@@ -160,12 +160,19 @@ it.for([
   await hub.restore({ backup: Readable.from(backup), discardLocalChanges: true });
   expect(await copy()).toEqual(orders);
   expect(await company.query("table bridge_rejected")).not.toEqual([]);
-  // A device that has to wait for the other device succeeds in a later round.
-  for (const name of [...turns, ...turns, "site"] as const) {
+  const takeTurn = async (name: (typeof turns)[number]): Promise<void> => {
     if (name === "site") await exchange(hub, site);
     else await office[name].sync().catch((error: unknown) => expect(error).toMatchObject({ code: "server_busy" }));
     expect(await copy(), `after the turn of ${name}`).toEqual(orders);
+  };
+  const countUnsent = (): number => office.ann.status().unsent + office.bob.status().unsent;
+  for (const name of turns) await takeTurn(name);
+  // Connected devices resend in the order of their first commits, so alternating edits take several rounds.
+  for (let unsent = countUnsent(); unsent > 0; unsent = countUnsent()) {
+    for (const name of turns) await takeTurn(name);
+    expect(countUnsent(), "each round resends a write").toBeLessThan(unsent);
   }
+  await takeTurn("site");
   for (const device of [office.ann, office.bob, till]) await device.sync();
   for (const reader of [hub, office.ann, office.bob]) expect(await readOrders(reader)).toEqual(orders);
   for (const reader of [site, till]) expect(await readOrders(reader)).toEqual(orders.slice(0, 1));
