@@ -6,6 +6,7 @@ import { expect } from "vitest";
 import type { Company } from "../order-database.js";
 import { type AuditRow, judgeAudit, type Order } from "./audit.js";
 import { type Cluster, KEEP_MS, type Node } from "./cluster.js";
+import { DeviceSyncs } from "./device-syncs.js";
 
 /** The errors of a killed connection, a deadlock with the office and a replaced store. */
 const EXPECTED_ERRORS = /terminat|connection error|server conn|server login|deadlock|EPIPE|ECONNRESET|closed/i;
@@ -25,13 +26,16 @@ export class TradingDay {
   #dumped = new Set<Uuid>();
   #edits = 0;
   #draws = 0;
+  readonly #deviceSyncs: DeviceSyncs;
 
   constructor(
     private readonly seed: number,
     readonly company: Company,
     readonly cluster: Cluster,
     readonly bridge: PostgresBridge,
-  ) {}
+  ) {
+    this.#deviceSyncs = new DeviceSyncs(cluster, () => this.startBridges());
+  }
 
   draw(below: number): number {
     this.#draws += 1;
@@ -211,14 +215,8 @@ export class TradingDay {
     device = this.pick(this.cluster.devices),
     losesResponse = this.seed % 4 === 0 && this.draw(4) === 0,
   ): Promise<string[]> {
-    const { network } = this.cluster;
-    network.losesResponses = losesResponse;
     this.hasLostResponses ||= losesResponse;
-    network.skippedMs += 60_000;
-    return device.sync().then(
-      () => [],
-      (error: unknown) => [String(error)],
-    );
+    return this.#deviceSyncs.sync(device, losesResponse);
   }
 
   /** Each of three writers has its own products, and commits only at its next step. */
