@@ -121,6 +121,8 @@ const EXTERNAL_NAMES = [
   "jsonb_strip_nulls",
   "max_standby_streaming_delay",
   "pg_stat_wal",
+  "pg_statistic",
+  "pg_stats",
   "pg_wal",
   "postgres_fdw",
   "wal_keep_size",
