@@ -116,24 +116,20 @@ export class TeamWatcher {
         this.#emptied.has(writes) && rejected.some((one) => one.op === "delete" && [uuid, job].includes(one.uuid));
       check(deletions.every(isTold), "a deleted entry is back", () => describeRow(row));
       check(row.fields.area === findRow(rows, job)?.fields.area, "a task has left its job", () => describeRow(row));
-      this.#checkValues(row, attributesIn(rejected), deletions);
+      this.#checkValues(row, attributesIn(rejected));
       this.#checkPoints(row);
     }
   }
 
-  /** @param deletions the deletions of the row that a node has confirmed, and that are now listed as rejected. */
-  #checkValues(row: Row, rejected: readonly string[], deletions: readonly Work<Party>[]): void {
+  #checkValues(row: Row, rejected: readonly string[]): void {
     const values = new Map(assignedBy({ fields: row.fields, addedTags: row.tags, removedTags: [] }));
     for (const { author, field, uuid, value, writes } of this.#order.latest().filter((one) => one.uuid === row.uuid)) {
       const name = nameOf(uuid, field);
       const holds = values.get(field) === (value ?? (field === "status" ? "open" : undefined));
       // A rejected upload has no number, so the client sends nothing in its place.
       const isRejected = (field === "image" || this.#emptied.has(writes)) && rejected.includes(name);
-      // A client drops its upload once a node has confirmed that client's deletion of the entry.
-      const uploader = this.history.find((work) => work.writes === writes)?.author;
-      const isDropped = field === "image" && deletions.some((work) => work.author === uploader);
       check(
-        holds || isRejected || isDropped || this.reported.has(name),
+        holds || isRejected || this.reported.has(name),
         "the last write does not hold",
         () => `${field}=${value ?? "none"} by ${author}, in ${describeRow(row)}`,
       );

@@ -20,6 +20,7 @@ interface Owner {
 
 /** Returns what the client has forgotten once the transactions up to `last`, and the `uploads`, are gone. */
 export const forgottenAfter = (
+  outbox: Outbox,
   { client, forgotten }: Owner,
   last: QueuedTransaction | undefined,
   uploads: readonly Upload[],
@@ -28,7 +29,8 @@ export const forgottenAfter = (
   return {
     ...forgotten,
     transaction: last && token ? { client, number: last.number, token } : forgotten?.transaction,
-    upload: uploads.at(-1)?.confirmed?.token ?? forgotten?.upload,
+    // A cancelled upload is not resent, so a restored node never covers its token.
+    upload: uploads.findLast((one) => !outbox.isCancelled(one))?.confirmed?.token ?? forgotten?.upload,
   };
 };
 
@@ -39,7 +41,8 @@ export const describeForgotten = (
   now: ResponseTime,
 ): Pick<SyncRequest, "floor" | "floorToken" | "forgottenTokens"> => {
   const floor = outbox.floor(now);
-  const { formerId, transaction, upload } = forgottenAfter(owner, outbox.queued(floor - 1), outbox.expiredUploads(now));
+  const [last, uploads] = [outbox.queued(floor - 1), outbox.expiredUploads(now)];
+  const { formerId, transaction, upload } = forgottenAfter(outbox, owner, last, uploads);
   // A tab of an older version removes transactions without recording them.
   const isCurrent = transaction?.client === owner.client && transaction.number === floor - 1;
   const others = [upload, formerId].filter((token) => token !== undefined);

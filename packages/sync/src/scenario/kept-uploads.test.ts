@@ -111,3 +111,43 @@ test("rejected resends stay in order after the device's clock was set back, and 
     { madeAt: new Date(earlierMicros / 1_000) },
   ]);
 });
+
+describe("a confirmed upload whose entry the user has deleted", () => {
+  const afterDeletion = async () => {
+    const all = await photoWorld();
+    const { db, id, node } = all;
+    const restore = await node.backUp();
+    await db.kinds.comment.putFile(id, "photo", jpeg("boiler"));
+    await db.sync();
+    await db.kinds.comment.delete(id);
+    await db.sync();
+    return { ...all, restore };
+  };
+
+  test.for([1, 2, 3])("is listed if restore number %i rejects the deletion", async (restores) => {
+    const { db, restore, world } = await afterDeletion();
+    for (let earlier = 1; earlier < restores; earlier += 1) {
+      await restore();
+      await db.sync();
+      expect(db.status()).toMatchObject({ unsent: 0, rejected: [] });
+    }
+    await restore();
+    world.grant("ann", ["north"], { allows: ({ after }) => after !== undefined });
+    await db.sync();
+    expect(db.status().rejected.map(({ code }) => code)).toEqual(["file_lost", "not_allowed"]);
+  });
+
+  test("causes no gap after it has expired, although the restored node has never received it", async () => {
+    const { db, node, restore, task, world } = await afterDeletion();
+    await restore();
+    await db.sync();
+    world.nowMs += 8 * DAY_MS;
+    await db.sync();
+    const restoreAgain = await node.backUp();
+    await db.kinds.task.modify(task, { title: "Drain the boiler" });
+    await db.sync();
+    await restoreAgain();
+    await db.sync();
+    expect([node.db.status().losses ?? [], db.status().rejected]).toEqual([[], []]);
+  });
+});
