@@ -36,7 +36,7 @@ export const changedExcerpts = (
   if (constraints.merges.size === 0 && constraints.merges.ofKinds === undefined) return [before, after];
   let kept: Map<string, readonly string[]> | undefined;
   for (const [name, state] of after.attributes) {
-    if (state.register) continue;
+    if (state.register || largePartsOf(state) === undefined) continue;
     const keys = changedKeys(before.attributes.get(name), state);
     if (keys === undefined || !arePartsIndependent({ before, after, name, keys }, constraints, purpose)) continue;
     kept ??= new Map();

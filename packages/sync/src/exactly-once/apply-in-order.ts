@@ -10,7 +10,7 @@ import type { UnpackedWrite } from "../request/received-request.js";
 import { applyOperations, type WriteContext } from "../write/apply-operations.js";
 import { writeFieldReceipts } from "../write/field-receipts.js";
 import { UnchangedFields } from "../write/unchanged-fields.js";
-import { assignmentReceiptsOf, findLateIncrements } from "./late-increments.js";
+import { assignmentReceiptsOf, assignsCounter, findLateIncrements } from "./late-increments.js";
 import { hashFields } from "./order-marks.js";
 import type { Resend } from "./order-rules.js";
 import { needsOrder, type PlanContext, ResendPlan } from "./resend-plan.js";
@@ -41,7 +41,7 @@ export const applyInOrder = async (context: OrderContext, write: UnpackedWrite):
   // A new sale only creates and increments, so it has no order to keep.
   if (!resend && !assignsValues(write)) {
     await applyOperations(context, write);
-    await writeFieldReceipts(transaction, assignmentReceiptsOf(context, write));
+    if (assignsCounter(write)) await writeFieldReceipts(transaction, assignmentReceiptsOf(context, write));
     return { kind: "applied", repeatsHash: 0, warnings: [] };
   }
   const confirmed = resend?.kind === "confirmed" ? resend : undefined;

@@ -38,6 +38,13 @@ export const findLateIncrements = async (
   return late;
 };
 
+/** Returns whether a transaction assigns a value to a counter, as a stocktake does. */
+export const assignsCounter = ({ operations }: UnpackedWrite): boolean => {
+  for (const { changes } of operations)
+    for (const change of Object.values(changes)) if (change.merge === "counter" && change.isAssigned) return true;
+  return false;
+};
+
 /**
  * Returns the receipts that record a new transaction's assignments to counters. A client sends an assignment as an
  * increment, so the counter itself does not show it.

@@ -150,6 +150,7 @@ export class CacheMemory implements Lessor {
 
   /** @throws SyncProblem `server_busy` if one of these parts or users has recently failed to fit into memory. */
   expectNotPostponed(keys: readonly string[]): void {
+    if (this.#tooLargeUntilMs.size === 0) return;
     const nowMs = this.context.clock.monotonicMs();
     if (keys.some((key) => (this.#tooLargeUntilMs.get(key) ?? nowMs) > nowMs)) throw tooLarge();
   }

@@ -66,6 +66,7 @@ export class Windows {
 
   /** Notes that an entry has entered or left a part of the given kind. */
   observeMove(kind: string, uuid: Uuid): void {
+    if (this.rules.followers.size === 0) return;
     for (const follower of this.followersOf(kind))
       this.#movedParents.set(follower, (this.#movedParents.get(follower) ?? new Set<Uuid>()).add(uuid));
   }
