@@ -52,7 +52,9 @@ export class Administration {
     await this.db.kinds.person.modify(person, { sshKeys: { remove: [label] } }, ALWAYS);
   }
 
-  /** Sets a password, which ends all sessions. It also lifts a lock-out, by removing the attempts that this node has. */
+  /**
+   * Sets a password, which ends all sessions. It also lifts a lock-out, by removing the attempts that this node has.
+   */
   async setPassword(person: Uuid, password: string): Promise<void> {
     const passwordHash = await hashPassword(password);
     const { attempts = {} } = (await this.db.kinds.person.get(person))?.attributes ?? {};

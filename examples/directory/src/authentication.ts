@@ -57,8 +57,8 @@ export class Authentication {
   }
 
   /**
-   * Records an attempt before its password is checked, so that parallel guesses cannot exceed the limit. Returns the IDs
-   * of the recent attempts, or `undefined` if the account is locked.
+   * Records an attempt before its password is checked, so that parallel guesses cannot exceed the limit. Returns the
+   * IDs of the recent attempts, or `undefined` if the account is locked.
    */
   async #recordAttempt(uuid: Uuid): Promise<string[] | undefined> {
     const { result } = await this.db.transact(async ({ kinds: { person } }) => {

@@ -16,7 +16,9 @@ export class LocalCluster {
     readonly nodes: readonly [DirectoryNode, DirectoryNode, DirectoryNode],
   ) {}
 
-  /** Follows Kanidm's deployment guide: starts the nodes, exchanges their certificates, and refreshes B and C from A. */
+  /**
+   * Follows Kanidm's deployment guide: starts the nodes, exchanges their certificates, and refreshes B and C from A.
+   */
   static async start(storageOf?: (name: string) => Storage): Promise<LocalCluster> {
     const folder = await mkdtemp(join(tmpdir(), "concordat-directory-"));
     const start = async (name: string): Promise<DirectoryNode> =>

@@ -2,8 +2,8 @@ import type { Database } from "./kinds.js";
 import { findGroups, findPerson } from "./lookup.js";
 
 /**
- * Returns a fetch handler for `/people/NAME`, from which other systems read a person's groups and SSH keys. It names each
- * field that it serves, whereas a `read` token for the HTTP API would also see the password hashes.
+ * Returns a fetch handler for `/people/NAME`, from which other systems read a person's groups and SSH keys. It names
+ * each field that it serves, whereas a `read` token for the HTTP API would also see the password hashes.
  */
 export const createReaderRoute =
   (db: Database) =>

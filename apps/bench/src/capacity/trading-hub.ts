@@ -36,8 +36,8 @@ export class TradingHub {
   }
 
   /**
-   * Lets every shop make one sale while the hub is suspended, so that the shops do not compete with the hub for the CPU.
-   * The elapsed time lasts from the end of the suspension until the last acknowledgement.
+   * Lets every shop make one sale while the hub is suspended, so that the shops do not compete with the hub for the
+   * CPU. The elapsed time lasts from the end of the suspension until the last acknowledgement.
    */
   async rush(): Promise<SaleCost> {
     const before = await this.hub.sample();

@@ -8,7 +8,10 @@ const kinds = defineKinds({ issue: { area: { type: "string", index: true }, body
 const ENTRIES = 8_000;
 const BODY = "x".repeat(1_700);
 
-/** Counts the bytes that a first download writes to the device's storage, with several numbers of areas. Returns a table. */
+/**
+ * Counts the bytes that a first download writes to the device's storage, with several numbers of areas. Returns a
+ * table.
+ */
 export const measureDownloadWrites = async (): Promise<string> => {
   const rows: string[] = [];
   for (const areaCount of [1, 16, 1_000]) {

@@ -1,4 +1,5 @@
-// The bridge's own tests define the databases. The tests in this folder run them with the built package, as the example does.
+// The bridge's own tests define the databases. The tests in this folder run them with the built package, as the example
+// does.
 import { createRequire } from "node:module";
 import { pathToFileURL } from "node:url";
 import type * as Library from "@concordat/concordat";

@@ -95,8 +95,8 @@ export const createParts = async (run: RunContext, { node, work }: Team): Promis
 };
 
 /**
- * Lets an operator act between two batches of a `modifyAll`. The call must never succeed with only a part of its writes,
- * and may fail only if the action discards writes.
+ * Lets an operator act between two batches of a `modifyAll`. The call must never succeed with only a part of its
+ * writes, and may fail only if the action discards writes.
  */
 export const duringBatchedJob = async (
   run: RunContext,

@@ -87,7 +87,10 @@ const isBehind = (write: LastWrite, stamp: Stamp, nowMicros: number): boolean =>
 
 type Place = Pick<LastWrite, "micros" | "origin">;
 
-/** Returns whether a write to a register or to a field supersedes the row's value, although the node has lost that value. */
+/**
+ * Returns whether a write to a register or to a field supersedes the row's value, although the node has lost that
+ * value.
+ */
 const replaces = (write: Place, stamp: Stamp, nowMicros: number): boolean =>
   isProvablyLater(write, stamp) && write.micros <= nowMicros + CLOCK_SKEW_MICROS_MAX;
 

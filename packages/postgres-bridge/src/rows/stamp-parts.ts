@@ -34,7 +34,9 @@ export const toStampParts = ({ counter, fields }: LastWrite): StampParts => {
   return hashes ? { fields: Object.fromEntries(hashes) } : {};
 };
 
-/** Returns `counter` with the later of each client's steps, for a node that still lacks some of the row's increments. */
+/**
+ * Returns `counter` with the later of each client's steps, for a node that still lacks some of the row's increments.
+ */
 export const withLostSteps = (counter: CounterStamp, before: CounterStamp): CounterStamp => {
   const steps = { ...counter.steps };
   for (const [client, step] of Object.entries(before.steps)) steps[client] = Math.max(step, steps[client] ?? step);
@@ -60,7 +62,9 @@ export const hasAllIncrements = (write: LastWrite, row: CounterStamp, changes: r
 const sumOfAssignments = ({ rest, shares }: CounterStamp): number =>
   Object.values(shares).reduce((left, share) => left - share, rest);
 
-/** Returns the last write to each field that differs from the row. It is `undefined` for a field that the node lacks. */
+/**
+ * Returns the last write to each field that differs from the row. It is `undefined` for a field that the node lacks.
+ */
 export const listDifferingFields = (
   fields: readonly FieldWrite[],
   row: NonNullable<StampParts["fields"]>,

@@ -15,7 +15,8 @@ export const POSTGRES_BRIDGE_SQL: string = `do $$ begin
   end if;
 end $$;
 
--- Altering a table waits for its readers, such as pg_dump, and blocks the application meanwhile. It must happen only once.
+-- Altering a table waits for its readers, such as pg_dump, and blocks the application meanwhile. It must happen only
+-- once.
 do $$ begin
   -- Wait for the turn of a running bridge, which could otherwise deadlock with the installation.
   perform pg_advisory_xact_lock('bridge_position'::regclass::oid::bigint);

@@ -21,7 +21,8 @@ export interface IncomingWrites {
  *
  * @param record A record with the same UUID. Both records must be validated.
  * @param excepted The attributes for which the fast path must not be used.
- * @param isHarmless Allows the fast path for one write to an excepted attribute, given the old and the new encoded value.
+ * @param isHarmless Allows the fast path for one write to an excepted attribute, given the old and the new encoded
+ * value.
  * @param isHarmlessCounter Allows the fast path for the increments of an excepted attribute.
  *
  * @internal

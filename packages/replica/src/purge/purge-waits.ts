@@ -8,8 +8,8 @@ const FIRST_PULL_MS_MAX = 86_400_000;
 type WaitSettings = Pick<LiveSettings, "changelogMaxAgeMs" | "clockSkewMaxMs">;
 
 /**
- * Returns the time, in microseconds, up to which this node has pulled the writes of all `suppliers`. No write that loses
- * to a removal from before that time can still arrive from them.
+ * Returns the time, in microseconds, up to which this node has pulled the writes of all `suppliers`. No write that
+ * loses to a removal from before that time can still arrive from them.
  */
 export const pulledThroughMicros = (suppliers: readonly SupplierState[], settings: WaitSettings): number => {
   // The pulls are timed by this node's clock, whereas the writes were stamped by other clocks.

@@ -61,7 +61,9 @@ export const writeInBatches = async (job: BatchedWrite): Promise<number> => {
 /** The sizes of entries are unknown until they are loaded, so a batch can exceed its size by this many entries. */
 const LOADED_TOGETHER = 8;
 
-/** Loads the `postponed` entries and further candidates, until the batch has `batchSize` entries or its size in bytes. */
+/**
+ * Loads the `postponed` entries and further candidates, until the batch has `batchSize` entries or its size in bytes.
+ */
 const loadBatch = async (
   { batch, calls }: ApplicationTransaction,
   postponed: readonly Uuid[],
@@ -84,7 +86,9 @@ const loadBatch = async (
   return uuids;
 };
 
-/** Writes matches until the new values, or the children that are deleted with them, fill a batch. Returns their number. */
+/**
+ * Writes matches until the new values, or the children that are deleted with them, fill a batch. Returns their number.
+ */
 const writeBatch = async (
   transaction: ApplicationTransaction,
   matches: readonly Uuid[],

@@ -29,7 +29,9 @@ export const KEEP_MS = 3 * DAY_MS;
 // biome-ignore lint/style/noRestrictedGlobals: this is a fixed time, and does not read the clock.
 export const LONG_AGO = new Date(0);
 
-/** Starts a node whose route sends the recent issues, and the entries in each user's list. The caller closes `world`. */
+/**
+ * Starts a node whose route sends the recent issues, and the entries in each user's list. The caller closes `world`.
+ */
 export const trackerWorld = async (options: Partial<SyncOptions<Tracker>> = {}) => {
   const lists = new Map<string, readonly string[]>();
   const sync: Partial<SyncOptions<Tracker>> = {

@@ -76,7 +76,9 @@ const rebuildHeadquarters = (chain: Chain, hub: ChainNode, advisor: "restore" | 
     await chain.writerAt(chain.node(POSTGRES_HUB)).reach(hub);
   });
 
-/** Restores a running shop that reaches no hub. The operator imports its discarded sales before the tablets resend them. */
+/**
+ * Restores a running shop that reaches no hub. The operator imports its discarded sales before the tablets resend them.
+ */
 const restoreOfflineShop = (chain: Chain, shop: ChainNode): Promise<void> =>
   chain.operate(shop.name, async () => {
     const backup = `${shop.settings.directory}.concordat`;

@@ -14,8 +14,8 @@ const isOfTheTestBed = ({ about, code }: Finding): boolean =>
 const WAITS_FOR_DEVICES = /^let every user of every device sync/;
 
 /**
- * Runs `doctor` on a node, follows every remedy that it prints, and returns the findings. While the devices are offline,
- * a remedy is postponed only if it says to wait for them.
+ * Runs `doctor` on a node, follows every remedy that it prints, and returns the findings. While the devices are
+ * offline, a remedy is postponed only if it says to wait for them.
  */
 export const followDoctor = async (
   chain: Chain,

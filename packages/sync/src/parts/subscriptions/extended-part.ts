@@ -6,8 +6,8 @@ import { type Buckets, divideIntoBuckets, type Item, type Part, type PartContent
 const HALF_LENGTH = 15;
 
 /**
- * A part that all its readers share, together with one user's subscribed entries of the same kind and area. The tag joins
- * the beginnings of both parts' tags, so it too depends only on content, and is the same on every node.
+ * A part that all its readers share, together with one user's subscribed entries of the same kind and area. The tag
+ * joins the beginnings of both parts' tags, so it too depends only on content, and is the same on every node.
  */
 export class ExtendedPart implements PartContent {
   readonly area: string;

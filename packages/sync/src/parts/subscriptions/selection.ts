@@ -54,8 +54,8 @@ export class Selection implements OpenSelection {
   }
 
   /**
-   * Adds the subscribed entries to the user's whole parts, and appends the parts that are sent only on demand. The result
-   * is valid only until the caller next awaits something.
+   * Adds the subscribed entries to the user's whole parts, and appends the parts that are sent only on demand. The
+   * result is valid only until the caller next awaits something.
    */
   extend(whole: readonly Part[]): PartContent[] {
     const overlays = new Map(this.subscriber.overlays.select(this.#families));

@@ -85,7 +85,9 @@ export class Subscriber {
     return root;
   }
 
-  /** Records where a root is now. A root that has left its part loses its families, because other rights apply there. */
+  /**
+   * Records where a root is now. A root that has left its part loses its families, because other rights apply there.
+   */
   moveRoot(root: Root, location: Location | undefined): void {
     if (root.isLocated && !isSamePart(root.location, location)) {
       for (const selection of this.selections) selection.observeMove(root, location);
