@@ -38,7 +38,8 @@ export class StallTimer {
     if (this.#leftMs > 0) return;
     await this.state.updateOutbox((update) => {
       const hold = this.#situationNow() === situation && this.order.firstHold();
-      if (hold) update.reject(hold.uploads, { code: "upload_stalled" }, this.order.followersOf(hold.uploads));
+      if (hold && !update.deferToDeletion(hold.uploads))
+        update.reject(hold.uploads, { code: "upload_stalled" }, this.order.followersOf(hold.uploads));
     });
   }
 

@@ -111,8 +111,8 @@ export class UploadOrder {
         }
     }
     // An entry that has left the device, for example with its window, no longer shows its relatives.
-    const { deletedMicros, relatives } = upload;
-    if (!relatives || deletedMicros !== undefined || [...family].every((uuid) => this.visible.get(uuid as Uuid)))
+    const { relatives } = upload;
+    if (!relatives || followsDeletion(upload) || [...family].every((uuid) => this.visible.get(uuid as Uuid)))
       return { family, reach };
     return { family: new Set([...family, ...relatives.family]), reach: new Set([...reach, ...relatives.reach]) };
   }
@@ -123,7 +123,12 @@ export const createsEntry = ({ operations }: LocalTransaction, uuid: Uuid | unde
 
 /** Returns whether an upload has to wait for a transaction. */
 export const precedes = (one: LocalTransaction, upload: Upload): boolean =>
-  one.madeMicros <= (upload.deletedMicros ?? upload.madeMicros) || createsEntry(one, upload.operations[0]?.uuid);
+  one.madeMicros <= ((followsDeletion(upload) && upload.deletedMicros) || upload.madeMicros) ||
+  createsEntry(one, upload.operations[0]?.uuid);
+
+/** Returns whether an upload waits for the deletion of its entry, and is sent only if a node rejects that deletion. */
+export const followsDeletion = ({ deletedMicros, precedesDeletion }: Upload): boolean =>
+  deletedMicros !== undefined && !precedesDeletion;
 
 /** Returns whether the position of an operation can matter. Increments can be applied in any order. */
 const isOrdered = ({ changes, isCondition, op }: Operation): boolean =>

@@ -80,11 +80,11 @@ describe("a confirmed upload whose entry has left the device", () => {
   });
 });
 
-test("a device drops a confirmed file that its user has replaced or deleted", async () => {
-  const { comment, db, device, id, task } = await photoWorld();
+test("a device drops a confirmed file that its user has replaced or removed", async () => {
+  const { comment, db, device, id } = await photoWorld();
   for (const text of ["blurred", "sharp"]) await comment.putFile(id, "photo", jpeg(text)).then(() => db.sync());
   await expect.poll(() => device.files()).toEqual(["sharp"]);
-  await db.kinds.task.delete(task);
+  await comment.deleteFile(id, "photo");
   await db.sync();
   await expect.poll(() => device.files()).toEqual([]);
 });
@@ -113,38 +113,61 @@ test("rejected resends stay in order after the device's clock was set back, and 
 });
 
 describe("a confirmed upload whose entry the user has deleted", () => {
-  const afterDeletion = async () => {
+  /** Without a cache, the device has only the record of the upload. */
+  const afterDeletion = async (hasCache: boolean) => {
     const all = await photoWorld();
-    const { db, id, node } = all;
+    const { device, id, node, task } = all;
+    await all.db.close();
+    const db = await device.open({ fileCacheBytesMax: hasCache ? undefined : 0 });
     const restore = await node.backUp();
     await db.kinds.comment.putFile(id, "photo", jpeg("boiler"));
     await db.sync();
-    await db.kinds.comment.delete(id);
+    await db.kinds.task.delete(task);
     await db.sync();
-    return { ...all, restore };
+    return { ...all, db, restore };
   };
 
-  test.for([1, 2, 3])("is listed if restore number %i rejects the deletion", async (restores) => {
-    const { db, restore, world } = await afterDeletion();
-    for (let earlier = 1; earlier < restores; earlier += 1) {
+  const HISTORIES = [true, false].flatMap((hasCache) => [1, 2, 3].map((restores) => ({ hasCache, restores })));
+
+  test.for(HISTORIES)("returns or is listed if the last restore rejects the deletion: %o", async (history) => {
+    const { db, id, node, onNode, restore, world } = await afterDeletion(history.hasCache);
+    for (let earlier = 1; earlier < history.restores; earlier += 1) {
       await restore();
       await db.sync();
-      expect(db.status()).toMatchObject({ unsent: 0, rejected: [] });
+      expect([await node.db.get(id), db.status().unsent, db.status().rejected]).toEqual([undefined, 0, []]);
     }
     await restore();
     world.grant("ann", ["north"], { allows: ({ after }) => after !== undefined });
     await db.sync();
-    expect(db.status().rejected.map(({ code }) => code)).toEqual(["file_lost", "not_allowed"]);
+    expect([await onNode(), db.status().rejected.map(({ code }) => code)]).toEqual(
+      history.hasCache ? ["boiler", ["not_allowed"]] : [undefined, ["file_lost", "not_allowed"]],
+    );
+  });
+
+  test("does not take the deletion along if the node rejects the upload", async () => {
+    const { db, id, node, restore, world } = await afterDeletion(true);
+    await restore();
+    world.grant("ann", ["north"], { allows: ({ after }) => after === undefined });
+    await db.sync();
+    expect([await node.db.get(id), db.status().rejected]).toEqual([undefined, []]);
+  });
+
+  test("loses its file after the resend period", async () => {
+    const { db, device, world } = await afterDeletion(true);
+    expect(await device.files()).toEqual(["boiler"]);
+    world.nowMs += 7 * DAY_MS;
+    await db.sync();
+    await expect.poll(() => device.files()).toEqual([]);
   });
 
   test("causes no gap after it has expired, although the restored node has never received it", async () => {
-    const { db, node, restore, task, world } = await afterDeletion();
+    const { db, node, restore, world } = await afterDeletion(false);
     await restore();
     await db.sync();
     world.nowMs += 8 * DAY_MS;
     await db.sync();
     const restoreAgain = await node.backUp();
-    await db.kinds.task.modify(task, { title: "Drain the boiler" });
+    await db.kinds.task.create({ area: "north", title: "Drain the boiler" });
     await db.sync();
     await restoreAgain();
     await db.sync();

@@ -204,6 +204,26 @@ describe("an upload", () => {
     expect([await node.db.kinds.comment.get(id), world.rejections]).toEqual([undefined, []]);
   });
 
+  test("regains its turn after its transfer has failed", async () => {
+    const { world, node, device, db, id, task, other, onNode, restore } = await setUpPhotos();
+    const second = await db.kinds.comment.create({ task });
+    for (const comment of [id, second]) {
+      await db.kinds.comment.putFile(comment, "photo", jpeg(comment));
+      await syncAll(world, db, other);
+      world.nowMs += 1_000;
+      await (comment === id ? other.kinds.task.modify(task, { title: "Later" }) : other.kinds.comment.delete(second));
+      await syncAll(world, other, db);
+      world.nowMs += 1_000;
+    }
+    await restore();
+    const { intercept } = device;
+    device.intercept = (deliver, method) => (method === "PUT" ? Promise.reject(new TypeError("offline")) : deliver());
+    await expect(db.sync()).rejects.toMatchObject({ code: "offline" });
+    device.intercept = intercept;
+    expect(await syncAll(world, other, db)).toBeLessThan(DEADLINE_MS);
+    expect([await onNode(), await node.db.get(second), world.rejections]).toEqual([id, undefined, []]);
+  });
+
   test("of a released client precedes a later deletion", async () => {
     const { world, id, addDevice, node } = await photoWorld();
     const [camera, other] = [addDevice(), await addDevice().open()];
