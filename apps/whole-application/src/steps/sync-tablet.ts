@@ -34,6 +34,9 @@ export const syncTablet = async (
     tablet.disk.hasCrashed || server.disk.hasCrashed || run.events.counts.get("crashes of a node") !== crashesBefore;
   const isRacing = server.racingWork !== undefined;
   const mayBeBehind = tablet.hasChangedServer || server.hasSwitchedHub;
+  const { serverUuid } = server.db;
+  /** A concurrent pull can give the node a new server UUID, which ends its open requests with `server_busy`. */
+  const wasReplaced = (): boolean => isRacing && !hasCrashed() && server.db.serverUuid !== serverUuid;
   const hasFailed = (): boolean => network.hasFailed || (network.isHeldBack && mayBeBehind);
   if (run.mayHaveGaps) await observeOverdue(tablet);
   network.resume(faults);
@@ -50,7 +53,10 @@ export const syncTablet = async (
   run.throwErrors();
   const code = codeOf(failure);
   const isExpected =
-    hasCrashed() || (code === "wrong_site" && isWrongSite) || (hasFailed() && FAULT_CODES.includes(code ?? ""));
+    hasCrashed() ||
+    (code === "wrong_site" && isWrongSite) ||
+    (code === "server_busy" && wasReplaced()) ||
+    (hasFailed() && FAULT_CODES.includes(code ?? ""));
   if (failure !== undefined && !isExpected) throw failure;
   check(!isWrongSite || failure || tablet.autoSync, "a site serves a user whose areas it lacks", () => tablet.name);
   await tablet.recover();

@@ -1,4 +1,3 @@
-import type { RejectedTransaction } from "@concordat/client";
 import { checkRows, type Rows } from "../model/row.js";
 import { check } from "../model/violation.js";
 import type { Write } from "../model/write.js";
@@ -12,7 +11,8 @@ import type { Team } from "./team.js";
 
 /** Checks the outcome of restores after which the tablets only resend, against the state from before them. */
 export class RestoreCheck {
-  readonly #rejected: ReadonlySet<string>;
+  /** The writes that each tablet had already listed as rejected. */
+  readonly #listed: ReadonlyMap<Tablet, readonly string[]>;
   readonly #reportCount: number;
 
   private constructor(
@@ -20,7 +20,7 @@ export class RestoreCheck {
     private readonly team: Team,
     private readonly rows: Rows,
   ) {
-    this.#rejected = new Set(team.tablets.flatMap((tablet) => team.rejectedOf(tablet).map(({ id }) => id)));
+    this.#listed = new Map(team.tablets.map((tablet) => [tablet, this.#rejectedKeysOf(tablet)]));
     this.#reportCount = team.watcher.reported.size;
   }
 
@@ -45,9 +45,9 @@ export class RestoreCheck {
     const rule = isCalm ? "a calm restore rejects a write" : "a restore rejects a write that needs no late device";
     for (const tablet of team.tablets) {
       const excused = lateWork.filter(({ author }) => author === tablet).flatMap(({ writes }) => writes.map(keyOf));
-      for (const item of this.#newItemsOf(tablet)) {
-        const isExcused = item.writes.every((write) => excused.includes(keyOf(writeOfRejected(write))));
-        check(isExcused, rule, () => `${team.nameOf(tablet)}: ${JSON.stringify(item)}`);
+      for (const key of this.#newRejectionsOf(tablet)) {
+        const describe = (): string => `${team.nameOf(tablet)}: ${key} in ${JSON.stringify(team.rejectedOf(tablet))}`;
+        check(excused.includes(key), rule, describe);
         run.events.add("team: rejections that a late device has caused");
       }
     }
@@ -60,8 +60,18 @@ export class RestoreCheck {
     check(reported.size === this.#reportCount, "a calm restore causes a finding", () => [...reported].join());
   }
 
-  #newItemsOf(tablet: Tablet): RejectedTransaction[] {
-    return this.team.rejectedOf(tablet).filter(({ id }) => !this.#rejected.has(id));
+  /** Compares writes instead of items, because a new rejection joins an earlier item that writes the same field. */
+  #newRejectionsOf(tablet: Tablet): string[] {
+    const listed = [...(this.#listed.get(tablet) ?? [])];
+    return this.#rejectedKeysOf(tablet).filter((key) => {
+      const at = listed.indexOf(key);
+      if (at >= 0) listed.splice(at, 1);
+      return at < 0;
+    });
+  }
+
+  #rejectedKeysOf(tablet: Tablet): string[] {
+    return this.team.rejectedOf(tablet).flatMap(({ writes }) => writes.map((write) => keyOf(writeOfRejected(write))));
   }
 }
 
