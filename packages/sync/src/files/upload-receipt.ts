@@ -1,4 +1,4 @@
-import { notesIn, type Transaction, type Uuid } from "@concordat/replica";
+import { type ChangeId, notesIn, type Transaction, type Uuid } from "@concordat/replica";
 import { hasSuperseded } from "@concordat/replica/internal";
 import { coversChange, type Receipt, readReceipts, writeReceipt } from "@concordat/replica/sync";
 import { hashedUuid } from "../write/hashed-uuid.js";
@@ -16,20 +16,22 @@ interface NotedUpload extends Pick<Receipt, "changeId"> {
   readonly uuid: Uuid;
 }
 
-/** Returns whether this node has the effect of an earlier request for the same write. */
-export const wasUploaded = async (transaction: Transaction, user: string, asked: FileRequest): Promise<boolean> => {
-  const { confirmed, entry, nonce, stored } = asked;
-  // After a switch of hubs, a site has uploads that its version vector does not cover.
-  if (confirmed && (await hasSuperseded(transaction, entry, stored, confirmed.rows))) return true;
-  if (nonce === undefined) return false;
+/** Returns the change of an earlier request for the same write, if this node has the effect of that change. */
+export const findUpload = async (
+  transaction: Transaction,
+  user: string,
+  asked: FileRequest,
+): Promise<ChangeId | undefined> => {
+  const { entry, nonce, stored } = asked;
+  if (nonce === undefined) return undefined;
   const uuid = receiptUuidOf(user, asked, nonce);
   const noted = (await readNotedUploads(transaction, user)).filter((one) => one.uuid === uuid);
   // A receipt can arrive before its file, and a note survives a restore that undoes the upload.
   for (const { changeId } of [...noted, ...(await readReceipts(transaction, uuid))]) {
     const rows = [{ server: changeId.server, seen: changeId.ts }];
-    if (coversChange(transaction, changeId) || (await hasSuperseded(transaction, entry, stored, rows))) return true;
+    if (coversChange(transaction, changeId) || (await hasSuperseded(transaction, entry, stored, rows))) return changeId;
   }
-  return false;
+  return undefined;
 };
 
 /** Records the write that `transaction` has just made. A request without a nonce leaves no record. */

@@ -48,9 +48,13 @@ export const writeFile = async (context: FileContext, asked: FileRequest, rights
       ? (await replica.transact((one) => readUploadPast(one, rights.user, asked))).result
       : FIRST_ATTEMPT;
   // The entry is not kept in a variable, because its file would stay in memory during the upload.
-  const { action, isInDoubt } = await replica
-    .get(uuid)
-    .then((entry) => planUpload(findFile(entry, asked, rights), asked, rights, past));
+  const plan = await replica.get(uuid).then((entry) => {
+    const hasLeft = !entry || !rights.mayRead(entry.attributes);
+    return hasLeft && past.receivedAs ? undefined : planUpload(findFile(entry, asked, rights), asked, rights, past);
+  });
+  // The write has been applied, and its entry has since been deleted or has left the user's areas.
+  if (plan === undefined) return confirm(context, asked, past.receivedAs);
+  const { action, isInDoubt } = plan;
   if (action === "write" && isCheck) {
     if (confirmed) return { isLost: true };
     // Only the check shows that the next request is not the first attempt.
@@ -60,10 +64,18 @@ export const writeFile = async (context: FileContext, asked: FileRequest, rights
   }
   const file = action === "write" && written ? await receiveFile(context, written) : undefined;
   const committed = (action !== "skip" || isInDoubt) && (await commitFile(context, asked, file));
+  const change = committed || (await replica.transact((one) => lastChangeOf(one, uuid, stored))).result;
+  return confirm(context, asked, change);
+};
+
+const confirm = async (
+  context: FileContext,
+  { confirmed }: FileRequest,
+  change: ChangeId | undefined,
+): Promise<FileAnswer> => {
   if (context.waitForReplication) await expectReplicated(context);
   // A token for this change alone later shows whether another node has received the upload.
-  const change = committed || (await replica.transact((one) => lastChangeOf(one, uuid, stored))).result;
-  const token = change ? tokenOfChange(change) : replica.token();
+  const token = change ? tokenOfChange(change) : context.replica.token();
   if (confirmed === undefined) return { token };
   return { token: encodeContent({ rows: decodeToken(token), marks: withConfirmed([], readConfirmed(confirmed)) }) };
 };

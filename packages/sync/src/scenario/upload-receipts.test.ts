@@ -54,6 +54,13 @@ describe.each([
     await expectAfterSync(before);
   });
 
+  test.for(["moved", "deleted"])("is confirmed although its entry has been %s since", async (change) => {
+    const { db, node, task, world } = await setUp();
+    await (change === "moved" ? node.db.kinds.task.modify(task, { area: "south" }) : node.db.kinds.task.delete(task));
+    await syncWithin(db, 4);
+    expect([db.status().unsent, db.status().rejected, world.rejections]).toEqual([0, [], []]);
+  });
+
   test("is applied again if a restore has lost it", async () => {
     const { expectAfterSync, restore } = await setUp();
     await restore();
