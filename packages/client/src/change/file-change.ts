@@ -34,3 +34,7 @@ export const writesSameFile = (one: Written, upload: Written): boolean =>
   one.operations.some(
     ({ changes, uuid }) => uuid === upload.operations[0]?.uuid && Object.hasOwn(changes, fileChangeOf(upload).stored),
   );
+
+/** Returns whether the author of `next` had seen the file of `upload`, and not a later file of another device. */
+export const replacesDirectly = (next: Written, upload: Written): boolean =>
+  fileChangeOf(next).seen?.sha256 === fileChangeOf(upload).value?.sha256;

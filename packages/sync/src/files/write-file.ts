@@ -64,7 +64,9 @@ export const writeFile = async (context: FileContext, asked: FileRequest, rights
   }
   const file = action === "write" && written ? await receiveFile(context, written) : undefined;
   const committed = (action !== "skip" || isInDoubt) && (await commitFile(context, asked, file));
-  const change = committed || (await replica.transact((one) => lastChangeOf(one, uuid, stored))).result;
+  // The attribute's last change may be somebody else's later write, which would give the upload a wrong turn.
+  const change =
+    committed || past.receivedAs || (await replica.transact((one) => lastChangeOf(one, uuid, stored))).result;
   return confirm(context, asked, change);
 };
 

@@ -224,6 +224,24 @@ describe("an upload", () => {
     expect([await onNode(), await node.db.get(second), world.rejections]).toEqual([id, undefined, []]);
   });
 
+  test("keeps its turn if a second restore interrupts the resends", async () => {
+    const { world, comments, device, db, id, task, onNode, restore } = await setUpPhotos();
+    const second = await db.kinds.comment.create({ task });
+    for (const comment of [id, second]) {
+      await db.kinds.comment.putFile(comment, "photo", jpeg("signed")).then(() => db.sync());
+      world.nowMs += 1_000;
+    }
+    await restore();
+    const { intercept } = device;
+    device.intercept = async (deliver) => ((await onNode()) ? Promise.reject(new TypeError("offline")) : deliver());
+    await expect(db.sync()).rejects.toMatchObject({ code: "offline" });
+    await restore();
+    device.intercept = intercept;
+    await syncAll(world, db);
+    const [earlier, later] = [await comments.get(id), await comments.get(second)];
+    expect(earlier?.modifiedAt.ts).toBeLessThan(later?.modifiedAt.ts as number);
+  });
+
   test("of a released client precedes a later deletion", async () => {
     const { world, id, addDevice, node } = await photoWorld();
     const [camera, other] = [addDevice(), await addDevice().open()];

@@ -1,6 +1,7 @@
 // Tests two devices that write the same file attribute, and then resend their writes to a restored node in any order.
 import { expect, test } from "vitest";
 import { jpeg, photoWorld, storedFile } from "../testing/photo-world.js";
+import type { SyncWorld } from "../testing/sync-world.js";
 
 /** The first device has uploaded a file after the backup, and the second device has seen that file. */
 const setUp = async ({ isAnswered = true } = {}) => {
@@ -16,6 +17,16 @@ const setUp = async ({ isAnswered = true } = {}) => {
   await second.sync();
   const findings = () => node.db.status().losses?.flatMap(({ unorderedWrites = [] }) => unorderedWrites) ?? [];
   return { ...rest, world, id, first, second, restore, findings };
+};
+
+/** Syncs all devices at the same time, until none of them has to wait for its turn. */
+const syncInRounds = async (world: SyncWorld, ...devices: { sync(): Promise<void> }[]): Promise<void> => {
+  for (let round = 0; round < 20; round += 1) {
+    world.nowMs += 1_000;
+    const results = await Promise.allSettled(devices.map((db) => db.sync()));
+    if (results.every(({ status }) => status === "fulfilled")) return;
+  }
+  throw new Error("The devices never finish.");
 };
 
 const HISTORIES = [undefined, "sharp"].flatMap((last) => [1, 2].map((restores) => ({ last, restores })));
@@ -48,6 +59,41 @@ test("an unanswered upload that follows a resent removal is reported", async () 
   await restore();
   for (const db of [second, first]) await db.sync();
   expect(findings()).toHaveLength(1);
+});
+
+test.for([true, false])(
+  "an upload that was confirmed after its removal keeps its order (first: %s)",
+  async (isFirst) => {
+    const { world, id, first, second, restore, onNode } = await setUp({ isAnswered: false });
+    await second.kinds.comment.deleteFile(id, "photo");
+    for (const db of [second, first]) await db.sync();
+    await restore();
+    await syncInRounds(world, ...(isFirst ? [first, second] : [second, first]));
+    expect(await onNode()).toBeUndefined();
+  },
+);
+
+test("devices that have replaced each other's files do so again", async () => {
+  const { world, node, comments, id, addDevice, onNode } = await photoWorld();
+  const first = await addDevice().open();
+  const second = await addDevice().open();
+  await comments.modify(id, { photo: storedFile("old") });
+  const restore = await node.backUp();
+  for (const [db, text] of [
+    [first, "blurred"],
+    [second, "dark"],
+    [first, "sharp"],
+  ] as const) {
+    // Each upload is first committed to another database, so a node cannot tell which files that database had.
+    await (await node.backUp())();
+    await syncInRounds(world, first, second);
+    await db.kinds.comment.putFile(id, "photo", jpeg(text));
+    await db.sync();
+  }
+  await restore();
+  await syncInRounds(world, first, second);
+  const rejected = [first, second].flatMap((db) => db.status().rejected);
+  expect([await onNode(), rejected]).toEqual(["sharp", []]);
 });
 
 test("a resent removal that `allows` rejects cancels no upload", async () => {
