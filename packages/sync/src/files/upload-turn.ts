@@ -4,6 +4,7 @@ import { readConfirmed } from "../exactly-once/order-marks.js";
 import { coversToken } from "../exactly-once/replication-waits.js";
 import { LAST_TURN } from "../exactly-once/resend-turns.js";
 import { heldBack, TurnTaker } from "../exactly-once/turn-taker.js";
+import type { ClientToken } from "../request/client-token.js";
 import type { UserRights } from "../request/user-rights.js";
 import { Rejection } from "../write/rejection.js";
 import type { FileRequest } from "./file-request.js";
@@ -24,6 +25,7 @@ export const writeFileInTurn = async (
   let rights = known;
   if (confirmed && !(await coversToken(context, confirmed, 0))) {
     taker.startUpload(micros, confirmed);
+    if (!context.resendWaits.hasWaited) rights = await awaitReplication(context, confirmed);
     if (!taker.hasTurn(micros)) {
       if (!(await taker.awaitTurn(micros))) throw heldBack();
       rights = await context.authorize();
@@ -40,6 +42,15 @@ export const writeFileInTurn = async (
     if (confirmed) taker.finishUpload(micros);
     throw error;
   }
+};
+
+/** Waits before the first resend to a database, as a sync request does. Returns the user's current rights. */
+const awaitReplication = async (context: FileContext, confirmed: ClientToken): Promise<UserRights> => {
+  const hasArrived = await coversToken(context, confirmed, context.replicationTimeoutMs);
+  context.signal.throwIfAborted();
+  const rights = await context.authorize();
+  if (!hasArrived) context.resendWaits.observeVainWait();
+  return rights;
 };
 
 /** Returns whether an upload should not be rejected yet, because an absent client may have created its entry. */

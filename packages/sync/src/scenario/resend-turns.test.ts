@@ -1,7 +1,8 @@
 // Tests that connected devices resend their writes to a restored node in the order of their first commits.
 import type { Client } from "@concordat/client";
 import type { SyncRequest } from "@concordat/client/protocol";
-import { describe, expect, test } from "vitest";
+import { internalsOf } from "@concordat/replica/internal";
+import { describe, expect, test, vi } from "vitest";
 import { oneDevice } from "../testing/one-device.js";
 import { jpeg, photoWorld } from "../testing/photo-world.js";
 import { loadReleasedLibrary } from "../testing/released-library.js";
@@ -176,6 +177,29 @@ test.for(["its position", "a resend", "new client IDs"])(
     const waitedMs = await syncAll(world, liar, bob);
     expect(waitedMs).toBeGreaterThan(0);
     expect(waitedMs).toBeLessThanOrEqual(DEADLINE_MS);
+  },
+);
+
+test.for(["transaction", "upload"])(
+  "the first %s waits for replication again after a second restore",
+  async (write) => {
+    const { world, node, device, db, id, task, onNode } = await photoWorld({ replicationTimeoutMs: 50 });
+    const restore = await node.backUp();
+    if (write === "upload") await db.kinds.comment.putFile(id, "photo", jpeg("signed"));
+    else await db.kinds.task.modify(task, { title: "Sold" });
+    await db.sync();
+    await restore();
+    // The device learns that it has to resend, and so gets a token that the backup covers.
+    const { intercept } = device;
+    device.intercept = () => Promise.reject(new TypeError("offline"));
+    if (write === "transaction") device.failNextWrite("lose-request");
+    await expect(db.sync()).rejects.toMatchObject({ code: "offline" });
+    device.intercept = intercept;
+    await restore();
+    const waitForRows = vi.spyOn(internalsOf(node.db), "waitForRows");
+    await syncAll(world, db);
+    expect(waitForRows.mock.calls.filter(([, options]) => options?.timeoutMs === 50)).toHaveLength(1);
+    expect(write === "upload" ? await onNode() : (await node.db.get(task))?.attributes.title).toMatch(/signed|Sold/);
   },
 );
 

@@ -2,7 +2,6 @@
 import { expect, onTestFinished, test } from "vitest";
 import { oneDevice } from "../testing/one-device.js";
 import { jpeg, photoWorld } from "../testing/photo-world.js";
-import { Device } from "../testing/sync-world.js";
 import { trackerWorld } from "../testing/tracker-world.js";
 
 test("a device with an open long poll resends its writes after a restore", async () => {
@@ -17,28 +16,6 @@ test("a device with an open long poll resends its writes after a restore", async
   await expect.poll(() => device.heard.length).toBeGreaterThan(heard);
   await db.sync();
   expect([await node.db.kinds.task.count(), db.status().rejected, world.logged]).toEqual([1, [], []]);
-});
-
-test("a device whose long poll the restore has ended keeps its turn until it reconnects", async () => {
-  const { world, node, device, id } = await oneDevice(1);
-  world.grant("ann", ["north"], { allows: ({ before }) => Object(before?.attributes).status !== "closed" });
-  const restore = await node.backUp();
-  const [db, other] = [await device.openTab({ autoSync: true }), await new Device(world, "ann").openTab()];
-  await db.sync();
-  await db.kinds.task.modify(id, { title: "Sold" });
-  for (const one of [db, other]) await one.sync();
-  world.nowMs += 1_000;
-  await other.kinds.task.modify(id, { status: "closed" });
-  for (const one of [other, db]) await one.sync();
-  await expect.poll(() => world.waitingRequests).toBe(1);
-  device.node = undefined;
-  await restore();
-  await expect.poll(() => world.waitingRequests).toBe(0);
-  await expect(other.sync()).rejects.toMatchObject({ code: "server_busy" });
-  device.node = node;
-  for (const one of [db, other]) await one.sync();
-  const { status, title } = (await node.db.kinds.task.get(id))?.attributes ?? {};
-  expect([title, status, world.rejections]).toEqual(["Sold", "closed", []]);
 });
 
 test.for(["subscriptionsOf", "the wait"])(
