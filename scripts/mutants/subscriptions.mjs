@@ -15,8 +15,8 @@ const faults = [
   {
     name: "a grant on demand sends all of its entries",
     file: `${ROUTE}/request/user-rights.ts`,
-    find: "hasSubscriptions && isOnDemand(",
-    replace: "false && isOnDemand(",
+    find: "!isOnDemand(grants[at - 1])",
+    replace: "true",
   },
   {
     name: "a subscribed entry arrives without its descendants",
