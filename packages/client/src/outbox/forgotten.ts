@@ -29,7 +29,7 @@ export const forgottenAfter = (
   return {
     ...forgotten,
     transaction: last && token ? { client, number: last.number, token } : forgotten?.transaction,
-    // A cancelled upload is not resent, so a restored node never covers its token.
+    // A cancelled upload may not have been resent, and a restored node then never covers its token.
     upload: uploads.findLast((one) => !outbox.isCancelled(one))?.confirmed?.token ?? forgotten?.upload,
   };
 };
