@@ -62,7 +62,10 @@ test("false claims displace no other user's gap, and every gap is counted", asyn
 });
 
 test("invented client IDs displace neither the wait nor the failed checks of another user", () => {
-  const [waits, checks] = [new ResendWaits(new SyncWorld().clock, { serverUuid: "node" }), new FailingChecks()];
+  const [waits, checks] = [
+    new ResendWaits(new SyncWorld().clock, { domainUuid: "domain", serverUuid: "node" } as never),
+    new FailingChecks(),
+  ];
   const [ann, token] = [{ user: "ann", by: "till" }, new ClientToken(tokenOfRows(inventRows(1)))];
   waits.observeBehind(ann, token);
   for (let failure = 0; failure < 4; failure += 1) checks.observeFailure(ann.user, ann.by);

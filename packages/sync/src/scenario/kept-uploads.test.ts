@@ -1,6 +1,7 @@
 // Tests what a device keeps for a resend after an entry has left it, and in which order it lists rejected resends.
 import { describe, expect, test } from "vitest";
-import { jpeg, photoWorld } from "../testing/photo-world.js";
+import { syncWithin } from "../testing/one-device.js";
+import { jpeg, photoWorld, storedFile } from "../testing/photo-world.js";
 import { DAY_MS } from "../testing/sync-world.js";
 
 /** Backs up the node, uploads a photo, and then takes the photo's entry away from the device. */
@@ -89,6 +90,22 @@ test("a device drops a confirmed file that its user has replaced or removed", as
   await expect.poll(() => device.files()).toEqual([]);
 });
 
+test.for(["deletion", "removal"])("a %s does not wait forever for a resent file that never arrives", async (write) => {
+  const { comment, comments, db, device, id, node, world } = await photoWorld();
+  const restore = await node.backUp();
+  await comment.putFile(id, "photo", jpeg("large")).then(() => db.sync());
+  if (write === "removal") await comments.modify(id, { photo: storedFile("office") }).then(() => db.sync());
+  await (write === "removal" ? comment.deleteFile(id, "photo") : comment.delete(id));
+  await db.sync();
+  await restore();
+  device.intercept = (deliver, method) => (method === "PUT" ? Promise.reject(new TypeError("offline")) : deliver());
+  for (let round = 0; round < 20; round += 1) {
+    await db.sync().catch(() => undefined);
+    world.nowMs += 120_000;
+  }
+  expect([db.status().unsent, (await comments.get(id))?.attributes.photo]).toEqual([0, undefined]);
+});
+
 test("rejected resends stay in order after the device's clock was set back, and show that clock's time", async () => {
   const { db, device, node, task, world } = await photoWorld();
   const restore = await node.backUp();
@@ -151,6 +168,21 @@ describe("a confirmed upload whose entry the user has deleted", () => {
     await db.sync();
     expect([await node.db.get(id), db.status().rejected]).toEqual([undefined, []]);
   });
+
+  test.for(["deleted", "replaced"])(
+    "lets the deletion pass with its later version, if the file was %s",
+    async (change) => {
+      const { comment, comments, db, id, node, world } = await photoWorld();
+      const restore = await node.backUp();
+      for (const text of ["blurred", "sharp"]) await comment.putFile(id, "photo", jpeg(text)).then(() => db.sync());
+      await comment.delete(id).then(() => db.sync());
+      await restore();
+      world.nowMs += 1_000;
+      await (change === "deleted" ? comments.delete(id) : comments.modify(id, { photo: storedFile("office") }));
+      await syncWithin(db, 20);
+      expect(db.status().unsent).toBe(0);
+    },
+  );
 
   test("loses its file after the resend period", async () => {
     const { db, device, world } = await afterDeletion(true);
