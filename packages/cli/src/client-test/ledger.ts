@@ -24,6 +24,8 @@ export interface Sale {
   rejection?: RejectionCode;
   /** Whether a reported gap explains that the node lacks the transaction. */
   isInGap?: boolean;
+  /** Whether the client lists the transaction because it had expired when a node lacked it. */
+  isListedAsLost?: boolean;
 }
 
 /** Returns how often a transaction has taken effect in these entries. */
@@ -51,7 +53,15 @@ export const auditSales = (sales: readonly Sale[], { hasGap, nowMs, onNode, reje
     if (count > 1) throw new Mistake(`The node has applied ${label} ${count} times. Queue each transaction once.`);
     if (rejection && !listed)
       throw new Mistake(`The node rejected ${label} with ${rejection}, but the client does not list it as rejected.`);
-    if (listed && !rejection && !(mayDepend && sales.slice(0, at).some((earlier) => earlier.rejection)))
+    const hasExpired = confirmedMs !== undefined && nowMs - confirmedMs >= KEEP_MS;
+    // A client may list an expired transaction that the node lacks. A later restore can bring that transaction back.
+    sale.isListedAsLost ||= listed !== undefined && hasExpired && (count === 0 || hasGap);
+    if (
+      listed &&
+      !rejection &&
+      !sale.isListedAsLost &&
+      !(mayDepend && sales.slice(0, at).some((earlier) => earlier.rejection))
+    )
       throw new Mistake(`The client lists ${label} as rejected, but the node has rejected nothing that it depends on.`);
     if (listed && (count > 0 || confirmedMs !== undefined) && !listed.mayHaveBeenApplied)
       throw new Mistake(`A node has applied ${label}, but the client lists it without "mayHaveBeenApplied".`);
@@ -61,7 +71,7 @@ export const auditSales = (sales: readonly Sale[], { hasGap, nowMs, onNode, reje
         `The client reported a complete sync, but the node lacks ${label}. ` +
           "Store each transaction durably, and repeat the loop until the queue is empty.",
       );
-    if (nowMs - confirmedMs < KEEP_MS)
+    if (!hasExpired)
       throw new Mistake(
         `The client did not resend ${label} after a restore, although it was confirmed less than six days ago. ` +
           'Keep confirmed transactions for six days, offer them through "floor", and resend them before a sync ends.',
