@@ -64,6 +64,7 @@ export class TabletNetwork {
   activity = 0;
   /** Is called when a node starts to read the body of an upload, which arrives once the promise has resolved. */
   delayUpload: (() => Promise<void>) | undefined;
+  #latestPoll: ClientRequest | undefined;
   #requests = 0;
   #waiting: (() => void)[] | undefined = [];
   /** Writing requests are delivered one at a time, so that the effect of each can be observed. */
@@ -146,10 +147,11 @@ export class TabletNetwork {
     if (fault === "sign-out") return sendRequest(server, request, undefined);
 
     const isPoll = (sync?.waitMs ?? 0) > 0;
-    if (isPoll) this.pollingAt = server;
+    if (isPoll) [this.pollingAt, this.#latestPoll] = [server, request];
     const delivered = isDamaged ? { ...request, body: body.map((byte) => byte ^ 1) } : request;
     const reply = await this.#deliver(server, delivered, isPoll ? signal : undefined).finally(() => {
-      if (isPoll) this.pollingAt = undefined;
+      // A node may answer an aborted poll only after the client has started the next one.
+      if (this.#latestPoll === request) this.pollingAt = undefined;
     });
     this.isHeldBack ||= reply.status === 429;
     if (uploadsTo && reply.status >= 400) this.failedUploads.add(uploadsTo);
