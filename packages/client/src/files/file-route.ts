@@ -22,6 +22,8 @@ export interface WriteOptions {
   readonly nonce: number;
   /** The token with which a node has confirmed the write before. */
   readonly confirmed: string | undefined;
+  /** The hash of an earlier file that the write may replace too, or "" for no file. */
+  readonly follows: string | undefined;
   readonly signal: AbortSignal;
   /** Is called if the server refuses the request for a reason that concerns all uploads. */
   readonly onRefusal: () => Promise<void>;
@@ -50,12 +52,13 @@ export class FileRoute {
     content: Uint8Array | "check" | undefined,
     options: WriteOptions,
   ): Promise<FileAnswer> {
-    const { confirmed, nonce, onRefusal, signal } = options;
+    const { confirmed, follows, nonce, onRefusal, signal } = options;
     const { seen, value } = change;
     const body = content === "check" ? undefined : content;
     const query = {
       nonce,
       ...(value && { name: value.name, sha256: value.sha256 }),
+      ...(follows !== undefined && { follows }),
       ...(content === "check" && { check: "" }),
       ...(confirmed && confirmed.length <= TOKEN_LENGTH_MAX && { confirmed }),
     };

@@ -106,6 +106,22 @@ test.for(["deletion", "removal"])("a %s does not wait forever for a resent file 
   expect([db.status().unsent, (await comments.get(id))?.attributes.photo]).toEqual([0, undefined]);
 });
 
+test("a file that once needed many attempts is still resent before its entry's deletion", async () => {
+  const { comment, db, device, id, node, onNode, world } = await photoWorld();
+  const restore = await node.backUp();
+  const { intercept } = device;
+  device.intercept = (deliver, method) => (method === "PUT" ? Promise.reject(new TypeError("offline")) : deliver());
+  await comment.putFile(id, "photo", jpeg("large"));
+  for (let round = 0; round < 12; round += 1) await db.sync().catch(() => undefined);
+  device.intercept = intercept;
+  await db.sync();
+  await comment.delete(id).then(() => db.sync());
+  await restore();
+  const sent = device.requests.length;
+  await syncWithin(db, 20);
+  expect([device.requests.slice(sent), await onNode(), world.rejections]).toEqual([["check", "PUT"], undefined, []]);
+});
+
 test("rejected resends stay in order after the device's clock was set back, and show that clock's time", async () => {
   const { db, device, node, task, world } = await photoWorld();
   const restore = await node.backUp();
