@@ -84,7 +84,8 @@ const hasUnregisteredPredecessor = async ({ kinds }: Transaction, { till }: Till
   if (!createdAt || (await kinds.tablet.count({ till })) > 0) return false;
   const absent = { present: false } as const;
   const sale = await kinds.order.max("paidAt", { where: { paymentTill: till, paidOn: absent } });
-  const cashUp = await kinds.cashUp.max("madeAt", { where: { till, receipts: absent } });
+  // An empty list of receipts also counts as absent, so only `from` tells the versions apart.
+  const cashUp = await kinds.cashUp.max("madeAt", { where: { till, from: absent } });
   const times = [sale, cashUp].filter((time) => time !== undefined);
   return times.length > 0 && times.every((time) => time < createdAt);
 };

@@ -8,6 +8,7 @@ import { payOrder, placeOrder } from "../shared/orders.ts";
 import { reportRejections } from "../shared/rejections.ts";
 import { sendStock } from "../shared/stock.ts";
 import { releaseTablet } from "../shared/tablets.ts";
+import { cashUp } from "../shared/takings.ts";
 import { NORTH, openOwnerPage, openTestShop, TEA } from "./test-shop.ts";
 
 const [MONDAY, TUESDAY, WEDNESDAY] = ["2026-03-02", "2026-03-03", "2026-03-04"];
@@ -294,6 +295,16 @@ test("a new tablet cannot vouch for the day of a page of version 1.0", async () 
   expect(await owner.read(MONDAY)).toMatchObject({ isComplete: false, cents: 600, waitingFor: ["north-1"] });
   // The old page may have cashed up, and then served a late customer.
   expect((await owner.read(TUESDAY)).waitingFor).toEqual(["north-1", "north-1", "north-2"]);
+});
+
+test("a cash-up without receipts is not mistaken for the work of an unregistered tablet", async () => {
+  const { node, openTill } = await openTestShop();
+  await node.kinds.tablet.deleteAll({ till: "north-1" });
+  await node.transact((tx) => cashUp(tx, { name: "Ann", shop: "north", till: "north-1" }, NORTH, MONDAY));
+  begin(TUESDAY);
+  const { db } = await openTill("Ann", "north-1");
+  const { entries } = await node.kinds.tablet.query({ where: { till: "north-1" } });
+  expect(entries.map(({ attributes }) => attributes.device)).toEqual([db.device.id]);
 });
 
 // The clocks in Berlin go forward on 29 March 2026.
