@@ -159,6 +159,8 @@ it.runIf(hasChromium)("headquarters gets each sale once, after outages and an up
   await review(owner, "owner-incomplete");
   for (const till of [bob, cleo]) await cashUp(till);
   await see(owner, "Waiting for 1 of 3 tills");
+  // Bob's till is also the only one left while its cash-up is on the way. The page then offers two write-offs.
+  await expect.poll(() => owner.getByRole("button", { name: "Write off" }).count(), PATIENCE).toBe(1);
   await tap(owner, "Write off");
   await review(owner, "owner-write-off");
   await tap(owner, "Confirm");

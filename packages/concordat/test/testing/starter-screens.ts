@@ -34,8 +34,12 @@ export const tap = async (page: Page, ...names: string[]): Promise<void> => {
 };
 
 export const see = async (page: Page, text: string): Promise<void> => {
-  const readScreen = () => page.locator("body").textContent();
-  await expect.poll(readScreen, { ...PATIENCE, interval: 200 }).toContain(text);
+  const checkScreen = async (): Promise<void> => {
+    const screen = await page.locator("body").textContent();
+    // Without its own message, the assertion would report only the first words of the screen.
+    expect(screen, `The screen says: ${screen?.trim()}`).toContain(text);
+  };
+  await vi.waitFor(checkScreen, { ...PATIENCE, interval: 200 });
 };
 
 export const signIn = async (page: Page, account: string): Promise<void> => {
