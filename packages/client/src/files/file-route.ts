@@ -52,8 +52,20 @@ export class FileRoute {
     content: Uint8Array | "check" | undefined,
     options: WriteOptions,
   ): Promise<FileAnswer> {
-    const { confirmed, follows, nonce, onRefusal, signal } = options;
-    const { seen, value } = change;
+    const answer = await this.#writeOver(change.seen?.sha256, change, content, options);
+    const { follows } = options;
+    // A node up to version 1.2 ignores `follows`, and accepts that file only in `If-Match`.
+    const mayBeIgnored = follows !== undefined && answer.rejected?.code === "version_mismatch";
+    return mayBeIgnored ? this.#writeOver(follows, change, content, options) : answer;
+  }
+
+  async #writeOver(
+    seenSha256: string | undefined,
+    change: FileChange,
+    content: Uint8Array | "check" | undefined,
+    { confirmed, follows, nonce, onRefusal, signal }: WriteOptions,
+  ): Promise<FileAnswer> {
+    const { value } = change;
     const body = content === "check" ? undefined : content;
     const query = {
       nonce,
@@ -62,7 +74,10 @@ export class FileRoute {
       ...(content === "check" && { check: "" }),
       ...(confirmed && confirmed.length <= TOKEN_LENGTH_MAX && { confirmed }),
     };
-    const headers = { ...(seen && { "if-match": `"${seen.sha256}"` }), ...(value && { "content-type": value.type }) };
+    const headers = {
+      ...(seenSha256 && { "if-match": `"${seenSha256}"` }),
+      ...(value && { "content-type": value.type }),
+    };
     const reply = await this.request(
       change,
       body?.length ?? 0,

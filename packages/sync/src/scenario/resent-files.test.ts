@@ -1,5 +1,5 @@
 // Tests two devices that write the same file attribute, and then resend their writes to a restored node in any order.
-import { describe, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { jpeg, photoWorld, storedFile } from "../testing/photo-world.js";
 import type { SyncWorld } from "../testing/sync-world.js";
 
@@ -94,40 +94,6 @@ test("devices that have replaced each other's files do so again", async () => {
   await syncInRounds(world, first, second);
   const rejected = [first, second].flatMap((db) => db.status().rejected);
   expect([await onNode(), rejected]).toEqual(["sharp", []]);
-});
-
-describe("a device's write replaces its own earlier write, although the file between them is lost", () => {
-  const TEXTS = [
-    { earlier: "a very blurred photo", later: "sharp" },
-    { earlier: "blurred", later: undefined },
-    { earlier: undefined, later: "sharp" },
-  ];
-  const histories = TEXTS.flatMap((texts) =>
-    [true, false].flatMap((isConfirmed) =>
-      [undefined, 10].map((cacheBytes) => ({ ...texts, isConfirmed, cacheBytes })),
-    ),
-  );
-
-  test.for(histories)("%o", async ({ earlier, later, isConfirmed, cacheBytes }) => {
-    const { world, node, device, comments, id, onNode, ...rest } = await photoWorld();
-    await rest.db.close();
-    await comments.modify(id, { photo: storedFile("old") });
-    const db = await device.open({ fileCacheBytesMax: cacheBytes });
-    const write = (text: string | undefined) =>
-      text ? db.kinds.comment.putFile(id, "photo", jpeg(text)) : db.kinds.comment.deleteFile(id, "photo");
-    await db.sync();
-    const restore = await node.backUp();
-    await write(earlier).then(() => db.sync());
-    // The later write goes to another database, which has the earlier write from its backup.
-    await (await node.backUp())();
-    await node.db.kinds.comment.modify(id, { photo: storedFile("office") });
-    await syncInRounds(world, db);
-    await write(later);
-    if (isConfirmed) await syncInRounds(world, db);
-    await restore();
-    await syncInRounds(world, db);
-    expect([await onNode(), db.status().rejected, world.rejections]).toEqual([later, [], []]);
-  });
 });
 
 test("a resent removal that `allows` rejects cancels no upload", async () => {

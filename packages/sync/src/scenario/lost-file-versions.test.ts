@@ -1,0 +1,80 @@
+// Tests a device that has replaced a file of the office, after a restore that loses the office's file.
+import { expect, test } from "vitest";
+import { jpeg, photoWorld, storedFile } from "../testing/photo-world.js";
+import { loadReleasedLibrary } from "../testing/released-library.js";
+
+type Step = "upload" | "remove" | "sync" | "office" | "new database";
+
+interface History {
+  /** The steps between the backup and the restore. */
+  readonly steps: string;
+  readonly release?: string | undefined;
+  /** A cache of this size holds only the latest file. */
+  readonly cacheBytes?: number | undefined;
+}
+
+/** Runs the steps and the restore. Each upload writes the text "file N", where N is the index of its step. */
+const restoreAfter = async ({ steps, release, cacheBytes }: History) => {
+  const { world, id, device, ...rest } = await photoWorld();
+  await rest.db.close();
+  const node = release ? await world.addNode({ library: await loadReleasedLibrary(release) }) : rest.node;
+  device.node = node;
+  const db = await device.open({ fileCacheBytesMax: cacheBytes });
+  const writeInOffice = (text: string) => node.db.kinds.comment.modify(id, { photo: storedFile(text) });
+  const sync = async (): Promise<void> => {
+    for (let round = 0; round < 3; round += 1) {
+      world.nowMs += 1_000;
+      await db.sync();
+    }
+  };
+  await writeInOffice("old");
+  await sync();
+  const restore = await node.backUp();
+  let lastText: string | undefined;
+  for (const [at, step] of (steps.split(", ") as Step[]).entries()) {
+    if (step === "upload" || step === "remove") lastText = step === "upload" ? `file ${at}` : undefined;
+    if (step === "upload") await db.kinds.comment.putFile(id, "photo", jpeg(`file ${at}`));
+    else if (step === "remove") await db.kinds.comment.deleteFile(id, "photo");
+    else if (step === "new database") await (await node.backUp())();
+    else if (step === "office") await writeInOffice(`office ${at}`).then(sync);
+    else await sync();
+  }
+  await restore();
+  const result = async () => [await rest.onNode(id, node), db.status().rejected.map(({ code }) => code)];
+  return { lastText, result, sync, world, writeInOffice };
+};
+
+const STEPS = [
+  "upload, sync, office, upload",
+  "upload, sync, office, remove",
+  "remove, sync, office, upload",
+  "upload, sync, office, upload, upload",
+  "upload, sync, office, upload, remove",
+  "upload, sync, office, upload, sync, office, upload",
+  "upload, sync, new database, office, upload, sync",
+  "upload, sync, new database, office, remove, sync",
+  "remove, sync, new database, office, upload, sync",
+  "upload, sync, new database, office, upload, sync, upload, sync",
+  "remove, sync, office, upload, sync, office, upload",
+];
+
+const HISTORIES = STEPS.flatMap((steps) => [undefined, 6].map((cacheBytes) => ({ steps, cacheBytes })));
+
+test.for(HISTORIES)("the device's last write holds: %o", async (history) => {
+  const { lastText, result, sync, world } = await restoreAfter(history);
+  await sync();
+  expect([await result(), world.rejections]).toEqual([[lastText, []], []]);
+});
+
+test.for(STEPS)("the device's last write holds on a node of version 1.2: %s", async (steps) => {
+  const { lastText, result, sync } = await restoreAfter({ steps, release: "5936d38" });
+  await sync();
+  expect(await result()).toEqual([lastText, []]);
+});
+
+test("a file that the office writes after the restore is kept", async () => {
+  const { result, sync, writeInOffice } = await restoreAfter({ steps: "upload, sync, office, upload", cacheBytes: 6 });
+  await writeInOffice("newest");
+  await sync();
+  expect(await result()).toEqual(["newest", ["version_mismatch"]]);
+});
