@@ -22,8 +22,8 @@ export interface WriteOptions {
   readonly nonce: number;
   /** The token with which a node has confirmed the write before. */
   readonly confirmed: string | undefined;
-  /** The hash of an earlier file that the write may replace too, or "" for no file. */
-  readonly follows: string | undefined;
+  /** The hashes of earlier files that the write may replace too. "" stands for no file. */
+  readonly follows: readonly string[] | undefined;
   readonly signal: AbortSignal;
   /** Is called if the server refuses the request for a reason that concerns all uploads. */
   readonly onRefusal: () => Promise<void>;
@@ -52,11 +52,12 @@ export class FileRoute {
     content: Uint8Array | "check" | undefined,
     options: WriteOptions,
   ): Promise<FileAnswer> {
-    const answer = await this.#writeOver(change.seen?.sha256, change, content, options);
-    const { follows } = options;
-    // A node up to version 1.2 ignores `follows`, and accepts that file only in `If-Match`.
-    const mayBeIgnored = follows !== undefined && answer.rejected?.code === "version_mismatch";
-    return mayBeIgnored ? this.#writeOver(follows, change, content, options) : answer;
+    let answer = await this.#writeOver(change.seen?.sha256, change, content, options);
+    // A node up to version 1.2 ignores `follows`, and accepts those files only in `If-Match`.
+    for (const sha256 of options.follows ?? [])
+      if (answer.rejected?.code === "version_mismatch")
+        answer = await this.#writeOver(sha256, change, content, options);
+    return answer;
   }
 
   async #writeOver(
@@ -70,7 +71,7 @@ export class FileRoute {
     const query = {
       nonce,
       ...(value && { name: value.name, sha256: value.sha256 }),
-      ...(follows !== undefined && { follows }),
+      ...(follows && { follows: follows.join() }),
       ...(content === "check" && { check: "" }),
       ...(confirmed && confirmed.length <= TOKEN_LENGTH_MAX && { confirmed }),
     };

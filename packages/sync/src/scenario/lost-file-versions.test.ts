@@ -3,13 +3,13 @@ import { expect, test } from "vitest";
 import { jpeg, photoWorld, storedFile } from "../testing/photo-world.js";
 import { loadReleasedLibrary } from "../testing/released-library.js";
 
-type Step = "upload" | "remove" | "sync" | "office" | "new database";
+type Step = "upload" | "remove" | "sync" | "office" | "new database" | "backup";
 
 interface History {
-  /** The steps between the backup and the restore. */
+  /** The steps before the restore. The backup is made before the first step, unless a step makes a later one. */
   readonly steps: string;
   readonly release?: string | undefined;
-  /** A cache of this size holds only the latest file. */
+  /** A cache of 6 bytes holds only the latest file, and a cache of 1 byte holds only the queued files. */
   readonly cacheBytes?: number | undefined;
 }
 
@@ -29,13 +29,14 @@ const restoreAfter = async ({ steps, release, cacheBytes }: History) => {
   };
   await writeInOffice("old");
   await sync();
-  const restore = await node.backUp();
+  let restore = await node.backUp();
   let lastText: string | undefined;
   for (const [at, step] of (steps.split(", ") as Step[]).entries()) {
     if (step === "upload" || step === "remove") lastText = step === "upload" ? `file ${at}` : undefined;
     if (step === "upload") await db.kinds.comment.putFile(id, "photo", jpeg(`file ${at}`));
     else if (step === "remove") await db.kinds.comment.deleteFile(id, "photo");
     else if (step === "new database") await (await node.backUp())();
+    else if (step === "backup") restore = await node.backUp();
     else if (step === "office") await writeInOffice(`office ${at}`).then(sync);
     else await sync();
   }
@@ -56,9 +57,17 @@ const STEPS = [
   "remove, sync, new database, office, upload, sync",
   "upload, sync, new database, office, upload, sync, upload, sync",
   "remove, sync, office, upload, sync, office, upload",
+  "upload, sync, backup, office, upload, sync, office, upload",
+  "upload, sync, office, backup, upload, sync, office, upload",
+  "upload, sync, office, backup, upload, sync, office, remove",
+  "remove, sync, office, backup, upload, sync, office, upload, sync, office, upload",
 ];
 
-const HISTORIES = STEPS.flatMap((steps) => [undefined, 6].map((cacheBytes) => ({ steps, cacheBytes })));
+const HISTORIES = STEPS.flatMap((steps) => {
+  // The cache has to hold the last file if a node has already confirmed it.
+  const cacheSizes = steps.endsWith("sync") ? [undefined, 6] : [undefined, 6, 1];
+  return cacheSizes.map((cacheBytes) => ({ steps, cacheBytes }));
+});
 
 test.for(HISTORIES)("the device's last write holds: %o", async (history) => {
   const { lastText, result, sync, world } = await restoreAfter(history);
@@ -66,8 +75,8 @@ test.for(HISTORIES)("the device's last write holds: %o", async (history) => {
   expect([await result(), world.rejections]).toEqual([[lastText, []], []]);
 });
 
-test.for(STEPS)("the device's last write holds on a node of version 1.2: %s", async (steps) => {
-  const { lastText, result, sync } = await restoreAfter({ steps, release: "5936d38" });
+test.for(HISTORIES)("the device's last write holds on a node of version 1.2: %o", async (history) => {
+  const { lastText, result, sync } = await restoreAfter({ ...history, release: "5936d38" });
   await sync();
   expect(await result()).toEqual([lastText, []]);
 });
