@@ -31,6 +31,8 @@ export interface Round {
   readonly number: number;
   /** When the first of the clients had to wait. */
   startMicros?: number;
+  /** Whether a client has used its turn to wait for the rest of a partly replicated transaction, which never came. */
+  hasMissedArrival?: boolean;
   /** For how long each user's clients have kept the others waiting. */
   readonly delayMicrosByUser: Map<string, number>;
 }

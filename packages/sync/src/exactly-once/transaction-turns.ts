@@ -20,7 +20,7 @@ export type Turn =
 /** Decides when the transactions of one request have their turn, and tells the other clients what comes next. */
 export class TransactionTurns {
   constructor(
-    private readonly taker: TurnTaker,
+    readonly taker: TurnTaker,
     private readonly request: ReceivedRequest,
   ) {}
 

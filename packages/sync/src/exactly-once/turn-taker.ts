@@ -33,6 +33,17 @@ export class TurnTaker {
     return this.#place !== undefined;
   }
 
+  /** Whether the clients in line have already waited in vain for a partly replicated transaction. */
+  get hasMissedArrival(): boolean {
+    return this.#place?.round.hasMissedArrival === true;
+  }
+
+  /** Records such a wait if clients are holding each other up. Each further turn would otherwise repeat the wait. */
+  observeMissedArrival(): void {
+    const round = this.#place?.round;
+    if (round?.startMicros !== undefined) round.hasMissedArrival = true;
+  }
+
   /** Records that the client has seen writes which this node lacks, and may have to resend any of its own. */
   connect(hasUploads: boolean): void {
     const { clock, resendWaits } = this.context;
