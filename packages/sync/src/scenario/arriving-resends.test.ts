@@ -5,7 +5,10 @@ import { Device, SyncWorld } from "../testing/sync-world.js";
 
 /** Lets two devices edit one task alternately, and then switch to a node that an interrupted pull has left behind. */
 const resendAlternately = async (editCount: number) => {
-  const world = new SyncWorld({ replica: { chunk: { entriesMax: 1, bytesMax: 1_000_000 } }, sync: { replicationTimeoutMs: 1 } });
+  const world = new SyncWorld({
+    replica: { chunk: { entriesMax: 1, bytesMax: 1_000_000 } },
+    sync: { replicationTimeoutMs: 1 },
+  });
   onTestFinished(() => world.close());
   const [first, second] = [await world.addNode(), await world.addNode()];
   const id = await first.db.kinds.task.create({ area: "north", title: "New" });
