@@ -31,8 +31,8 @@ export interface Round {
   readonly number: number;
   /** When the first of the clients had to wait. */
   startMicros?: number;
-  /** Whether a client has used its turn to wait for the rest of a partly replicated transaction, which never came. */
-  hasMissedArrival?: boolean;
+  /** When one of the clients gave up waiting for the rest of a partly replicated transaction. */
+  missedArrivalMicros?: number;
   /** For how long each user's clients have kept the others waiting. */
   readonly delayMicrosByUser: Map<string, number>;
 }

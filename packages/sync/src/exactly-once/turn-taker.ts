@@ -3,7 +3,16 @@ import { AbortScope } from "@concordat/replica/portable";
 import type { ClientToken } from "../request/client-token.js";
 import { SyncProblem } from "../request/sync-problem.js";
 import type { WaitContext } from "./replication-waits.js";
-import { type ClientId, LAST_TURN, NO_UPLOAD, type Place, UNKNOWN_TURN, type UploadTurn } from "./resend-turns.js";
+import {
+  type ClientId,
+  elapsedSince,
+  LAST_TURN,
+  NO_UPLOAD,
+  type Place,
+  UNKNOWN_TURN,
+  type UploadTurn,
+  WAIT_MICROS,
+} from "./resend-turns.js";
 import type { ResendWaits } from "./resend-waits.js";
 
 /** How long one request may wait for its turns. The client then asks again. */
@@ -33,15 +42,16 @@ export class TurnTaker {
     return this.#place !== undefined;
   }
 
-  /** Whether the clients in line have already waited in vain for a partly replicated transaction. */
+  /** Whether the clients in line have recently waited in vain for a partly replicated transaction. */
   get hasMissedArrival(): boolean {
-    return this.#place?.round.hasMissedArrival === true;
+    const micros = this.#place?.round.missedArrivalMicros;
+    return micros !== undefined && elapsedSince(this.context.clock, micros) < WAIT_MICROS;
   }
 
-  /** Records such a wait if clients are holding each other up. Each further turn would otherwise repeat the wait. */
+  /** Records such a wait. Turns and uploads split the resends into many requests, and each would repeat the wait. */
   observeMissedArrival(): void {
     const round = this.#place?.round;
-    if (round?.startMicros !== undefined) round.hasMissedArrival = true;
+    if (round) round.missedArrivalMicros = this.context.clock.wallMicros();
   }
 
   /** Records that the client has seen writes which this node lacks, and may have to resend any of its own. */
