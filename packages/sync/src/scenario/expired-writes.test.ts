@@ -88,3 +88,20 @@ test("an upload is listed with its file", async () => {
   await db.sync();
   expect(await onNode()).toBe("signed");
 });
+
+test.for(["rejected", "confirmed"])("an upload is listed unless its entry's deletion is confirmed: %s", async (end) => {
+  const { world, node, db, comment, id, task } = await photoWorld();
+  const restore = await node.backUp();
+  await comment.putFile(id, "photo", jpeg("signed"));
+  await db.sync();
+  await db.kinds.task.delete(task);
+  if (end === "confirmed") await db.sync();
+  else world.grant("ann", ["north"], { allows: () => false });
+  await restore();
+  world.nowMs += 7 * DAY_MS;
+  await db.sync();
+  const listed = db.status().rejected.map(({ attribute, code }) => `${code} ${attribute ?? "deletion"}`);
+  expect(listed.sort()).toEqual(
+    end === "confirmed" ? ["outcome_unknown deletion"] : ["not_allowed deletion", "outcome_unknown photo"],
+  );
+});
