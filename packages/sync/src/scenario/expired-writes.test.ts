@@ -89,19 +89,22 @@ test("an upload is listed with its file", async () => {
   expect(await onNode()).toBe("signed");
 });
 
-test.for(["rejected", "confirmed"])("an upload is listed unless its entry's deletion is confirmed: %s", async (end) => {
-  const { world, node, db, comment, id, task } = await photoWorld();
+test.for(["queued", "resent"])("an upload is listed if the %s deletion of its entry is rejected", async (state) => {
+  const { world, node, db, comment, id, task, onNode } = await photoWorld();
   const restore = await node.backUp();
   await comment.putFile(id, "photo", jpeg("signed"));
   await db.sync();
+  world.nowMs += 3 * DAY_MS;
   await db.kinds.task.delete(task);
-  if (end === "confirmed") await db.sync();
-  else world.grant("ann", ["north"], { allows: () => false });
+  if (state === "resent") await db.sync();
   await restore();
-  world.nowMs += 7 * DAY_MS;
+  world.grant("ann", ["north"], { allows: () => false });
+  world.nowMs += 4 * DAY_MS;
   await db.sync();
-  const listed = db.status().rejected.map(({ attribute, code }) => `${code} ${attribute ?? "deletion"}`);
-  expect(listed.sort()).toEqual(
-    end === "confirmed" ? ["outcome_unknown deletion"] : ["not_allowed deletion", "outcome_unknown photo"],
-  );
+  const codes = db.status().rejected.map(({ code }) => code);
+  expect(codes.sort()).toEqual(["not_allowed", "outcome_unknown"]);
+  world.grant("ann", ["north"]);
+  for (const item of db.status().rejected) if (item.attribute === "photo") await db.retry(item.id);
+  await db.sync();
+  expect(await onNode()).toBe("signed");
 });
