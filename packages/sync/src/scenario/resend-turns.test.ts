@@ -90,6 +90,31 @@ describe.for([undefined, "8eb6811"])("a calm restore loses nothing (client: %s)"
   });
 });
 
+test("a write keeps its turn in a second restore, although the first restore has rejected its predecessor", async () => {
+  const { world, node, id, ann, bob, restore } = await setUp();
+  await ann.write(({ task }) => task.create({ area: "north", title: "Rejected" }));
+  await ann.write(({ task }) => task.modify(id, { title: "Earlier" }));
+  await bob.write(({ task }) => task.modify(id, { status: "closed" }));
+  world.grant("ann", ["north"], { allows: ({ before }) => !!before && Object(before.attributes).status !== "closed" });
+  for (const _ of ["first", "second"]) {
+    world.nowMs += 1_000;
+    await restore();
+    await ann.connect();
+    // After a failure, a client names its transactions before it sends them again.
+    const question = JSON.parse(ann.device.sent.at(-1) ?? "") as SyncRequest;
+    const writes = question.writes.map(({ changeToken, nonce, number, token }) => ({
+      changeToken,
+      nonce,
+      number,
+      token,
+    }));
+    expect((await node.post("ann", { ...question, writes })).status).toBe(200);
+    await expect(bob.sync()).rejects.toMatchObject(HELD);
+    await syncAll(world, ann, bob);
+    expect(ann.db.status().rejected).toMatchObject([{ code: "not_allowed", writes: [{ op: "create" }] }]);
+  }
+});
+
 test("a resent sale and a new edit do not wait", async () => {
   const { node, id, ann, bob, restore } = await setUp();
   await ann.write(({ task }) => task.modify(id, { title: "Earlier" }));
