@@ -12,6 +12,11 @@ interface Execution {
   readonly repeatsHash: number;
   /** It is set if the client may have sent the transaction before. */
   readonly unanswered: Unanswered | undefined;
+  /**
+   * The next resend, if the transaction is the placeholder of a rejected resend. The placeholder claims the same first
+   * commit, because its own commit would put the client behind later writes after another restore.
+   */
+  readonly nextResend: ReceivedWrite | undefined;
 }
 
 /**
@@ -21,9 +26,9 @@ interface Execution {
 export const issueChangeToken = (
   write: ReceivedWrite,
   receipts: Receipts,
-  { repeatsHash, hasGap, unanswered }: Execution,
+  { repeatsHash, hasGap, nextResend, unanswered }: Execution,
 ): string | null => {
-  const [exact, claimed] = [receipts.changeTokenOf(write.number), claimOf(write)];
+  const [exact, claimed] = [receipts.changeTokenOf(write.number), claimOf(nextResend ?? write)];
   if (exact !== null) {
     const earliestMicros = unanswered?.isFromElsewhere ? unanswered.seenMicros : undefined;
     if (!claimed && repeatsHash === 0 && earliestMicros === undefined) return exact;

@@ -19,8 +19,6 @@ export type Turn =
 
 /** Decides when the transactions of one request have their turn, and tells the other clients what comes next. */
 export class TransactionTurns {
-  #microsByNumber: ReadonlyMap<number, number> | undefined;
-
   constructor(
     readonly taker: TurnTaker,
     private readonly request: ReceivedRequest,
@@ -50,14 +48,14 @@ export class TransactionTurns {
   }
 
   turnOf(write: ReceivedWrite, rights: UserRights): Turn {
-    if (write.operations === undefined || this.taker.hasTurn(this.#microsOf(write))) return "due";
+    if (write.operations === undefined || this.taker.hasTurn(firstMicrosOf(write))) return "due";
     const mustWait = write.isRetry && unpackWrite(write).operations.some((one) => mayDisturb(one, rights));
     return mustWait ? "required" : "optional";
   }
 
   /** Waits briefly for a transaction's turn, and returns whether it has come. */
   wait(write: ReceivedWrite): Promise<boolean> {
-    return this.taker.awaitTurn(this.#microsOf(write));
+    return this.taker.awaitTurn(firstMicrosOf(write));
   }
 
   /** Records that the node has the transactions up to `last`. */
@@ -87,31 +85,12 @@ export class TransactionTurns {
   /** Announces the first resend after the number `last`, or that none is left. */
   #announceNext(last: number, owed: number): void {
     const next = this.request.writes.find(({ number, token }) => number > last && token);
-    if (next) this.taker.announceTransaction(this.#microsOf(next), next.token);
+    if (next) this.taker.announceTransaction(firstMicrosOf(next), next.token);
     else if (last >= owed) this.taker.announceTransaction(LAST_TURN);
-  }
-
-  #microsOf({ number }: ReceivedWrite): number {
-    this.#microsByNumber ??= turnsOfResends(this.request.writes);
-    return this.#microsByNumber.get(number) ?? LAST_TURN;
   }
 }
 
-/**
- * Returns the turn of each resent transaction, by its number. That is the time of its first commit, unless a later
- * transaction has an earlier turn. The placeholder of a rejected resend is newer than the writes that follow it.
- */
-const turnsOfResends = (writes: readonly ReceivedWrite[]): Map<number, number> => {
-  const turns = new Map<number, number>();
-  let micros = LAST_TURN;
-  for (const write of writes.toReversed()) {
-    const claim = claimOf(write);
-    if (!claim) continue;
-    micros = Math.min(micros, claim.first.micros);
-    turns.set(write.number, micros);
-  }
-  return turns;
-};
+const firstMicrosOf = (write: ReceivedWrite): number => claimOf(write)?.first.micros ?? LAST_TURN;
 
 /** Returns whether an operation could make an earlier write fail. A creation can take a unique value from it. */
 const mayDisturb = (operation: Operation, rights: UserRights): boolean => {

@@ -115,6 +115,23 @@ test("a write keeps its turn in a second restore, although the first restore has
   }
 });
 
+test("a new write on a spare whose clock is behind does not advance the turns of earlier writes", async () => {
+  const { world, id, ann, bob, reports } = await setUp();
+  const spare = await world.addNode();
+  const restoreSpare = await spare.backUp();
+  world.nowMs += 120_000;
+  await bob.write(({ task }) => task.modify(id, { title: "ready" }));
+  await ann.write(({ task }) => task.modify(id, { title: "served" }));
+  world.nowMs -= 120_000;
+  for (const { device } of [ann, bob]) device.node = spare;
+  await syncAll(world, bob, ann);
+  await ann.write(({ task }) => task.create({ area: "north", title: "Unrelated" }));
+  await restoreSpare();
+  await Promise.all([ann.connect(), bob.connect()]);
+  await syncAll(world, ann, bob);
+  expect([(await spare.db.kinds.task.get(id))?.attributes.title, reports()]).toEqual(["served", []]);
+});
+
 test("a resent sale and a new edit do not wait", async () => {
   const { node, id, ann, bob, restore } = await setUp();
   await ann.write(({ task }) => task.modify(id, { title: "Earlier" }));
