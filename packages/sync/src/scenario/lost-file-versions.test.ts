@@ -20,7 +20,7 @@ const restoreAfter = async ({ steps, release, cacheBytes }: History) => {
   const node = release ? await world.addNode({ library: await loadReleasedLibrary(release) }) : rest.node;
   device.node = node;
   const db = await device.open({ fileCacheBytesMax: cacheBytes });
-  const writeInOffice = (text: string) => node.db.kinds.comment.modify(id, { photo: storedFile(text) });
+  const writeInOffice = (text: string) => rest.commentsOf(node).modify(id, { photo: storedFile(text) });
   const sync = async (): Promise<void> => {
     for (let round = 0; round < 3; round += 1) {
       world.nowMs += 1_000;

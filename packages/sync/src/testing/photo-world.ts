@@ -62,5 +62,5 @@ export const photoWorld = async (sync: WorldOptions["sync"] = {}) => {
     const bytes = (await commentsOf(at).get(uuid))?.attributes.photo?.bytes;
     return bytes && Buffer.from(bytes).toString();
   };
-  return { addDevice, comment: db.kinds.comment, comments, db, device, id, node, onNode, task, world };
+  return { addDevice, comment: db.kinds.comment, comments, commentsOf, db, device, id, node, onNode, task, world };
 };
