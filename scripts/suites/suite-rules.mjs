@@ -66,7 +66,7 @@ export const SUITE_RULES = [
       "packages/cluster/src/links/dial-partner",
       "packages/cluster/src/serve/{outbound-only,serve-replica}",
       "packages/http-api/src/routes/{entries-routes,query-results}",
-      "packages/membership/src/service/{member-capacity,site-rounds,sites,stress}",
+      "packages/membership/src/service/{member-capacity,ring,site-rounds,sites,stress}",
       "packages/membership/src/topology",
       "packages/replica/src/conflict/doubtful-references",
       "packages/replica/src/replacement/compact",

@@ -54,9 +54,9 @@ export const pullPartners = (
 
 /** Returns the members that `self` can pull from, in key order, starting after its own key. */
 export const suppliersAfter = (members: readonly Member[], self: MemberKey): readonly Member[] => {
-  const ring = [...members].sort((a, b) => (a.key < b.key ? -1 : 1));
+  const ring = members.filter((one) => one.key === self || isSupplier(one)).sort((a, b) => (a.key < b.key ? -1 : 1));
   const place = ring.findIndex(({ key }) => key === self);
-  return [...ring.slice(place + 1), ...ring.slice(0, Math.max(place, 0))].filter(isSupplier);
+  return [...ring.slice(place + 1), ...ring.slice(0, Math.max(place, 0))];
 };
 
 const isSupplier = (member: Member): boolean => member.role !== "reader" && isReachable(member);
@@ -66,8 +66,22 @@ const isSupplier = (member: Member): boolean => member.role !== "reader" && isRe
  * only with the membership. It includes the outbound-only members that prefer `self`.
  */
 export const plannedPartners = (members: readonly Member[], self: MemberKey): readonly Member[] => {
-  // The additional member of the first round is the next one in the ring, which is a regular partner anyway.
-  const regular = (key: MemberKey): readonly Member[] => pullPartners(members, key, () => true, 0);
   const callers = members.filter(({ origin, site }) => site === undefined && isCaller(origin));
-  return [...regular(self), ...callers.filter((caller) => regular(caller.key).some(({ key }) => key === self))];
+  return [...regularSuppliers(members, self), ...callers.filter(({ key }) => pullsRegularly(members, key, self))];
 };
+
+/** Returns the members that always pull from `self` while they can reach it, except for outbound-only members. */
+export const regularConsumers = (members: readonly Member[], self: MemberKey): readonly Member[] => {
+  const reachable = members.filter(isReachable);
+  return reachable.filter(({ key }) => pullsRegularly(reachable, key, self));
+};
+
+/**
+ * Returns the members that `self` pulls from in every round, if all members respond. The additional member of the first
+ * round is the next member in the ring, which is a regular supplier anyway.
+ */
+export const regularSuppliers = (members: readonly Member[], self: MemberKey): readonly Member[] =>
+  pullPartners(members, self, () => true, 0);
+
+const pullsRegularly = (members: readonly Member[], consumer: MemberKey, supplier: MemberKey): boolean =>
+  regularSuppliers(members, consumer).some(({ key }) => key === supplier);

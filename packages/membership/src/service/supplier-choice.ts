@@ -3,7 +3,7 @@ import { isCaller } from "../caller.js";
 import { hubsOf } from "../hub-order.js";
 import type { MemberKey } from "../member-key.js";
 import type { Member, Members } from "../members.js";
-import { pullPartners } from "../pull-partners.js";
+import { pullPartners, regularSuppliers } from "../pull-partners.js";
 import type { KeptMembership } from "./kept-membership.js";
 import type { MemberMeetings } from "./member-meetings.js";
 import type { MembershipHost } from "./membership-host.js";
@@ -164,9 +164,13 @@ export class SupplierChoice {
   }
 
   #inRound(round: number): readonly Member[] {
-    const { key } = this.#kept;
+    const { key, members, self } = this.#kept;
     if (key === undefined) return [];
-    return pullPartners(this.#kept.members.members, key, (one) => this.#meetings.hasAnswered(one) !== false, round);
+    const chosen = pullPartners(members.members, key, (one) => this.#meetings.hasAnswered(one) !== false, round);
+    if (isCaller(self?.origin)) return chosen;
+    // An unresponsive supplier keeps its link next to its substitute. That link reports the fault for as long as the
+    // fault lasts, and resumes as soon as the supplier is back.
+    return [...new Set([...chosen, ...regularSuppliers(members.members, key)])];
   }
 
   /**
