@@ -1,5 +1,5 @@
 import type { PartnerStatus } from "@concordat/replica";
-import { expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import { partner, status } from "../testing/replica-status.js";
 import { certificateConditions } from "./certificate-conditions.js";
 import { healthOf } from "./conditions.js";
@@ -16,7 +16,12 @@ const certificate = (days: number, fingerprintSha256 = `ends in ${days}`): Certi
 });
 const pinned = (...accepted: CertificateFacts[]): PinFacts => ({ accepted, isOutdated: false });
 
-const codes = (more: Partial<PartnerStatus>, pins = pinned(certificate(1_000)), facts = {}): string[] => {
+const codes = (
+  more: Partial<PartnerStatus>,
+  pins = pinned(certificate(1_000)),
+  facts = {},
+  others: readonly PartnerStatus[] = [],
+): string[] => {
   const well = {
     lastPullAtMicros: at(1),
     lastSuppliedAtMicros: at(1),
@@ -36,7 +41,7 @@ const codes = (more: Partial<PartnerStatus>, pins = pinned(certificate(1_000)), 
     thresholds: DEFAULT_THRESHOLDS,
     ...facts,
   };
-  const partners = [partner("in-sync", { ...well, ...more })];
+  const partners = [partner("in-sync", { ...well, ...more }), ...others];
   return healthOf({ status: status(partners), node }).conditions.map(({ code }) => code);
 };
 
@@ -130,6 +135,36 @@ it("does not report a silent partner if that partner also pulls from other nodes
   const silent = { lastSuppliedAtMicros: at(9_999), behindBy: { seconds: behindSeconds + 1, changes: 3 } };
   expect(codes(silent)).toEqual(["partner-behind", "partner-does-not-pull"]);
   expect(codes(silent, undefined, { occasional: new Set([B]) })).toEqual([]);
+});
+
+describe("a regular consumer in a ring that has stopped pulling", () => {
+  const C = "repl://c:8444";
+  const late = { seconds: behindSeconds + 1, changes: 3 };
+  const current = { seconds: 1, changes: 1 };
+  const silent = { lastSuppliedAtMicros: at(9_999), behindBy: late };
+  const reported = ["partner-behind", "partner-does-not-pull"];
+  const ring = (isResponding = true) => ({
+    occasional: new Set([B, C]),
+    regularConsumers: [{ origin: B, isResponding }],
+  });
+  const other = (more: Partial<PartnerStatus>) => [partner("supply-only", { origin: C, type: "allow-pull", ...more })];
+
+  it.each<[string, Partial<PartnerStatus>, string[]]>([
+    ["is not reported while another full node keeps up", { behindBy: current }, []],
+    ["is reported if all other full nodes are behind too", { behindBy: late }, reported],
+    ["is reported if no other full node has ever pulled", {}, reported],
+    ["is reported if only a site keeps up", { behindBy: current, site: { reads: ["a"], writes: [] } }, reported],
+  ])("%s", (_, more, expected) => {
+    expect(codes(silent, undefined, ring(), other(more))).toEqual(expected);
+  });
+
+  it("is reported if it does not respond, even while another full node keeps up", () => {
+    expect(codes(silent, undefined, ring(false), other({ behindBy: current }))).toEqual(reported);
+  });
+
+  it("is reported only as paused if its link is paused", () => {
+    expect(codes({ ...silent, state: "paused" }, undefined, ring(), other({ behindBy: late }))).toEqual(["paused"]);
+  });
 });
 
 it("reports a clock problem if neither this node's certificate nor a partner's certificate is valid yet", () => {
