@@ -12,7 +12,8 @@ const STEP_MS_MAX = 20_000;
 
 /**
  * Rejects the uploads that keep unrelated transactions waiting. The time starts again whenever the outbox advances, an
- * awaited upload arrives, or the server refuses an upload temporarily. It stands still while sync requests fail.
+ * awaited upload arrives, or the server refuses an upload temporarily. It stands still while sync requests fail,
+ * and while the client waits for its turn to resend.
  */
 export class StallTimer {
   #situation: string | undefined;
@@ -24,7 +25,8 @@ export class StallTimer {
     private readonly order: UploadOrder,
   ) {}
 
-  observeFailure(): void {
+  /** Stops the time until the next response. */
+  pause(): void {
     this.#lastMs = undefined;
   }
 

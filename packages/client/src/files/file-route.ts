@@ -1,11 +1,11 @@
 import { AbortScope } from "@concordat/replica/portable";
 import type { SyncRequestInit } from "../api/client.js";
-import { ClientError, closedError, offlineError } from "../api/client-error.js";
+import { closedError, offlineError } from "../api/client-error.js";
 import type { FileAnswer } from "../api/file-messages.js";
-import type { SyncProblemCode } from "../api/messages.js";
 import type { FileChange } from "../change/file-change.js";
 import { type Endpoint, HEADERS_TIMEOUT_MS, parseJson } from "../exchange/post-request.js";
 import { proxyError, retryAfterMsOf } from "../exchange/proxy-answers.js";
+import { routeError } from "../exchange/route-error.js";
 import type { LocalState } from "../local/local-state.js";
 
 /** The timeout allows for a transfer at 64 kbit/s. */
@@ -140,11 +140,11 @@ export class FileRoute {
   /** @throws ClientError if the reply reports a problem, or does not come from the route. */
   async answerOf({ bytes, response }: FileReply): Promise<FileAnswer> {
     const { accessToken, clock, url } = this.endpoint;
-    const { code, message, type, ...answer } = parseJson(new TextDecoder().decode(bytes));
+    const { type, ...body } = parseJson(new TextDecoder().decode(bytes));
     this.retryAfterMs = retryAfterMsOf(response, clock.wallMicros() / 1_000);
     const isFromRoute = type === "concordat-sync";
-    if (isFromRoute && code === undefined) return answer;
-    const error = isFromRoute ? new ClientError(code as SyncProblemCode, String(message)) : proxyError(response, url);
+    if (isFromRoute && body.code === undefined) return body;
+    const error = isFromRoute ? routeError(body) : proxyError(response, url);
     throw await accessToken.observeError(error);
   }
 }

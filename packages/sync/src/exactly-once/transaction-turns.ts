@@ -29,6 +29,14 @@ export class TransactionTurns {
     return this.taker.hasTurn(LAST_TURN);
   }
 
+  /**
+   * Whether a request that has confirmed nothing gets a response instead of an error. Every client then asks
+   * again at once. A client that has reported an upload needs the response before it can send its next upload.
+   */
+  get answersWithoutProgress(): boolean {
+    return this.request.reportsUpload || this.taker.expectsTurnSoon;
+  }
+
   /** Reserves the first place in line until the client has named its next resend. */
   connect(): void {
     const { hasUploads, nextUpload } = this.request;

@@ -4,6 +4,7 @@ import type { ClientToken } from "../request/client-token.js";
 import { SyncProblem } from "../request/sync-problem.js";
 import type { WaitContext } from "./replication-waits.js";
 import {
+  ageOf,
   type ClientId,
   elapsedSince,
   LAST_TURN,
@@ -15,31 +16,56 @@ import {
 } from "./resend-turns.js";
 import type { ResendWaits } from "./resend-waits.js";
 
-/** How long one request may wait for its turns. The client then asks again. */
-const REQUEST_WAIT_MS = 3_000;
+/**
+ * How long one request may wait for its turns. A sync request returns soon, so that its client keeps receiving changes.
+ * A waiting upload can only be answered with an error, after which a client up to version 1.3 pauses.
+ */
+const REQUEST_WAITS_MS = { sync: 3_000, upload: 20_000 };
+
+/** If requests may wait only for less than this, a client that asks again at once would be in a busy loop. */
+const FULL_WAIT_MS_MIN = 1_000;
 
 /** A turn can also come because time has passed, so a waiting request checks this often. */
 const CHECK_MS = 250;
 
 export interface TurnContext extends WaitContext {
   readonly clock: Clock;
+  readonly longPollMs: number;
   readonly resendWaits: ResendWaits;
 }
 
 /** Keeps a client's place in line up to date during one request, and waits for the client's turn. */
 export class TurnTaker {
+  readonly #waitMsMax: number;
   #leftMs: number;
   #hasAdvanced = false;
+  #awaitsAbsent = false;
 
   constructor(
     private readonly context: TurnContext,
     readonly client: ClientId,
+    request: keyof typeof REQUEST_WAITS_MS,
   ) {
-    this.#leftMs = Math.min(REQUEST_WAIT_MS, context.replicationTimeoutMs);
+    this.#waitMsMax = Math.min(REQUEST_WAITS_MS[request], context.replicationTimeoutMs, context.longPollMs);
+    this.#leftMs = this.#waitMsMax;
   }
 
   get isInLine(): boolean {
     return this.#place !== undefined;
+  }
+
+  /** Whether another client has yet to resend a write that precedes all resends of this client. */
+  get isBehindOthers(): boolean {
+    const place = this.#place;
+    return place !== undefined && !this.hasTurn(Math.min(place.transactionMicros, place.upload.micros));
+  }
+
+  /**
+   * Whether this request has waited in full, and only for connected clients. Its client should then ask again at once,
+   * because it would miss its turn during a backoff.
+   */
+  get expectsTurnSoon(): boolean {
+    return this.#leftMs <= 0 && this.#waitMsMax >= FULL_WAIT_MS_MIN && !this.#awaitsAbsent;
   }
 
   /** Whether the clients in line have recently waited in vain for a partly replicated transaction. */
@@ -127,8 +153,10 @@ export class TurnTaker {
       const blocker = round && turns.findBlocker(this.client, round, micros);
       if (!blocker) return true;
       resendWaits.observeHeld(this.client);
-      this.#update({ activeMicros: clock.wallMicros(), awaitsAbsent: blocker.awaitsAbsent });
-      if (this.#leftMs <= 0 || blocker.awaitsAbsent || this.#mayDelayOwnUpload(micros)) return false;
+      // After the deadline, the other client can advance as soon as it asks again.
+      this.#awaitsAbsent = blocker.awaitsAbsent && ageOf(clock, blocker.round) < WAIT_MICROS;
+      this.#update({ activeMicros: clock.wallMicros(), awaitsAbsent: this.#awaitsAbsent });
+      if (this.#leftMs <= 0 || this.#mayDelayOwnUpload(micros)) return false;
       const [pause, pauseMs, startMicros] = [
         new AbortScope([signal]),
         Math.min(CHECK_MS, this.#leftMs),
@@ -180,6 +208,7 @@ export class TurnTaker {
 export const heldBack = (): SyncProblem =>
   new SyncProblem(
     "server_busy",
-    "A write has to wait for earlier writes that another device has yet to resend. Keep syncing, and connect all devices.",
+    "The server is recovering. A write has to wait for earlier writes that another device has yet to resend. Keep syncing, and connect all devices.",
     429,
+    { isRecovering: true },
   );

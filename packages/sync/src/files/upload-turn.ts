@@ -20,7 +20,7 @@ export const writeFileInTurn = async (
   known: UserRights,
 ): Promise<FileAnswer> => {
   const { confirmed, token } = asked;
-  const taker = new TurnTaker(context, context.resendWaits.findClient(known.user, token));
+  const taker = new TurnTaker(context, context.resendWaits.findClient(known.user, token), "upload");
   const micros = confirmed ? readConfirmed(confirmed).first.micros : LAST_TURN;
   let rights = known;
   if (confirmed && !(await coversToken(context, confirmed, 0))) {
