@@ -7,7 +7,12 @@ import {
   uuidArgument,
   type Value,
 } from "@concordat/replica/portable";
-import { FILE_BYTES_MAX, type FileDescriptor, PlainMutex } from "@concordat/replica/portable/internal";
+import {
+  FILE_BYTES_MAX,
+  type FileDescriptor,
+  type IndexedEntries,
+  PlainMutex,
+} from "@concordat/replica/portable/internal";
 import { ClientError } from "../api/client-error.js";
 import { FILE_LABEL_LENGTH_MAX, OPAQUE_TYPE, servedTypeOf } from "../api/file-messages.js";
 import { sha256 as portableSha256 } from "../api/sha256.js";
@@ -41,8 +46,8 @@ export class FileCalls {
 
   put(kind: EntryKind, uuid: Uuid, name: string, blob: Blob): Promise<void> {
     const { clock, store } = this.context;
-    return this.writer.upload(async (queue) => {
-      const removal = this.#removalOf(kind, uuid, name);
+    return this.writer.upload(uuid, async (entries, queue) => {
+      const removal = removalOf(entries, kind, uuid, name);
       const labels = labelsOf(blob);
       const bytes = new Uint8Array(await blob.arrayBuffer());
       const content = { size: bytes.length, sha256: await hashOf(bytes) };
@@ -53,18 +58,20 @@ export class FileCalls {
   }
 
   delete(kind: EntryKind, uuid: Uuid, name: string): Promise<void> {
-    return this.writer.upload(async (queue) => {
-      const removal = this.#removalOf(kind, uuid, name);
+    return this.writer.upload(uuid, async (entries, queue) => {
+      const removal = removalOf(entries, kind, uuid, name);
       const upload = { operations: [operationOf(removal)] };
       // The removal takes the place of a rejected file, so that a retry sends the rest of its item.
       if (removal.seen || this.context.state.outbox.rejections.some((one) => writesSameFile(one, upload)))
         await queue(removal);
+      // An entry that has left the device may have somebody else's file, which this call has not removed.
+      else existingEntry(this.context.visible, kind, uuid);
     });
   }
 
   async get(kind: EntryKind, uuid: Uuid, name: string): Promise<Blob | undefined> {
     const stored = storedNameOf(kind, name);
-    const descriptor = this.#descriptorOf(kind, uuid, name);
+    const descriptor = descriptorOf(this.context.visible, kind, uuid, name);
     if (descriptor === undefined) return undefined;
     const { sha256, size, type } = descriptor;
     const file = { sha256, size, uuid: uuidArgument(uuid), stored };
@@ -101,17 +108,22 @@ export class FileCalls {
     if (headers.get("etag")?.includes(sha256)) return blobOf(bytes, headers.get("content-type") ?? "");
     throw new ClientError("offline", "The response is not the requested file. Check the network, and try again.");
   }
-
-  #descriptorOf(kind: EntryKind, uuid: Uuid, name: string): FileDescriptor | undefined {
-    const entry = this.context.visible.get(uuidArgument(uuid));
-    return entry && (kindView(entry, kind)?.attributes[name] as FileDescriptor | undefined);
-  }
-
-  #removalOf(kind: EntryKind, given: Uuid, name: string): FileChange {
-    const [stored, { uuid }] = [storedNameOf(kind, name), existingEntry(this.context.visible, kind, given)];
-    return { kind: kind.name, uuid, stored, value: undefined, seen: this.#descriptorOf(kind, uuid, name) };
-  }
 }
+
+const descriptorOf = (
+  entries: IndexedEntries,
+  kind: EntryKind,
+  uuid: Uuid,
+  name: string,
+): FileDescriptor | undefined => {
+  const entry = entries.get(uuidArgument(uuid));
+  return entry && (kindView(entry, kind)?.attributes[name] as FileDescriptor | undefined);
+};
+
+const removalOf = (entries: IndexedEntries, kind: EntryKind, given: Uuid, name: string): FileChange => {
+  const [stored, { uuid }] = [storedNameOf(kind, name), existingEntry(entries, kind, given)];
+  return { kind: kind.name, uuid, stored, value: undefined, seen: descriptorOf(entries, kind, uuid, name) };
+};
 
 const storedNameOf = (kind: EntryKind, name: string): string => {
   const attribute = kind.attributes.get(name);
