@@ -15,6 +15,7 @@ import { makeCluster } from "./make-cluster.js";
 import { concordat, runConcordat, startServer, stopServer } from "./make-commands.js";
 import type { MadeDatabase } from "./make-database.js";
 import { makeErasedTombstone } from "./make-erased.js";
+import { makeExpiredSale } from "./make-expired.js";
 import { makeFiles } from "./make-files.js";
 import { makeFixedAreas } from "./make-fixed-areas.js";
 import { makeHistory } from "./make-history.js";
@@ -22,6 +23,7 @@ import { makeKeptSales } from "./make-kept.js";
 import { makeMovedEntry } from "./make-moved.js";
 import { makeNodeFiles } from "./make-node-files.js";
 import { makeOutbox } from "./make-outbox.js";
+import { makeRevocation } from "./make-revoked.js";
 import { makeSync } from "./make-sync.js";
 import { SCHEMA } from "./released-schema.js";
 import { shownCommands } from "./shown-commands.js";
@@ -74,6 +76,12 @@ const showNode = async (directory: string, deleted: readonly string[]): Promise<
     await stopServer(server);
   }
 };
+
+write("revoked.json", await makeRevocation(folder("revoked-nodes")));
+archive("revoked-nodes");
+
+write("expired.json", await makeExpiredSale(folder("expired-node")));
+archive("expired-node");
 
 write("moved.json", await makeMovedEntry(folder("moved-nodes"), false));
 archive("moved-nodes");

@@ -6,11 +6,11 @@ import { lmdbStorage } from "@concordat/storage-lmdb";
 import { createSync } from "@concordat/sync";
 import { type StoredOutbox, TILL_CLIENT_OPTIONS, TILL_KINDS, TILL_SYNC_OPTIONS } from "./shown-outbox.js";
 
-/** The contents of `kept.json`. */
+/** The contents of `kept.json` and of `expired.json`. */
 export type StoredKeptSales = Omit<StoredOutbox, "uuids">;
 
 /** A client no longer keeps a transaction after this time. */
-const EXPIRED_MS = 6.5 * 86_400_000;
+export const EXPIRED_MS = 6.5 * 86_400_000;
 
 /**
  * Creates a node in `directory` that has been restored twice, and returns the storage of its client. The client has

@@ -13,6 +13,7 @@ export const RELEASES = [
   "efee69a",
   "8eb6811",
   "5936d38",
+  "861bdba",
 ] as const;
 
 /**
@@ -47,6 +48,9 @@ export const ERASURE_RELEASES = RELEASES.slice(RELEASES.indexOf("8eb6811"));
 
 /** The releases with compact counters, kept entries and the bridge's stamps. Their fixtures have all three. */
 export const COMPACT_COUNTER_RELEASES = RELEASES.slice(RELEASES.indexOf("5936d38"));
+
+/** The releases with former server UUIDs, stored removals and expired writes. Their fixtures have all three. */
+export const REVOCATION_RELEASES = RELEASES.slice(RELEASES.indexOf("861bdba"));
 
 /** The releases from before sites, outbound-only nodes and the shared schema. */
 export const EARLY_RELEASES = RELEASES.slice(0, RELEASES.indexOf("700e82c"));
