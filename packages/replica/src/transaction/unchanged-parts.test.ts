@@ -291,7 +291,7 @@ describe("a strict node whose validator has been tightened", () => {
     ["writes null for a string", { ...old, theme: null }, fallback],
     ["writes an object for an array", { ...old, tags: {} }, { ...fallback, theme: "dark" }],
     ["removes a member", { tags: [], font: null }, fallback],
-    ["adds an unknown member", { ...old, nonsense: true }, { ...fallback, theme: "dark" }],
+    ["adds an unknown member", { ...old, nonsense: true }],
     ["has nothing in common with it", { nonsense: true }, fallback],
   ])("warns if an object with a fallback lacks a member, and its edit %s", async ([, edited, expected = edited]) => {
     expect(await overStored(settings, old, edited, "register", true)).toEqual(expected);
@@ -301,6 +301,56 @@ describe("a strict node whose validator has been tightened", () => {
   it("checks the types even if the edit keeps another member that the fallback erases", async () => {
     const first = { ...old, font: "serif" };
     expect(await overStored(settings, first, { ...first, theme: 7 })).toEqual({ ...fallback, font: "serif" });
+  });
+
+  describe("and whose settings have optional, nullable and constrained members", () => {
+    const members = {
+      theme: z.enum(["light", "dark"]),
+      size: z.number().min(8),
+      language: z.string().min(2),
+      nickname: z.string().optional(),
+      font: z.string().nullable(),
+      zoom: z.number().catch(1),
+      tags: z.array(z.string()),
+    };
+    const defaults = { theme: "light", size: 12, language: "en", font: "serif", zoom: 1, tags: ["new"] };
+    const type = z.object(members).catch(defaults);
+    const stored = { theme: "dark", size: 16, font: "mono", zoom: 2, tags: ["a"] };
+    const validEdits = [{ size: 18, nickname: "Ann" }, { font: null }, { tags: ["a", "b"] }];
+    const invalidEdits = [{ size: 1 }, { theme: "pink" }, { nickname: 7 }, { zoom: "x" }, { tags: ["a", 7] }];
+
+    it.for(validEdits)("stores the valid edit %j", async (edit) => {
+      const edited = { ...stored, ...edit };
+      expect(await overStored(type, stored, edited)).toEqual(edited);
+      const first = { list: [stored, { ...stored, size: 9 }] };
+      const inList = { list: [edited, first.list[1]] };
+      expect(await overStored(z.object({ list: z.array(type) }), first, inList)).toEqual(inList);
+    });
+
+    it.for(invalidEdits)("does not store the invalid edit %j", async (edit) => {
+      expect(await overStored(type, stored, { ...stored, ...edit })).not.toMatchObject(edit);
+    });
+
+    it("judges each element of an array separately", async () => {
+      const edited = [
+        { ...stored, nickname: "Ann" },
+        { ...stored, size: 1 },
+      ];
+      expect(await overStored(z.array(type), [stored, stored], edited)).toMatchObject([edited[0], { size: 12 }]);
+    });
+
+    it("judges the changed members of an object that also has a newer enum value", async () => {
+      const newer = { ...stored, theme: "sepia" };
+      expect(await overStored(type, newer, { ...newer, nickname: "Ann" })).toEqual({ ...newer, nickname: "Ann" });
+      expect(await overStored(type, newer, { ...newer, nickname: 7 })).not.toHaveProperty("nickname");
+      expect(await overStored(type, newer, { ...newer, size: "x" })).toHaveProperty("size", 12);
+    });
+
+    it("compares the types if the fallback itself is invalid", async () => {
+      const unanswerable = z.object(members).catch({ ...defaults, language: "" });
+      expect(await overStored(unanswerable, stored, { ...stored, size: 18 })).toEqual({ ...stored, size: 18 });
+      expect(await overStored(unanswerable, stored, { ...stored, size: "x" })).toHaveProperty("size", 12);
+    });
   });
 
   it("does not warn about an edit that completes an object with a fallback", async () => {

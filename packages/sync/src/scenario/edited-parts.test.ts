@@ -50,6 +50,18 @@ test("an older page can edit an object that has a newer value in another member"
   expect(await synced()).toEqual({ state: "new", count: 2 });
 });
 
+test("a page can set an optional member of old settings with a fallback, but cannot store an invalid value", async () => {
+  const members = { size: v.pipe(v.number(), v.minValue(8)), nickname: v.optional(v.string()), language: v.string() };
+  const type = v.fallback(v.object(members), { size: 12, language: "en" });
+  const { db, id, node, synced, write } = await open({ type }, { size: 9, language: "de" });
+  await node.modify(id, { value: { size: 16 } } as never, { transform: "none" });
+  await db.sync();
+  await write(db, { size: 18, nickname: "Ann" });
+  expect(await synced()).toEqual({ size: 18, nickname: "Ann" });
+  await write(db, { size: 1, nickname: "Ann" });
+  expect(await synced()).toHaveProperty("size", 12);
+});
+
 const quantity = v.pipe(v.number(), v.minValue(1));
 const lines = v.array(v.object({ sku: v.string(), quantity }));
 const lineOf = (sku: string, quantity: number) => ({ sku, quantity });
