@@ -110,6 +110,33 @@ describe.runIf(serverUrl !== undefined)("cached reads", () => {
       await expect.poll(outcome, { timeout: 20_000 }).toMatchObject({ code: "store_io", isFinal: true });
     }));
 
+  const readers: Record<string, (store: Store) => Promise<unknown>> = {
+    getMany: read,
+    findKeys: async (store) => store.findKeys?.([{ from: Buffer.from("a") }], 1),
+    snapshot: (store) => store.snapshot().then((snapshot) => read(snapshot).finally(() => snapshot.close())),
+  };
+
+  it.for(Object.entries(readers).flatMap(([name, use]) => [0, 1_000].map((bytes) => [name, bytes, use] as const)))(
+    "reports a takeover in %s with a cache of %i bytes, if only the writer's session has ended",
+    ([, cacheBytesMax, use]) =>
+      withStore(
+        async ({ schema, store, url }) => {
+          await write(store, "a", "mine");
+          await Promise.all([use(store), use(store), read(store)]);
+          await administrator.query(
+            "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = $1 AND application_name = $2",
+            [schema, "concordat writer"],
+          );
+          const other = postgresStorage(url);
+          await other.open();
+          await write(await other.openStore("main"), "a", "from the other node");
+          await other.close();
+          await expect(use(store)).rejects.toThrow("Another node has opened");
+        },
+        { cacheBytesMax },
+      ),
+  );
+
   /** Caches a row, and changes it behind the store's back. */
   const tamper = async ({ schema, store }: Opened): Promise<void> => {
     await write(store, "a", "written");

@@ -21,8 +21,8 @@ export interface PostgresStorageOptions {
    * to 4 more sessions are used for reads, and one for writes.
    *
    * Long readers, such as exports, queue for a turn. With a limit of 4 or more, they always leave two sessions to
-   * writes and short reads. An idle snapshot is terminated if another reader needs its session or its turn, and any
-   * later read from it fails.
+   * writes and short reads. An idle snapshot is terminated if another reader needs its session, and any later read
+   * from it fails.
    */
   readonly snapshotsMax?: number;
   /** The memory in which each open database caches rows. Defaults to 16 MiB. The value 0 turns the cache off. */

@@ -67,22 +67,18 @@ export class PostgresStore implements Store {
   async getMany(keys: readonly Uint8Array[]): Promise<(Uint8Array | undefined)[]> {
     this.#assertUsable();
     for (const key of keys) assertKeyLength(key, KEY_BYTES_MAX);
-    const { cacheBytesMax, writer } = this.sessions;
-    // Without the writer's session, another node may have taken over, or the server may have lost commits.
-    if (cacheBytesMax === 0 || !writer.isConnected) return this.#readRows(keys);
-    if (writer.isConfirmed) return this.#cache.getMany(keys);
-    // The session may have ended unnoticed. Check that alongside the read, so that the read takes no longer.
-    this.#confirming ??= this.#read((connection) => writer.verifySession(connection)).finally(() => {
-      this.#confirming = undefined;
-    });
-    const [values] = await Promise.all([this.#readRows(keys), this.#confirming]);
+    if (this.#isOwner) return this.sessions.cacheBytesMax === 0 ? this.#readRows(keys) : this.#cache.getMany(keys);
+    // The check runs alongside the read, so that the read takes no longer.
+    const [values] = await Promise.all([this.#readRows(keys), this.#confirmOwner()]);
     return values;
   }
 
   async findKeys(ranges: readonly KeyRange[], keysMax: number): Promise<Uint8Array[]> {
     this.#assertUsable();
     const bounds = this.#reader.boundsParameters(ranges);
-    return this.#read((connection) => this.#reader.findKeys(connection, bounds, keysMax));
+    const finding = this.#read((connection) => this.#reader.findKeys(connection, bounds, keysMax));
+    const [keys] = await Promise.all([finding, this.#confirmOwner()]);
+    return keys;
   }
 
   waitForTurn(signal?: AbortSignal): Promise<ReadTurn> {
@@ -100,6 +96,7 @@ export class PostgresStore implements Store {
       else turn = await this.sessions.snapshots.waitForTurn(reader, signal);
     }
     try {
+      if (shared === undefined) await this.#confirmOwner();
       const view = shared ?? (await this.#currentView());
       if (turn) view.keep(turn);
       const snapshot: PostgresSnapshot = new PostgresSnapshot(this.#reader, view, () =>
@@ -131,6 +128,20 @@ export class PostgresStore implements Store {
     await this.#commits.idle();
     await Promise.all([...this.#snapshots].map((snapshot) => snapshot.close()));
     this.onClose();
+  }
+
+  /** Whether this node is known to own the schema. Its session can end, even unnoticed, and another node can take over. */
+  get #isOwner(): boolean {
+    return this.sessions.writer.isConnected && this.sessions.writer.isConfirmed;
+  }
+
+  /** Throws `store_io` if another node has taken over, or if the server has lost commits. */
+  async #confirmOwner(): Promise<void> {
+    if (this.#isOwner) return;
+    this.#confirming ??= this.#read((connection) => this.sessions.writer.verifySession(connection)).finally(() => {
+      this.#confirming = undefined;
+    });
+    await this.#confirming;
   }
 
   #readRows(keys: readonly Uint8Array[]): Promise<(Uint8Array | undefined)[]> {

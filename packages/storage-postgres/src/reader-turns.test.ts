@@ -25,6 +25,22 @@ describe("ReaderTurns", () => {
     expect(admitted).toEqual({ bulk, stream });
   });
 
+  it.each([1, 2, 3, 4, 16])("with %i sessions, lends turns until one session is left", async (sessionsMax) => {
+    const turns = new ReaderTurns(sessionsMax);
+    let admitted = 0;
+    for (let at = 0; at < 40; at++) void turns.take("bulk", undefined).then(() => admitted++);
+    while (turns.lendTo("bulk"));
+    await Promise.resolve();
+    expect(admitted).toBe(Math.max(1, sessionsMax - 1));
+  });
+
+  it("admits a stream next to a borrowed turn", async () => {
+    const turns = new ReaderTurns(4);
+    const bulk = [turns.take("bulk", undefined), turns.take("bulk", undefined)];
+    turns.lendTo("bulk");
+    expect(await Promise.all([...bulk, turns.take("stream", undefined)])).toHaveLength(3);
+  });
+
   it("passes a turn on once, in order, and skips a reader that has given up", async () => {
     const turns = new ReaderTurns(4);
     const first: Turn = await turns.take("bulk", undefined);
@@ -42,9 +58,9 @@ describe("ReaderTurns", () => {
 });
 
 describe.runIf(url !== undefined)("long readers on a PostgreSQL server", () => {
-  /** Opens a store with one turn for a bulk reader, one turn for a stream, and two sessions for short reads. */
-  const openStore = async (): Promise<Store> => {
-    const storage = postgresStorage(`${url}?schema=turns_${randomUUID().slice(0, 8)}`, { snapshotsMax: 4 });
+  /** By default, the store has one turn for a bulk reader, one turn for a stream, and two sessions for short reads. */
+  const openStore = async (snapshotsMax = 4): Promise<Store> => {
+    const storage = postgresStorage(`${url}?schema=turns_${randomUUID().slice(0, 8)}`, { snapshotsMax });
     await storage.open();
     onTestFinished(() => storage.close());
     const store = await storage.openStore("main");
@@ -76,17 +92,30 @@ describe.runIf(url !== undefined)("long readers on a PostgreSQL server", () => {
     expect(await Promise.all(snapshots.map(read))).toEqual(["first", "first", "first"]);
   });
 
-  it("gives the turn of a stalled reader to the next reader, and spares other idle snapshots", async () => {
+  it("lends free sessions to the readers behind a stalled reader, and keeps one for writes", async () => {
     const store = await openStore();
+    const readers: Snapshot[] = [];
+    for (const next of ["second", "third", "fourth"]) {
+      readers.push(await store.snapshot({ reader: "bulk" }));
+      await write(store, next);
+    }
+    readers.push(await store.snapshot());
+    expect(await Promise.all(readers.map(read))).toEqual(["first", "second", "third", "fourth"]);
+  });
+
+  it("ends a stalled reader once no session is free for the next reader, and spares other idle snapshots", async () => {
+    const store = await openStore(3);
     const short = await store.snapshot();
     await write(store, "second");
     const turn = await store.waitForTurn?.();
     const stalled = await store.snapshot({ turn });
     turn?.release();
     await write(store, "third");
-    expect(await read(await store.snapshot({ reader: "bulk" }))).toBe("third");
+    const borrower = await store.snapshot({ reader: "bulk" });
+    await write(store, "fourth");
+    expect(await read(await store.snapshot({ reader: "bulk" }))).toBe("fourth");
     await expect(read(stalled)).rejects.toMatchObject({ code: "store_io", isFinal: false });
-    expect(await read(short)).toBe("first");
+    expect([await read(short), await read(borrower)]).toEqual(["first", "third"]);
   });
 
   it("rejects the queued readers when the store is closed", async () => {

@@ -14,8 +14,8 @@ const STILL_IN_TURN_MS = 5_000;
 
 /**
  * Manages the read transactions of all snapshots. Long readers queue for turns, so that sessions remain for writers and
- * short reads. If a caller is waiting for a session or a turn, the longest-stalled transaction is ended. A client that
- * has stopped reading therefore cannot block other readers.
+ * short reads. A reader that waits for the turn of a stalled reader borrows a free session. If no session is free, the
+ * longest-stalled transaction is ended. A client that has stopped reading therefore cannot block other readers.
  */
 export class SnapshotSessions {
   readonly #views = new Set<SharedView>();
@@ -30,9 +30,16 @@ export class SnapshotSessions {
 
   waitForTurn(reader: LongReader, signal: AbortSignal | undefined): Promise<Turn> {
     const isInTheWay = ({ turn }: SharedView): boolean => turn !== undefined && this.#turns.isInTheWay(turn, reader);
-    return lookingUntil(this.#turns.take(reader, signal), () =>
-      endStillest([...this.#views].filter(isInTheWay), STILL_IN_TURN_MS),
-    );
+    const passStalledReader = (): void => {
+      const stalled = findStillest([...this.#views].filter(isInTheWay), STILL_IN_TURN_MS);
+      if (stalled === undefined || this.#turns.lendTo(reader)) return;
+      // The stalled reader's turn may itself have been borrowed, and is then not passed on.
+      void stalled.end().then(() => this.#turns.lendTo(reader));
+    };
+    const taking = this.#turns.take(reader, signal);
+    // A loop that starts a reader in each of its steps would otherwise wait for the next look every time.
+    passStalledReader();
+    return lookingUntil(taking, passStalledReader);
   }
 
   /**
@@ -60,7 +67,10 @@ export class SnapshotSessions {
 
   #take(begin: (connection: Connection) => Promise<void>): Promise<Connection> {
     return lookingUntil(this.pool.takeFor(begin), () => {
-      if (this.pool.isExhausted) endStillest([...this.#views], STILL_MS);
+      if (!this.pool.isExhausted) return;
+      // A write that waits for its second snapshot must not lose its first one because of a borrowed session.
+      const views = [...this.#views].filter(({ turn }) => turn !== undefined || !this.#turns.isOverdrawn);
+      void findStillest(views, STILL_MS)?.end();
     });
   }
 }
@@ -79,7 +89,7 @@ const lookingUntil = async <T>(waiting: Promise<T>, look: () => void): Promise<T
   }
 };
 
-const endStillest = (views: SharedView[], stillMsMin: number): void => {
+const findStillest = (views: SharedView[], stillMsMin: number): SharedView | undefined => {
   const [stillest] = views.sort((one, other) => other.stillMs - one.stillMs);
-  if (stillest !== undefined && stillest.stillMs >= stillMsMin) void stillest.end();
+  return stillest !== undefined && stillest.stillMs >= stillMsMin ? stillest : undefined;
 };
