@@ -313,7 +313,7 @@ describe("a strict node whose validator has been tightened", () => {
       zoom: z.number().catch(1),
       tags: z.array(z.string()),
     };
-    const defaults = { theme: "light", size: 12, language: "en", font: "serif", zoom: 1, tags: ["new"] };
+    const defaults = { theme: "light" as const, size: 12, language: "en", font: "serif", zoom: 1, tags: ["new"] };
     const type = z.object(members).catch(defaults);
     const stored = { theme: "dark", size: 16, font: "mono", zoom: 2, tags: ["a"] };
     const validEdits = [{ size: 18, nickname: "Ann" }, { font: null }, { tags: ["a", "b"] }];
