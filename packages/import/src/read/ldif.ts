@@ -14,14 +14,27 @@ export interface LdifPlan {
   readonly lists: readonly string[];
   /** For attribute names whose case differs between the file and the database, the spelling that the database uses. */
   readonly spellings?: readonly string[];
+  /** Set if the lines end in a bare CR, as on the classic Mac OS. */
+  readonly hasBareReturns?: true;
 }
 
 /** Decides how to read an LDIF file. Returns `undefined` if the text is not LDIF. */
-export const planLdif = (head: string, schema: Schema): LdifPlan | undefined => {
+export const planLdif = (start: string, schema: Schema): LdifPlan | undefined => {
+  const hasBareReturns = /^[^\r\n]*\r+[^\r\n]/.test(start);
+  const head = hasBareReturns ? withLineFeeds(start) : start;
   if (!/^\s*(?:[# ][^\n]*\n|\r?\n|(?:version|ref):[^\n]*\n)*dn::?\s/i.test(head)) return undefined;
   const lists = new Set(Object.keys(schema).filter((name) => schema[name]?.merge === "set"));
   addLists(lists, [...head.split(/\r?\n/), ""].flatMap(recordReader()));
-  return { kind: "ldif", lists: [...lists] };
+  return { kind: "ldif", lists: [...lists], ...(hasBareReturns && { hasBareReturns }) };
+};
+
+const withLineFeeds = (text: string): string => text.replace(/\r\n?/g, "\n");
+
+const linesOf = (text: AsyncIterable<string>, { hasBareReturns }: LdifPlan): AsyncIterable<readonly string[]> => {
+  async function* converted(): AsyncGenerator<string> {
+    for await (const piece of text) yield withLineFeeds(piece);
+  }
+  return textLines(hasBareReturns ? converted() : text, ENTRY_BYTES_MAX);
 };
 
 /**
@@ -31,13 +44,13 @@ export const planWholeLdif = async (text: AsyncIterable<string>, plan: LdifPlan)
   const lists = new Set(plan.lists);
   const read = recordReader();
   try {
-    for await (const lines of textLines(text, ENTRY_BYTES_MAX)) addLists(lists, lines.flatMap(read));
+    for await (const lines of linesOf(text, plan)) addLists(lists, lines.flatMap(read));
     addLists(lists, read(""));
   } catch (error) {
     // Ignore a malformed record here. The error is reported later, when the import reaches that record.
     if (!(error instanceof TextError)) throw error;
   }
-  return { kind: "ldif", lists: [...lists] };
+  return { ...plan, lists: [...lists] };
 };
 
 const addLists = (lists: Set<string>, records: readonly LdifRecord[]): void => {
@@ -55,7 +68,7 @@ export async function* ldifRows(text: AsyncIterable<string>, plan: LdifPlan): As
   const read = recordReader(plan.spellings);
   const lists = new Set(plan.lists.map((name) => name.toLowerCase()));
   const rowOf = (record: LdifRecord): Row => inLine(record.line, () => readRecord(record, lists));
-  for await (const lines of textLines(text, ENTRY_BYTES_MAX)) for (const one of lines.flatMap(read)) yield rowOf(one);
+  for await (const lines of linesOf(text, plan)) for (const one of lines.flatMap(read)) yield rowOf(one);
   yield* read("").map(rowOf);
 }
 
@@ -81,6 +94,13 @@ const recordReader = (known: readonly string[] = []): ((text: string) => readonl
   };
   return (text) => {
     number += 1;
+    // Such a CR may end the line, or may be part of a value. Either guess could misplace a member or a password.
+    if (/\r[\w.;=*-]+:/.test(text))
+      throw new TextError(
+        "contains a bare CR before an attribute name, although other lines end in LF",
+        number,
+        "Save the file with one type of line ending. If the CR is part of a value, encode that value in base64.",
+      );
     const isEnd = text.trim() === "" || (/^dn:/i.test(text) && line > 0);
     const said = isEnd ? fields.filter((field) => !field.startsWith("#")) : [];
     // A version line precedes the first entry of each concatenated file.

@@ -157,6 +157,7 @@ it.each<[string, string, unknown, Partial<ImportOptions>?]>([
   ],
   ["a colon in a name", "Time,Name:,Town\nx,Anna,Lund\n", { Time: "x", "Name:": "Anna", Town: "Lund" }],
   ["the last attribute of LDIF", "version: 1\ndn: a=b\nversion: 1\n", { dn: "a=b", version: "1" }],
+  ["a CR within an LDIF value", "dn: a=b\nstreet: one\rtwo\n", { dn: "a=b", street: "one\rtwo" }],
   ["concatenated LDIF files", "dn: a=b\nversion: 1\ndn: a=c\n", { dn: "a=b" }],
   ["a column name that is an SQL keyword", "Use case;Owner\nLogin;Anna\n", { "Use case": "Login", Owner: "Anna" }],
   [
@@ -246,7 +247,7 @@ search: 2
 result: 0 Success
 `;
 
-it.each(["\n", "\r\n"])("reads LDIF with %j line endings", async (end) => {
+it.each(["\n", "\r\n", "\r"])("reads LDIF with %j line endings", async (end) => {
   const text = LDIF.replaceAll("\n", end);
   expect(await read(text)).toEqual([
     {
@@ -276,6 +277,13 @@ it.each([
   ["dn: a=b\n\n\tcn: y\n", "line 3 starts an LDIF entry that has no dn"],
 ])("reports unsupported or invalid LDIF: %j", async (text, expected) => {
   expect(await read(text)).toContainEqual(expect.stringContaining(expected));
+});
+
+it.each([
+  ["dn: a=b\ncn: x\n\ndn: a=c\rcn: y\r\rdn: a=d\r", 4],
+  ["dn: a=b\n# comment\rcn: x\n", 2],
+])("rejects LDIF whose lines end in both LF and CR: %j", (text, line) => {
+  expect(() => planOf(text)).toThrow(expect.objectContaining({ line, message: expect.stringContaining("bare CR") }));
 });
 
 it.each([
