@@ -1,21 +1,43 @@
 import { Problem } from "@concordat/json";
-import type { Entry } from "@concordat/replica";
+import type { Entry, Uuid } from "@concordat/replica";
 import type { ImportRow } from "./import-request.js";
+import { normalizeDn } from "./normalize-dn.js";
 import { looseText, textOf } from "./print.js";
 import type { RowKey } from "./row-key.js";
 import { SeenUuids } from "./seen-uuids.js";
 
+/** Returns the name of the `dn` attribute of an LDIF row, in the case that the row uses. */
+export const dnColumnOf = ({ attributes, isComplete }: ImportRow): string | undefined =>
+  isComplete ? Object.keys(attributes).find((name) => name.toLowerCase() === "dn") : undefined;
+
 /** Returns the name of the `dn` attribute of an LDIF row that is matched by another key. */
 export const secondaryDnColumn = (key: RowKey, row: ImportRow): string | undefined => {
-  if (!row.isComplete || key.column === undefined) return undefined;
-  const column = Object.keys(row.attributes).find((name) => name.toLowerCase() === "dn");
+  const column = key.column === undefined ? undefined : dnColumnOf(row);
   return column === undefined || key.columns.includes(column) ? undefined : column;
 };
 
 /** Returns whether an entry has the `dn` of an LDIF row that is matched by another key. */
 export const hasDnOf = (key: RowKey, row: ImportRow, entry: Entry | undefined): boolean => {
   const column = secondaryDnColumn(key, row);
-  return column !== undefined && entry?.attributes[column] === row.attributes[column];
+  if (column === undefined) return false;
+  const stored = entry?.attributes[column];
+  return typeof stored === "string" && normalizeDn(stored) === normalizeDn(row.attributes[column] ?? null);
+};
+
+/** Returns the error for a row whose `dn` belongs to several stored entries, which may spell it differently. */
+export const duplicateDnProblem = (uuids: readonly Uuid[]): Problem =>
+  new Problem("invalid_body", `Several entries have its dn: ${uuids.slice(0, DUPLICATES_MAX).join(", ")}.`);
+
+export const DUPLICATES_MAX = 10;
+
+/** Returns the error for a row that has the `dn` of an entry, but not that entry's key. */
+export const otherKeyProblem = (key: RowKey, row: ImportRow, entry: Entry): Problem => {
+  const dn = textOf(row.attributes[dnColumnOf(row) ?? "dn"]);
+  const [own, other] = [key.textInRow(row), key.textIn(entry)].map(textOf);
+  return new Problem(
+    "invalid_body",
+    `${dn} has the ${key.column} ${own}, but entry ${entry.uuid} has the same dn and the ${key.column} ${other}.`,
+  );
 };
 
 /** Checks that the key of an LDIF file tells the same entries apart as their distinguished names (`dn`) do. */
@@ -30,16 +52,20 @@ export class DistinguishedNames {
    * @param entries the entries that the row matches
    */
   expectDistinct(key: RowKey, row: ImportRow, entries: readonly Entry[] = []): void {
-    const column = secondaryDnColumn(key, row);
+    const column = key.column === undefined ? undefined : dnColumnOf(row);
     if (column === undefined) return;
     const given = looseText(row.attributes[column]) ?? "";
-    // LDAP ignores case, and spaces around the separators.
-    const dn = given.toLowerCase().replace(/ *([,=+]) */g, "$1");
-    const value = looseText(key.valueIn(row));
+    const dn = looseText(normalizeDn(given)) ?? "";
+    const value = key.textInRow(row);
     const scope = key.scopeOf(row);
     const reject = (reason: string): never => {
       throw new Problem("invalid_body", `${textOf(given)} ${reason}.`);
     };
+    if (key.columns.includes(column)) {
+      // A server exports each name once, so two spellings may be two entries whose names it compares by case.
+      if (!this.#pair(`key ${scope} ${value}`, given)) reject("occurs earlier in the file, with a different spelling");
+      return;
+    }
     if (value !== undefined && !this.#pair(`key ${key.isUnique ? "" : scope} ${value}`, dn))
       reject(
         `would replace an earlier entry with a different dn, because both have the ${key.column} ${textOf(value)}`,

@@ -3,6 +3,7 @@ import { jsonIn, readCell } from "../cell/cell.js";
 import type { DecimalSign } from "../cell/local-number.js";
 import { memberOf, valueAt } from "./cells.js";
 import type { ColumnReference, UnmatchedKey } from "./import-request.js";
+import { isDnName, normalizeDn } from "./normalize-dn.js";
 import { looseText, textOf } from "./print.js";
 
 /** A foreign key, with the values that it may stand for. */
@@ -23,7 +24,7 @@ export interface KeyedRow {
 /** Returns the foreign keys in a row's cell. An array has one key for each element. */
 export const foreignKeysIn = (
   { attributes, isPart }: KeyedRow,
-  { column }: ColumnReference,
+  { column, attribute }: ColumnReference,
   decimal: DecimalSign | undefined,
 ): ForeignKey[] =>
   [memberOf(attributes, column) ?? null].flat().flatMap((json: Json) => {
@@ -34,7 +35,7 @@ export const foreignKeysIn = (
     // Tools such as pandas write 7 as 7.0 if the column has empty cells.
     const plain = text.replace(/^(-?\d+)\.0+$/, "$1");
     const isOtherNumber = parsed.some((value) => typeof value === "number" && String(value) !== plain);
-    const readings = [[json], parsed, isOtherNumber ? [] : valuesSpelled(plain)];
+    const readings = [[comparableKey(attribute, json)], parsed, isOtherNumber ? [] : valuesSpelled(plain)];
     return { text, readings, needsDecimal: parsed.length > 1 };
   });
 
@@ -61,14 +62,19 @@ export const distinctValues = (values: readonly Json[]): Json[] => [
 export const keyText = (json: Json): string => looseText(memberOf(json, "$integer") ?? json) ?? "";
 
 /** Returns the key by which a reference can name this row or entry, if there is one. */
-export const targetKeyIn = (attributes: JsonObject, { kind, attribute }: ColumnReference): Json | undefined =>
-  attributes.kind === kind ? valueAt(attributes, attribute) : undefined;
+export const targetKeyIn = (attributes: JsonObject, { kind, attribute }: ColumnReference): Json | undefined => {
+  const key = attributes.kind === kind ? valueAt(attributes, attribute) : undefined;
+  return key === undefined ? undefined : comparableKey(attribute, key);
+};
 
-export const unmatchedWords = ({ reference, key, isAmbiguous, cause }: UnmatchedKey): string => {
+const comparableKey = (attribute: string, json: Json): Json => (isDnName(attribute) ? normalizeDn(json) : json);
+
+export const unmatchedWords = ({ reference, key, isAmbiguous, cause, duplicates }: UnmatchedKey): string => {
   const { column, kind, attribute } = reference;
   const subject = `${column} is ${JSON.stringify(key.slice(0, 60))}`;
   if (cause === "decimal") return `${subject}, whose value depends on the decimal separator.`;
   if (cause === "unicode")
     return `${subject}, which differs from an existing ${kind}.${attribute} only in its Unicode normalization (NFC or NFD).`;
-  return `${subject}, but ${isAmbiguous ? "more than one" : "no"} ${kind} has that ${attribute}.`;
+  const entries = duplicates ? `: ${duplicates.join(", ")}` : "";
+  return `${subject}, but ${isAmbiguous ? "more than one" : "no"} ${kind} has that ${attribute}${entries}.`;
 };

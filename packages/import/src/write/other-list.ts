@@ -1,4 +1,5 @@
 import type { Cell } from "./cells.js";
+import { isDnName, normalizeDn } from "./normalize-dn.js";
 import { WITHIN } from "./places.js";
 import { isEqual } from "./print.js";
 
@@ -13,11 +14,14 @@ import { isEqual } from "./print.js";
  */
 export const isAboutOthers = (cells: readonly Cell[], had: readonly string[], isGuess = false): boolean => {
   const said = cells.filter(({ file }) => file !== undefined);
-  if (said.filter(({ file, here }) => isEqual(file, here)).length > 1) return false;
-  const replaced = said.filter(({ file, here }) => here !== undefined && !isEqual(file, here));
+  if (said.filter(isSame).length > 1) return false;
+  const replaced = said.filter((cell) => cell.here !== undefined && !isSame(cell));
   const words = replaced.filter(({ here }) => typeof here === "string" && /\p{L}{2}/u.test(here)).length;
   const names = new Set(["kind", ...cells.map(({ name }) => name)]);
   const isOtherColumns =
     said.some(({ name }) => !had.includes(name)) && had.some((name) => !names.has(name) && !name.includes(WITHIN));
   return words > (isOtherColumns || isGuess ? 0 : 1);
 };
+
+const isSame = ({ name, file, here }: Cell): boolean =>
+  isEqual(file, here) || (isDnName(name) && normalizeDn(file ?? null) === normalizeDn(here ?? null));
