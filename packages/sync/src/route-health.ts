@@ -2,6 +2,7 @@ import type { Clock, Replica } from "@concordat/replica";
 import { awaitsSiteCopy, type RouteFault, type RouteReports, routeReportsOf } from "@concordat/replica/internal";
 import { siteAreasOf } from "@concordat/replica/sync";
 import { shellCommand } from "@concordat/storage/operating-system";
+import type { Holdup } from "./exactly-once/holdup.js";
 import { loginsByRequest } from "./login/jwt-rights.js";
 import type { RefusalReason } from "./login/refusal.js";
 import { SyncProblem } from "./request/sync-problem.js";
@@ -12,6 +13,9 @@ const LASTS_MS = 600_000;
 
 /** Every user may have an area of their own, so the number of causes needs a limit. The oldest cause is forgotten. */
 const CAUSES_MAX = 32;
+
+/** A connected device advances sooner than this, even if it first has to wait for replication. */
+const HOLDUP_WARNING_MICROS = 45_000_000;
 
 const ACCESSES = ["reads", "writes"] as const;
 
@@ -36,17 +40,22 @@ const SUSPECTED: Readonly<Partial<Record<RefusalReason | SyncProblem["code"], De
   server_error: explain("the sync route fails", "correct the error that this node's log shows"),
 };
 
-/** Tells the operator when a route refuses devices because of the node's own set-up. It warns once for each cause. */
+/**
+ * Tells the operator when a route refuses devices because of the node's own set-up, and when devices wait for the
+ * resends of another device. It warns once for each cause.
+ */
 export class RouteHealth {
   readonly #reports: RouteReports;
   /** The user who was last refused for each cause, until that user is admitted. */
   readonly #usersByCause = new Map<string, string>();
   #servedAtMs = Number.NEGATIVE_INFINITY;
+  #hasWarnedOfHoldup = false;
 
   constructor(
     private readonly replica: Replica,
     private readonly clock: Clock,
     private readonly onWarning: (message: string) => void,
+    private readonly findHoldup: () => Holdup | undefined,
   ) {
     this.#reports = routeReportsOf(replica);
   }
@@ -82,6 +91,7 @@ export class RouteHealth {
   /** Records how a request has ended. */
   observe(request: Request, problem?: SyncProblem & { readonly reason?: RefusalReason }): void {
     this.#reports.login = loginsByRequest().get(request) ?? this.#reports.login;
+    this.#reportHoldup();
     const nowMs = this.clock.monotonicMs();
     if (problem === undefined) {
       this.#servedAtMs = nowMs;
@@ -97,6 +107,21 @@ export class RouteHealth {
 
   observeRejection(code: string): void {
     this.#reports.metrics?.observeSyncRejection(code);
+  }
+
+  #reportHoldup(): void {
+    const holdup = this.findHoldup();
+    const isLasting = holdup !== undefined && holdup.lastedMicros >= HOLDUP_WARNING_MICROS;
+    if (isLasting && !this.#hasWarnedOfHoldup) {
+      const { message, remedy } = describeHoldup(holdup);
+      this.onWarning(`createSync: ${message} To end the wait, ${remedy}.`);
+    }
+    this.#hasWarnedOfHoldup = isLasting;
+    if (holdup === undefined) return;
+    this.#reports.faultsByCause.set("holdup", () => {
+      const current = this.findHoldup();
+      return current && describeHoldup(current);
+    });
   }
 
   #findLacking(rights: UserRights): { readonly access: string; readonly area: string } | undefined {
@@ -132,6 +157,21 @@ export class RouteHealth {
     if (isNew && cause !== "server_error") this.onWarning(`createSync: ${formatWarning(description)}`);
   }
 }
+
+const describeHoldup = ({ awaitsAbsent, user }: Holdup): RouteFault => {
+  const name = JSON.stringify(user);
+  const cause = awaitsAbsent
+    ? `A write of the user ${name} needs data from a device that has not reconnected, and later writes wait for it.`
+    : `The other devices are waiting for a device of the user ${name}, whose write comes next.`;
+  return {
+    code: "devices-waiting",
+    severity: "note",
+    message: `Devices are resending writes that this node has lost. ${cause}`,
+    remedy: awaitsAbsent
+      ? "bring all devices online, and let their users sign in"
+      : `keep the devices of the user ${name} online`,
+  };
+};
 
 const formatWarning = ({ message, remedy }: Description): string =>
   typeof remedy === "string"

@@ -1,5 +1,6 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { expect } from "vitest";
 import { MovableClock } from "../testing/clock-shift.js";
 import { eventually } from "../testing/eventually.js";
 import type { TestNode } from "../testing/node.js";
@@ -64,7 +65,32 @@ export const areaMissing = async (node: TestNode, hub: TestNode): Promise<Situat
   return { node };
 };
 
+/** Restores a node, and connects a tablet whose edit needs the sale of a tablet that stays offline. */
+export const deviceAbsent = async (node: TestNode, hub = node): Promise<Situation> => {
+  const { openTablet } = await configureSync(node);
+  await node.start();
+  await applyKinds(hub);
+  const [absent, waiting] = [await openTablet(), await openTablet()];
+  await eventually(() => absent.sync().then(() => true), Boolean);
+  const backup = join(node.directory, "before.backup");
+  expect(await node.run("backup", backup)).toMatchObject({ exitCode: 0 });
+  // The hub would return the lost writes.
+  if (hub !== node) await hub.pause(node);
+  const sale = await absent.kinds.sale.create({ area: "shop-1", title: "Placed" });
+  for (const tablet of [absent, waiting]) await tablet.sync();
+  await waiting.kinds.sale.modify(sale, { title: "Paid" });
+  await waiting.sync();
+  expect(await node.run("restore", backup, "--discard-local-changes")).toMatchObject({ exitCode: 0 });
+  await expect(waiting.sync()).rejects.toMatchObject({ code: "server_busy" });
+  const reconnect = async (): Promise<void> => {
+    if (hub !== node) await hub.resume(node);
+    for (const tablet of [absent, waiting]) await tablet.sync();
+  };
+  return { node, acts: { "make-reachable": reconnect } };
+};
+
 export const SYNC_SITUATIONS = {
+  "devices-waiting": [() => createNode().then(deviceAbsent)],
   "issuer-unreachable": [() => createNode().then(issuerDown)],
   "sync-clock-skew": [() => createNode().then(clockBehindIssuer)],
   "sync-kinds-missing": [() => createNode().then(kindsMissing)],

@@ -110,7 +110,7 @@ const replicaConditions = (replica: Replica): readonly ReportedCondition[] => {
   const ofRoutes = listRouteFaults(replica).map(({ remedy, ...fault }): ReportedCondition => {
     const step =
       typeof remedy === "string"
-        ? { act: "edit-configuration", words: remedy }
+        ? { act: fault.code ? "make-reachable" : "edit-configuration", words: remedy }
         : { act: "run", on: site?.follows, args: remedy };
     return { code: "sync-refused", ...fault, remedies: [{ steps: [step] }] };
   });

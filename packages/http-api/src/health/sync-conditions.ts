@@ -41,9 +41,10 @@ export function* syncConditions(facts: SyncFacts, hub: string | undefined): Gene
   }
 }
 
-/** Reports the mistakes in this node's set-up that have recently made it refuse devices. */
+/** Reports waiting devices, and the mistakes in this node's set-up that have recently made it refuse devices. */
 export const routeConditions = ({ administrator, routeFaults = [] }: NodeFacts): Condition[] =>
-  routeFaults.map(({ message, remedy, severity }) => {
+  routeFaults.map(({ code, message, remedy, severity }) => {
+    if (code) return conditionOf("sync", code, message, oneWay(doing("make-reachable", String(remedy))));
     const steps =
       typeof remedy === "string"
         ? [doing("edit-configuration", remedy), run("reload")]

@@ -2,8 +2,10 @@ import { hiddenProperty } from "@concordat/storage/internal";
 import type { Replica } from "../api/replica.js";
 import { internalsOf } from "./internals-of.js";
 
-/** A mistake in a node's set-up that makes a sync route refuse devices. */
+/** A reason why a sync route does not accept the writes of devices. */
 export interface RouteFault {
+  /** It is absent for a mistake in the node's set-up, which is reported as `sync-refused`. */
+  readonly code?: "devices-waiting";
   readonly message: string;
   /** The arguments of the `concordat` command that corrects it on an administrator, or else an instruction. */
   readonly remedy: readonly string[] | string;

@@ -68,9 +68,8 @@ export class TransactionTurns {
 
   /** Records that the node has the transactions up to `last`. */
   advance(last: number, owed: number): void {
-    if (!this.taker.isInLine) return;
     this.taker.observeProgress();
-    this.#announceNext(last, owed);
+    if (this.taker.isInLine) this.#announceNext(last, owed);
   }
 
   /**

@@ -130,6 +130,7 @@ export class TurnTaker {
 
   /** Records that the client has come a step further, which keeps its place. */
   observeProgress(): void {
+    this.context.resendWaits.holdups.observeProgress(this.client);
     const known = this.#place?.upload;
     if (!known) return;
     const activeMicros = this.context.clock.wallMicros();
@@ -156,6 +157,7 @@ export class TurnTaker {
       // After the deadline, the other client can advance as soon as it asks again.
       this.#awaitsAbsent = blocker.awaitsAbsent && ageOf(clock, blocker.round) < WAIT_MICROS;
       this.#update({ activeMicros: clock.wallMicros(), awaitsAbsent: this.#awaitsAbsent });
+      resendWaits.holdups.observeWait(this.client, blocker, this.#awaitsAbsent);
       if (this.#leftMs <= 0 || this.#mayDelayOwnUpload(micros)) return false;
       const [pause, pauseMs, startMicros] = [
         new AbortScope([signal]),
