@@ -2,11 +2,12 @@
 //
 //     npm run release [-- --registry URL] [--trust OWNER/REPOSITORY] [--no-publish] [--built]
 //
-// With `--no-publish`, the script ends once it has committed and tagged the new versions.
+// The script pushes its commits to `main` before it publishes anything, and pushes each tag after its publication.
+// With `--no-publish`, the script ends once it has committed and tagged the new versions, and pushes nothing.
 // With `--trust`, the workflow of that GitHub repository is allowed to publish the packages that this release creates.
 // With `--built`, the script publishes the existing build, and skips installing and building.
 // The script is safe to rerun after a failure, because it publishes only the versions that the registry lacks.
-import { execFileSync } from "node:child_process";
+import { execFileSync, spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -19,6 +20,7 @@ import { findTarballFaults, packRelease } from "./lib/release-tarballs.mjs";
 import { isPublished, newPackages, planTrust, trustWorkflow } from "./lib/trusted-publishing.mjs";
 import {
   addBundleToChangesets,
+  addDependentsChangeset,
   copyBundleVersion,
   pendingChangesets,
   setRepository,
@@ -52,6 +54,7 @@ const fail = (message) => {
 /** Applies the pending changesets, and commits the new versions, changelogs and generated documentation. */
 const commitVersions = () => {
   addBundleToChangesets();
+  addDependentsChangeset();
   pnpm("exec", "changeset", "version");
   copyBundleVersion();
   build("--filter=@concordat/node");
@@ -64,6 +67,22 @@ const commitVersions = () => {
 /** Tags the last commit with a release such as `concordat@1.2.3`, unless that tag already exists. */
 const tagRelease = (release) => {
   if (git("tag", "--list", release) === "") git("tag", "--annotate", "--message", release, release);
+};
+
+/** Pushes a branch or a tag, and returns whether the origin has accepted it. */
+const push = (ref) =>
+  spawnSync("git", ["push", "--quiet", "origin", ref], { cwd: root, stdio: "inherit" }).status === 0;
+
+/**
+ * Pushes the version commit, or else undoes this run's commits. A version that was published without its commit would
+ * be computed again by the next release, and that release's changes would then never be published.
+ */
+const pushVersions = (startCommit) => {
+  if (push("refs/heads/main")) return;
+  git("reset", "--quiet", "--hard", startCommit);
+  fail(
+    "Pushing main to the origin failed, so nothing was published. If main has new commits, pull them and run this command again, or start a new run of the workflow.",
+  );
 };
 
 /** Returns the URL of the source. Provenance requires the repository that the workflow runs in, even in a fork. */
@@ -86,7 +105,7 @@ const commitFirstPublication = () => {
 const manifestFiles = () =>
   [...workspacePackages("packages", "apps").values()].map(({ folder }) => `${folder}/package.json`);
 
-/** Publishes a tarball unless the registry has its version, and tags that version. */
+/** Publishes a tarball unless the registry has its version, and pushes that version's tag. */
 const publish = ({ path, manifest: { name, version } }) => {
   const release = `${name}@${version}`;
   if (isPublished(release)) process.stdout.write(`${release} is already published.\n`);
@@ -98,6 +117,8 @@ const publish = ({ path, manifest: { name, version } }) => {
       fail(`Publishing ${release} failed. Fix the error above, and run this command again.`);
   }
   tagRelease(release);
+  if (!push(`refs/tags/${release}`))
+    fail(`Pushing the tag ${release} failed. Fix the error above, and run this command again.`);
 };
 
 /**
@@ -118,6 +139,8 @@ if (git("status", "--porcelain") !== "")
 // Changesets looks for the commit that added each changeset, and never stops fetching if the origin is shallow too.
 if (git("rev-parse", "--is-shallow-repository") === "true")
   fail("This clone is shallow, but a release needs the whole history. Run git fetch --unshallow first.");
+if (!options["no-publish"] && git("branch", "--show-current") !== "main")
+  fail("A release is published from the branch main. Run git switch main first.");
 if (trust !== undefined && !/^[\w.-]+\/[\w.-]+$/.test(trust))
   fail(`--trust must name a GitHub repository as OWNER/REPOSITORY, but got "${trust}".`);
 if (isBuilt && pendingChangesets().length > 0)
@@ -126,6 +149,7 @@ const unversioned = findUnversionedInternals(`concordat@${rootVersion()}`);
 if (unversioned.length > 0)
   fail(`${unversioned.join("\n")}\nAdd a minor changeset for each of these packages, and run this command again.`);
 
+const startCommit = git("rev-parse", "HEAD");
 if (!isBuilt) install();
 if (registry) selectRegistry(registry);
 if (inWorkflow === "true") expectNoNewPackages();
@@ -145,10 +169,11 @@ const tarballs = packRelease();
 const faults = findTarballFaults(tarballs);
 if (faults.length > 0)
   fail(`${faults.join("\n")}\nNothing was published. Fix these packages, and run this command again.`);
+pushVersions(startCommit);
 for (const tarball of tarballs) publish(tarball);
 const untrusted = trust && (await trustWorkflow(trust));
 if (untrusted)
   fail(
     `Everything is published, but ${untrusted} has no trusted publisher. Fix the error above, and run this command again.`,
   );
-process.stdout.write("\nEverything is published. Push the release with: git push --follow-tags\n");
+process.stdout.write("\nEverything is published and pushed.\n");

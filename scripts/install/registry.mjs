@@ -1,5 +1,5 @@
 // Runs `npm run release` against a Verdaccio registry on the loopback interface, and installs the published packages.
-import { deepEqual, equal, match, rejects } from "node:assert/strict";
+import { deepEqual, equal, match, notEqual, rejects } from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -40,6 +40,7 @@ const WORKFLOW_VARIABLES = [
 ];
 
 const STORAGE_FIX = '---\n"@concordat/storage": patch\n"@concordat/storage-lmdb": patch\n---\n\nFix the storage.\n';
+const REPLICA_FEATURE = '---\n"@concordat/replica": minor\n---\n\nExtend the replica.\n';
 
 /**
  * @param options.follow Runs a command in a directory, and returns its output.
@@ -51,7 +52,15 @@ export const testRegistry = async ({ follow, newProgram, env, repository }) => {
   const directory = newProgram("registry");
   const registry = await startRegistry(directory, follow, env);
   const clone = join(directory, "clone");
+  const origin = join(directory, "origin.git");
   const git = (...args) => follow(clone, "git", ...args);
+  const readVersion = (folder) => JSON.parse(readFileSync(join(clone, folder, "package.json"), "utf8")).version;
+  const commitChangeset = async (name, text) => {
+    writeFileSync(join(clone, `.changeset/${name}.md`), text);
+    await git("add", "--all");
+    await git("commit", "--quiet", "--message", `Add the change ${name}`);
+    await git("push", "--quiet", "origin", "main");
+  };
   const release = (...variables) =>
     follow(
       clone,
@@ -94,6 +103,10 @@ export const testRegistry = async ({ follow, newProgram, env, repository }) => {
     await git("config", "user.name", "Release test");
     await git("config", "user.email", "release@example.invalid");
     if (isShallow) await git("add", "--all").then(() => git("commit", "--quiet", "--message", "Start"));
+    await git("checkout", "--quiet", "-B", "main");
+    await git("init", "--quiet", "--bare", "--initial-branch=main", origin);
+    await git("config", "remote.origin.url", origin);
+    await git("push", "--quiet", "origin", "main");
 
     // The workflow cannot create packages, so the owner makes the first release.
     const head = await git("rev-parse", "HEAD");
@@ -105,21 +118,26 @@ export const testRegistry = async ({ follow, newProgram, env, repository }) => {
     const program = await install("concordat", "concordat");
     writeFileSync(join(program, "replicate.mjs"), REPLICATING_PROGRAM);
     equal(await follow(program, "node", "replicate.mjs", String(await freePort())), "replicated\n");
-    const { version } = JSON.parse(readFileSync(join(clone, "package.json"), "utf8"));
+    const version = readVersion(".");
     const commit = (await git("rev-parse", "--short=8", "HEAD")).trim();
     equal(await follow(program, "npx", "--no", "--", "concordat", "--version"), `${version}+${commit}\n`);
     for (const name of STANDALONE) await runExample(name);
 
     // The workflow makes the later releases. After a fix in two packages, only those packages, the two bundles and
     // the starter are released.
-    writeFileSync(join(clone, ".changeset/storage-fix.md"), STORAGE_FIX);
-    await git("add", "--all");
-    await git("commit", "--quiet", "--message", "Fix the storage");
+    await commitChangeset("storage-fix", STORAGE_FIX);
+
+    // Somebody pushes while the workflow runs. That run publishes nothing, and the next run has both changes.
+    await commitChangeset("late-fix", STORAGE_FIX.replace("Fix the storage.", "Fix the storage again."));
+    await git("reset", "--quiet", "--hard", "HEAD~");
+    await rejects(release(...WORKFLOW_VARIABLES), /nothing was published/);
+    equal((await follow(clone, "npm", "view", "concordat", "version", "--registry", registry.url)).trim(), version);
+    await git("pull", "--quiet", "--ff-only", "origin", "main");
     await release(...WORKFLOW_VARIABLES);
     equal(await git("status", "--porcelain"), "");
     const named = await follow(clone, "npm", "view", "concordat", "repository.url", "--registry", registry.url);
     equal(named.trim(), "git+https://github.invalid/owner/concordat.git");
-    const tags = (await git("tag", "--points-at", "HEAD")).trim().split("\n");
+    const tags = (await git("-C", origin, "tag", "--points-at", "main")).trim().split("\n");
     deepEqual(tags.map((tag) => tag.replace(/@[\d.]+$/, "")).sort(), [
       "@concordat/node",
       "@concordat/storage",
@@ -127,16 +145,34 @@ export const testRegistry = async ({ follow, newProgram, env, repository }) => {
       "concordat",
       "create-concordat",
     ]);
-    match(readFileSync(join(clone, "CHANGELOG.md"), "utf8").split(/^## /m)[1], /Fix the storage\./);
+    const [, notes] = readFileSync(join(clone, "CHANGELOG.md"), "utf8").split(/^## /m);
+    for (const note of [/Fix the storage\./, /Fix the storage again\./]) match(notes, note);
 
     // The replica is from the first release and the adapter is from the second, but they share one storage package.
     const mixed = await install("mixed", "@concordat/replica", "@concordat/storage-lmdb");
-    const files = readdirSync(join(mixed, "node_modules"), { recursive: true });
-    equal(files.filter((file) => /@concordat[\\/]storage[\\/]package\.json$/.test(file)).length, 1);
+    deepEqual(findDuplicates(mixed), []);
+
+    // After a minor release, a new installation of the previous version still gets packages that fit together.
+    const previous = ["cli", "replica"].map((name) => `@concordat/${name}@${readVersion(`packages/${name}`)}`);
+    await commitChangeset("replica-feature", REPLICA_FEATURE);
+    await release(...WORKFLOW_VARIABLES);
+    notEqual(`@concordat/replica@${readVersion("packages/replica")}`, previous[1]);
+    deepEqual(findDuplicates(await install("previous", ...previous)), []);
+    deepEqual(findDuplicates(await install("latest", "@concordat/cli", "@concordat/replica")), []);
   } finally {
     await registry.stop();
   }
 };
+
+/**
+ * Returns the Concordat packages of which a project has installed more than one copy.
+ *
+ * @type {(program: string) => string[]}
+ */
+const findDuplicates = (program) =>
+  readdirSync(join(program, "node_modules"), { recursive: true })
+    .flatMap((file) => file.match(/@concordat[\\/]([\w-]+)[\\/]package\.json$/)?.[1] ?? [])
+    .filter((name, at, names) => names.indexOf(name) !== at);
 
 /** Starts Verdaccio. It serves the Concordat packages itself, and fetches all others from npm's configured registry. */
 const startRegistry = async (directory, follow, env) => {

@@ -44,6 +44,25 @@ export const addBundleToChangesets = () => {
 };
 
 /**
+ * Gives a minor version to every package that depends on a new minor or major version, directly or indirectly. As a
+ * patch version, such a package would also be installed with the previous release, and would bring a second copy of
+ * its dependency.
+ *
+ * @type {() => void}
+ */
+export const addDependentsChangeset = () => {
+  const packages = publicPackages();
+  const releases = pendingChangesets().flatMap(readReleases);
+  const moved = new Set(releases.filter(({ type }) => type !== "patch").map(({ name }) => name));
+  const dependsOnMoved = (name) => [...withDependencies(packages, [name])].some((one) => moved.has(one));
+  const dependents = [...packages.keys()].filter((name) => !moved.has(name) && dependsOnMoved(name));
+  if (dependents.length === 0) return;
+  const header = dependents.map((name) => `"${name}": minor\n`).join("");
+  const text = `---\n${header}---\n\nRequires the new versions of its dependencies.\n`;
+  writeFileSync(join(root, ".changeset/dependents-of-new-versions.md"), text);
+};
+
+/**
  * Copies the bundle's new version and changelog entry to the root, and updates the tarball's name in the manual. If the
  * root's changelog has an "Unreleased" section, that section becomes the entry instead.
  */
@@ -59,7 +78,7 @@ export const copyBundleVersion = () => {
     .replace(/^(- Updated dependencies| *- @concordat\/[\w-]+@\d).*\n?/gm, "")
     .replace(/### Patch Changes\s*$/, "")
     .trim();
-  const heading = `## ${version}\n\nReleased on ${new Date().toISOString().slice(0, 10)}.`;
+  const heading = `## ${version} (${new Date().toISOString().slice(0, 10)})`;
   edit("CHANGELOG.md", (text) =>
     UNRELEASED.test(text)
       ? text.replace(UNRELEASED, heading)

@@ -1,5 +1,6 @@
-// Rehearses the first publication. The release script runs three times in a copy of the built repository, each time with
-// another version of npm: with a faulty package, with an interruption, and to the end. The tests depend on that order.
+// Rehearses the first publication. The release script runs four times in a copy of the built repository, with three
+// versions of npm: with a faulty package, with a main branch that has moved, with an interruption, and to the end. The
+// tests depend on that order.
 //
 // Nothing can be published elsewhere. The commands inherit no settings or credentials, their only token is for the
 // test's registry, and their proxy for all other hosts is a second local server that forwards nothing.
@@ -20,6 +21,7 @@ type NpmVersion = (typeof NPM_VERSIONS)[number];
 const [registry, elsewhere] = [new LoopbackRegistry(), new LoopbackRegistry()];
 const base = fs.mkdtempSync(join(tmpdir(), "concordat-rehearsal-"));
 const clone = join(base, "clone");
+const origin = join(base, "origin.git");
 const project = join(base, "project");
 
 const isolatedEnvironment = (npm: NpmVersion): NodeJS.ProcessEnv => ({
@@ -87,9 +89,11 @@ const copyRepository = async (): Promise<void> => {
     if (fs.existsSync(join(ROOT, path))) fs.cpSync(join(ROOT, path), join(clone, path), { recursive: true });
   for (const folder of folders) fs.symlinkSync(join(ROOT, folder, "node_modules"), join(clone, folder, "node_modules"));
   fs.writeFileSync(join(base, ".gitconfig"), "[user]\nname = Rehearsal\nemail = rehearsal@localhost\n");
-  await git("init");
+  await git("init", "--initial-branch=main");
   await git("add", "--all");
   await git("commit", "--quiet", "--message", "Copy the repository");
+  await git("clone", "--quiet", "--bare", clone, origin);
+  await git("remote", "add", "origin", origin);
 };
 
 describe("the first release", { timeout: 600_000 }, () => {
@@ -120,10 +124,22 @@ describe("the first release", { timeout: 600_000 }, () => {
     expect([hasFailed, registry.published.size, await git("tag")]).toEqual([true, 0, ""]);
   });
 
+  it("publishes nothing, and undoes its commit, if main has moved meanwhile (npm 11)", async () => {
+    const head = await git("rev-parse", "HEAD");
+    const fix = await git("commit-tree", "-p", head, "-m", "Merge a fix", "HEAD^{tree}");
+    await git("push", "--quiet", "origin", `${fix}:refs/heads/main`);
+    const { hasFailed, stderr } = await release(11, "--trust", "owner/repository");
+    expect([hasFailed, registry.published.size, await git("rev-parse", "HEAD")], stderr).toEqual([true, 0, head]);
+    expect(stderr).toContain("nothing was published");
+    expect(await git("-C", origin, "tag")).toBe("");
+    await git("pull", "--quiet", "--rebase", "origin", "main");
+  });
+
   it("stops when the registry reports a failure (npm 10)", async () => {
     registry.failsAt = 2;
     const { hasFailed, stderr } = await release(10, "--trust", "owner/repository");
     expect([hasFailed, registry.published.size], stderr).toEqual([true, 2]);
+    expect(await git("-C", origin, "rev-parse", "main")).toBe(await git("rev-parse", "HEAD"));
   });
 
   it("publishes and tags the remaining packages when it is repeated (npm 12)", async () => {
@@ -133,7 +149,7 @@ describe("the first release", { timeout: 600_000 }, () => {
       .sort();
     const found = [...registry.published.values()].map(({ manifest }) => `${manifest.name}@${manifest.version}`);
     expect(found.sort()).toEqual(expected);
-    expect((await git("tag")).split("\n").sort()).toEqual(expected);
+    expect((await git("-C", origin, "tag")).split("\n").sort()).toEqual(expected);
     expect(await git("status", "--porcelain")).toBe("");
   });
 

@@ -48,6 +48,7 @@ const addChangeset = (bump: string, names: readonly string[] = ["@concordat/stor
 
 const applyChangesets = (): void => {
   callScript("versions", "addBundleToChangesets()");
+  callScript("versions", "addDependentsChangeset()");
   run(process.execPath, CHANGESETS, "version");
   callScript("versions", "copyBundleVersion()");
 };
@@ -77,7 +78,7 @@ it("releases 1.0.0 as the changelog's only entry, and then versions the packages
   addChangeset("major", names);
   applyChangesets();
   expect(published.filter((file) => readVersion(file) !== "1.0.0")).toEqual([]);
-  expect(read("CHANGELOG.md")).toMatch(/^# Changelog\n\n## 1\.0\.0\n\nReleased on .*\n\nThe notes\.\n$/);
+  expect(read("CHANGELOG.md")).toMatch(/^# Changelog\n\n## 1\.0\.0 \([\d-]{10}\)\n\nThe notes\.\n$/);
   expect(read("docs/installation.md")).toBe("npm install concordat-1.0.0.tgz");
 
   const readVersions = (): string[] =>
@@ -86,11 +87,20 @@ it("releases 1.0.0 as the changelog's only entry, and then versions the packages
   applyChangesets();
   expect(readVersions()).toEqual(["1.0.1", "1.0.0", "1.0.0"]);
 
-  // A minor version is outside the range of its dependents, so they are released with it.
+  // A minor version is outside the range of its dependents, so they get a minor version too.
   addChangeset("minor");
   applyChangesets();
-  expect(readVersions()).toEqual(["1.1.0", "1.0.1", "1.0.0"]);
-  expect(read("CHANGELOG.md").match(/(?<=^## ).*/gm)).toEqual(["1.1.0", "1.0.1", "1.0.0"]);
+  expect(readVersions()).toEqual(["1.1.0", "1.1.0", "1.0.0"]);
+  expect(read("CHANGELOG.md").match(/(?<=^## )\S+/gm)).toEqual(["1.1.0", "1.0.1", "1.0.0"]);
+});
+
+it("gives no patch version to a package whose dependencies leave their ranges", () => {
+  addChangeset("patch", ["@concordat/ui-server", "@concordat/config"]);
+  write(".changeset/feature.md", '---\n"@concordat/replica": minor\n---\n\nA feature.\n');
+  applyChangesets();
+  const patched = published.filter((file) => readVersion(file) === "0.10.1");
+  expect(patched).toEqual(["packages/config/package.json"]);
+  expect(readVersion("packages/ui-server/package.json")).toBe("0.11.0");
 });
 
 describe("a change to /internal", () => {
