@@ -1,4 +1,4 @@
-import { type Server, STATUS_CODES } from "node:http";
+import { type Server, type ServerResponse, STATUS_CODES } from "node:http";
 import type { Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import type { BindAddress } from "@concordat/config";
@@ -42,26 +42,23 @@ export const listenPublicly = (
       keepAliveTimeout: IDLE_TIMEOUT_MS,
       connectionsCheckingInterval: 1_000,
       prepare: (server) => guard(server, connections),
+      respondToUnread,
     },
   );
+
+/** The responses that each connection has yet to finish. */
+const runningBySocket = new WeakMap<Duplex, Set<ServerResponse>>();
 
 const guard = (server: Server, connections: ConnectionLimit): void => {
   server.headersTimeout = HEADERS_TIMEOUT_MS;
   server.timeout = IDLE_TIMEOUT_MS;
   server.on("connection", (socket) => connections.add(socket));
-  server.removeAllListeners("checkExpectation").removeAllListeners("clientError");
-  const runningBySocket = new WeakMap<Duplex, number>();
-  server.on("clientError", (error, socket) =>
-    runningBySocket.get(socket) ? socket.destroy() : rejectUnread(error, socket),
-  );
+  server.removeAllListeners("checkExpectation");
   server.prependListener("request", ({ headers, method, socket, url = "" }, response) => {
-    const count = (step: number): number => {
-      const running = (runningBySocket.get(socket) ?? 0) + step;
-      runningBySocket.set(socket, running);
-      return running;
-    };
-    if (count(1) > PIPELINED_MAX) socket.destroy();
-    response.once("close", () => count(-1));
+    const running = runningBySocket.get(socket) ?? new Set();
+    runningBySocket.set(socket, running.add(response));
+    if (running.size > PIPELINED_MAX) socket.destroy();
+    response.once("close", () => running.delete(response));
     // The HTTP library limits an unread body for all other methods. Node.js would discard this one without a limit.
     const hasBody = "transfer-encoding" in headers || Number(headers["content-length"]) > 0;
     if (hasBody && (method === "GET" || method === "HEAD")) response.setHeader("connection", "close");
@@ -76,11 +73,13 @@ const guard = (server: Server, connections: ConnectionLimit): void => {
 const UNREAD_STATUSES: Readonly<Record<string, number>> = { HPE_HEADER_OVERFLOW: 431, ERR_HTTP_REQUEST_TIMEOUT: 408 };
 
 /** Answers a request that cannot be parsed. Without the header, a browser would report a network failure. */
-const rejectUnread = (error: Error, socket: Duplex): void => {
+const respondToUnread = async (error: Error, socket: Duplex): Promise<Buffer | undefined> => {
+  // The client would take the answer for a part of another response, or for the response to an earlier request.
+  const running = [...(runningBySocket.get(socket) ?? [])];
+  if (running.some(({ headersSent, req }) => headersSent || req.complete)) return undefined;
   const status = UNREAD_STATUSES[codeOf(error) ?? ""] ?? 400;
   const headers = "access-control-allow-origin: *\r\ncontent-length: 0\r\nconnection: close";
-  if (socket.writable) socket.write(`HTTP/1.1 ${status} ${STATUS_CODES[status]}\r\n${headers}\r\n\r\n`);
-  socket.destroy();
+  return Buffer.from(`HTTP/1.1 ${status} ${STATUS_CODES[status]}\r\n${headers}\r\n\r\n`);
 };
 
 /** Closes the connection if a download is interrupted. The HTTP library would print a stack trace into the log. */

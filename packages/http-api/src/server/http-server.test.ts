@@ -36,6 +36,9 @@ const answerTo = (request: string): Promise<Answer> =>
 const request = (path: string, ...headers: string[]): string =>
   `GET ${path} HTTP/1.1\r\n${["Host: localhost", "Connection: close", ...headers].join("\r\n")}\r\n\r\n`;
 
+const HUGE = "x".repeat(16_000_000);
+const CHUNKED = "POST /copy HTTP/1.1\r\nHost: localhost\r\nTransfer-Encoding: chunked\r\n\r\n";
+
 describe("malformed requests", () => {
   it.each([
     ["a token with a carriage return", request("/", "Authorization: Bearer secret\r"), 400, "The Authorization header"],
@@ -45,6 +48,9 @@ describe("malformed requests", () => {
     ["no host", "GET / HTTP/1.1\r\nConnection: close\r\n\r\n", 400, "host"],
     ["an invalid host", "GET / HTTP/1.1\r\nHost: a b\r\nConnection: close\r\n\r\n", 400, "invalid URL or Host header"],
     ["too many headers", request("/", `X-Long: ${"x".repeat(200_000)}`), 431, "98304 bytes"],
+    ["headers that exceed the socket's buffers", request("/", `X-Long: ${HUGE}`), 431, "98304 bytes"],
+    ["an invalid header before a huge body", `${request("/", "X Name: a")}${HUGE}`, 400, "not valid HTTP/1.1"],
+    ["an invalid chunk in a huge body", `${CHUNKED}1\r\na\r\n${HUGE}`, 400, "not valid HTTP/1.1"],
   ])("responds with problem details for %s", async (_, text, status, detail) => {
     const answer = await answerTo(text);
     expect(answer.head.toLowerCase()).toContain("content-type: application/problem+json");

@@ -7,7 +7,7 @@ import { cannotListen, formatAddress } from "@concordat/system";
 import { takeReservedPort } from "@concordat/system/internal";
 import { getRequestListener, RequestError } from "@hono/node-server";
 import { type Fetch, RunningRequests } from "./running-requests.js";
-import { answerUnreadRequest, HEADER_BYTES_MAX } from "./unread-request.js";
+import { createUnreadListener, HEADER_BYTES_MAX, respondWithProblem, type UnreadResponder } from "./unread-request.js";
 
 export type ListenAddress =
   | { readonly path: string; readonly tls?: TlsOptions | undefined }
@@ -60,6 +60,8 @@ interface Hosting {
 interface ServerLimits extends ServerOptions {
   /** Receives the server before it starts to listen. */
   readonly prepare?: (server: Server) => void;
+  /** Replaces the response to a request that cannot be parsed. */
+  readonly respondToUnread?: UnreadResponder;
 }
 
 const CLOSE_GRACE_MS = 1_000;
@@ -72,7 +74,13 @@ export const listenHttp = async (
   fetch: Fetch,
   at: ListenAddress,
   key: string,
-  { ownsProcess = false, isBackground = false, prepare, ...limits }: Hosting & ServerLimits = {},
+  {
+    ownsProcess = false,
+    isBackground = false,
+    prepare,
+    respondToUnread = respondWithProblem,
+    ...limits
+  }: Hosting & ServerLimits = {},
 ): Promise<HttpServer> => {
   const running = new RunningRequests();
   const answer = getRequestListener(running.counting(ownsProcess ? fetch : withNativeRequests(fetch)), {
@@ -82,7 +90,7 @@ export const listenHttp = async (
   const listener: typeof answer = (incoming, outgoing) => answer(withHost(incoming as IncomingMessage), outgoing);
   const server = serverOf(at, { ...REQUEST_OPTIONS, ...limits }, listener);
   server.on("checkExpectation", listener);
-  server.on("clientError", answerUnreadRequest);
+  server.on("clientError", createUnreadListener(respondToUnread));
   server.on("connection", () => running.noteClient());
   prepare?.(server);
   const closed = new Promise<void>((resolve) => server.once("close", resolve));

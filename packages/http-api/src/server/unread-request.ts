@@ -18,7 +18,7 @@ interface ReadFailure {
 /**
  * Returns the `Problem` to send for a request that could not be parsed, or `undefined` if the connection has closed.
  */
-export const unreadRequestProblem = (error: Error & ReadFailure): Problem | undefined => {
+const unreadRequestProblem = (error: Error & ReadFailure): Problem | undefined => {
   const code = codeOf(error) ?? "";
   if (code === "HPE_HEADER_OVERFLOW") {
     const detail = `The URL and headers of a request must not exceed ${HEADER_BYTES_MAX} bytes in total. Shorten the filter.`;
@@ -45,18 +45,13 @@ const headerAt = ({ rawPacket, bytesParsed = 0 }: ReadFailure): string | undefin
   return /\n([\w-]+):[^\n]*\n?$/.exec(before)?.[1];
 };
 
-/** How long the client has to read the response before the socket is destroyed. */
-const LINGER_MS = 1_000;
+/** Returns the bytes of the HTTP response to a request that could not be parsed, or `undefined` to send none. */
+export type UnreadResponder = (error: Error, socket: Duplex) => Promise<Buffer | undefined>;
 
-/** Responds to a request that could not be parsed, and closes the connection. */
-export const answerUnreadRequest = async (error: Error, socket: Duplex): Promise<void> => {
+/** Responds with problem details. */
+export const respondWithProblem: UnreadResponder = async (error) => {
   const problem = unreadRequestProblem(error);
-  if (problem === undefined || !socket.writable) {
-    socket.destroy();
-    return;
-  }
-  const timer = setTimeout(() => socket.destroy(), LINGER_MS);
-  socket.once("close", () => clearTimeout(timer));
+  if (problem === undefined) return undefined;
   const response = problemResponse(problem);
   const body = Buffer.from(await response.arrayBuffer());
   const head = [
@@ -65,5 +60,34 @@ export const answerUnreadRequest = async (error: Error, socket: Duplex): Promise
     `content-length: ${body.length}`,
     "connection: close",
   ];
-  socket.end(Buffer.concat([Buffer.from(`${head.join("\r\n")}\r\n\r\n`), body]));
+  return Buffer.concat([Buffer.from(`${head.join("\r\n")}\r\n\r\n`), body]);
+};
+
+/** How long a rejected client may be silent before its socket is destroyed. */
+const LINGER_IDLE_MS = 5_000;
+/** How long a rejected client may continue to send. */
+const LINGER_MS_MAX = 30_000;
+
+/**
+ * Returns a listener for a server's `clientError` event, which sends one response and ends the connection.
+ *
+ * Closing a socket with unread data resets the connection, and the client may then lose the response. The rest of the
+ * request is therefore read and discarded until the client closes its side.
+ */
+export const createUnreadListener = (respond: UnreadResponder): ((error: Error, socket: Duplex) => Promise<void>) => {
+  const idleTimers = new WeakMap<Duplex, NodeJS.Timeout>();
+  return async (error, socket) => {
+    // Node.js reports the error again for each further chunk.
+    if (idleTimers.get(socket)?.refresh() || socket.destroyed) return;
+    const destroy = (): void => void socket.destroy();
+    const [idle, total] = [setTimeout(destroy, LINGER_IDLE_MS).unref(), setTimeout(destroy, LINGER_MS_MAX).unref()];
+    idleTimers.set(socket, idle);
+    socket.once("close", () => [idle, total].forEach(clearTimeout));
+
+    const response = await respond(error, socket);
+    if (response === undefined || !socket.writable) return destroy();
+    // After a timeout, the parser still works, and would run the rejected request if the rest of it arrived.
+    if (codeOf(error) === "ERR_HTTP_REQUEST_TIMEOUT") socket.pause().end(response, destroy);
+    else socket.resume().end(response);
+  };
 };
