@@ -1,3 +1,4 @@
+import { existsSync } from "node:fs";
 import { readdir } from "node:fs/promises";
 import { dirname, join, sep } from "node:path";
 import type { Config } from "@concordat/config";
@@ -13,6 +14,8 @@ export const refuseOtherSpelling = async ({ dbPath }: Pick<Config, "dbPath">): P
   const parts = dbPath.split(sep);
   for (let length = 2; length <= parts.length; length += 1) {
     const path = parts.slice(0, length).join(sep);
+    // macOS finds a directory under both spellings, but lists only one.
+    if (existsSync(path)) continue;
     const names = await readdir(dirname(path)).catch((): string[] => []);
     const name = parts[length - 1] ?? "";
     if (name === "" || names.includes(name)) continue;
