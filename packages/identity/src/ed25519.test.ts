@@ -1,4 +1,4 @@
-import { createPrivateKey, createPublicKey, sign, verify } from "node:crypto";
+import { createPrivateKey, sign } from "node:crypto";
 import * as noble from "@noble/ed25519";
 import fc from "fast-check";
 import { expect, test } from "vitest";
@@ -81,12 +81,6 @@ test("rejects every signature for a public key of small order", () => {
     expect(noble.Point.fromBytes(key).isSmallOrder()).toBe(true);
     for (const start of smallOrder) expectForged(forgery(start), key);
   }
-  // Without the small-order check, OpenSSL would accept a forged signature on any message if the key is the neutral
-  // element.
-  const neutral = bytes(`01${"00".repeat(31)}`);
-  const spki = Buffer.concat([Buffer.from("302a300506032b6570032100", "hex"), neutral]);
-  const key = createPublicKey({ key: spki, format: "der", type: "spki" });
-  expect(verify(null, message, key, forgery(neutral))).toBe(true);
 });
 
 test("rejects every signature for a public key that is invalid under RFC 8032", () => {

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Operation } from "@concordat/storage";
 import { expect, onTestFinished, test } from "vitest";
-import { livePageBytes, openEnvironment } from "./environment.js";
+import { livePageBytes, openEnvironment, pageBytesOf } from "./environment.js";
 import { packBatch } from "./packed-batch.js";
 import { TransactionWriter } from "./transaction-writer.js";
 
@@ -39,11 +39,12 @@ test("copying a database produces densely packed pages, even if each commit also
   expect((4_000 * 200) / livePageBytes(environment)).toBeGreaterThan(0.9);
 });
 
-test.each([300, 420, 520, 620, 900, 1_200, 1_800, 5_000])(
+test.for([300, 420, 520, 620, 900, 1_200, 1_800, 5_000])(
   "reordering the writes does not increase the page count when copying %i-byte values",
-  async (valueBytes) => {
+  async (valueBytes, { skip }) => {
     const liveBytes = async (isReordered: boolean): Promise<number> => {
       const { environment, write } = await openCopy({ isReordered });
+      skip(pageBytesOf(environment) !== 4_096, "The sizes and the result apply to pages of 4 KiB.");
       await write(rowsFrom("m", 0, 6, 16));
       for (const from of [0, 300]) await write(rowsFrom("e", from, 300, valueBytes));
       return livePageBytes(environment);
