@@ -4,6 +4,7 @@ import { openSync } from "node:fs";
 import { appendFile, mkdir, readFile } from "node:fs/promises";
 import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
+import { type ReservedPort, reservePort } from "./reserved-port.js";
 
 export interface Finished {
   readonly exitCode: number;
@@ -12,22 +13,25 @@ export interface Finished {
 }
 
 const manifest = createRequire(import.meta.url).resolve("@concordat/node/package.json");
-const CLI = join(dirname(manifest), "dist", "cli.cjs");
+export const CLI = join(dirname(manifest), "dist", "cli.cjs");
 const READY_TIMEOUT_MS = 30_000;
 
 /** A node in the demo, consisting of a directory with a server.toml and a daemon. */
 export class DemoNode {
-  readonly origin: string;
   readonly directory: string;
   #daemon: ChildProcess | undefined;
+  #reserved: ReservedPort | undefined;
 
   constructor(
     readonly name: string,
     parent: string,
-    port: number,
   ) {
-    this.origin = `repl://localhost:${port}`;
     this.directory = join(parent, name);
+  }
+
+  get origin(): string {
+    if (this.#reserved === undefined) throw new Error(`Node ${this.name} has no port yet. Call reservePort first.`);
+    return `repl://localhost:${this.#reserved.port}`;
   }
 
   get configFile(): string {
@@ -40,6 +44,18 @@ export class DemoNode {
 
   get pid(): number | undefined {
     return this.#daemon?.pid;
+  }
+
+  /** Chooses the node's port, and keeps other programs from taking it until the node joins or starts. */
+  async reservePort(preferred: number): Promise<void> {
+    this.#reserved = await reservePort(preferred);
+  }
+
+  /** Joins a cluster. The command listens on the node's port, and shows its progress in the terminal. */
+  async join(token: string): Promise<void> {
+    await this.#reserved?.release();
+    const { exitCode } = await this.run(["join", token, "--origin", this.origin], { visible: true });
+    if (exitCode !== 0) throw new Error(`concordat join exited with code ${exitCode}`);
   }
 
   async init(): Promise<void> {
@@ -67,6 +83,7 @@ export class DemoNode {
 
   /** Starts the daemon and returns its `ready` line. The daemon outlives this process unless it is stopped. */
   async start(): Promise<string> {
+    await this.#reserved?.release();
     const log = openSync(this.logFile, "a");
     const args = [CLI, "server", "-c", this.configFile];
     const daemon = spawn(process.execPath, args, { detached: true, stdio: ["ignore", "pipe", log] });

@@ -2,9 +2,8 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { cityLines } from "./cities.js";
-import { DemoNode } from "./demo-node.js";
-import { freePort } from "./free-port.js";
-import { count, mebibytes, seconds, story } from "./story.js";
+import { CLI, DemoNode } from "./demo-node.js";
+import { count, mebibytes, seconds, shellCommand, story } from "./story.js";
 
 /** The optional first argument limits the number of cities to import. */
 const citiesMax = process.argv[2] === undefined ? undefined : Number(process.argv[2]);
@@ -15,6 +14,7 @@ const citiesMax = process.argv[2] === undefined ? undefined : Number(process.arg
  */
 const tell = async (a: DemoNode, b: DemoNode, c: DemoNode): Promise<void> => {
   story.step("Start node A, which generates its own certificate");
+  await a.reservePort(8444);
   await initialize(a);
   await start(a);
   await importCities(a);
@@ -26,30 +26,35 @@ const tell = async (a: DemoNode, b: DemoNode, c: DemoNode): Promise<void> => {
   await compare([a, b, c]);
 };
 
+/** Formats a command for one node. */
+const commandOn = (node: DemoNode, ...args: string[]): string =>
+  shellCommand("concordat", ...args, "-c", node.configFile);
+
 const initialize = async (node: DemoNode): Promise<void> => {
   story.command(`concordat init --origin ${node.origin}`);
   await node.init();
 };
 
 const start = async (node: DemoNode): Promise<void> => {
-  story.command(`concordat server -c ${node.configFile}`);
+  story.command(commandOn(node, "server"));
   story.good(await node.start());
 };
 
 const joinWithToken = async (a: DemoNode, b: DemoNode): Promise<void> => {
   story.step("Join node B with an invitation token, without editing any file");
-  story.command("concordat invite   # on A");
+  await b.reservePort(8445);
+  story.command(commandOn(a, "invite"));
   const token = (await a.succeed("invite")).stdout.trim();
   story.command(`concordat join ${token.slice(0, 12)}… --origin ${b.origin}`);
   const started = performance.now();
-  const { exitCode } = await b.run(["join", token, "--origin", b.origin], { visible: true });
-  if (exitCode !== 0) throw new Error(`concordat join exited with code ${exitCode}`);
+  await b.join(token);
   story.good(`Joined in ${seconds(performance.now() - started)}`);
   await start(b);
 };
 
 const exchangeCertificates = async (a: DemoNode, c: DemoNode): Promise<void> => {
   story.step("Add node C manually, by putting each node's certificate in the other's server.toml");
+  await c.reservePort(8446);
   await initialize(c);
   const lineOfA = await a.certificateLine();
   const lineOfC = await c.certificateLine();
@@ -58,7 +63,7 @@ const exchangeCertificates = async (a: DemoNode, c: DemoNode): Promise<void> => 
   story.line(`C: ${lineOfC.slice(0, 60)}…`);
   await a.addPartner(c, lineOfC);
   await c.addPartner(a, lineOfA);
-  story.command("concordat reload   # on A");
+  story.command(commandOn(a, "reload"));
   await a.succeed("reload");
   await start(c);
 };
@@ -116,7 +121,7 @@ const writeOnBothSides = async (a: DemoNode, b: DemoNode): Promise<void> => {
     [b, a],
   ] as const) {
     const attributes = JSON.stringify({ name: `written on ${writer.name}` });
-    story.command(`concordat entry put '${attributes}'   # on ${writer.name}`);
+    story.command(commandOn(writer, "entry", "put", attributes));
     const { uuid } = await writer.json<{ uuid: string }>("entry", "put", attributes);
     const started = performance.now();
     await until(
@@ -159,19 +164,20 @@ const until = async <T>(what: string, ask: () => Promise<T | undefined>): Promis
 const leaveRunning = (nodes: readonly DemoNode[], directory: string): void => {
   const [a, b] = nodes as [DemoNode, DemoNode];
   story.title("\nThe nodes are still running. Try these commands:");
-  story.command(`npx concordat members -c ${a.configFile} --watch`);
-  story.command(`npx concordat entry put '{"name":"hello"}' -c ${b.configFile}`);
-  story.command(
-    `kill ${nodes.map(({ pid }) => pid).join(" ")}   # stops the nodes and keeps their data in ${directory}`,
-  );
+  // `npm start` has built only this file, and not the package that `npx concordat` would run.
+  const concordat = ["node", CLI];
+  story.command(shellCommand(...concordat, "entry", "put", '{"name":"hello"}', "-c", b.configFile));
+  story.command(shellCommand(...concordat, "members", "-c", a.configFile, "--watch"));
+  story.title(`\nTo stop the nodes, and keep their data in ${directory}:`);
+  story.command(`kill ${nodes.map(({ pid }) => pid).join(" ")}`);
   for (const node of nodes) node.release();
 };
 
 const main = async (): Promise<void> => {
   const directory = await mkdtemp(join(tmpdir(), "concordat-demo-"));
-  const a = new DemoNode("A", directory, await freePort(8444));
-  const b = new DemoNode("B", directory, await freePort(8445));
-  const c = new DemoNode("C", directory, await freePort(8446));
+  const a = new DemoNode("A", directory);
+  const b = new DemoNode("B", directory);
+  const c = new DemoNode("C", directory);
   const nodes = [a, b, c];
   const stop = async (): Promise<void> => {
     await Promise.all(nodes.map((node) => node.stop()));

@@ -26,6 +26,10 @@ const say = (text: string): void => {
   process.stdout.write(`${text}\n`);
 };
 
+/** Formats a command, and quotes each argument that a shell would split or expand. */
+export const shellCommand = (...words: readonly string[]): string =>
+  words.map((word) => (/^[\w./:-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`)).join(" ");
+
 export const seconds = (ms: number): string => (ms < 1_000 ? `${ms.toFixed(0)} ms` : `${(ms / 1_000).toFixed(1)} s`);
 
 export const count = (number: number): string => Math.round(number).toLocaleString("en");

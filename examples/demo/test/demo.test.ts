@@ -1,13 +1,15 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
+import { createServer } from "node:net";
 import { fileURLToPath } from "node:url";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
+import { findPasteHazards } from "../../../scripts/testing/paste-hazards.js";
 
 const DEMO = fileURLToPath(new URL("../dist/demo.js", import.meta.url));
 
 const CITIES = 10_000;
 
-test("the demo joins nodes by token and by certificate, and stops them when it finishes", {
+test("the demo joins nodes by token and by certificate, although other programs take ports, and stops the nodes when it finishes", {
   timeout: 240_000,
 }, async () => {
   const demo = spawn(process.execPath, [DEMO, String(CITIES)], { stdio: ["ignore", "pipe", "pipe"] });
@@ -17,8 +19,19 @@ test("the demo joins nodes by token and by certificate, and stops them when it f
       output += text;
     });
   }
+  const take = (port: number): void => {
+    const rival = createServer((socket) => socket.destroy()).on("error", () => undefined);
+    rival.listen(port, "127.0.0.1");
+    onTestFinished(() => void rival.close());
+  };
+  // One program takes the preferred ports of B and C once the demo has started. Another tries each announced port.
+  demo.stdout.once("data", () => [8445, 8446].forEach(take));
+  demo.stdout.on("data", (text: string) => {
+    for (const [, port] of text.matchAll(/init --origin repl:\/\/localhost:(\d+)/g)) take(Number(port));
+  });
   const [exitCode] = await once(demo, "close");
   expect(exitCode, output).toBe(0);
+  expect((output.match(/(?<=^ +\$ ).*/gm) ?? []).flatMap(findPasteHazards)).toEqual([]);
   expect(output).toMatch(/✔ ready replication=/);
   expect(output).toMatch(/! .*domain/);
   expect(output).toMatch(/✔ Test writes replicated in both directions/);

@@ -4,7 +4,6 @@ import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { cityLines } from "../../src/cities.js";
 import { DemoNode } from "../../src/demo-node.js";
-import { freePort } from "../../src/free-port.js";
 import { type PeakMemory, watchMemory } from "../../src/memory-watch.js";
 import { mebibytes } from "../../src/story.js";
 
@@ -46,9 +45,10 @@ const report = (side: string, entries: number, { privateBytes, residentBytes }: 
  */
 const refreshPeaks = async (lines: readonly string[]): Promise<RefreshPeaks> => {
   const directory = await mkdtemp(join(tmpdir(), "concordat-memory-"));
-  const a = new DemoNode("A", directory, await freePort(0));
-  const b = new DemoNode("B", directory, await freePort(0));
+  const a = new DemoNode("A", directory);
+  const b = new DemoNode("B", directory);
   try {
+    for (const node of [a, b]) await node.reservePort(0);
     for (const node of [a, b]) await node.init();
     const certificates = [await a.certificateLine(), await b.certificateLine()] as const;
     await a.addPartner(b, certificates[1]);
