@@ -4,9 +4,17 @@ import { watch } from "chokidar";
 import Provider from "oidc-provider";
 import { build } from "vite";
 import { print } from "../server/log.ts";
-import { ISSUER, OWNER_URL, PAGE_DIRECTORIES, SHOPS, TILLS, tillUrlOf } from "./chain.ts";
 import { createIssuer } from "./issuer.mjs";
 import { NodeProcess } from "./node-process.ts";
+import { reservePorts } from "./ports.ts";
+
+const ports = await reservePorts().catch((error: Error) => {
+  print(error.message);
+  process.exit(1);
+});
+// The addresses in chain.ts depend on this variable, in this process and in the nodes' processes.
+process.env.PORT = String(ports.firstPort);
+const { ISSUER, OWNER_URL, PAGE_DIRECTORIES, SHOPS, TILLS, tillUrlOf } = await import("./chain.ts");
 
 const CTRL_C = "\u0003";
 
@@ -91,8 +99,9 @@ const enqueue = (task: () => Promise<void>): void => {
 };
 
 print("Starting headquarters and two shops...");
-await startIssuer();
 await buildPages();
+await ports.release();
+await startIssuer();
 await restartNodes();
 await printAddresses();
 
