@@ -53,7 +53,11 @@ pnpm(...(values["only-concordat"] ? ["--filter=create-concordat"] : filters), "p
 const tarballs = (requested.length > 0 ? names.map(tarballOf) : [packConcordat(directory)]).map((file) =>
   join(directory, file),
 );
-const quote = (path) => (/\s/.test(path) ? `"${path}"` : path);
+/** Quotes a path that a shell would split or expand. Windows has no single quotes in `cmd`. */
+const quote = (path) => {
+  if (process.platform === "win32") return /^[\w.\\:-]+$/.test(path) ? path : `"${path}"`;
+  return /^[\w./:-]+$/.test(path) ? path : `'${path.replaceAll("'", "'\\''")}'`;
+};
 const paths = tarballs.map(quote).join(" ");
 if (requested.length === 0) {
   const creator = quote(`file:${join(directory, tarballOf("create-concordat"))}`);

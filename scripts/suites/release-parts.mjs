@@ -20,5 +20,6 @@ export const RELEASE_PARTS = {
   "drill-seeds": ["campaign.mjs", "drill", "--count", "2"],
   mutants: ["campaign.mjs", "mutants"],
   installations: ["test-install.mjs"],
+  "first-run": ["test-first-run.mjs"],
   platforms: ["test-platforms.mjs"],
 };
