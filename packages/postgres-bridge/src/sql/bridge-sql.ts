@@ -1,3 +1,5 @@
+import { virtualColumnSql } from "./virtual-columns.js";
+
 /** The error with which `bridge_try` reports a locked row. */
 export const LOCKED = "Locked: another transaction has locked a row. End that transaction, or wait for it.";
 
@@ -128,7 +130,13 @@ declare
   uuids text := coalesce('array_remove(array(' || query || ')::uuid[], null)', 'array[null::uuid]');
   routine text;
   part regclass;
+  virtual_column text := ${virtualColumnSql("source", "query")};
 begin
+  if virtual_column is not null then
+    raise feature_not_supported using message = format(
+      'Cannot watch %s: the query reads the virtual column %s, which is NULL in a trigger. Declare that column as stored.',
+      source, virtual_column);
+  end if;
   -- A query that does not qualify its tables fails here, instead of in the trigger.
   set local search_path = pg_catalog, pg_temp;
   execute format('select %s from %s as changed limit 0', uuids, source);

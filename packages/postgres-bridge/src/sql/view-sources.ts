@@ -1,4 +1,5 @@
 import type { Sql } from "./sql-transaction.js";
+import { virtualColumnSql } from "./virtual-columns.js";
 
 /** A table whose changes the bridge may not see. */
 export interface UnwatchedTable {
@@ -20,9 +21,9 @@ export const readViewSources = async (sql: Sql, view: string): Promise<ViewSourc
   const sources = await sql.select<Source>(READ_SOURCES, view);
   if (sources.length === 0) return { unwatched: [MISSING_VIEW], triggerVersions: [] };
   const unwatched = new Map<string, UnwatchedTable>();
-  for (const { table, problem, call } of sources)
-    if (problem !== null && unwatched.get(table)?.problem !== "renamed")
-      unwatched.set(table, { table, problem, remedy: describeRemedy(table, problem, call) });
+  for (const { problem, ...source } of sources)
+    if (problem !== null && unwatched.get(source.table)?.problem !== "renamed")
+      unwatched.set(source.table, { table: source.table, problem, remedy: describeRemedy(problem, source) });
   return { unwatched: [...unwatched.values()], triggerVersions: sources.flatMap(({ version }) => version ?? []) };
 };
 
@@ -32,6 +33,8 @@ interface Source {
   readonly problem: Exclude<UnwatchedTable["problem"], "missing-view"> | null;
   readonly call: string;
   readonly version: string | null;
+  /** A virtual column that the trigger reads. `bridge_watch` accepted such a column up to version 1.3. */
+  readonly virtualColumn: string | null;
 }
 
 /**
@@ -51,7 +54,7 @@ const READ_SOURCES = `with recursive used (class, id) as (
       select class, inhrelid from pg_inherits where class = 'pg_class'::regclass and inhparent = id
     ) as next
   )
-  select root.identity as "table", triggers.version,
+  select root.identity as "table", triggers.version, virtual.name as "virtualColumn",
     format('call %s.bridge_watch(%L, null)', home.relnamespace::regnamespace, root.identity) as call,
     case
       when source.relkind = 'v' then null
@@ -59,13 +62,14 @@ const READ_SOURCES = `with recursive used (class, id) as (
       when triggers.is_renamed then 'renamed'
       when triggers.count < 2 then 'missing-trigger'
       when not triggers.are_always_enabled then 'disabled-trigger'
+      when virtual.name is not null then 'unwatchable'
     end as problem
   from used
     join pg_class source on class = 'pg_class'::regclass and source.oid = id and relkind in ('r', 'p', 'v', 'm', 'f')
     join pg_class home on home.oid = 'bridge_position'::regclass,
     pg_identify_object('pg_class'::regclass, coalesce(pg_partition_root(source.oid), source.oid), 0) as root,
     lateral (
-      select count(*), bool_and(tgenabled = 'A') as are_always_enabled,
+      select count(*), bool_and(tgenabled = 'A') as are_always_enabled, min(prosrc) as body,
         bool_or(tgname = 'bridge_changed' and tgparentid = 0 and proname <> 'bridge_changed_' || left(encode(sha256(
           textsend(format('%s.%I', source.relnamespace::regnamespace, source.relname))), 'hex'), 16)) as is_renamed,
         case when bool_or(tgname = 'bridge_changed' and tgenabled in ('A', 'O'))
@@ -73,7 +77,8 @@ const READ_SOURCES = `with recursive used (class, id) as (
       from pg_trigger join pg_proc on pg_proc.oid = tgfoid
       where tgrelid = source.oid and tgname in ('bridge_changed', 'bridge_truncated')
         and pronamespace = home.relnamespace
-    ) as triggers
+    ) as triggers,
+    lateral ${virtualColumnSql("source.oid", "triggers.body")} as virtual (name)
   order by 1, source.oid`;
 
 const MISSING_VIEW: UnwatchedTable = {
@@ -82,7 +87,10 @@ const MISSING_VIEW: UnwatchedTable = {
   remedy: "The view published does not exist. Create it again, and grant the bridge's role select on it.",
 };
 
-const describeRemedy = (table: string, problem: NonNullable<Source["problem"]>, call: string): string => {
+const describeRemedy = (
+  problem: NonNullable<Source["problem"]>,
+  { table, call, virtualColumn }: Omit<Source, "problem">,
+): string => {
   const watch = `your original call of bridge_watch, or run: ${call}`;
   switch (problem) {
     case "missing-trigger":
@@ -92,6 +100,8 @@ const describeRemedy = (table: string, problem: NonNullable<Source["problem"]>, 
     case "renamed":
       return `The view reads a table that was renamed to ${table}. If another table has replaced it, create the view again and watch that table. Otherwise, use the new name in ${watch}`;
     case "unwatchable":
+      if (virtualColumn !== null)
+        return `The bridge's trigger on ${table} reads the virtual column ${virtualColumn}, which is NULL in a trigger. Declare that column as stored. Then repeat ${watch}`;
       return `No trigger sees the changes of ${table}, because its rows are in a materialized view or a foreign table. Let the view read ordinary tables, or rely on the scheduled comparison.`;
   }
 };
