@@ -1,4 +1,5 @@
 import { expect, it } from "vitest";
+import { findPasteHazards } from "../../../scripts/testing/paste-hazards.js";
 import { COMMAND_GROUPS, HIDDEN_COMMANDS } from "./command-list.js";
 import { createProgram } from "./program.js";
 import { allCommands, commandTree } from "./reference/command-tree.js";
@@ -34,6 +35,10 @@ it("fits the top-level help and every command's help into 80 columns", () => {
     ...command.commands.flatMap(withSubcommands),
   ];
   expect(withSubcommands(program).flatMap((help) => linesWiderThan(80, help))).toEqual([]);
+});
+
+it("has only examples that can be pasted into zsh or bash", () => {
+  expect(allCommands(tree).flatMap((command) => command.examples.flatMap(findPasteHazards))).toEqual([]);
 });
 
 it("fits every example into 100 columns, including its indentation", () => {

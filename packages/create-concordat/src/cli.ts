@@ -29,12 +29,14 @@ const run = (): string => {
   const template: Template = JSON.parse(readFileSync(new URL("template.json", import.meta.url), "utf8"));
   createProject(template, directory, values.concordat);
   if (!values["no-install"]) install(directory);
-  const steps = [
-    `cd ${/\s/.test(directory) ? `"${directory}"` : directory}`,
-    ...(values["no-install"] ? ["npm install"] : []),
-    "npm run dev",
-  ];
+  const steps = [`cd ${quotePath(directory)}`, ...(values["no-install"] ? ["npm install"] : []), "npm run dev"];
   return `\nCreated ${directory}. To start headquarters and two shops, run:\n\n  ${steps.join("\n  ")}\n`;
+};
+
+/** Quotes a path that a shell would split or expand. Double quotes also work in Windows's `cmd`. */
+const quotePath = (path: string): string => {
+  if (/^[\w./:-]+$/.test(path)) return path;
+  return /[$!`"]/.test(path) ? `'${path.replaceAll("'", "'\\''")}'` : `"${path}"`;
 };
 
 const install = (directory: string): void => {

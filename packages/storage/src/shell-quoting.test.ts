@@ -4,6 +4,7 @@ import { commandFor, exampleFor } from "./shell-quoting.js";
 it.each([
   [["concordat", "pause", "a b"], "concordat pause 'a b'", "concordat pause 'a b'"],
   [["concordat", "--", "-a"], "concordat -- -a", "concordat '--' -a"],
+  [["concordat", "=a", "b=c"], "concordat '=a' b=c", "concordat '=a' b=c"],
   [["rm", "a[1].csv"], "rm 'a[1].csv'", "Remove-Item -LiteralPath 'a[1].csv'"],
   [["mv", "a", "b c"], "mv a 'b c'", "Move-Item -LiteralPath a -Destination 'b c'"],
   [["mv", "a", "b", "c"], "mv a b c", "Move-Item -LiteralPath a, b -Destination c"],

@@ -13,7 +13,8 @@ export type Shell = "posix" | "powershell";
  * @internal
  */
 export const quoteFor = (shell: Shell, word: string): string => {
-  if (shell === "posix") return /^[\w./@:+=,-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
+  // zsh replaces a word that starts with = by the path of a program.
+  if (shell === "posix") return /^(?!=)[\w./@:+=,-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
   // npm installs a command as a PowerShell script, and PowerShell removes a bare `--` from a script's arguments.
   if (word === "--") return "'--'";
   // PowerShell splits an option at a dot or a colon, and treats typographic quotes like plain ones.

@@ -147,14 +147,12 @@ const resolutionLines = (
   const choices = resolutions.flatMap((action) => (action === "merge" ? [action, "merge-into-loser"] : action));
   const namesLoser = (choice: string): boolean =>
     choice === "merge-into-loser" || (several && choice !== "keep-winner" && choice !== "merge");
-  const commands = choices.map((choice) => [
-    `  ${commandText(run("conflicts", "resolve", id, ...(FLAGS[choice] ?? []), ...(namesLoser(choice) ? ["--loser", "0"] : [])), file)}`,
-    `# ${(kind === "waiting" ? WAITING_MEANINGS : MEANINGS)[choice] ?? ""}`,
+  // The explanation has a line of its own, so that the command can be pasted into any shell.
+  const lines = choices.flatMap((choice) => [
+    style.dim(`  ${(kind === "waiting" ? WAITING_MEANINGS : MEANINGS)[choice] ?? ""}`),
+    `    ${commandText(run("conflicts", "resolve", id, ...(FLAGS[choice] ?? []), ...(namesLoser(choice) ? ["--loser", "0"] : [])), file)}`,
   ]);
-  if (commands.length === 0) return [];
-  // A command with a conflict ID fills most of a terminal line, so the explanation goes above the command.
-  const stacked = commands.flatMap(([command = "", meaning]) => [style.dim(`  ${meaning}`), command]);
-  return ["", title, ...(style.width === undefined ? formatTable(commands) : stacked)];
+  return lines.length === 0 ? [] : ["", title, ...lines];
 };
 
 const FLAGS: Readonly<Record<string, readonly string[]>> = {

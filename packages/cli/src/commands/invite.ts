@@ -80,15 +80,13 @@ export const addInvite = (program: Command): void => {
           ? ["This node was removed from its cluster, so the token is for a new cluster that starts with this node."]
           : []),
         ...siteLines(answer),
-        `This token lets one ${answer.site ? "site" : "node"} join until ${timeText(answer.expiresAt)}:`,
-        // The trailing shell comment stops `namingFile` from adding this node's `-c` option to a command for another
-        // machine.
+        `This token lets one ${answer.site ? "site" : "node"} join until ${timeText(answer.expiresAt)}. On the new machine, run:`,
         ...(name === undefined && answer.site === undefined
           ? [
-              `  concordat join ${answer.token} --origin repl://ITS-NAME:8444   # on the new machine`,
+              `  concordat join ${answer.token} --origin repl://ITS-NAME:8444`,
               "If the new machine has no open port (for example behind NAT), omit --origin to make it outbound-only.",
             ]
-          : [`  concordat join ${answer.token}   # on the new machine`]),
+          : [`  concordat join ${answer.token}`]),
       ],
       notes: warningsOf(answer, removal ? [] : members),
     };

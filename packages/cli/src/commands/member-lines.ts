@@ -1,5 +1,6 @@
 import type { MemberJson, MembersAnswer } from "@concordat/daemon";
 import { localTimeText } from "@concordat/replica/text";
+import { shellWord } from "@concordat/storage/operating-system";
 import { REPORT_FRESH_MS } from "../client/offline-writers.js";
 import { agoText } from "../terminal/ago-text.js";
 import { fittedTable } from "../terminal/table.js";
@@ -31,12 +32,14 @@ export const memberLines = (
     ...(rows.length === 0 ? [] : fittedTable([HEADER, ...rows], ["ID", "VERSION", "ROLE"], width)),
     ...(sites.length === 0 ? [] : ["", ...siteLines(sites, nowMs, width)]),
     ...(removal ? [removalLine(removal)] : []),
-    ...waiting.map((name) => `${name} is waiting for approval. To admit it, run: concordat members approve ${name}`),
+    ...waiting.map(
+      (name) => `${name} is waiting for approval. To admit it, run: concordat members approve ${shellWord(name)}`,
+    ),
     ...approved.map((name) => `${name} is approved, and will join the next time it connects.`),
     ...recoveries.map(
       (name) =>
         `${name} made itself an administrator because no administrators were left. ` +
-        `If you expected this, run: concordat members approve ${name}`,
+        `If you expected this, run: concordat members approve ${shellWord(name)}`,
     ),
     ...(original === undefined ? [] : [copyLine(original)]),
     ...(isInUseElsewhere && original === undefined

@@ -1,6 +1,7 @@
 import type { Command } from "@commander-js/extra-typings";
 import { parseNodeName } from "@concordat/config";
 import type { MembersAnswer } from "@concordat/daemon";
+import { shellWord } from "@concordat/storage/operating-system";
 import { CommandError, codeOf, EXIT_CODE } from "@concordat/system";
 import type { DaemonClient } from "../client/daemon-client.js";
 import { changeFile } from "../root/file-changes.js";
@@ -104,7 +105,7 @@ const addRecover = (members: Command): void => {
     return {
       json: [answer],
       says: [
-        `This node is now an administrator. Run this on each of the others: concordat members approve ${self}`,
+        `This node is now an administrator. Run this on each of the others: concordat members approve ${shellWord(self)}`,
         "Then remove the lost administrators.",
       ],
     };

@@ -10,6 +10,8 @@ it.each([
   ["run: concordat server -c server.toml", false],
   ["on repl://b.example:8444: concordat resume repl://a.example:8444", false],
   ["Run this on each of the others: concordat members approve repl://b.example:8444", false],
+  ["concordat resume 'repl://[::1]:8444'", true],
+  ["  concordat join cj1_abc --origin repl://ITS-NAME:8444", false],
   ["nothing is wrong", false],
 ])("appends -c only if the line ends with a command for this node: %s", (line, isNamed) => {
   expect(namingFile(line, "/etc/my node/server.toml")).toBe(isNamed ? `${line} -c '/etc/my node/server.toml'` : line);

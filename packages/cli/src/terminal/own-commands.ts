@@ -6,7 +6,7 @@ import { commandText } from "@concordat/http-api/json";
  */
 const COMMAND_AT_END = /(^ *|: )concordat( [a-z][\w-]*){1,3}( (--?[\w-]+( [a-z][\w-]*)?|[^a-z\s]\S*|\S*[:/_\d]\S*))*$/;
 
-const IS_FOR_OTHERS = /\bon (repl:\S+|each of the others): concordat /;
+const IS_FOR_OTHERS = /\bon (repl:\S+|each of the others): concordat |^ *concordat join cj1_/;
 
 /**
  * Appends this node's `-c` option to a command at the end of `line`, so that the printed command works as shown. A

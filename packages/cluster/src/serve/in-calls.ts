@@ -28,6 +28,6 @@ const CALLS: readonly (readonly [command: RegExp, call: string])[] = [
   ],
   [/`?concordat invite`?/, "`members.invite()`"],
   [/`?concordat members recover`?/, "`members.recover()`"],
-  [/`?concordat members (\w+) ([^\s`]+)`?/, '`members.$1("$2")`'],
+  [/`?concordat members (\w+) '?([^\s`']+)'?`?/, '`members.$1("$2")`'],
   [/`?concordat status`?/, "`status()`"],
 ];

@@ -1,3 +1,4 @@
+import { quoteFor } from "@concordat/storage/shell-quoting";
 import type { MemberKey } from "../member-key.js";
 import { mayRecognize } from "../membership.js";
 import { MembershipError } from "../membership-error.js";
@@ -58,7 +59,7 @@ export class AdministratorRecovery {
     await meetings.meetAll(administrators.filter(({ origin }) => origin !== undefined));
     const answering = administrators.find((member) => meetings.hasAnswered(member.key) === true);
     if (answering !== undefined) {
-      const command = `concordat members promote ${host.whereabouts().origin}`;
+      const command = `concordat members promote ${quoteFor("posix", host.whereabouts().origin)}`;
       throw new MembershipError(
         "recovery_refused",
         `The administrator ${answering.origin} is still responding. Run \`${command}\` on that node instead.`,

@@ -1,5 +1,6 @@
 import { Buffer } from "node:buffer";
 import { sameBytes } from "@concordat/crdt";
+import { quoteFor } from "@concordat/storage/shell-quoting";
 import { isCaller } from "../caller.js";
 import type { Whereabouts } from "../describe-member.js";
 import { type JoinToken, joinTokenId, readJoinToken } from "../join-token.js";
@@ -142,11 +143,11 @@ export class TopologyJoin {
 
   /** Rejects a token that is for a different site, because a token cannot change an existing member's rights. */
   #assertSame({ isForSite, name }: JoinToken): void {
-    const { origin, site } = this.#kept.self ?? {};
+    const { origin = "", site } = this.#kept.self ?? {};
     if (!isForSite || (site !== undefined && (name ?? origin) === origin)) return;
     throw new MembershipError(
       "already_member",
-      `This node is already the member ${origin}. To join as a different member, first run \`concordat members remove ${origin}\`.`,
+      `This node is already the member ${origin}. To join as a different member, first run \`concordat members remove ${quoteFor("posix", origin)}\`.`,
     );
   }
 
@@ -203,7 +204,7 @@ export class TopologyJoin {
     const { origin } = this.#host.whereabouts();
     throw new MembershipError(
       "already_member",
-      `This node already belongs to a cluster of ${members.length} nodes. To leave it, run \`concordat members remove ${origin}\`.`,
+      `This node already belongs to a cluster of ${members.length} nodes. To leave it, run \`concordat members remove ${quoteFor("posix", origin)}\`.`,
     );
   }
 }
