@@ -196,7 +196,22 @@ declare
   uuids text := coalesce('array_remove(array(' || query || ')::uuid[], null)', 'array[null::uuid]');
   routine text;
   part regclass;
+  virtual_column text := (
+    select min(quote_ident(attname)) from pg_attribute
+    where attrelid = source and attgenerated = 'v' and not attisdropped and (
+      attname in (
+        select (parse_ident(captures[1], false))[1]
+        from regexp_matches(query, $re$\mchanged["\s)]*\.\s*("(?:[^"]|"")+"|[[:alpha:]_][\w$]*)$re$, 'gi') as captures
+      )
+      or query ~* $re$\(\s*changed(\.\*)?\s*\)$re$ and strpos(query, quote_literal(attname)) > 0
+    )
+  );
 begin
+  if virtual_column is not null then
+    raise feature_not_supported using message = format(
+      'Cannot watch %s: the query reads the virtual column %s, which is NULL in a trigger. Declare that column as stored.',
+      source, virtual_column);
+  end if;
   -- A query that does not qualify its tables fails here, instead of in the trigger.
   set local search_path = pg_catalog, pg_temp;
   execute format('select %s from %s as changed limit 0', uuids, source);

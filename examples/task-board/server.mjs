@@ -91,4 +91,7 @@ serve({ fetch: app.fetch, hostname: "127.0.0.1", port: Number(port) }, (address)
   process.stdout.write(
     `Open http://localhost:${address.port} and log in as ann, bob or cleo. The password is "demo".\n`,
   );
+}).once("error", (error) => {
+  process.stderr.write(`Cannot listen on port ${port} (${error.message}). Pass a free port as the first argument.\n`);
+  process.exit(1);
 });

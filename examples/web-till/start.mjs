@@ -11,7 +11,12 @@ const [tillUrl, url] = [`http://127.0.0.1:${port}/`, `http://127.0.0.1:${port + 
 const concordat = fileURLToPath(new URL("cli.cjs", import.meta.resolve("concordat")));
 
 const issuer = createIssuer({ url, tillUrl, tokenSeconds: 60 });
-await issuer.start();
+await issuer.start().catch((error) => {
+  process.stderr.write(
+    `Cannot start the issuer (${error.message}). Pass the first of two free ports as an argument.\n`,
+  );
+  process.exit(1);
+});
 await deploy(cwd, { port, issuer: url });
 
 const daemon = spawn(process.execPath, [concordat, "server"], { cwd, stdio: ["ignore", "pipe", "inherit"] });

@@ -34,7 +34,7 @@ export const listenFindings = async (
   }
   const { port } = bindAddress;
   const search = forShell({
-    posix: `lsof -nP -iTCP:${port} -sTCP:LISTEN, or with ss -ltnp sport = :${port} on Linux`,
+    posix: `ss -ltnp sport = :${port} on Linux, or lsof -nP -iTCP:${port} -sTCP:LISTEN on macOS`,
     powershell: `Get-NetTCPConnection -LocalPort ${port}`,
   });
   const remedy = [
