@@ -1,4 +1,5 @@
 import { setImmediate } from "node:timers/promises";
+import type { MembershipService } from "@concordat/membership";
 import { afterEach, expect, it, vi } from "vitest";
 import { QUEUE_TIMEOUT_MS, SpreadDialling } from "./spread-dialling.js";
 
@@ -54,8 +55,8 @@ it("a site waits longer to retry after a timeout than after a refused connection
 /**
  * Dials one hub three times, and returns the attempts that have started, so that the test can resolve or reject them.
  */
-const dialThrice = (spreadMs: number) => {
-  const dialling = new SpreadDialling({ site: undefined, spreadMs });
+const dialThrice = (spreadMs: number, site?: MembershipService["site"]) => {
+  const dialling = new SpreadDialling({ site, spreadMs });
   const stops = [1, 2, 3].map(() => new AbortController());
   const started: { queueTimeoutMs: number | undefined; answer: () => void; fail: (code: string) => void }[] = [];
   const outcomes = stops.map(({ signal }) =>
@@ -86,7 +87,12 @@ it("a site in a large fleet waits in the hub's queue, and opens its connections 
   expect(await Promise.all(outcomes)).toEqual(["connected", "connected", "connected"]);
 });
 
-it("a site in a small fleet opens its connections concurrently, with the usual timeout", () => {
+it("a site is paced even before its hub has told it the size of the fleet", () => {
+  const site = { reads: ["all"], writes: [] } as unknown as MembershipService["site"];
+  expect(dialThrice(0, site).started.map(({ queueTimeoutMs }) => queueTimeoutMs)).toEqual([QUEUE_TIMEOUT_MS]);
+});
+
+it("a full node opens its connections concurrently, with the usual timeout", () => {
   expect(dialThrice(0).started.map(({ queueTimeoutMs }) => queueTimeoutMs)).toEqual([undefined, undefined, undefined]);
 });
 

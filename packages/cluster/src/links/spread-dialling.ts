@@ -10,7 +10,7 @@ const OFFLINE = /^(ENETUNREACH|ENETDOWN|EADDRNOTAVAIL|ENOTFOUND|EAI_AGAIN)$/;
 const WAIT_MS_MAX = 120_000;
 
 /**
- * How long a site in a large fleet waits in its hub's connection queue. A longer timeout would delay failover when the
+ * How long a site waits in its hub's connection queue. A longer timeout would delay failover when the
  * hub's process is frozen, because the operating system keeps accepting connections for a frozen process.
  */
 export const QUEUE_TIMEOUT_MS = 60_000;
@@ -19,10 +19,10 @@ export const QUEUE_TIMEOUT_MS = 60_000;
 export type Connect<T> = (queueTimeoutMs?: number) => Promise<T>;
 
 /**
- * Paces a site's connections in a large fleet, so that a restarting hub is not overwhelmed.
+ * Paces a site's connections, so that a hub is not overwhelmed when the hub restarts or many sites start together.
  *
- * - After a failed attempt, the site picks one random delay for all its next connections to that hub. An established
- *   connection that breaks is reopened immediately.
+ * - After a failed attempt, a site in a large fleet picks one random delay for all its next connections to that hub. An
+ *   established connection that breaks is reopened immediately.
  * - The site keeps its place in the hub's queue, and opens its next connection only when the hub has answered. A slow
  *   hub therefore slows its sites down, and wastes no time on abandoned handshakes.
  * - If the wait in the queue times out, the next random delay is drawn from a longer range.
@@ -46,7 +46,8 @@ export class SpreadDialling {
 
   /** Calls `connect` when it is this node's turn, or when `signal` aborts. */
   async dial<T>(origin: string, signal: AbortSignal, connect: Connect<T>): Promise<T> {
-    if (this.membership.spreadMs === 0) return connect(undefined);
+    // A site that has just started does not know the size of its fleet yet, and that is when its hub is busiest.
+    if (!this.isSite && this.membership.spreadMs === 0) return connect(undefined);
     const waitMs = (this.#notBeforeMs.get(origin) ?? 0) - performance.now();
     if (waitMs > 0) await wait(waitMs, undefined, { signal }).catch(() => undefined);
     for (let ahead = this.#attempts.get(origin); ahead && !signal.aborted; ahead = this.#attempts.get(origin))

@@ -39,7 +39,8 @@ export class Handshakes {
     if (this.#byPeer.size >= this.countMax) this.#closeOldest();
     const timer = setTimeout(() => {
       this.#setFailure(peer, handshakeTimeout(peer, this.#timeoutMs));
-      socket.destroy();
+      // The peer may have finished its side of the handshake, and would take a clean close for a rejected certificate.
+      socket.resetAndDestroy();
     }, this.#timeoutMs);
     this.#byPeer.set(peer, { socket, remoteAddress, timer });
     // Ignore errors on the TCP socket, because the TLS socket reports them too.
@@ -65,7 +66,7 @@ export class Handshakes {
   abandon(): void {
     for (const { socket, timer } of this.#byPeer.values()) {
       clearTimeout(timer);
-      socket.destroy();
+      socket.resetAndDestroy();
     }
     this.#byPeer.clear();
   }

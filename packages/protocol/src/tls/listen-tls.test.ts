@@ -183,6 +183,12 @@ describe("unknown clients", () => {
     }
     await expectServing(served);
   });
+
+  it("resets a handshake that has timed out, because a clean close would mean a rejected certificate", async () => {
+    const served = await fixture.listen({ limits: { ...DEFAULT_LIMITS, handshakeTimeoutMs: 50 } });
+    const slow = fixture.tcp(portOf(served)).resume();
+    await expect(once(slow, "end")).rejects.toMatchObject({ code: "ECONNRESET" });
+  });
 });
 
 describe("many idle connections from unknown clients", () => {
