@@ -1,22 +1,24 @@
-import type { Uuid } from "@concordat/crdt";
+import { type ChangeId, type Ruv, type ServerUuid, seenIn, type Uuid } from "@concordat/crdt";
 import type { WaitingWrites } from "../api/replica-status.js";
-import { tagOfWaiting, WAITING, waitingOf } from "../areas/waiting-writes.js";
+import { entryOfWaiting, tagOfWaiting, WAITING, waitingOf } from "../areas/waiting-writes.js";
 import { placementOf } from "../database/area.js";
 import { type BackgroundJob, NOW } from "../database/background-job.js";
-import type { Database, DatabaseState } from "../database/database.js";
+import { allows } from "../database/damage-state.js";
+import type { Database } from "../database/database.js";
 import { localNotesFrom, nameOfLocalNoteKey } from "../database/key-space.js";
+import { localNoteOperations, readLocalNotes } from "../database/local-notes.js";
 import type { ReplicaContext } from "../database/replica-context.js";
 import { SiteOffers } from "../database/site-offers.js";
-import { pagesOf, withSnapshot } from "../database/snapshot-reads.js";
-import { hasAwaitedChange } from "../replication/site/doubtful-changes.js";
+import { freshPagesIn } from "../database/snapshot-reads.js";
+import { uncoveredChangesOf } from "../replication/site/doubtful-changes.js";
 import type { LiveWriters } from "../replication/site/live-writers.js";
 import { sidesOf } from "./waiting-conflicts.js";
 
-/**
- * The minimum delay between recounts that are triggered by unrelated commits. Each stored waiting write adds a
- * millisecond to the delay.
- */
+/** The minimum delay between counts, unless a waiting write has been added, changed or removed. */
 const PAUSE_MS = 1_000;
+
+/** The number of notes that are counted while the write lock is held once. */
+const PAGE_NOTES_MAX = 128;
 
 export interface WaitingContext extends Pick<ReplicaContext, "clock" | "database" | "writeLock"> {
   /** Returns the area attribute, if the cluster has sites and this node may write. */
@@ -27,18 +29,21 @@ export interface WaitingContext extends Pick<ReplicaContext, "clock" | "database
   readonly reconnect: (origin: string) => void;
 }
 
-interface StoredWrite {
-  readonly origin: string;
+interface CountedWrite {
+  /** The origin of the site whose note this is, followed by the origins of the witnesses. */
+  readonly origins: readonly [string, ...string[]];
   /** Identifies the entry's area on this node. The value changes each time the entry moves. */
   readonly placement: string | undefined;
-  /** Whether the write was waiting for the author of a relayed change, and no longer has to. */
-  readonly isReleased: boolean;
+  /** Whether the write would change its entry, and is therefore listed as a conflict. */
+  readonly isListed: boolean;
+  /** The write's changes that the version vector did not cover. */
+  readonly uncovered: readonly ChangeId[];
 }
 
 /**
- * Counts the `waiting` conflicts for the status. Any commit can resolve such a conflict, because the same changes may
- * arrive from another full node. As long as there are waiting writes, they are therefore recounted after commits, with
- * a delay that limits the cost.
+ * Counts the `waiting` conflicts for the status, and removes the waiting writes whose changes have all arrived from
+ * another node. All notes are read once for each database. After that, a note is read again only if the note or its
+ * entry has changed, or if the version vector has come to cover one of its changes.
  *
  * If an entry has moved since the previous count, or its write has been resolved or released, the site is asked to
  * offer its writes again at once. This node can then apply the writes, or advance its version vector past them, without
@@ -48,12 +53,23 @@ export class WaitingCount implements BackgroundJob {
   readonly needs = "get";
   /** The result of the latest count, or `undefined` if no writes are waiting. */
   current: WaitingWrites | undefined;
+  /** The database whose notes are all in its index. */
+  #indexed: Database | undefined;
   /** What the latest count has seen. It is `undefined` during a count, and after a count has failed. */
-  #counted: { readonly database: Database; readonly state: DatabaseState; readonly atMs: number } | undefined;
+  #counted: { readonly ruv: Ruv; readonly atMs: number } | undefined;
   #hasNewHello = false;
 
-  /** The waiting writes that the latest count found, keyed by the name of the local note that stores each one. */
-  #stored: ReadonlyMap<string, StoredWrite> = new Map();
+  /** The stored waiting writes, keyed by the name of the local note that stores each one. */
+  readonly #writes = new Map<string, CountedWrite>();
+  /** For each entry and each site's origin, the number of listed writes. */
+  readonly #entries = new Map<Uuid, number>();
+  readonly #sites = new Map<string, number>();
+  /** For each server, a time before which the version vector covers no further change of a waiting write. */
+  readonly #oldestUncoveredMicros = new Map<ServerUuid, number>();
+  /** For each relayed write, whether it no longer has to wait for the authors of its changes. */
+  readonly #relayed = new Map<string, boolean>();
+  /** The origins of the sites that must offer their writes again. */
+  readonly #askedAgain = new Set<string>();
 
   constructor(private readonly context: WaitingContext) {}
 
@@ -64,56 +80,139 @@ export class WaitingCount implements BackgroundJob {
 
   dueAtMs(): number | undefined {
     const [database, counted] = [this.context.database(), this.#counted];
-    if (counted?.database !== database || database.hasWaitingChange) return NOW;
-    const isOutdated = this.#stored.size > 0 && (this.#hasNewHello || counted.state !== database.state);
-    return isOutdated ? counted.atMs + PAUSE_MS + this.#stored.size : undefined;
+    const { state, waitingIndex } = database;
+    if (counted === undefined || this.#indexed !== database || waitingIndex.hasChangedNote) return NOW;
+    const mayHaveChanged = counted.ruv !== state.ruv || (this.#hasNewHello && this.#relayed.size > 0);
+    const isOutdated = waitingIndex.outdated.size > 0 || (this.#writes.size > 0 && mayHaveChanged);
+    return isOutdated ? counted.atMs + PAUSE_MS : undefined;
   }
 
   followsCommits(): boolean {
-    return this.#stored.size > 0 || this.context.hasSites();
+    return this.#writes.size > 0 || this.context.hasSites();
   }
 
   async step(): Promise<void> {
-    const { clock, writeLock } = this.context;
+    const { clock, reconnect, writeLock } = this.context;
     const database = this.context.database();
+    const { state, waitingIndex } = database;
     this.#counted = undefined;
-    // The batch that has set the flag holds the write lock until it is committed.
-    if (database.hasWaitingChange) await writeLock.run(async () => (database.hasWaitingChange = false));
     this.#hasNewHello = false;
-    const { state } = database;
-    await this.#count(database);
-    this.#counted = { database, state, atMs: clock.monotonicMs() };
+    if (this.#indexed !== database) await this.#index(database);
+    this.#outdateCovered(database);
+    waitingIndex.hasChangedNote = false;
+    const outdated = [...waitingIndex.outdated];
+    for (let at = 0; at < outdated.length; at += PAGE_NOTES_MAX)
+      // A batch marks a note as outdated before its commit, and holds the write lock until that commit has ended.
+      await writeLock.run(async () => {
+        if (database === this.context.database()) await this.#count(database, outdated.slice(at, at + PAGE_NOTES_MAX));
+      });
+    this.#releaseRelayed(database.state.ruv);
+    if (this.#askedAgain.size > 0) SiteOffers.forget(database);
+    for (const origin of this.#askedAgain) reconnect(origin);
+    this.#askedAgain.clear();
+    const entries = this.#entries.size;
+    this.current = entries === 0 ? undefined : { entries, sites: [...this.#sites.keys()].sort() };
+    this.#counted = { ruv: state.ruv, atMs: clock.monotonicMs() };
   }
 
-  async #count(database: Database): Promise<void> {
-    const [entries, sites] = [new Set<Uuid>(), new Set<string>()];
-    const stored = new Map<string, StoredWrite>();
-    await withSnapshot(database.store, async (snapshot) => {
-      for await (const rows of pagesOf(snapshot, localNotesFrom(WAITING)))
-        for (const { key, value } of rows) {
-          const { origin, reason, state } = waitingOf(new TextDecoder().decode(value), database.state.ruv);
-          const { held, merged } = await sidesOf(database, snapshot, state);
-          const placement = held && JSON.stringify(placementOf(held, this.context.placing() ?? ""));
-          const name = nameOfLocalNoteKey(key);
-          const isAwaited = this.context.liveWriters.awaitedFromOthers(tagOfWaiting(name), database.state.ruv);
-          stored.set(name, {
-            origin,
-            placement,
-            isReleased: reason === "relayed" && !hasAwaitedChange(state, isAwaited),
-          });
-          if (merged === undefined || merged === held) continue;
-          entries.add(state.conflictOf ?? state.uuid);
-          sites.add(origin);
-        }
-    });
-    const changed = [...this.#stored].filter(
-      ([name, { placement }]) => !stored.has(name) || stored.get(name)?.placement !== placement,
+  /** Adds the stored notes to the index of a new database, and the notes that were counted in the previous one. */
+  async #index(database: Database): Promise<void> {
+    const add = (name: string): void => database.waitingIndex.observeNote(entryOfWaiting(name), name);
+    for (const name of this.#writes.keys()) add(name);
+    for await (const rows of freshPagesIn(database.store, localNotesFrom(WAITING)))
+      for (const { key } of rows) add(nameOfLocalNoteKey(key));
+    this.#indexed = database;
+  }
+
+  /** Marks the notes with a change that the version vector has come to cover. */
+  #outdateCovered({ state, waitingIndex }: Database): void {
+    const seen = seenIn(state.ruv);
+    if ([...this.#oldestUncoveredMicros].every(([server, micros]) => seen(server) < micros)) return;
+    this.#oldestUncoveredMicros.clear();
+    for (const [name, { uncovered }] of this.#writes)
+      if (uncovered.some(({ server, ts }) => ts <= seen(server))) waitingIndex.outdated.set(name, entryOfWaiting(name));
+      else this.#watch(uncovered);
+  }
+
+  #watch(uncovered: readonly ChangeId[]): void {
+    for (const { server, ts } of uncovered)
+      this.#oldestUncoveredMicros.set(server, Math.min(ts, this.#oldestUncoveredMicros.get(server) ?? ts));
+  }
+
+  async #count(database: Database, page: readonly (readonly [name: string, uuid: Uuid])[]): Promise<void> {
+    const { state, store, waitingIndex } = database;
+    const notes = await readLocalNotes(
+      store,
+      page.map(([name]) => name),
     );
-    for (const [name, write] of stored)
-      if (write.isReleased && !this.#stored.get(name)?.isReleased) changed.push([name, write]);
-    if (changed.length > 0) SiteOffers.forget(database);
-    for (const origin of new Set(changed.map(([, write]) => write.origin))) this.context.reconnect(origin);
-    this.#stored = stored;
-    this.current = entries.size === 0 ? undefined : { entries: entries.size, sites: [...sites].sort() };
+    const arrived = new Map<string, undefined>();
+    for (const [at, [name, uuid]] of page.entries()) {
+      const note = notes[at];
+      const waiting = note === undefined ? undefined : waitingOf(note, state.ruv);
+      if (waiting === undefined) {
+        this.#record(name, undefined);
+        waitingIndex.forget(uuid, name);
+      } else {
+        const { held, merged } = await sidesOf(database, store, waiting.state);
+        const uncovered = uncoveredChangesOf(waiting.state, state.ruv);
+        // In a database with holes, an entry that seems to have been purged may be lost.
+        const isPurged = merged === undefined && uncovered.length === 0 && allows(database, "list");
+        if (isPurged || (held && merged === held)) arrived.set(name, undefined);
+        const write: CountedWrite = {
+          origins: [waiting.origin, ...waiting.witnesses.map(({ origin }) => origin)],
+          placement: held && JSON.stringify(placementOf(held, this.context.placing() ?? "")),
+          isListed: merged !== undefined && merged !== held,
+          uncovered,
+        };
+        this.#record(name, arrived.has(name) ? undefined : write, waiting.reason === "relayed");
+      }
+      waitingIndex.outdated.delete(name);
+    }
+    if (arrived.size === 0) return;
+    try {
+      await store.commit({ operations: localNoteOperations(arrived) });
+      for (const name of arrived.keys()) waitingIndex.forget(entryOfWaiting(name), name);
+    } catch {
+      // A full disk must not stop the count. These notes are not listed, and the next start removes them.
+    }
+  }
+
+  /** Replaces what the previous count has found for the note `name`. */
+  #record(name: string, write: CountedWrite | undefined, isRelayed = false): void {
+    const before = this.#writes.get(name);
+    if (before?.isListed) this.#addListed(name, before, -1);
+    if (write?.isListed) this.#addListed(name, write, 1);
+    if (before && (write === undefined || write.placement !== before.placement)) this.#askAgain(before);
+    if (write && isRelayed) this.#relayed.set(name, this.#relayed.get(name) ?? false);
+    else this.#relayed.delete(name);
+    if (write) this.#writes.set(name, write);
+    else this.#writes.delete(name);
+    this.#watch(write?.uncovered ?? []);
+  }
+
+  #addListed(name: string, { origins }: CountedWrite, difference: number): void {
+    addTo(this.#entries, entryOfWaiting(name), difference);
+    addTo(this.#sites, origins[0], difference);
+  }
+
+  /** Asks for the relayed writes that have just stopped waiting for their authors. This reads nothing from the store. */
+  #releaseRelayed(ruv: Ruv): void {
+    for (const [name, wasReleased] of this.#relayed) {
+      const write = this.#writes.get(name) as CountedWrite;
+      const isReleased = !write.uncovered.some(this.context.liveWriters.awaitedFromOthers(tagOfWaiting(name), ruv));
+      if (isReleased && !wasReleased) this.#askAgain(write);
+      this.#relayed.set(name, isReleased);
+    }
+  }
+
+  #askAgain({ origins }: CountedWrite): void {
+    for (const origin of origins) this.#askedAgain.add(origin);
   }
 }
+
+/** Changes the count of `key`, and removes a key whose count reaches zero. */
+const addTo = <K>(counts: Map<K, number>, key: K, difference: number): void => {
+  const count = (counts.get(key) ?? 0) + difference;
+  if (count > 0) counts.set(key, count);
+  else counts.delete(key);
+};
