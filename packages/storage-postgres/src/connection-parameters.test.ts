@@ -1,5 +1,5 @@
 import { once } from "node:events";
-import { expect, it } from "vitest";
+import { expect, it, onTestFinished } from "vitest";
 import { postgresStorage } from "./postgres-storage.js";
 
 /** Creates a storage without opening it, and returns its warnings. */
@@ -49,6 +49,12 @@ it("warns about each ignored parameter, without showing its value", () => {
 });
 
 it("emits a process warning for an ignored parameter by default", async () => {
+  // The default listener would print the warning.
+  const listeners = process.listeners("warning");
+  process.removeAllListeners("warning");
+  onTestFinished(() => {
+    for (const listener of listeners) process.on("warning", listener);
+  });
   const warned = once(process, "warning");
   postgresStorage("postgres://127.0.0.1/shop?pool_size=5");
   expect(String(await warned)).toContain("pool_size");

@@ -1,7 +1,7 @@
 // HTTP writes use the entry's kind: they accept declared names, start from defaults, and report probable mistakes.
 import { domainRules, type Log, SILENT_LOG } from "@concordat/replica";
 import * as v from "valibot";
-import { describe, expect, test } from "vitest";
+import { describe, expect, test, vi } from "vitest";
 import { openApi, problemOf } from "../testing/api-under-test.js";
 
 const kinds = {
@@ -179,10 +179,12 @@ test("PATCH does not transform the other members of a default again", async () =
     v.transform((euros) => euros * 100),
   );
   const fees = { type: v.object({ post: cents, box: cents }), default: { post: 1, box: 2 } };
-  const { create, send } = await openApi({ kinds: { shop: { fees } } });
+  const warn = vi.fn();
+  const { create, send } = await openApi({ kinds: { shop: { fees } }, log: { ...SILENT_LOG, warn } });
   const { uuid } = await create({ kind: "shop" });
   const response = await send("PATCH", `/v1/entries/${uuid}`, { attributes: { fees: { box: 3 } } });
   expect(await response.json()).toHaveProperty("attributes.fees", { post: 100, box: 300 });
+  expect(warn.mock.calls.map(([event]) => event)).toEqual(["probable_mistake"]);
 });
 
 test("a PUT may omit the kind that entries have by default", async () => {

@@ -1,4 +1,5 @@
 import { deepStrictEqual, ok } from "node:assert/strict";
+import { SILENT_LOG } from "@concordat/replica";
 import fc from "fast-check";
 import { Device, type Library, SyncWorld, type TestNode } from "../sync-world.js";
 import { THEMES, type Theme } from "./actions.js";
@@ -71,7 +72,8 @@ const VERDICTS: readonly ((write: {
 ];
 
 class Run {
-  readonly #world = new SyncWorld({ replica: { kinds: RELEASES[0] } });
+  /** An upgrade changes a default on purpose. Without a log of its own, the replica would print a warning about that. */
+  readonly #world = new SyncWorld({ replica: { kinds: RELEASES[0], log: { ...SILENT_LOG } } });
   readonly #tablets: Tablet[] = [];
   /** A client gives up its reports after three failed requests, so no tablet has more than two losses in a row. */
   readonly #lossesInRow = new Map<Tablet, number>();
