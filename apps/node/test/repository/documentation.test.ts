@@ -67,6 +67,7 @@ it.each([
   "guides/damaged-disks.md",
   "guides/remote-clients.md",
   "guides/sharing.md",
+  "guides/subscriptions.md",
   "protocol-membership.md",
   "protocol.md",
 ])("docs/%s still exists, because released versions name the page", (page) => {
