@@ -89,8 +89,10 @@ export const overwritesUnseen = (change: ValueChange, had: Value | undefined): b
  * different merge types cannot be combined, so the later one must not have been computed from the earlier one.
  */
 export const combinedChange = (earlier: ValueChange, later: ValueChange): ValueChange => {
-  if (earlier.merge === "counter" && later.merge === "counter")
-    return { ...earlier, ...later, increment: earlier.increment + later.increment };
+  if (earlier.merge === "counter" && later.merge === "counter") {
+    const repeats = earlier.repeats && later.repeats && { repeats: [...earlier.repeats, ...later.repeats] };
+    return { ...earlier, ...later, ...repeats, increment: earlier.increment + later.increment };
+  }
   if (earlier.merge === "register" && later.merge === "register")
     return { ...later, isDefault: earlier.isDefault && later.isDefault };
   if (earlier.merge === "set" && later.merge === "set")

@@ -15,6 +15,11 @@ export const PART_PREFIX = "?";
 const PART_KEY = /^\?(\S+) (base|\d+) (-?\d{1,16})$/;
 const NO_TOTAL: Total = { step: -1, total: 0 };
 
+/** One increment in a client's provisional total. */
+export interface ProvisionalPart extends Pick<ClientCount, "by" | "step"> {
+  readonly increment: number;
+}
+
 interface Parts {
   base: Total;
   readonly amountsByStep: Map<number, number>;
@@ -28,6 +33,19 @@ export const addProvisionalParts = (rows: Rows, known: Total, next: ClientCount)
   parts.amountsByStep.set(next.step, next.total - known.total);
   for (const [by, one] of partsByClient.set(next.by, parts)) putParts(rows, by, one);
   return rows;
+};
+
+/**
+ * Adds an increment to a provisional total that has a later step. Returns whether `rows` has changed, which is not the
+ * case if the client's total already includes that step.
+ */
+export const insertProvisionalPart = (rows: Rows, { by, increment, step }: ProvisionalPart): boolean => {
+  const partsByClient = takeParts(rows);
+  const parts = partsByClient.get(by);
+  const isMissing = parts !== undefined && parts.base.step < step && !parts.amountsByStep.has(step);
+  if (isMissing) parts.amountsByStep.set(step, increment);
+  for (const [client, one] of partsByClient) putParts(rows, client, one);
+  return isMissing;
 };
 
 /**

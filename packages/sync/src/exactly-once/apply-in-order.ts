@@ -8,6 +8,7 @@ import {
 } from "@concordat/replica/internal";
 import type { UnpackedWrite } from "../request/received-request.js";
 import { applyOperations, type WriteContext } from "../write/apply-operations.js";
+import type { Counter } from "../write/counter-increments.js";
 import { writeFieldReceipts } from "../write/field-receipts.js";
 import { UnchangedFields } from "../write/unchanged-fields.js";
 import { assignmentReceiptsOf, assignsCounter, findLateIncrements } from "./late-increments.js";
@@ -20,6 +21,8 @@ export interface OrderContext extends WriteContext, Pick<PlanContext, "isOwnChan
   readonly resend: Resend | undefined;
   /** Starts or continues the wait for other clients, and returns whether it still lasts. */
   readonly awaitsOthers: () => boolean;
+  /** The counters that may count the transaction twice, because it is a retry. */
+  readonly doubts: readonly Counter[];
 }
 
 export type OrderOutcome =
@@ -39,7 +42,7 @@ export type OrderOutcome =
 export const applyInOrder = async (context: OrderContext, write: UnpackedWrite): Promise<OrderOutcome> => {
   const { resend, rights, transaction } = context;
   // A new sale only creates and increments, so it has no order to keep.
-  if (!resend && !assignsValues(write)) {
+  if (!resend && !assignsValues(write) && context.doubts.length === 0) {
     await applyOperations(context, write);
     if (assignsCounter(write)) await writeFieldReceipts(transaction, assignmentReceiptsOf(context, write));
     return { kind: "applied", repeatsHash: 0, warnings: [] };
@@ -66,6 +69,7 @@ export const applyInOrder = async (context: OrderContext, write: UnpackedWrite):
   const doubts = [
     ...(plan?.doubts ?? []),
     ...lateIncrements,
+    ...context.doubts,
     ...(isUnexpected(unchanged.repeated) ? unchanged.rejected : []),
   ];
   const warnings = [...new Set(doubts.map((field) => reportDoubt(transaction, rights.user, field)))];

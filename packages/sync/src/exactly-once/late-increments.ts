@@ -1,9 +1,10 @@
 import type { Operation } from "@concordat/client/protocol";
 import type { Uuid } from "@concordat/replica";
-import { type FieldName, lastWritesOf, nodeKeyOf } from "@concordat/replica/internal";
+import { lastWritesOf, nodeKeyOf } from "@concordat/replica/internal";
 import { clientCountOf, readReceipts } from "@concordat/replica/sync";
 import type { UnpackedWrite } from "../request/received-request.js";
 import type { WriteContext } from "../write/apply-operations.js";
+import type { Counter } from "../write/counter-increments.js";
 import { hashedUuid } from "../write/hashed-uuid.js";
 import { firstStepOf } from "../write/running-total.js";
 import { type Confirmed, isInDoubt, orderOf } from "./order-rules.js";
@@ -17,8 +18,6 @@ const DAY_MICROS = 86_400_000_000;
 
 /** A client resends nothing older, so this bounds the search whatever first commit it claims. */
 const DAYS_MAX = 7;
-
-type Counter = Pick<FieldName, "attribute" | "uuid">;
 
 /** Returns the counters that were assigned after a resent transaction's first commit, without its increments. */
 export const findLateIncrements = async (

@@ -39,6 +39,7 @@ export const parseWrite = (sent: SentWrite, toToken: (text: string) => ClientTok
     changeToken,
     // Only a transaction that a node has confirmed has tokens.
     isRetry: read("isRetry", flag) === true || (token ?? changeToken) !== undefined,
+    mayHaveCounted: read("mayHaveCounted", flag),
     former: read("former", identity),
     confirmedAs: read("carried", identity),
     withdrawn: parseWithdrawn(sent.withdrawn),

@@ -1,0 +1,32 @@
+import { mapMembers } from "@concordat/json/portable";
+import type { Operation, ValueChange, Write } from "../api/messages.js";
+
+/*
+ * A transaction that a client lists as rejected may have been applied by another database. Its increments therefore
+ * remember the client ID and the number under which they may count there. If the user retries the transaction, the node
+ * counts them under that identity again, so that they count once whether or not the original returns.
+ */
+
+/**
+ * Returns the operations with each increment marked as a repeat.
+ *
+ * @param origin the identity under which the operations may have been applied, or `undefined` if it is unknown.
+ */
+export const withRepeats = (operations: readonly Operation[], origin: Write["former"]): Operation[] => {
+  const mark = (change: ValueChange): ValueChange => {
+    const increment = newIncrementOf(change);
+    if (change.merge !== "counter" || increment === 0) return change;
+    return { ...change, repeats: [...(change.repeats ?? []), { ...origin, increment }] };
+  };
+  return operations.map((one) => ({ ...one, changes: mapMembers(one.changes, mark) }));
+};
+
+/** Returns whether the operations have increments that count under their own transaction's identity. */
+export const hasNewIncrements = (operations: readonly Operation[]): boolean =>
+  operations.some(({ changes }) => Object.values(changes).some((change) => newIncrementOf(change) !== 0));
+
+/** Returns the part of an increment that does not repeat an earlier transaction. */
+const newIncrementOf = (change: ValueChange): number =>
+  change.merge === "counter"
+    ? (change.repeats ?? []).reduce((rest, { increment }) => rest - increment, change.increment)
+    : 0;

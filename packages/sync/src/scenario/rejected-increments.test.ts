@@ -1,0 +1,244 @@
+// A node is restored, and a resent transaction is rejected there, although the node's partner has applied it.
+// Each increment is a power of ten, so the counter shows how often each one counts.
+import type { ClientTransaction } from "@concordat/client";
+import type { SyncRequest } from "@concordat/client/protocol";
+import { describe, expect, test } from "vitest";
+import { oneDevice, syncWithin } from "../testing/one-device.js";
+import { votesOn } from "../testing/plain-client.js";
+import { type Board, DAY_MS } from "../testing/sync-world.js";
+
+interface Situation {
+  /** Whether the partner receives the original before the restore. */
+  readonly returns?: boolean;
+  readonly isCompact?: boolean;
+  /** Whether the client sends neither `mayHaveCounted` nor `repeats`, like a client up to version 1.3. */
+  readonly isUnmarked?: boolean;
+}
+
+const setUp = async ({ isCompact, isUnmarked, returns = true }: Situation = {}) => {
+  const { world, node, id, db, device } = await oneDevice(1);
+  if (isCompact) await node.db.enableCompactCounters({ force: true });
+  if (isUnmarked) device.prepare = async (request) => withoutMembers(request, "mayHaveCounted", "repeats");
+  const partner = await world.addNode();
+  await db.sync();
+  const restore = await node.backUp();
+  const sync = () => syncWithin(db, 3);
+  const vote = async (increment: number): Promise<void> => {
+    await db.kinds.task.modify(id, { votes: { increment } });
+    await sync();
+  };
+  return {
+    world,
+    node,
+    id,
+    db,
+    device,
+    restore,
+    sync,
+    vote,
+    /** Queues the transaction that will be rejected. */
+    writeOriginal: () =>
+      db.transact(async ({ kinds }) => {
+        await kinds.task.modify(id, { votes: { increment: 1 } });
+        await kinds.project.create({ area: "north" });
+      }),
+    loseNode: async (): Promise<void> => {
+      if (returns) await world.meet();
+      await restore();
+    },
+    forbidProjects: () => world.grant("ann", ["north"], { kinds: ["task"] }),
+    /** Removes the cause, and retries the only rejected item. */
+    retry: async (amend: (transaction: ClientTransaction<Board>) => unknown = () => undefined): Promise<void> => {
+      world.grant("ann", ["north"]);
+      await sync();
+      expect(db.status().rejected).toMatchObject([{ mayHaveBeenApplied: true }]);
+      await db.retry(db.status().rejected[0]?.id ?? "", amend);
+      await sync();
+    },
+    /** Lets the nodes meet, and returns the counter and the number of findings that name it. */
+    settle: async () => {
+      await world.meet();
+      expect(await votesOn(partner, id)).toBe(await votesOn(node, id));
+      const findings = node.db.status().losses?.flatMap(({ unorderedWrites = [] }) => unorderedWrites) ?? [];
+      return { votes: await votesOn(node, id), findings: findings.filter(({ uuid }) => uuid === id).length };
+    },
+  };
+};
+
+type Test = Awaited<ReturnType<typeof setUp>>;
+
+const withoutMembers = (request: SyncRequest, ...names: string[]): SyncRequest =>
+  JSON.parse(JSON.stringify(request, (name, value: unknown) => (names.includes(name) ? undefined : value)));
+
+/** Each cause ends with the rejection of the increment 1. */
+const CAUSES = {
+  "the node rejects a resend": async ({ forbidProjects, loseNode, sync, writeOriginal }: Test) => {
+    await writeOriginal().then(sync);
+    await loseNode();
+    forbidProjects();
+    await sync();
+  },
+  "the node rejects an unanswered transaction": async ({ db, device, ...steps }: Test) => {
+    await steps.writeOriginal();
+    device.failNextWrite("lose-response");
+    await expect(db.sync()).rejects.toMatchObject({ code: "offline" });
+    await steps.loseNode();
+    steps.forbidProjects();
+    await steps.sync();
+  },
+  "a proxy refuses a resend": async ({ loseNode, node, sync, writeOriginal }: Test) => {
+    await writeOriginal().then(sync);
+    await loseNode();
+    const { handle } = node;
+    node.handle = async (request) =>
+      (await request.clone().text()).includes('"create"') ? new Response("", { status: 413 }) : handle(request);
+    await sync();
+    node.handle = handle;
+  },
+  "the transaction has expired": async ({ loseNode, sync, world, writeOriginal }: Test) => {
+    await writeOriginal().then(sync);
+    await loseNode();
+    world.nowMs += 6.5 * DAY_MS;
+    await sync();
+  },
+};
+
+const reject = CAUSES["the node rejects a resend"];
+
+describe.for(Object.entries(CAUSES))("if %s", ([, cause]) => {
+  test.for([false, true])("a later increment does not hide the original (unmarked: %s)", async (isUnmarked) => {
+    const steps = await setUp({ isUnmarked });
+    await cause(steps);
+    await steps.vote(10);
+    expect(await steps.settle()).toEqual({ votes: 11, findings: 0 });
+  });
+
+  test.for([true, false])("a retry counts once (the original returns: %s)", async (returns) => {
+    const steps = await setUp({ returns });
+    await cause(steps);
+    await steps.vote(10);
+    await steps.retry();
+    expect(await votesOn(steps.node, steps.id)).toBe(11);
+    expect(await steps.settle()).toEqual({ votes: 11, findings: 0 });
+  });
+});
+
+test.for([
+  { returns: true, isCompact: false },
+  { returns: false, isCompact: true },
+  { returns: true, isUnmarked: true },
+  { returns: false, isUnmarked: true },
+])("a retry counts once among later resends, and after another restore: %j", async (situation) => {
+  const steps = await setUp(situation);
+  await steps.writeOriginal();
+  await steps.vote(10);
+  await steps.loseNode();
+  steps.forbidProjects();
+  await steps.sync();
+  await steps.vote(100);
+  await steps.retry();
+  expect(await votesOn(steps.node, steps.id)).toBe(111);
+  await steps.restore();
+  await steps.sync();
+  expect(await steps.settle()).toEqual({ votes: 111, findings: 0 });
+});
+
+test("a further restore does not reopen the client's ID", async () => {
+  const steps = await setUp();
+  await reject(steps);
+  await steps.restore();
+  await steps.vote(10);
+  expect(await steps.settle()).toEqual({ votes: 11, findings: 0 });
+});
+
+test.for([
+  { days: 0, hasGap: false },
+  { days: 6.5, hasGap: true },
+])("a restore after the new ID causes a gap only if writes have expired: %j", async ({ days, hasGap }) => {
+  const steps = await setUp({ returns: false });
+  await steps.vote(100);
+  await reject(steps);
+  await steps.vote(10);
+  steps.world.nowMs += days * DAY_MS;
+  await steps.sync();
+  await steps.restore();
+  await steps.sync();
+  expect(steps.node.db.status().losses?.some(({ gaps }) => gaps) ?? false).toBe(hasGap);
+  expect(await votesOn(steps.node, steps.id)).toBe(hasGap ? 0 : 110);
+});
+
+test("a retry after the original has returned changes no counter", async () => {
+  const steps = await setUp();
+  await reject(steps);
+  await steps.settle();
+  await steps.retry();
+  expect(await steps.settle()).toEqual({ votes: 1, findings: 0 });
+});
+
+test.for([true, false])("an amended retry counts with its new amount (the original returns: %s)", async (returns) => {
+  const steps = await setUp({ returns });
+  await reject(steps);
+  await steps.retry(({ kinds }) => kinds.task.modify(steps.id, { votes: { increment: 10 } }));
+  expect(await steps.settle()).toEqual({ votes: 11, findings: 0 });
+});
+
+test.for([0, 1])("a retried entry that began at %i counts its later increments once", async (votes) => {
+  const { db, node, world, ...steps } = await setUp();
+  const { result: id } = await db.transact(async ({ kinds }) => {
+    await kinds.project.create({ area: "north" });
+    return kinds.task.create({ area: "north", title: "Buy tea", votes });
+  });
+  await db.kinds.task.modify(id, { votes: { increment: 10 } });
+  await steps.sync();
+  await steps.loseNode();
+  steps.forbidProjects();
+  // The second transaction waits in case another device has its entry.
+  await expect(steps.sync()).rejects.toMatchObject({ code: "server_busy" });
+  world.nowMs += DAY_MS;
+  await steps.retry();
+  expect(await votesOn(node, id)).toBe(votes + 10);
+  await world.meet();
+  expect(await votesOn(node, id)).toBe(votes + 10);
+});
+
+test("a retry counts after a request was lost, and its only node then rejected the transaction", async () => {
+  const { db, device, ...steps } = await setUp();
+  await steps.writeOriginal();
+  device.failNextWrite("lose-request");
+  steps.forbidProjects();
+  await steps.sync();
+  await steps.vote(10);
+  await steps.retry();
+  expect(await steps.settle()).toEqual({ votes: 11, findings: 0 });
+});
+
+test("a rejection that no node can have applied keeps the client's ID", async () => {
+  const { device, ...steps } = await setUp();
+  steps.forbidProjects();
+  await steps.writeOriginal();
+  await steps.vote(10);
+  expect(new Set(device.sent.map((body) => JSON.parse(body).client)).size).toBe(1);
+});
+
+describe("the node reports the counter", () => {
+  test("if a node of an earlier version has left the original's ID open", async () => {
+    const { device, ...steps } = await setUp();
+    await steps.writeOriginal();
+    device.failNextWrite("lose-request");
+    device.prepare = async (request) => withoutMembers(request, "mayHaveCounted");
+    steps.forbidProjects();
+    await steps.sync();
+    await steps.vote(10);
+    await steps.retry();
+    expect(await steps.settle()).toEqual({ votes: 11, findings: 1 });
+  });
+
+  test("if it could not recognize the retry of a client that marks no repeats", async () => {
+    const { db, id, world, ...steps } = await setUp({ isUnmarked: true });
+    await steps.vote(1);
+    await steps.loseNode();
+    world.grant("ann", ["north"], { writes: [] });
+    await steps.sync();
+    expect(await steps.settle()).toEqual({ votes: 1, findings: 1 });
+  });
+});

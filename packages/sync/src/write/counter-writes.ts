@@ -1,0 +1,57 @@
+import type { Operation } from "@concordat/client/protocol";
+import type { ClientCount } from "@concordat/replica";
+import { insertProvisional, markProvisional } from "@concordat/replica/internal";
+import { clientCountOf } from "@concordat/replica/sync";
+import type { OperationContext } from "./apply-operations.js";
+import { type Counter, keyOfCounter } from "./counter-increments.js";
+import { firstStepOf, nextTotal } from "./running-total.js";
+
+/** Returns the running total that counts the increment of one operation under the client's own ID. */
+export const countIncrement = async (context: OperationContext, { attribute, uuid }: Counter): Promise<ClientCount> => {
+  const { at, by, transaction, write } = context;
+  const known = await clientCountOf(transaction, uuid, attribute, by);
+  const next: ClientCount = { by, ...nextTotal(known, { write, at, attribute }, context) };
+  if (next.step < firstStepOf(write)) await markProvisional(transaction, uuid, attribute, next);
+  return next;
+};
+
+/**
+ * Returns whether `countInParts` must change a counter, after the rest of the operation has been written. That is the
+ * case in a retry. After a rejection, it is also the case for a new entry, which another database may already have.
+ */
+export const isCountedInParts = ({ at, hasRejected, write }: OperationContext, counter: Counter): boolean =>
+  write.repeated?.has(keyOfCounter(counter)) || (hasRejected && write.operations[at]?.op === "create");
+
+/**
+ * Applies all of a transaction's increments of one counter, together with the last of them. Each repeated increment
+ * becomes a provisional total of its original transaction, so the original replaces it. Only the rest is new.
+ */
+export const countInParts = async (
+  context: OperationContext,
+  counter: Counter,
+  writeCount: (count: ClientCount) => Promise<void>,
+): Promise<void> => {
+  const { at, transaction, write } = context;
+  const { attribute, uuid } = counter;
+  const changes = write.operations.map((one) => (one.uuid === uuid ? one.changes[attribute] : undefined));
+  if (changes.findLastIndex((change) => change?.merge === "counter") !== at) return;
+  let rest = changes.reduce((sum, change) => (change?.merge === "counter" ? sum + change.increment : sum), 0);
+  for (const original of write.repeated?.get(keyOfCounter(counter)) ?? []) {
+    const { by, increment } = original;
+    const known = await clientCountOf(transaction, uuid, attribute, by);
+    const step = firstStepOf(original) - 1;
+    if (known.step < step) {
+      const next = { by, step, total: known.total + increment };
+      await markProvisional(transaction, uuid, attribute, next);
+      await writeCount(next);
+    } else await insertProvisional(transaction, uuid, attribute, { by, step, increment });
+    rest -= increment;
+  }
+  if (rest === 0) return;
+  const operation: Operation = {
+    ...(write.operations[at] as Operation),
+    op: "modify",
+    changes: { [attribute]: { merge: "counter", increment: rest } },
+  };
+  await writeCount(await countIncrement({ ...context, at: 0, write: { ...write, operations: [operation] } }, counter));
+};
