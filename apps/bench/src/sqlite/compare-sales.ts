@@ -23,7 +23,7 @@ const ROUNDS = 3;
 type Times = Readonly<Record<"cold" | "warm", number>>;
 
 /**
- * Compares the CPU time of the same sale at each layer with SQLite. Returns a Markdown table with the medians of the
+ * Compares the CPU time of the same sale at each layer with SQLite. Returns a Markdown table with the range of the
  * runs. Each ratio is first calculated within its run.
  */
 export const compareSales = async (runCount: number): Promise<string> => {
@@ -33,15 +33,19 @@ export const compareSales = async (runCount: number): Promise<string> => {
     process.stderr.write(`Run ${run} of ${runCount}.\n`);
     runs.push(await measureLayers().finally(endSubjects));
   }
-  const cellsOf = (layer: number, state: keyof Times): string[] => [
-    `${median(runs.map((run) => Number(run[layer]?.[state]))).toFixed(2)} ms`,
-    `${median(runs.map((run) => Number(run[layer]?.[state]) / Number(run[0]?.[state]))).toFixed(1)} ×`,
-  ];
+  const cellsOf = (layer: number, state: keyof Times): string[] => {
+    const times = runs.map((run) => Number(run[layer]?.[state]));
+    const ratios = runs.map((run) => Number(run[layer]?.[state]) / Number(run[0]?.[state]));
+    return [`${formatRange(times, 2)} ms`, `${formatRange(ratios, 1)} ×`];
+  };
   return markdownTable(
     ["One sale", "Cold", "Ratio when cold", "Warm", "Ratio when warm"],
     [...LABELS.values()].map((label, layer) => [label, ...cellsOf(layer, "cold"), ...cellsOf(layer, "warm")]),
   );
 };
+
+const formatRange = (values: readonly number[], digits: number): string =>
+  [...new Set([Math.min(...values), Math.max(...values)].map((value) => value.toFixed(digits)))].join(" to ");
 
 /** Measures all layers in new processes. The layers take turns, so that background load affects them all. */
 const measureLayers = async (): Promise<Times[]> => {
