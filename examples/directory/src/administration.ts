@@ -1,38 +1,60 @@
 import { randomUUID } from "node:crypto";
-import type { Uuid } from "concordat";
-import type { Database } from "./kinds.js";
+import type { SentOutcome, Uuid } from "concordat";
+import { PARTNER_WAIT_MS, SESSION_MS } from "./authentication.js";
+import { type Database, sshKey } from "./kinds.js";
 import { hashPassword } from "./password-hash.js";
 
 /** Stores a write even if this node already shows its result, so that it wins over earlier writes on other nodes. */
 const ALWAYS = { always: true } as const;
 
-/** Grants and revokes rights. Every call works on any node, even on a stale one. The caller checks who may make it. */
-export class Administration {
-  constructor(private readonly db: Database) {}
+const PASSWORD_LENGTH_MIN = 8;
 
-  /** Creates a person with a random UUID, which no earlier or later holder of the name shares. */
+// People manage their own keys. These limits keep their entry small, because every log-in reads it.
+const SSH_KEYS_MAX = 100;
+const SSH_KEY_LENGTH_MAX = 4_096;
+const LABEL_LENGTH_MAX = 100;
+
+/** Returns the values that `disable` replaces. That write then adds no bytes, so even a full entry accepts it. */
+export const initialStatus = (disabled = false) => ({ disabled, sessionEpoch: randomUUID() });
+
+/**
+ * Grants and revokes rights. Every call works on any node, even on a stale one. The caller checks who may make it.
+ *
+ * A revocation takes effect on this node at once, and then waits until another node has stored it. After the outcome
+ * `timeout`, it is sent later, but is lost if this node's disk fails first. Tell the administrator about that outcome.
+ */
+export class Administration {
+  constructor(
+    private readonly db: Database,
+    private readonly partnerWaitMs = PARTNER_WAIT_MS,
+  ) {}
+
+  /**
+   * Creates a person with a random UUID, which no other holder of the name shares. With `save`, two nodes could create
+   * the same UUID, and a revocation would cover only the creations that its node has received.
+   */
   createPerson(name: string): Promise<Uuid> {
-    return this.db.kinds.person.create({ name });
+    return this.db.kinds.person.create({ name, ...initialStatus() });
   }
 
   createGroup(name: string): Promise<Uuid> {
     return this.db.kinds.group.create({ name });
   }
 
-  async deletePerson(person: Uuid): Promise<void> {
-    await this.db.kinds.person.delete(person);
+  deletePerson(person: Uuid): Promise<SentOutcome> {
+    return this.#revoke(this.db.kinds.person.delete(person));
   }
 
-  async deleteGroup(group: Uuid): Promise<void> {
-    await this.db.kinds.group.delete(group);
+  deleteGroup(group: Uuid): Promise<SentOutcome> {
+    return this.#revoke(this.db.kinds.group.delete(group));
   }
 
   async addMember(group: Uuid, person: Uuid): Promise<void> {
     await this.db.kinds.person.modify(person, { memberOf: { add: [group] } }, ALWAYS);
   }
 
-  async removeMember(group: Uuid, person: Uuid): Promise<void> {
-    await this.db.kinds.person.modify(person, { memberOf: { remove: [group] } }, ALWAYS);
+  removeMember(group: Uuid, person: Uuid): Promise<SentOutcome> {
+    return this.#revoke(this.db.kinds.person.modify(person, { memberOf: { remove: [group] } }, ALWAYS));
   }
 
   /** Makes all members of `subgroup` indirect members of `group`. */
@@ -40,38 +62,57 @@ export class Administration {
     await this.db.kinds.group.modify(subgroup, { memberOf: { add: [group] } }, ALWAYS);
   }
 
-  async removeSubgroup(group: Uuid, subgroup: Uuid): Promise<void> {
-    await this.db.kinds.group.modify(subgroup, { memberOf: { remove: [group] } }, ALWAYS);
+  removeSubgroup(group: Uuid, subgroup: Uuid): Promise<SentOutcome> {
+    return this.#revoke(this.db.kinds.group.modify(subgroup, { memberOf: { remove: [group] } }, ALWAYS));
   }
 
+  /** Adds a key, or replaces the key with the same label. Throws if the key is invalid or exceeds a limit. */
   async setSshKey(person: Uuid, label: string, key: string): Promise<void> {
-    await this.db.kinds.person.modify(person, { sshKeys: { set: { [label]: key } } }, ALWAYS);
+    if (label.length > LABEL_LENGTH_MAX || key.length > SSH_KEY_LENGTH_MAX)
+      throw new RangeError(`A label can have ${LABEL_LENGTH_MAX} characters, and an SSH key ${SSH_KEY_LENGTH_MAX}.`);
+    // The schema only warns about an invalid key if the person already has one.
+    const line = sshKey.parse(key.trim());
+    await this.db.transact(async ({ kinds }) => {
+      const labels = new Set(Object.keys((await kinds.person.get(person))?.attributes.sshKeys ?? {})).add(label);
+      if (labels.size > SSH_KEYS_MAX)
+        throw new RangeError(`A person can have ${SSH_KEYS_MAX} SSH keys. Remove one first.`);
+      await kinds.person.modify(person, { sshKeys: { set: { [label]: line } } }, ALWAYS);
+    });
   }
 
-  async removeSshKey(person: Uuid, label: string): Promise<void> {
-    await this.db.kinds.person.modify(person, { sshKeys: { remove: [label] } }, ALWAYS);
+  removeSshKey(person: Uuid, label: string): Promise<SentOutcome> {
+    return this.#revoke(this.db.kinds.person.modify(person, { sshKeys: { remove: [label] } }, ALWAYS));
   }
 
-  /**
-   * Sets a password, which ends all sessions. It also lifts a lock-out, by removing the attempts that this node has.
-   */
-  async setPassword(person: Uuid, password: string): Promise<void> {
+  /** Sets a password, which ends all sessions. It also lifts a lock-out, by deleting the attempts that this node has. */
+  async setPassword(person: Uuid, password: string): Promise<SentOutcome> {
+    if ([...password].length < PASSWORD_LENGTH_MIN)
+      throw new RangeError(`A password must have at least ${PASSWORD_LENGTH_MIN} characters.`);
     const passwordHash = await hashPassword(password);
-    const { attempts = {} } = (await this.db.kinds.person.get(person))?.attributes ?? {};
-    await this.db.kinds.person.modify(person, { passwordHash, attempts: { remove: Object.keys(attempts) } }, ALWAYS);
+    return this.#revoke(
+      this.db.transact(async ({ kinds }) => {
+        await kinds.person.modify(person, { passwordHash }, ALWAYS);
+        await kinds.attempt.deleteAll({ person });
+      }),
+    );
   }
 
-  /** Ends the session with the ID that `logIn` returned, even if this node has not received that session yet. */
-  async endSession(person: Uuid, sessionId: string): Promise<void> {
-    await this.db.kinds.person.modify(person, { sessions: { remove: [sessionId] } }, ALWAYS);
+  /** Ends the person's session with the ID that `logIn` returned, even if this node has not received that session yet. */
+  endSession(person: Uuid, session: Uuid): Promise<SentOutcome> {
+    return this.#revoke(this.db.kinds.logOut.create({ person, session, expiresAt: new Date(Date.now() + SESSION_MS) }));
   }
 
   /** Disables an account, and permanently ends its sessions, including those that this node has not received yet. */
-  async disable(person: Uuid): Promise<void> {
-    await this.db.kinds.person.modify(person, { disabled: true, sessionEpoch: randomUUID() }, ALWAYS);
+  disable(person: Uuid): Promise<SentOutcome> {
+    return this.#revoke(this.db.kinds.person.modify(person, { disabled: true, sessionEpoch: randomUUID() }, ALWAYS));
   }
 
   async enable(person: Uuid): Promise<void> {
     await this.db.kinds.person.modify(person, { disabled: false }, ALWAYS);
+  }
+
+  async #revoke(write: Promise<unknown>): Promise<SentOutcome> {
+    await write;
+    return this.db.waitUntilSent({ timeoutMs: this.partnerWaitMs });
   }
 }

@@ -1,6 +1,7 @@
 // Starts three nodes, cuts one off, revokes rights on both sides of the partition, and shows what each node answers.
-import { type DirectoryNode, STALENESS_MAX_MS } from "./directory-node.js";
+import type { DirectoryNode } from "./directory-node.js";
 import { LocalCluster, waitUntil } from "./local-cluster.js";
+import { STALENESS_MAX_MS } from "./open-directory.js";
 
 const PASSWORD = "correct horse battery staple";
 

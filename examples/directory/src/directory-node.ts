@@ -1,18 +1,21 @@
-import { join } from "node:path";
-import { lmdbStorage, openReplica, type ServedReplica, type Storage, serve } from "concordat";
+import { type ServedReplica, type ServeOptions, serve } from "concordat";
+import { createMonitoring } from "concordat/http";
 import { Administration } from "./administration.js";
 import { Authentication } from "./authentication.js";
-import { type Database, kinds } from "./kinds.js";
+import type { Database } from "./kinds.js";
+import { type DirectoryOptions, dataDirectoryOf, openDirectory } from "./open-directory.js";
 import { createReaderRoute } from "./reader-route.js";
+import { findOldKeyDirectory, removeOldSessions } from "./upgrade.js";
 
-export const STALENESS_MAX_MS = 5 * 60_000;
-
-export interface DirectoryNodeOptions {
+export interface DirectoryNodeOptions
+  extends Omit<DirectoryOptions, "onOpen">,
+    Pick<ServeOptions, "bindAddress" | "memberFile" | "partners"> {
   /** The folder for the node's key, its certificate and, by default, its data. */
   readonly folder: string;
   /** The address at which the other nodes reach this node, as `repl://host:port`. */
   readonly origin: string;
-  readonly storage?: Storage | undefined;
+  /** How long a revocation or a new session waits for another node. */
+  readonly partnerWaitMs?: number;
 }
 
 export interface DirectoryNode {
@@ -21,25 +24,35 @@ export interface DirectoryNode {
   readonly network: ServedReplica;
   readonly admin: Administration;
   readonly auth: Authentication;
+  /** The fetch handler for `/people/NAME`. */
   readonly read: (request: Request) => Promise<Response>;
+  /** The fetch handler for `/livez`, `/readyz` and `/metrics`. A stale node is not ready. */
+  readonly monitor: (request: Request) => Promise<Response>;
+  close(): Promise<void>;
 }
 
-/** Starts one node of the directory. It has no partners until you call `network.setPartners`. */
-export const startNode = async ({ folder, origin, storage }: DirectoryNodeOptions): Promise<DirectoryNode> => {
-  const db = await openReplica({
-    storage: storage ?? lmdbStorage(join(folder, "data")),
-    kinds,
-    strict: true,
-    stalenessMaxMs: STALENESS_MAX_MS,
-    purgeWaitsForPartners: true,
+/** Starts one node of the directory. To connect it, pass `partners`, or call `network.members.join` once. */
+export const startNode = async (options: DirectoryNodeOptions): Promise<DirectoryNode> => {
+  const { folder, origin, bindAddress, memberFile, partners, partnerWaitMs, ...databaseOptions } = options;
+  const oldKeyDirectory = findOldKeyDirectory(folder);
+  const directory = oldKeyDirectory ?? dataDirectoryOf(folder);
+  let network!: ServedReplica;
+  const getDb = openDirectory(folder, {
+    ...databaseOptions,
+    onOpen: async (db) => {
+      network = await serve(db, { directory, origin, bindAddress, memberFile, partners, log: options.log });
+      if (oldKeyDirectory) await removeOldSessions(db);
+    },
   });
-  const network = await serve(db, { directory: join(folder, "node"), origin });
+  const db = await getDb();
   return {
     origin,
     db,
     network,
-    admin: new Administration(db),
-    auth: new Authentication(db),
+    admin: new Administration(db, partnerWaitMs),
+    auth: new Authentication(db, Date.now, partnerWaitMs),
     read: createReaderRoute(db),
+    monitor: createMonitoring(getDb),
+    close: () => getDb.close(),
   };
 };

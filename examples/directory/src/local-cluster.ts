@@ -8,6 +8,8 @@ import type { Storage } from "concordat";
 import { type DirectoryNode, startNode } from "./directory-node.js";
 
 const TIMEOUT_MS = 60_000;
+/** Most calls are made during a partition, so they give up on the other nodes early. */
+const PARTNER_WAIT_MS = 100;
 
 /** Three nodes in one process and a temporary folder. In production, each node has its own machine. */
 export class LocalCluster {
@@ -20,9 +22,14 @@ export class LocalCluster {
    * Follows Kanidm's deployment guide: starts the nodes, exchanges their certificates, and refreshes B and C from A.
    */
   static async start(storageOf?: (name: string) => Storage): Promise<LocalCluster> {
-    const folder = await mkdtemp(join(tmpdir(), "concordat-directory-"));
+    const folder = await mkdtemp(join(tmpdir(), "directory-"));
     const start = async (name: string): Promise<DirectoryNode> =>
-      startNode({ folder: join(folder, name), origin: await findFreeOrigin(), storage: storageOf?.(name) });
+      startNode({
+        folder: join(folder, name),
+        origin: await findFreeOrigin(),
+        storage: storageOf && (() => storageOf(name)),
+        partnerWaitMs: PARTNER_WAIT_MS,
+      });
     const cluster = new LocalCluster(folder, [await start("a"), await start("b"), await start("c")]);
     for (const node of cluster.nodes) {
       const partners = cluster.#partnersOf(node);
@@ -58,7 +65,7 @@ export class LocalCluster {
   }
 
   async close(): Promise<void> {
-    await Promise.all(this.nodes.map(({ db }) => db.close()));
+    await Promise.all(this.nodes.map((node) => node.close()));
     await rm(this.folder, { recursive: true });
   }
 
@@ -73,7 +80,7 @@ export const waitUntil = async (holds: () => boolean | undefined): Promise<void>
   while (!holds()) await setTimeout(20, undefined, { signal });
 };
 
-const findFreeOrigin = async (): Promise<string> => {
+export const findFreeOrigin = async (): Promise<string> => {
   const server = createServer().listen(0, "127.0.0.1");
   await once(server, "listening");
   const { port } = server.address() as AddressInfo;

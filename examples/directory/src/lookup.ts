@@ -17,7 +17,7 @@ export const expectFresh = (db: Database): void => {
 
 /** Finds a person by name. If two disconnected nodes have each given the name away, it identifies nobody. */
 export const findPerson = async (db: Database, name: string): Promise<Person | undefined> => {
-  const [person, namesake] = (await db.kinds.person.query({ where: { name }, limit: 2 })).entries;
+  const [person, namesake] = (await db.kinds.person.query({ where: { name: name.toLowerCase() }, limit: 2 })).entries;
   return namesake ? undefined : person;
 };
 

@@ -1,4 +1,5 @@
-import type { Database } from "./kinds.js";
+import { unescape as decodePath } from "node:querystring";
+import { type Database, sshKey } from "./kinds.js";
 import { findGroups, findPerson } from "./lookup.js";
 
 /**
@@ -11,8 +12,14 @@ export const createReaderRoute =
     if (request.method !== "GET") return new Response(null, { status: 405, headers: { allow: "GET" } });
     if (db.status().isStale) return new Response(null, { status: 503 });
     const [, name] = /\/people\/([^/]+)$/.exec(new URL(request.url).pathname) ?? [];
-    const person = name === undefined ? undefined : await findPerson(db, name);
+    const person = name === undefined ? undefined : await findPerson(db, decodePath(name));
     if (!person || person.attributes.disabled) return new Response(null, { status: 404 });
-    const sshKeys = Object.values(person.attributes.sshKeys ?? {});
-    return Response.json({ uuid: person.uuid, name, groups: await findGroups(db, person), sshKeys });
+    // A key that was stored before the schema had its pattern is still readable.
+    const sshKeys = Object.values(person.attributes.sshKeys ?? {}).filter((key) => sshKey.safeParse(key).success);
+    return Response.json({
+      uuid: person.uuid,
+      name: person.attributes.name,
+      groups: await findGroups(db, person),
+      sshKeys,
+    });
   };

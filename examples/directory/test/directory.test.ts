@@ -4,12 +4,15 @@ import { randomBytes } from "node:crypto";
 import type { Storage, Uuid } from "concordat";
 import { postgresStorage } from "concordat/postgres";
 import { afterAll, expect, onTestFinished, test } from "vitest";
+import { Administration } from "../src/administration.js";
 import { ATTEMPTS_MAX, Authentication, LOCK_OUT_MS, SESSION_MS, type Session } from "../src/authentication.js";
-import { type DirectoryNode, STALENESS_MAX_MS } from "../src/directory-node.js";
+import type { DirectoryNode } from "../src/directory-node.js";
 import { LocalCluster, waitUntil } from "../src/local-cluster.js";
 import { StaleNodeError } from "../src/lookup.js";
+import { STALENESS_MAX_MS } from "../src/open-directory.js";
 
 const PASSWORD = "first password";
+const PATIENT_MS = 60_000;
 const POSTGRES_URL = process.env.DIRECTORY_POSTGRES_URL;
 
 const openPostgres = (name: string): Storage => {
@@ -116,14 +119,73 @@ test("failed attempts on all nodes lock an account, until time passes or the pas
   await logIn(b, "eve", "second password");
 });
 
-test("a session expires, and the next log-in removes it", async () => {
+test("a session expires, and an invalid token is rejected", async () => {
   const fay = await createPerson("fay");
-  const { token } = await logIn(a, "fay");
+  const { token, sessionId } = await logIn(a, "Fay");
   const auth = new Authentication(a.db, () => Date.now() + SESSION_MS);
   expect(await auth.verify(token)).toBeUndefined();
-  const { sessionId } = await logIn({ auth }, "fay");
-  expect(Object.keys((await a.db.kinds.person.get(fay))?.attributes.sessions ?? {})).toEqual([sessionId]);
-  for (const invalid of ["", "fay", `${fay}.guess`]) expect(await auth.verify(invalid)).toBeUndefined();
+  for (const invalid of ["", "fay", `${fay}.guess`, `${sessionId}.guess.${a.db.token()}`, `${sessionId}..x`])
+    expect(await a.auth.verify(invalid)).toBeUndefined();
+  expect(await a.auth.verify(token)).toBe(fay);
+});
+
+test("a new session works at once on the other nodes, even if the password is new too", async () => {
+  const jo = await createPerson("jo");
+  const patient = new Authentication(c.db, Date.now, PATIENT_MS);
+  await cluster.isolate(c);
+  await a.admin.setPassword(jo, "second password");
+  const { token } = await logIn(a, "jo", "second password");
+  expect(await c.auth.verify(token)).toBeUndefined();
+  const [person] = await Promise.all([patient.verify(token), cluster.sync()]);
+  expect(person).toBe(jo);
+  expect(await patient.verify((await logIn(b, "jo", "second password")).token)).toBe(jo);
+});
+
+test("a revocation says whether another node has stored it", async () => {
+  const kim = await createPerson("kim");
+  await cluster.isolate(c);
+  expect(await c.admin.disable(kim)).toEqual({ kind: "timeout" });
+  expect(await new Administration(a.db, PATIENT_MS).disable(kim)).toEqual({ kind: "sent" });
+  expect((await read(b, "kim")).status).toBe(404);
+});
+
+test("retention deletes the old records of log-ins, and the history has only the changes of rights", async () => {
+  const lee = await createPerson("lee");
+  const earlier = new Authentication(a.db, () => Date.now() - 2 * 86_400_000);
+  await logIn({ auth: earlier }, "lee");
+  await earlier.logIn("lee", "wrong");
+  const { token, sessionId } = await logIn(a, "lee");
+  await a.admin.endSession(lee, sessionId);
+  await a.admin.disable(lee);
+  await cluster.sync();
+  await a.db.runRetention({ includeRecent: true });
+  const countRecords = ({ db: { kinds } }: DirectoryNode) =>
+    Promise.all([kinds.session, kinds.logOut, kinds.attempt].map((kind) => kind.count({ person: lee })));
+  await expectEverywhere(countRecords, [1, 1, 0]);
+
+  const { transactions } = await a.db.history({ limit: 1 });
+  expect(JSON.stringify(transactions)).toMatch(/disabled/);
+  expect(JSON.stringify(await a.db.history())).not.toMatch(/scrypt|secretHash|expiresAt/);
+  await a.admin.enable(lee);
+  expect(await a.auth.verify(token)).toBeUndefined();
+});
+
+test("a short password, an SSH key with a line break or options, and too many keys are rejected", async () => {
+  const max = await a.admin.createPerson("max@example.com");
+  for (const password of ["", "1234567"]) await expect(a.admin.setPassword(max, password)).rejects.toThrow(RangeError);
+  for (const key of [
+    "ssh-ed25519 AAAA a\nssh-rsa BBBB",
+    'command="id" ssh-ed25519 AAAA',
+    `ssh-rsa ${"A".repeat(5_000)}`,
+  ])
+    await expect(a.admin.setSshKey(max, "laptop", key)).rejects.toThrow("SSH key");
+  await a.admin.setSshKey(max, "laptop", "ssh-ed25519 AAAA my laptop\n");
+  expect(await rightsOf(a, "max%40example.com")).toEqual(["ssh-ed25519 AAAA my laptop"]);
+
+  const set = Object.fromEntries(Array.from({ length: 99 }, (_, at) => [at, "ssh-ed25519 AAAA"]));
+  await a.db.kinds.person.modify(max, { sshKeys: { set } });
+  await a.admin.setSshKey(max, "laptop", "ssh-ed25519 BBBB");
+  await expect(a.admin.setSshKey(max, "phone", "ssh-ed25519 BBBB")).rejects.toThrow(RangeError);
 });
 
 test("nested groups may form a cycle, and a deleted group grants nothing", async () => {
@@ -166,6 +228,9 @@ test("a stale node decides nothing, but accepts a revocation, and its purge wait
   await expect(c.auth.logIn("ivy", PASSWORD)).rejects.toThrow(StaleNodeError);
   await expect(c.auth.verify(token)).rejects.toThrow(StaleNodeError);
   expect((await read(c, "ivy")).status).toBe(503);
+  const readiness = async ({ monitor }: DirectoryNode) =>
+    (await monitor(new Request("http://localhost/readyz"))).status;
+  expect([await readiness(a), await readiness(c)]).toEqual([200, 503]);
   expect(new Set(c.db.status().purgeWaitsFor?.map(({ origin }) => origin))).toEqual(new Set([a.origin, b.origin]));
 
   await c.admin.disable(ivy);
