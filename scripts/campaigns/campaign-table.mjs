@@ -116,6 +116,19 @@ export const CAMPAIGNS = {
     tests: ["@concordat/replica", "scenario/revocations"],
     env: ({ first, count }) => ({ CONCORDAT_REVOCATIONS_FIRST: first, CONCORDAT_REVOCATIONS_COUNT: count }),
   },
+  directory: {
+    about: "Log-ins, grants and revocations on three nodes of the directory example, against a ledger",
+    count: 300,
+    tests: ["@concordat/example-directory", "ledger"],
+    env: ({ first, count }) => ({ CONCORDAT_DIRECTORY_FIRST: first, CONCORDAT_DIRECTORY_COUNT: count }),
+  },
+  "log-ins": {
+    about: "Log-ins of one person in the directory example, whose cost must not grow",
+    count: 50_000,
+    hasNoSeed: true,
+    tests: ["@concordat/example-directory", "many-log-ins", "--testTimeout=3600000"],
+    env: ({ count }) => ({ CONCORDAT_LOG_INS: count }),
+  },
   reassignments: {
     about: "Histories of the field-service application in the guide on sharing",
     count: 200,
