@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { parseArgs } from "node:util";
 import { createProject, type Template } from "./create-project.js";
 
-const USAGE = `Usage: npm create concordat -- [DIRECTORY] [OPTIONS]
+const USAGE = `Usage: create-concordat [DIRECTORY] [OPTIONS]
 
 Creates a chain of shops in DIRECTORY, which is "my-chain" by default.
 
