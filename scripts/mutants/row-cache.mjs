@@ -74,14 +74,14 @@ export const mutants = [
     ...inStore,
     name: "the row cache is used without the writer's session",
     test: "returns no stale row after failed commits, lost sessions, a takeover or a failover",
-    find: " || !writer.isConnected",
+    find: "this.sessions.writer.isConnected && ",
     replace: "",
   },
   {
     ...inStore,
     name: "the row cache is used without a recent confirmation",
     test: "stops serving cached rows if another node takes over while the writer's session seems open",
-    find: "if (writer.isConfirmed)",
-    replace: "if (true)",
+    find: " && this.sessions.writer.isConfirmed",
+    replace: "",
   },
 ];
