@@ -1,5 +1,5 @@
 // A rejected transaction vanishes from the till's data, although money may have changed hands.
-import type { Client, RejectedWrite, RejectionCode } from "concordat/client";
+import type { Client, RejectedTransaction, RejectedWrite, RejectionCode, Uuid } from "concordat/client";
 import * as v from "valibot";
 import { describeWrites } from "./describe-writes.ts";
 import type { Kinds } from "./kinds.ts";
@@ -7,17 +7,28 @@ import type { Cashier } from "./orders.ts";
 import { plausibleTime, readTill } from "./tablets.ts";
 
 const REASONS: Partial<Record<RejectionCode, string>> = {
-  version_mismatch: "Another till had already dealt with the order.",
+  version_mismatch: "The order had changed on the shop's computer, usually because another till had dealt with it.",
   invalid_change: "The till and the shop's computer ran different releases.",
   entry_invalid: "The shop's computer did not accept one of the values.",
-  entry_not_found: "The order, a product or its stock had been deleted.",
+  entry_not_found: "A product or its stock was missing on the shop's computer.",
+  outcome_unknown: "The shop's computer was restored or replaced before it had confirmed this.",
+  write_lost: "The shop's computer has lost this, and the till has been offline for too long to send it again.",
   check_failed: "The shop's computer failed while checking it.",
   not_allowed: "This till was not allowed to do that.",
 };
 
+/** The node gives the same code for a deleted order and for an order that it has lost. */
+const MISSING_ORDER =
+  "The shop's computer did not have the order. Either it was cancelled, or the computer was restored while the till that had saved the order was offline.";
+
+type Rejection = Pick<RejectedTransaction, "code" | "reason" | "writes"> & { readonly entry?: Uuid | undefined };
+
 /** Explains a rejection to a cashier or the owner. `reason` is the sentence from server/check-write.ts, if any. */
-export const explainRejection = ({ code, reason }: { code: string; reason?: string | undefined }): string =>
-  reason ?? REASONS[code as RejectionCode] ?? `The shop's computer could not store it (${code}).`;
+export const explainRejection = ({ code, entry, reason, writes }: Rejection): string => {
+  const concernsOrder = writes.some(({ kind, uuid }) => kind === "order" && uuid === entry);
+  if (code === "entry_not_found" && concernsOrder) return MISSING_ORDER;
+  return reason ?? REASONS[code] ?? `The shop's computer could not store it (${code}).`;
+};
 
 /** Begins the `transaction` of a `rejection` entry that a till has written. */
 export const REPORTED_BY_TILL = "till ";

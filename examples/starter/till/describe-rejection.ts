@@ -8,8 +8,7 @@ export const describeRejection = (rejected: RejectedTransaction) => {
   if (rejected.mayHaveBeenApplied || rejected.code === "outcome_unknown")
     return {
       title: `${subject} may not have been recorded`,
-      advice:
-        "Sending it again could count it twice. Ask headquarters, and enter it again only if it is missing there.",
+      advice: `${explainRejection(rejected)} Sending it again could count it twice. Ask headquarters, and enter it again only if it is missing there.`,
       canRetry: false,
     };
   const title = `${subject} was not recorded`;

@@ -123,7 +123,7 @@ it.runIf(hasChromium)("headquarters gets each sale once, after outages and an up
   await tap(bob, "Close", "Ann");
   await see(bob, "4 unsent");
   await bob.context().unrouteAll();
-  await see(bob, "A cash payment was not recorded");
+  await see(bob, "A cash payment of €5.90 was not recorded");
   await review(bob, "notice");
   await tap(bob, "Review");
   await see(bob, "1 × Tomato soup");

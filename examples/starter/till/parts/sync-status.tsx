@@ -14,18 +14,20 @@ import { Receipt } from "./receipt.tsx";
 
 /** Shows whether the till reaches its shop's node, and how many transactions exist only on this device. */
 export const SyncStatus = () => {
-  const { problem, unsent } = useStatus();
+  const { isRecovering, problem, unsent } = useStatus();
+  const isOffline = problem !== undefined && !isRecovering;
+  const state = isRecovering ? "Server recovering" : isOffline ? "Offline" : "Online";
   return (
     <p role="status" className="badge" data-state={problem || unsent > 0 ? "waiting" : "done"}>
-      {problem ? <WifiOff /> : <Wifi />}
-      {problem ? "Offline" : "Online"} · {unsent === 0 ? "all sent" : `${unsent} unsent`}
+      {isOffline ? <WifiOff /> : <Wifi />}
+      {state} · {unsent === 0 ? "all sent" : `${unsent} unsent`}
     </p>
   );
 };
 
 /** Shows what needs a person. A rejected transaction has vanished from every screen, and is listed only here. */
 export const Notices = () => {
-  const { problem, rejected } = useStatus();
+  const { isRecovering, problem, rejected } = useStatus();
   const needsSignIn = problem && ["unauthorized", "wrong_user", "closed"].includes(problem.code);
   return (
     <div className="notices">
@@ -38,7 +40,10 @@ export const Notices = () => {
           </Actions>
         </Notice>
       )}
-      {problem && !needsSignIn && problem.code !== "offline" && <Notice text={problem.message} />}
+      {isRecovering && (
+        <Notice text="The shop's computer is recovering its sales from the tills. Keep selling, and switch every till on." />
+      )}
+      {problem && !needsSignIn && !isRecovering && problem.code !== "offline" && <Notice text={problem.message} />}
       {rejected.map((transaction) => (
         <Rejection key={transaction.id} transaction={transaction} />
       ))}
