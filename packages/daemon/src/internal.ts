@@ -1,7 +1,7 @@
 // Exports for sibling packages. They may change in any release.
 
 export type { KindsAnswer } from "./admin/rule-routes.js";
-export { hasEncryptedSchedule } from "./database/backup-record.js";
+export { scheduledRecipients } from "./database/backup-record.js";
 export { rewordForApplication } from "./embedded/application-remedy.js";
 export { type EmbeddedNode, prepareNode } from "./embedded/embedded-node.js";
 export { checkAdminSocket } from "./listeners/admin-socket.js";

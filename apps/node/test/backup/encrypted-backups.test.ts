@@ -176,9 +176,10 @@ it("the data directory of a node that encrypts its backups gives no plain backup
   await node.reload();
   await node.ask("POST", "/v1/admin/backups");
   const backUp = (...options: string[]) => node.run("backup", at("plain"), "-c", at("data"), ...options);
-  expect(await backUp()).toMatchObject({ exitCode: 2 });
+  const rejection = { exitCode: 2, stderr: expect.stringContaining(`add: --recipient ${key.recipient}\n`) };
+  expect(await backUp()).toMatchObject(rejection);
   await node.stop();
-  expect(await backUp()).toMatchObject({ exitCode: 2 });
+  expect(await backUp()).toMatchObject(rejection);
   expect(await readdir(node.directory)).not.toContain("plain");
   expect(await backUp("--no-encrypt")).toMatchObject({ exitCode: 0 });
 });

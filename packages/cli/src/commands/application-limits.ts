@@ -39,6 +39,7 @@ export const expectApplicationCommand = (command: string, directory: string): vo
 export const explainForApplication = async (error: unknown, directory: string): Promise<unknown> => {
   const code = codeOf(error);
   if (code === "replication_not_configured") return notServed(error);
+  if (code === "no_database") return withoutLmdb(error);
   if (code !== "daemon_not_running" && code !== "storage_locked") return error;
   const { checkAdminSocket } = await import("@concordat/daemon/internal");
   const obstacle = await checkAdminSocket(join(directory, "concordat.sock")).catch((cause: unknown) => cause);
@@ -48,6 +49,18 @@ export const explainForApplication = async (error: unknown, directory: string): 
     relayedCode: code,
     remedy: `${obstacle.remedy}\nThen restart the application.`,
     cause: error,
+  });
+};
+
+const withoutLmdb = (cause: unknown): CommandError => {
+  const { exitCode, message, remedy } = describeFailure(cause);
+  return new CommandError(message, {
+    exitCode,
+    code: "no_database",
+    remedy:
+      remedy ??
+      "If the application stores its data elsewhere, such as in PostgreSQL, start the application, and run the command again.",
+    cause,
   });
 };
 

@@ -3,7 +3,7 @@ import { isAgeRecipient, strictText } from "@concordat/config";
 import { describeRecipient } from "@concordat/config/internal";
 import type { BackupsAnswer } from "@concordat/daemon";
 import { readConfigFile, readRunningConfig } from "@concordat/daemon/files";
-import { hasEncryptedSchedule } from "@concordat/daemon/internal";
+import { scheduledRecipients } from "@concordat/daemon/internal";
 import { CommandError, EXIT_CODE } from "@concordat/system";
 import { readInput } from "@concordat/system/internal";
 import { usageError } from "../terminal/usage-error.js";
@@ -28,15 +28,20 @@ export const backupRecipients = async (
 const configuredRecipients = async (context: CommandContext): Promise<Recipients> => {
   const { file, loadConfig } = context;
   if (context.isApplication) {
-    // An application has no recipients, but the directory may belong to a daemon.
+    // Only the application's code has the present recipients. The directory records those of the last backup.
     const isPlain = await nodeAgrees(context, undefined).catch(async (error: unknown) => {
       if (!isNotRunning(error)) throw error;
-      return !(await hasEncryptedSchedule(file));
+      return (await scheduledRecipients(file)) === undefined;
     });
     if (isPlain) return undefined;
+    const recorded = await scheduledRecipients(file).catch(() => undefined);
+    const options = (recorded ?? ["KEY"]).map((key) => `--recipient ${key}`).join(" ");
     throw usageError(
-      `The node in ${file} encrypts its backups.`,
-      "Pass its configuration file to --config, or add --recipient or --no-encrypt.",
+      `No backup was written, because the node in ${file} encrypts its backups.`,
+      [
+        `To encrypt this backup ${recorded ? "like the last scheduled backup" : "for an age public key"}, add: ${options}`,
+        "To write an unencrypted backup, add: --no-encrypt",
+      ].join("\n"),
     );
   }
   const recipients = (await loadConfig()).backup?.recipients;

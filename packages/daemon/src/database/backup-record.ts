@@ -125,9 +125,9 @@ export const lastNotedBackup = async (dbPath: string): Promise<number | undefine
   return times.length === 0 ? undefined : Math.max(...times);
 };
 
-/** Returns whether the last scheduled backup in the node's record was encrypted. */
-export const hasEncryptedSchedule = async (dbPath: string): Promise<boolean> =>
-  (await readKept(pathIn(dbPath)))?.scheduled?.recipients !== undefined;
+/** Returns the keys for which the node's last scheduled backup was encrypted, if it was. */
+export const scheduledRecipients = async (dbPath: string): Promise<readonly string[] | undefined> =>
+  (await readKept(pathIn(dbPath)))?.scheduled?.recipients;
 
 /** Records a manual backup directly in the file, for a node that is stopped or is running an older version. */
 export const noteBackupByHand = async (dbPath: string, byHand: OwnBackup): Promise<void> => {

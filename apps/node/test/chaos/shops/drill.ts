@@ -11,7 +11,11 @@ import { moveToSpare, restoreShop } from "./procedures.js";
 
 const REPLACEMENT = new ManualSection("guides/disaster-recovery.md", "Replace a lost node");
 const REBUILD = new ManualSection("guides/disaster-recovery.md", "Rebuild headquarters");
+const CHAIN_REBUILD = new ManualSection("guides/operating-a-chain.md", "Replace headquarters");
 const RESTORE = new ManualSection("guides/backup-and-recovery.md", "Restore a node");
+
+/** Returns the storage of a headquarters on PostgreSQL. */
+export const headquartersUrlOf = ({ postgres }: Chain): string => `${postgres.url}?schema=headquarters`;
 
 /** Returns the step of an operator who follows `doctor` without waiting for the devices. */
 const followDoctorEarly = (chain: Chain, node: ChainNode) => () => followDoctor(chain, node, "offline");
@@ -61,6 +65,10 @@ const rebuildHeadquarters = (chain: Chain, hub: ChainNode, advisor: "restore" | 
     await replaceMachine(hub);
     // The manual says to omit the last option, `--key-file`, if the backup is not encrypted.
     const restore = REBUILD.command("restore", { "NEWEST-BACKUP": backup }).slice(0, -2);
+    if (hub.settings.usesPostgres) {
+      await chain.operate("postgres", () => chain.postgres.query("drop schema headquarters cascade"));
+      restore.push(CHAIN_REBUILD.option("--postgres"), headquartersUrlOf(chain));
+    }
     const { exitCode, stderr } = await hub.attempt(...restore);
     expect(exitCode, stderr).toBe(0);
     if (advisor === "restore") {

@@ -1,9 +1,13 @@
 // The server of headquarters in a drill. It is a shop's server that also runs the PostgreSQL bridge.
 import { existsSync, rmSync } from "node:fs";
-import { postgresBridge } from "concordat/postgres";
+import { sharedReplica } from "concordat";
+import { postgresBridge, postgresStorage } from "concordat/postgres";
 import pg from "pg";
-import "./shop-application.mjs";
-import { bridgeUrl, getDb } from "./shop-node.mjs";
+import { bridgeUrl, getDb, replicaOptions, storageUrl } from "./shop-node.mjs";
+
+// The latest options for a directory apply when its replica is opened.
+if (storageUrl) sharedReplica({ ...replicaOptions, storage: () => postgresStorage(storageUrl) });
+await import("./shop-application.mjs");
 
 const pool = new pg.Pool({ connectionString: bridgeUrl }).on("error", (error) => process.stderr.write(`${error}\n`));
 const bridge = postgresBridge({
@@ -28,3 +32,4 @@ if (existsSync("take-over")) {
 }
 await bridge.run(db, { signal: getDb.stopping });
 await pool.end();
+if (storageUrl) await getDb.close();

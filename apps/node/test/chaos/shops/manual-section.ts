@@ -17,6 +17,11 @@ export class ManualSection {
     return printed.split(" ").map((word) => values[word] ?? word);
   }
 
+  /** Returns an option, after checking that the section prints it. */
+  option(name: string): string {
+    return this.#find(new RegExp(`${name}(?= )`));
+  }
+
   /** Returns the contents of the first code block in the given language. */
   block(language: string): string {
     return this.#find(new RegExp(`(?<=\`\`\`${language}\\n)[^\`]+`));

@@ -7,6 +7,7 @@ import { ApiWriter } from "./api-writer.js";
 import { BackOffice, installBridge } from "./back-office.js";
 import { type Chain, DAEMON_SHOP, EMBEDDED_SHOP, LMDB_HUB, POSTGRES_HUB, SHOPS } from "./chain.js";
 import { ChainNode, type NodeSettings, wifi } from "./chain-node.js";
+import { headquartersUrlOf } from "./drill.js";
 import { formatToml } from "./format-toml.js";
 import { APPLICATION, HEADQUARTERS_APPLICATION, type Installation, installReleased } from "./installation.js";
 import { AUDIENCE } from "./issuer.js";
@@ -78,11 +79,13 @@ const startLmdbHub = async (setup: Setup): Promise<ChainNode> => {
 const startBridgedHub = async (setup: Setup): Promise<ChainNode> => {
   const { directory, postgres } = setup.chain;
   await installBridge(postgres);
-  const hub = await addNode(setup, LMDB_HUB, { application: join(directory, HEADQUARTERS_APPLICATION) });
+  const usesPostgres = setup.plan.hasPostgresHeadquarters === true;
+  const hub = await addNode(setup, LMDB_HUB, { application: join(directory, HEADQUARTERS_APPLICATION), usesPostgres });
   const bindAddress = await exposeHub(setup, hub);
   await configureApplication(setup, hub, {
     backupEveryMs: 86_400_000,
     bridgeUrl: postgres.url,
+    storageUrl: usesPostgres ? headquartersUrlOf(setup.chain) : undefined,
     listener: { origin: hub.origin, bindAddress },
   });
   await hub.start();

@@ -28,6 +28,8 @@ export interface Plan {
   readonly seed: number;
   readonly isSoak: boolean;
   readonly isDrill: boolean;
+  /** Whether the application at headquarters stores its data in PostgreSQL. Only a drill has that application. */
+  readonly hasPostgresHeadquarters?: boolean;
   /** Whether the embedded shop runs in a production build of Next.js. */
   readonly usesNext: boolean;
   readonly switchAfterMs: number;
@@ -101,6 +103,7 @@ export const createDrillPlan = (seed: number, options: Omit<PlanOptions, "isSoak
     seed,
     isSoak: false,
     isDrill: true,
+    hasPostgresHeadquarters: seed % 2 === 1,
     usesNext: false,
     switchAfterMs: 600_000,
     // The procedures make the sales that they need.

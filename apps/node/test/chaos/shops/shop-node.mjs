@@ -14,12 +14,13 @@ export const {
   login,
   port,
   replica,
+  storageUrl,
 } = JSON.parse(readFileSync(/* turbopackIgnore: true */ pathOf("settings.json"), "utf8"));
 
 const logAt = (level) => (event, msg) =>
   process.stderr.write(`${JSON.stringify({ level, time: new Date(), event, msg })}\n`);
 
-export const getDb = sharedReplica({
+export const replicaOptions = {
   ...replica,
   directory,
   backup: { directory: `${home}.backups`, everyMs: backupEveryMs },
@@ -30,7 +31,9 @@ export const getDb = sharedReplica({
     await members.join(readFileSync(/* turbopackIgnore: true */ invitation, "utf8"));
     rmSync(invitation);
   },
-});
+};
+
+export const getDb = sharedReplica(replicaOptions);
 
 export const createRoute = () =>
   createSync(getDb, { rightsOf: jwtRights({ ...login, directory, signal: getDb.stopping }) });
