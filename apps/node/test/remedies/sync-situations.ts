@@ -67,10 +67,11 @@ export const areaMissing = async (node: TestNode, hub: TestNode): Promise<Situat
 
 /** Restores a node, and connects a tablet whose edit needs the sale of a tablet that stays offline. */
 export const deviceAbsent = async (node: TestNode, hub = node): Promise<Situation> => {
-  const { openTablet } = await configureSync(node);
+  const { issuer, openTablet } = await configureSync(node);
   await node.start();
   await applyKinds(hub);
-  const [absent, waiting] = [await openTablet(), await openTablet()];
+  const accessToken = (): string => issuer.token({ scope: "shop_1" });
+  const [absent, waiting] = [await openTablet(accessToken), await openTablet(accessToken)];
   await eventually(() => absent.sync().then(() => true), Boolean);
   const backup = join(node.directory, "before.backup");
   expect(await node.run("backup", backup)).toMatchObject({ exitCode: 0 });

@@ -6,7 +6,7 @@ import { startBusyTeam, type TeamOptions } from "../testing/busy-team.js";
 import { loadReleasedLibrary } from "../testing/released-library.js";
 
 const MINUTE_MS = 60_000;
-const VERSION_1_2 = "8eb6811";
+const [VERSION_1_2, VERSION_1_3] = ["8eb6811", "861bdba"];
 
 type Reporting = Pick<Client<never>, "status">;
 
@@ -30,8 +30,10 @@ const restore = async (options: TeamOptions, absentCount = 0) => {
 
 test.for([
   { deviceCount: 30, writeCount: 300, minutes: 1 },
+  { deviceCount: 30, writeCount: 300, minutes: 1, release: VERSION_1_3 },
   { deviceCount: 30, writeCount: 300, minutes: 1, release: VERSION_1_2 },
   { deviceCount: 15, writeCount: 150, minutes: 1, photoShare: 0.5 },
+  { deviceCount: 15, writeCount: 150, minutes: 8, photoShare: 0.5, release: VERSION_1_3 },
   { deviceCount: 15, writeCount: 150, minutes: 1, photoShare: 0.5, sync: { longPollMs: 1_500 } },
 ])("connected devices resend everything in order, and in time: %j", async ({ minutes, release, ...options }) => {
   const library = release ? await loadReleasedLibrary(release) : undefined;
