@@ -222,6 +222,15 @@ bench
   });
 
 bench
+  .command("resends")
+  .description("Measure how long devices need to resend their writes after a restore, and what absent devices cost.")
+  .option("--devices <number>", "The number of devices, in teams of ten.", Number, 300)
+  .action(async ({ devices }: { readonly devices: number }) => {
+    const { measureResends } = await import("./client/measure-resends.js");
+    process.stdout.write(`${await measureResends(devices)}\n`);
+  });
+
+bench
   .command("till")
   .description("Measure a till's first screen and a payment in Chromium, on the first day and after a week.")
   .argument("[version]", "A commit or a built checkout to compare with.")

@@ -2,10 +2,10 @@ import { type Client, memoryClientStorage, openClient } from "@concordat/client"
 import { defineKinds, openReplica, type Uuid } from "@concordat/replica";
 import { memoryStorage } from "@concordat/storage";
 import { onTestFinished } from "vitest";
+import { VirtualClock } from "../../../../scripts/testing/virtual-clock.js";
 import { createSync, type Rights, type SyncOptions } from "../index.js";
 import { jpeg } from "./photo-world.js";
 import { type Library, START_MS, seededRandom } from "./sync-world.js";
-import { VirtualClock } from "./virtual-clock.js";
 
 const kinds = defineKinds({
   job: { area: { type: "string", index: true }, note: { type: "string" }, photo: { type: "file" } },

@@ -1,6 +1,4 @@
 import { setImmediate } from "node:timers/promises";
-import type { Clock } from "@concordat/replica";
-import { onAbort } from "@concordat/replica/portable";
 
 /** In-memory nodes and clients finish their work within this many turns of the event loop. */
 const SETTLING_TURNS = 6;
@@ -11,7 +9,7 @@ interface Timer {
 }
 
 /** A clock on which every backoff and timeout has its real length, but no test has to wait for it. */
-export class VirtualClock implements Clock {
+export class VirtualClock {
   readonly #timers: Timer[] = [];
 
   constructor(public nowMs: number) {}
@@ -22,15 +20,15 @@ export class VirtualClock implements Clock {
 
   readonly sleep = (ms: number, signal?: AbortSignal): Promise<void> =>
     new Promise((resolve) => {
-      let release: (() => void) | undefined;
+      if (signal?.aborted) return resolve();
       const wake = (): void => {
         this.#timers.splice(this.#timers.indexOf(timer), 1);
-        release?.();
+        signal?.removeEventListener("abort", wake);
         resolve();
       };
       const timer = { dueMs: this.nowMs + Math.ceil(ms), wake };
       this.#timers.splice(this.#timers.findLastIndex(({ dueMs }) => dueMs <= timer.dueMs) + 1, 0, timer);
-      release = signal && onAbort(signal, wake);
+      signal?.addEventListener("abort", wake);
     });
 
   /** Lets up to `ms` pass, until `isDone`. Returns how much time has passed. */
