@@ -38,7 +38,7 @@ const faults = [
   {
     name: "the route does not report a gap",
     seed: 10,
-    file: `${ROUTE}/exactly-once/gaps.ts`,
+    file: `${ROUTE}/exactly-once/gaps/gaps.ts`,
     find: "first < floor",
     replace: "false",
   },
@@ -81,7 +81,7 @@ const faults = [
     name: "the route reports a gap whenever it is behind",
     seed: 1,
     areas: "fixed",
-    file: "packages/sync/src/exactly-once/gaps.ts",
+    file: "packages/sync/src/exactly-once/gaps/gaps.ts",
     find: "if (missing.length > 0) await this.#report(0, 0, missing);",
     replace: "await this.#report(0, 0, [this.request.token]);",
   },

@@ -2,7 +2,7 @@ import type { Clock, Replica } from "@concordat/replica";
 import { awaitsSiteCopy, type RouteFault, type RouteReports, routeReportsOf } from "@concordat/replica/internal";
 import { siteAreasOf } from "@concordat/replica/sync";
 import { shellCommand } from "@concordat/storage/operating-system";
-import type { Holdup } from "./exactly-once/holdup.js";
+import type { Holdup } from "./exactly-once/turns/holdup.js";
 import { loginsByRequest } from "./login/jwt-rights.js";
 import type { RefusalReason } from "./login/refusal.js";
 import { SyncProblem } from "./request/sync-problem.js";

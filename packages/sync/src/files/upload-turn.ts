@@ -1,9 +1,9 @@
 import type { FileAnswer } from "@concordat/client/internal";
 import { deletedValuesOf } from "@concordat/replica/sync";
-import { readConfirmed } from "../exactly-once/order-marks.js";
-import { coversToken } from "../exactly-once/replication-waits.js";
-import { LAST_TURN } from "../exactly-once/resend-turns.js";
-import { heldBack, TurnTaker } from "../exactly-once/turn-taker.js";
+import { readConfirmed } from "../exactly-once/resends/order-marks.js";
+import { coversToken } from "../exactly-once/tokens/replication-waits.js";
+import { LAST_TURN } from "../exactly-once/turns/resend-turns.js";
+import { heldBack, TurnTaker } from "../exactly-once/turns/turn-taker.js";
 import type { ClientToken } from "../request/client-token.js";
 import type { UserRights } from "../request/user-rights.js";
 import { Rejection } from "../write/rejection.js";

@@ -4,10 +4,10 @@ import { ignoreMistakes, lastChangeOf, recordFirstCommit } from "@concordat/repl
 import type { AbortScope } from "@concordat/replica/portable";
 import { FILE_BYTES_MAX, type StoredFile } from "@concordat/replica/portable/internal";
 import { decodeToken, restate, tokenOfChange, wasRolledBack } from "@concordat/replica/sync";
-import { reportDoubt } from "../exactly-once/apply-in-order.js";
-import { readConfirmed, withConfirmed } from "../exactly-once/order-marks.js";
-import { coversToken, expectReplicated } from "../exactly-once/replication-waits.js";
-import type { TurnContext } from "../exactly-once/turn-taker.js";
+import { reportDoubt } from "../exactly-once/resends/apply-in-order.js";
+import { readConfirmed, withConfirmed } from "../exactly-once/resends/order-marks.js";
+import { coversToken, expectReplicated } from "../exactly-once/tokens/replication-waits.js";
+import type { TurnContext } from "../exactly-once/turns/turn-taker.js";
 import { encodeContent } from "../request/client-token.js";
 import { descriptorOf } from "../request/delivered-values.js";
 import { declaredBytesOf, readBody } from "../request/open-requests.js";

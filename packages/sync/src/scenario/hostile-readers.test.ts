@@ -2,7 +2,7 @@
 import type { ServerUuid } from "@concordat/replica";
 import { internalsOf, type TokenRow, tokenOfRows } from "@concordat/replica/internal";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { ResendWaits } from "../exactly-once/resend-waits.js";
+import { ResendWaits } from "../exactly-once/turns/resend-waits.js";
 import { ClientToken } from "../request/client-token.js";
 import { oneDevice } from "../testing/one-device.js";
 import { ask, voteFor } from "../testing/plain-client.js";

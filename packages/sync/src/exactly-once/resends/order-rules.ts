@@ -1,6 +1,6 @@
 import { type ChangeId, isWriterOf } from "@concordat/replica";
 import type { FieldWrite, FirstCommit, TokenRow } from "@concordat/replica/internal";
-import type { FoundValue } from "../write/attribute-change.js";
+import type { FoundValue } from "../../write/attribute-change.js";
 
 /* Decides whether a write that a client sends again may replace a stored write. See docs/internals/client-sync.md. */
 

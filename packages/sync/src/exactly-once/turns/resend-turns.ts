@@ -1,7 +1,7 @@
 import type { Clock } from "@concordat/replica";
 import { CommitSignal } from "@concordat/replica/portable";
-import { FairMap } from "../request/fair-map.js";
-import type { Receipts } from "./receipts.js";
+import { FairMap } from "../../request/fair-map.js";
+import type { Receipts } from "../receipts/receipts.js";
 
 /** How long clients wait for an absent client. A till cannot send any later sale meanwhile. */
 export const WAIT_MICROS = 300_000_000;

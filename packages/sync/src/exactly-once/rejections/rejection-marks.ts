@@ -1,9 +1,9 @@
 import type { Operation } from "@concordat/client/protocol";
 import type { ServerUuid } from "@concordat/replica";
-import type { TokenContent } from "../request/client-token.js";
-import { sumIncrements } from "../write/counter-increments.js";
-import { hashedUuid } from "../write/hashed-uuid.js";
-import { clientTagOf, formatMark } from "./token-marks.js";
+import type { TokenContent } from "../../request/client-token.js";
+import { sumIncrements } from "../../write/counter-increments.js";
+import { hashedUuid } from "../../write/hashed-uuid.js";
+import { clientTagOf, formatMark } from "../tokens/token-marks.js";
 
 /*
  * Two marks record the rejections of transactions that another database may have applied. They are in the client's

@@ -1,14 +1,14 @@
 import type { Clock, Entry, Replica, Transaction } from "@concordat/replica";
 import { firstCommitOf, lastWritesOf } from "@concordat/replica/internal";
 import type { EntryAttribute } from "@concordat/replica/portable";
-import type { ClientToken } from "../request/client-token.js";
-import { FairMap } from "../request/fair-map.js";
-import { DomainVisits } from "./domain-visits.js";
+import type { ClientToken } from "../../request/client-token.js";
+import { FairMap } from "../../request/fair-map.js";
+import { newestRowOf } from "../resends/order-marks.js";
+import { fieldsOf } from "../resends/resend-plan.js";
+import { DomainVisits } from "../tokens/domain-visits.js";
+import { clientTagOf, readClientTag } from "../tokens/token-marks.js";
 import { HoldupTracker } from "./holdup.js";
-import { newestRowOf } from "./order-marks.js";
-import { fieldsOf } from "./resend-plan.js";
 import { ageOf, type ClientId, elapsedSince, ResendTurns, type Round, WAIT_MICROS } from "./resend-turns.js";
-import { clientTagOf, readClientTag } from "./token-marks.js";
 
 /** A client that has seen writes which this node lacks. */
 interface Wait {

@@ -1,5 +1,5 @@
-import { FairMap } from "../request/fair-map.js";
-import type { ReceivedRequest } from "../request/received-request.js";
+import { FairMap } from "../../request/fair-map.js";
+import type { ReceivedRequest } from "../../request/received-request.js";
 
 type Sender = Pick<ReceivedRequest, "client" | "user">;
 

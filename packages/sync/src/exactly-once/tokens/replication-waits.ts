@@ -1,7 +1,7 @@
 import type { Replica } from "@concordat/replica";
 import { internalsOf } from "@concordat/replica/internal";
-import type { TokenContent } from "../request/client-token.js";
-import { SyncProblem } from "../request/sync-problem.js";
+import type { TokenContent } from "../../request/client-token.js";
+import { SyncProblem } from "../../request/sync-problem.js";
 import { DomainVisits } from "./domain-visits.js";
 
 export interface WaitContext {

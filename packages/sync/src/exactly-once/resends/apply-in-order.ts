@@ -6,11 +6,11 @@ import {
   recordRetry,
   reportUnordered,
 } from "@concordat/replica/internal";
-import type { UnpackedWrite } from "../request/received-request.js";
-import { applyOperations, type WriteContext } from "../write/apply-operations.js";
-import type { Counter } from "../write/counter-increments.js";
-import { writeFieldReceipts } from "../write/field-receipts.js";
-import { UnchangedFields } from "../write/unchanged-fields.js";
+import type { UnpackedWrite } from "../../request/received-request.js";
+import { applyOperations, type WriteContext } from "../../write/apply-operations.js";
+import type { Counter } from "../../write/counter-increments.js";
+import { writeFieldReceipts } from "../../write/field-receipts.js";
+import { UnchangedFields } from "../../write/unchanged-fields.js";
 import { assignmentReceiptsOf, assignsCounter, findLateIncrements } from "./late-increments.js";
 import { hashFields } from "./order-marks.js";
 import type { Resend } from "./order-rules.js";

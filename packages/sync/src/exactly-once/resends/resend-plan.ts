@@ -2,11 +2,11 @@ import type { Operation, ValueChange } from "@concordat/client/protocol";
 import type { ChangeId, Entry, Uuid } from "@concordat/replica";
 import { type FieldName, type FieldWrite, lastWritesOf } from "@concordat/replica/internal";
 import { acceptedOf, type EntryAttribute, type EntryKind } from "@concordat/replica/portable";
-import { type Assignment, compareChange, type FoundValue } from "../write/attribute-change.js";
-import { splitFields, withoutFields } from "../write/field-changes.js";
-import { fieldReceiptOf, hasFieldReceipt, nameOfField, valuesOf } from "../write/field-receipts.js";
-import { type ConditionContext, kindOf } from "../write/preconditions.js";
-import { rejectionOf } from "../write/rejection.js";
+import { type Assignment, compareChange, type FoundValue } from "../../write/attribute-change.js";
+import { splitFields, withoutFields } from "../../write/field-changes.js";
+import { fieldReceiptOf, hasFieldReceipt, nameOfField, valuesOf } from "../../write/field-receipts.js";
+import { type ConditionContext, kindOf } from "../../write/preconditions.js";
+import { rejectionOf } from "../../write/rejection.js";
 import { isInDoubt, isReplaced, type Order, orderOf, type Resend } from "./order-rules.js";
 
 export interface PlanContext extends ConditionContext {

@@ -1,10 +1,10 @@
 import { isWriterOf, type ServerUuid } from "@concordat/replica";
 import { type FieldName, nodeKeyOf, type TokenRow } from "@concordat/replica/internal";
-import type { TokenContent } from "../request/client-token.js";
-import { nameOfField } from "../write/field-receipts.js";
-import { hashedUuid } from "../write/hashed-uuid.js";
+import type { TokenContent } from "../../request/client-token.js";
+import { nameOfField } from "../../write/field-receipts.js";
+import { hashedUuid } from "../../write/hashed-uuid.js";
+import { formatMark } from "../tokens/token-marks.js";
 import type { Confirmed, Unanswered } from "./order-rules.js";
-import { formatMark } from "./token-marks.js";
 
 /*
  * A client keeps only its latest tokens, so marks carry what the order of writes needs from earlier tokens. The UUID

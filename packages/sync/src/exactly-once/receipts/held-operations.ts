@@ -2,9 +2,9 @@ import type { Operation } from "@concordat/client/protocol";
 import { type ChangeId, notesIn, type Transaction, type Uuid } from "@concordat/replica";
 import { elementMicrosOf, holdsOwnChange, isOwnSiteChange } from "@concordat/replica/internal";
 import { clientCountOf, deletedValuesOf } from "@concordat/replica/sync";
-import type { UnpackedWrite } from "../request/received-request.js";
-import { elementKeysOf } from "../write/attribute-change.js";
-import { firstStepOf } from "../write/running-total.js";
+import type { UnpackedWrite } from "../../request/received-request.js";
+import { elementKeysOf } from "../../write/attribute-change.js";
+import { firstStepOf } from "../../write/running-total.js";
 
 /**
  * Returns the operations of a resent transaction that a site has already applied, and must not apply again.

@@ -1,6 +1,6 @@
 import type { Replica, ServerUuid } from "@concordat/replica";
-import type { TokenContent } from "../request/client-token.js";
-import { formatUuid, hashedUuid } from "../write/hashed-uuid.js";
+import type { TokenContent } from "../../request/client-token.js";
+import { formatUuid, hashedUuid } from "../../write/hashed-uuid.js";
 
 /**
  * A reminder that a node leaves for itself in a client's token. A node that serves the client replaces the token, so a

@@ -1,6 +1,6 @@
 import type { TokenRow } from "@concordat/replica/internal";
-import type { TokenContent } from "../request/client-token.js";
-import { hashedUuid } from "../write/hashed-uuid.js";
+import type { TokenContent } from "../../request/client-token.js";
+import { hashedUuid } from "../../write/hashed-uuid.js";
 import { formatMark } from "./token-marks.js";
 
 /*

@@ -1,8 +1,8 @@
 import type { Clock } from "@concordat/replica";
 import { AbortScope } from "@concordat/replica/portable";
-import type { ClientToken } from "../request/client-token.js";
-import { SyncProblem } from "../request/sync-problem.js";
-import type { WaitContext } from "./replication-waits.js";
+import type { ClientToken } from "../../request/client-token.js";
+import { SyncProblem } from "../../request/sync-problem.js";
+import type { WaitContext } from "../tokens/replication-waits.js";
 import {
   ageOf,
   type ClientId,

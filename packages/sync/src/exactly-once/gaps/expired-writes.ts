@@ -1,6 +1,6 @@
-import type { ReceivedRequest } from "../request/received-request.js";
-import { DomainVisits } from "./domain-visits.js";
-import { coversToken, type WaitContext } from "./replication-waits.js";
+import type { ReceivedRequest } from "../../request/received-request.js";
+import { DomainVisits } from "../tokens/domain-visits.js";
+import { coversToken, type WaitContext } from "../tokens/replication-waits.js";
 
 /**
  * Returns, for each expired write that a client is about to delete, whether this node lacks it. A write that another

@@ -2,11 +2,11 @@ import type { Operation } from "@concordat/client/protocol";
 import type { Uuid } from "@concordat/replica";
 import { lastWritesOf, nodeKeyOf } from "@concordat/replica/internal";
 import { clientCountOf, readReceipts } from "@concordat/replica/sync";
-import type { UnpackedWrite } from "../request/received-request.js";
-import type { WriteContext } from "../write/apply-operations.js";
-import type { Counter } from "../write/counter-increments.js";
-import { hashedUuid } from "../write/hashed-uuid.js";
-import { firstStepOf } from "../write/running-total.js";
+import type { UnpackedWrite } from "../../request/received-request.js";
+import type { WriteContext } from "../../write/apply-operations.js";
+import type { Counter } from "../../write/counter-increments.js";
+import { hashedUuid } from "../../write/hashed-uuid.js";
+import { firstStepOf } from "../../write/running-total.js";
 import { type Confirmed, isInDoubt, orderOf } from "./order-rules.js";
 
 /*

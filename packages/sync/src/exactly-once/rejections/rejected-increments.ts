@@ -1,15 +1,15 @@
 import type { Operation, ValueChange } from "@concordat/client/protocol";
 import type { ServerUuid } from "@concordat/replica";
-import { type ReceivedRequest, type ReceivedWrite, unpackWrite } from "../request/received-request.js";
+import { type ReceivedRequest, type ReceivedWrite, unpackWrite } from "../../request/received-request.js";
 import {
   type Counter,
   keyOfCounter,
   type RepeatedIncrement,
   type RepeatedIncrements,
   sumIncrements,
-} from "../write/counter-increments.js";
-import type { PushOutcome } from "./client-position.js";
-import type { Receipts } from "./receipts.js";
+} from "../../write/counter-increments.js";
+import type { PushOutcome } from "../gaps/client-position.js";
+import type { Receipts } from "../receipts/receipts.js";
 import { closedMarkOf, findOriginal, type Original, originalMarkOf, readRejectionMarks } from "./rejection-marks.js";
 
 /** The maximum number of marks for one client ID. The counters of further rejections are reported instead. */

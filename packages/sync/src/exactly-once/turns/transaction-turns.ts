@@ -1,10 +1,10 @@
 import type { Operation } from "@concordat/client/protocol";
-import { type ReceivedRequest, type ReceivedWrite, unpackWrite } from "../request/received-request.js";
-import type { UserRights } from "../request/user-rights.js";
-import { claimOf } from "./change-token.js";
-import type { PushOutcome } from "./client-position.js";
-import { readConfirmed } from "./order-marks.js";
-import { needsOrder } from "./resend-plan.js";
+import { type ReceivedRequest, type ReceivedWrite, unpackWrite } from "../../request/received-request.js";
+import type { UserRights } from "../../request/user-rights.js";
+import type { PushOutcome } from "../gaps/client-position.js";
+import { claimOf } from "../receipts/change-token.js";
+import { readConfirmed } from "../resends/order-marks.js";
+import { needsOrder } from "../resends/resend-plan.js";
 import { LAST_TURN } from "./resend-turns.js";
 import type { TurnTaker } from "./turn-taker.js";
 

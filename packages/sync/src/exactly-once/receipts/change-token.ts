@@ -1,11 +1,11 @@
 import type { Transaction } from "@concordat/replica";
 import { firstCommitOf } from "@concordat/replica/internal";
-import { ClientToken, encodeContent } from "../request/client-token.js";
-import type { ReceivedWrite } from "../request/received-request.js";
-import { readConfirmed, withConfirmed } from "./order-marks.js";
-import type { Confirmed, Unanswered } from "./order-rules.js";
+import { ClientToken, encodeContent } from "../../request/client-token.js";
+import type { ReceivedWrite } from "../../request/received-request.js";
+import { readConfirmed, withConfirmed } from "../resends/order-marks.js";
+import type { Confirmed, Unanswered } from "../resends/order-rules.js";
+import { withProgress } from "../tokens/token-marks.js";
 import type { Finding, Receipts } from "./receipts.js";
-import { withProgress } from "./token-marks.js";
 
 interface Execution {
   readonly hasGap: boolean;

@@ -1,10 +1,10 @@
 import { describeGap, findInternals, keepsReceiptsAfter } from "@concordat/replica/internal";
-import type { ClientToken, TokenContent } from "../request/client-token.js";
-import type { ReceivedRequest } from "../request/received-request.js";
-import { neededPartOf } from "./fork-token.js";
-import type { Receipts } from "./receipts.js";
-import { coversToken, type WaitContext } from "./replication-waits.js";
-import { isForOtherId } from "./token-marks.js";
+import type { ClientToken, TokenContent } from "../../request/client-token.js";
+import type { ReceivedRequest } from "../../request/received-request.js";
+import type { Receipts } from "../receipts/receipts.js";
+import { neededPartOf } from "../tokens/fork-token.js";
+import { coversToken, type WaitContext } from "../tokens/replication-waits.js";
+import { isForOtherId } from "../tokens/token-marks.js";
 
 /** The maximum number of receipts to read each time the write lock is held. */
 const RECEIPTS_AT_ONCE = 200;
