@@ -1,0 +1,205 @@
+import type { Operation } from "@concordat/client/protocol";
+import { actingAs, type ChangeId, type Transaction } from "@concordat/replica";
+import { wasRolledBack } from "@concordat/replica/sync";
+import {
+  packOperations,
+  type ReceivedRequest,
+  type ReceivedWrite,
+  type UnpackedWrite,
+  unpackWrite,
+} from "../request/received-request.js";
+import type { UserRights } from "../request/user-rights.js";
+import type { FailingChecks } from "../write/failing-checks.js";
+import { Rejection, SuspectedFork } from "../write/rejection.js";
+import { applyNew } from "./apply-new.js";
+import { decideTransaction, type Past, type TransactionFacts } from "./decide-transaction.js";
+import type { ClientPosition, PositionContext } from "./gaps/client-position.js";
+import { findConfirmed } from "./receipts/change-token.js";
+import { heldOperationsOf } from "./receipts/held-operations.js";
+import type { Finding, Receipts } from "./receipts/receipts.js";
+import { type ApplyContext, applyInOrder, type OrderOutcome } from "./resends/apply-in-order.js";
+import { readUnanswered } from "./resends/order-marks.js";
+import type { Resend, Unanswered } from "./resends/order-rules.js";
+import { coversToken } from "./tokens/replication-waits.js";
+
+export interface ExecutorContext extends PositionContext {
+  readonly acceptsDeleted: boolean;
+  readonly failingChecks: FailingChecks;
+}
+
+/** The state of a request at the time when it executes a transaction. */
+export interface Circumstances {
+  readonly rights: UserRights;
+  readonly hasGap: boolean;
+  /** If it is set, a transaction that is still replicating from another node is not applied. */
+  readonly mayWait: boolean;
+  /** A transaction without which this one is skipped. */
+  readonly previous?: ReceivedWrite | undefined;
+}
+
+/** `receipts` and `hasGap` belong to the client ID under which the transaction's increments count. */
+interface Execution extends Circumstances {
+  readonly receipts: Receipts;
+}
+
+export type ExecutionResult = Finding | OrderOutcome;
+
+/** Executes the transactions of one request, each in one database transaction with its receipt. */
+export class TransactionExecutor {
+  /** Whether the request has committed anything. */
+  hasWritten = false;
+  /** For the nonce of each executed transaction, a hash of the fields that already had its values. */
+  readonly repeatsHashes = new Map<number, number>();
+  #unanswered: Unanswered | undefined;
+
+  constructor(
+    private readonly context: ExecutorContext,
+    private readonly request: ReceivedRequest,
+    private readonly receipts: Receipts,
+    private readonly position: ClientPosition,
+  ) {}
+
+  /** Whether the request has just one ordinary transaction, which is looked up and applied under one write lock. */
+  get isSingle(): boolean {
+    const { writes } = this.request;
+    return writes.length === 1 && writes[0]?.withdrawn === undefined;
+  }
+
+  /**
+   * Applies a transaction unless this node already has it.
+   *
+   * @throws Rejection, SuspectedFork, CheckFailure
+   */
+  async apply(received: ReceivedWrite, circumstances: Circumstances): Promise<ExecutionResult> {
+    if (received.number <= this.position.declined) return { kind: "applied" };
+    for (const proof of [received.token, received.changeToken])
+      if (proof !== undefined && (await coversToken(this.context, proof, 0))) return { kind: "applied" };
+    const execution = { ...circumstances, receipts: this.receipts };
+    const { confirmedAs } = received;
+    return confirmedAs ? this.#executeCarried(received, confirmedAs, execution) : this.#execute(received, execution);
+  }
+
+  async #execute(received: ReceivedWrite, execution: Execution): Promise<ExecutionResult> {
+    const { onWarning, replica, resendWaits } = this.context;
+    const { user } = execution.rights;
+    const { result, changeId } = await actingAs(replica, `user ${user}`).transact((transaction) =>
+      this.#executeIn(transaction, received, execution),
+    );
+    if ("warnings" in result) for (const warning of result.warnings) onWarning(warning);
+    this.hasWritten ||= changeId !== undefined;
+    if (changeId && received.token !== undefined) resendWaits.observeResent(user, changeId.ts);
+    return result;
+  }
+
+  async #executeIn(transaction: Transaction, received: ReceivedWrite, execution: Execution): Promise<ExecutionResult> {
+    const { hasGap, previous, receipts, rights } = execution;
+    const { acceptsDeleted, expectSameDatabase, failingChecks, warnings } = this.context;
+    expectSameDatabase();
+    if (previous && (await receipts.find(transaction, previous)).kind !== "applied") return { kind: "unknown" };
+    if (this.isSingle && (await receipts.lastNoted(transaction, [received]))) return { kind: "applied" };
+    const finding = await receipts.find(transaction, received);
+    const sent = unpackWrite(received).operations;
+
+    const decision = decideTransaction(await this.#readFacts(transaction, received, sent, finding, execution));
+    if (decision.kind === "skip") return finding;
+    if (decision.kind === "malformed") throw malformedRejection(received);
+    if (await receipts.notesOther(transaction, received)) warnings.reportReusedNumber(this.request, received.number);
+    if (decision.kind === "rolled-back") throw new Rejection("rolled_back");
+    if (decision.kind === "fork") throw new SuspectedFork("gap");
+
+    const { isEmpty, past } = decision;
+    const operations = isEmpty ? [] : sent;
+    const { rejections } = this.position;
+    const { doubts, repeated } = rejections.findRepeats(received.number, operations);
+    const write = { ...received, operations, isRetry: past !== "new", repeated };
+    const hasRejected = rejections.isClosedAt(received.number);
+    const context = { transaction, rights, by: receipts.by, hasGap, hasRejected, acceptsDeleted, doubts };
+    const resend = past === "new" ? undefined : await this.#findResend(transaction, received, finding, past);
+    const outcome = resend
+      ? await this.#applyAgain(context, write, { finding, receipts, resend })
+      : await applyNew(context, write);
+    if (outcome.kind === "held") return outcome;
+
+    this.repeatsHashes.set(received.nonce, outcome.repeatsHash);
+    await receipts.record(transaction, write, hasGap, repeated);
+    if (operations.length > 0) failingChecks.observeSuccess(rights.user, receipts.by);
+    return outcome;
+  }
+
+  async #readFacts(
+    transaction: Transaction,
+    received: ReceivedWrite,
+    operations: readonly Operation[],
+    finding: Finding,
+    { hasGap, mayWait, receipts }: Execution,
+  ): Promise<TransactionFacts> {
+    const { former, number, token } = received;
+    return {
+      receipt: finding.kind,
+      isProbe: received.operations === undefined,
+      isMalformed: received.malformed !== undefined,
+      isRetry: received.isRetry === true,
+      isConfirmed: token !== undefined,
+      isOwed: number <= this.position.owed,
+      mayWait,
+      hasFormerReceipt: former !== undefined && (await receipts.hasFormer(transaction, received)),
+      isRolledBack: token !== undefined && operations.length > 0 && (await wasRolledBack(transaction, token.rows)),
+      hasGap,
+    };
+  }
+
+  // An ordinary sale uses none of the following methods.
+
+  /** What the client had seen before its unanswered transactions. It is `undefined` if the request has no token. */
+  get unanswered(): Unanswered | undefined {
+    const { token } = this.request;
+    // A client chooses the length of its token, so the token is read only once.
+    this.#unanswered ??= token && readUnanswered(token, this.context.replica.serverUuid);
+    return this.#unanswered;
+  }
+
+  /** Returns what is known about the earlier execution of a transaction. */
+  async #findResend(
+    transaction: Transaction,
+    received: ReceivedWrite,
+    finding: Finding,
+    past: Exclude<Past, "new">,
+  ): Promise<Resend | undefined> {
+    return past === "accepted" ? findConfirmed(transaction, received, finding) : this.unanswered;
+  }
+
+  async #applyAgain(
+    context: ApplyContext,
+    write: UnpackedWrite,
+    { finding, receipts, resend }: { readonly finding: Finding; readonly receipts: Receipts; readonly resend: Resend },
+  ): Promise<OrderOutcome> {
+    const { by, transaction } = context;
+    const held =
+      finding.kind === "arriving" ? await heldOperationsOf(transaction, write, finding.changeId, by) : undefined;
+    const wasAccepted = resend.kind === "confirmed";
+    const isOwnChange = (change: ChangeId) => receipts.isEarlierChange(transaction, change, write.number);
+    const awaitsOthers = () => this.context.resendWaits.awaitsAbsent(this.receipts, write.token);
+    return applyInOrder({ ...context, held, wasAccepted, resend, isOwnChange, awaitsOthers }, write);
+  }
+
+  /** Executes a transaction under the client's former ID, under which a node has confirmed it. */
+  async #executeCarried(
+    received: ReceivedWrite,
+    confirmedAs: NonNullable<ReceivedWrite["confirmedAs"]>,
+    own: Execution,
+  ): Promise<ExecutionResult> {
+    const { nonce, number } = received;
+    if (received.malformed) {
+      const finding = await this.#execute({ number, nonce }, own);
+      if (finding.kind !== "unknown") return finding;
+    }
+    const former = { ...own, receipts: this.receipts.ofClient(confirmedAs.client), hasGap: true, previous: undefined };
+    const finding = await this.#execute({ ...received, number: confirmedAs.number }, former);
+    // An empty transaction takes the number under the present ID.
+    const placeholder = { number, nonce, operations: packOperations([]), isRetry: true };
+    return finding.kind === "applied" ? this.#execute(placeholder, own) : finding;
+  }
+}
+
+const malformedRejection = ({ malformed }: ReceivedWrite): Rejection =>
+  new Rejection(malformed?.code ?? "invalid_change", undefined, undefined, malformed?.reason);
