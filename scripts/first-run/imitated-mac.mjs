@@ -37,7 +37,6 @@ export const imitateMac = (folder, programFolders) => {
   const env = {
     TMPDIR: `${join(folder, "var", name)}/`,
     NODE_OPTIONS: `--require ${preload}`,
-    LANG: "de_DE.UTF-8",
     TZ: "America/Los_Angeles",
   };
   // As on macOS, only the soft limit is low.
