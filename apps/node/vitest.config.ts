@@ -9,6 +9,7 @@ const LONG = [
   "damage/incidents",
   "deployment/kubernetes",
   "membership",
+  "sizes",
   "chaos",
   "daemon/server",
   "compatibility",

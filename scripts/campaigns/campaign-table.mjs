@@ -4,7 +4,6 @@
  * @typedef {object} Campaign A campaign has either a `script` or `tests`.
  * @property {string} about
  * @property {number} [count] The default for `--count`. A campaign without it takes neither `--count` nor a seed.
- * @property {boolean} [hasNoSeed] Whether the campaign takes only `--count`.
  * @property {(range: Range) => string[]} [script] A script and its arguments. It also receives all further arguments.
  * @property {string[]} [builds] The packages to build first. By default, every package is built.
  * @property {string[]} [tests] A pnpm filter, followed by the arguments for Vitest.
@@ -233,12 +232,22 @@ export const CAMPAIGNS = {
     tests: endToEnd("postgres/bridge-ledger", "test/postgres/postgres-bridge"),
     env: ({ first, count }) => ({ CONCORDAT_BRIDGE_SEEDS: `${first}-${first + count - 1}` }),
   },
-  fleet: {
-    about: "Sites that write to two hubs, one of which is killed",
-    count: 1_000,
-    hasNoSeed: true,
-    tests: endToEnd("sites/hub-failover"),
-    env: ({ count }) => ({ CONCORDAT_FLEET_SITES: count }),
+  sizes: {
+    about: "The promised sizes: 1,000 sites, 36 full nodes and 10,000 online clients",
+    tests: endToEnd("sizes", "--maxWorkers=2"),
+    env: () => ({
+      CONCORDAT_SIZES_SITES: 1_000,
+      CONCORDAT_SIZES_NODES: 36,
+      CONCORDAT_SIZES_CLIENTS: 10_000,
+      CONCORDAT_TEST_BUILT: "true",
+      // All sites share one process.
+      NODE_OPTIONS: "--max-old-space-size=4096",
+    }),
+    options: {
+      sites: { type: "string", variable: "CONCORDAT_SIZES_SITES" },
+      nodes: { type: "string", variable: "CONCORDAT_SIZES_NODES" },
+      clients: { type: "string", variable: "CONCORDAT_SIZES_CLIENTS" },
+    },
   },
   failover: {
     about: "PostgreSQL failovers with Patroni's default timeouts",

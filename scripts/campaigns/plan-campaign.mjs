@@ -40,8 +40,7 @@ const parseRange = (name, values) => {
   const campaign = CAMPAIGNS[name];
   const given = Object.keys(RANGE_OPTIONS).filter((option) => option in values);
   for (const option of given) {
-    if (campaign.count === undefined || (campaign.hasNoSeed && option !== "count"))
-      throw new Error(`The campaign "${name}" takes no --${option}.`);
+    if (campaign.count === undefined) throw new Error(`The campaign "${name}" takes no --${option}.`);
     const least = option === "count" ? 1 : 0;
     if (!/^\d+$/.test(values[option]) || Number(values[option]) < least)
       throw new Error(`--${option} must be an integer of at least ${least}, but got "${values[option]}".`);

@@ -18,6 +18,7 @@ export const RELEASE_PARTS = {
   "operator-seeds": ["campaign.mjs", "operator", "--count", "200"],
   "starter-seeds": ["campaign.mjs", "starter", "--count", "100"],
   "drill-seeds": ["campaign.mjs", "drill", "--count", "2"],
+  sizes: ["campaign.mjs", "sizes"],
   mutants: ["campaign.mjs", "mutants"],
   installations: ["test-install.mjs"],
   "first-run": ["test-first-run.mjs"],

@@ -26,7 +26,7 @@ export const SUITE_RULES = [
   ["compatibility", ["apps/node/test/{compatibility,surface}/**"]],
   ["server", ["apps/node/test/{commands,daemon,data,deployment,fuzz,manual,monitoring,remedies,security}/**"]],
   ["shops", ["apps/node/test/chaos/shops/**", "apps/whole-application/src/**", "packages/concordat/test/starter*"]],
-  ["cluster", ["apps/node/test/{chaos,membership,replication,sites}/**"]],
+  ["cluster", ["apps/node/test/{chaos,membership,replication,sites,sizes}/**"]],
   [
     "damage",
     [

@@ -83,5 +83,5 @@ it.each([
   ["strict --first x", "must be an integer"],
   ["strict --seed 1 --count 2", "replays one seed"],
   ["mutants --count 2", "takes no --count"],
-  ["fleet --first 2", "takes no --first"],
+  ["sizes --first 2", "takes no --first"],
 ])("rejects the campaign %s", (line, message) => expect(() => planCampaign(line.split(" "))).toThrow(message));
