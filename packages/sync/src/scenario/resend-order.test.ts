@@ -97,7 +97,7 @@ const setUp = async (clientVersion?: string) => {
 };
 
 describe("confirmed writes keep their order without a finding", () => {
-  test.for([undefined, RELEASE, "b2a832b"])("if the later device resends first (client: %s)", async (version) => {
+  test.for([undefined, "861bdba", RELEASE, "b2a832b"])("if the later device resends first (client: %s)", async (version) => {
     const { ann, bob, restore, write, resend, read, reports } = await setUp(version);
     await write(ann, CLOSE);
     await write(bob, REOPEN);

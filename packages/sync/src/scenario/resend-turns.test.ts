@@ -63,7 +63,7 @@ const setUp = async (version?: string) => {
   return { world, node, id, ann, bob, addUser, state, reports, restore: await node.backUp() };
 };
 
-describe.for([undefined, "8eb6811"])("a calm restore loses nothing (client: %s)", (version) => {
+describe.for([undefined, "8eb6811", "861bdba"])("a calm restore loses nothing (client: %s)", (version) => {
   test.for(["a deletion", "a move", "a closing"])("if %s arrives before the earlier work", async (later) => {
     const { world, id, ann, bob, state, reports, restore } = await setUp(version);
     world.grant("ann", ["north"], { allows: ({ before }) => Object(before?.attributes).status !== "closed" });
