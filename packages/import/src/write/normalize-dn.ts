@@ -1,8 +1,10 @@
 import { isUtf8 } from "node:buffer";
 import type { Json } from "@concordat/json";
 
+const DN_NAMES = ["dn", "entryDN", "distinguishedName"].map((name) => name.toLowerCase());
+
 /** Returns whether a column or an attribute holds an entry's own distinguished name, in any directory server. */
-export const isDnName = (name: string): boolean => /^(?:dn|entrydn|distinguishedname)$/i.test(name);
+export const isDnName = (name: string): boolean => DN_NAMES.includes(name.toLowerCase());
 
 /**
  * Returns the same string for all spellings of a distinguished name (RFC 4514) that LDAP considers equal. Any other
@@ -42,12 +44,12 @@ const TYPE_ALIASES: ReadonlyMap<string, string> = new Map(
 );
 
 /** A file does not include its server's schema. These are the common naming attributes whose case matters. */
-const CASE_EXACT_TYPES: ReadonlySet<string> = new Set(["automountkey", "automountmapname", "krbprincipalname"]);
+const CASE_EXACT_TYPES = ["automountKey", "automountMapName", "krbPrincipalName"].map((type) => type.toLowerCase());
 
 const normalizeAssertion = (givenType: string, value: string): string => {
   const type = TYPE_ALIASES.get(givenType.toLowerCase()) ?? givenType.toLowerCase();
   const spaced = value.normalize("NFKC").replace(/ +/g, " ").trim();
-  const folded = CASE_EXACT_TYPES.has(type) ? spaced : spaced.toLowerCase();
+  const folded = CASE_EXACT_TYPES.includes(type) ? spaced : spaced.toLowerCase();
   return `${type}=${folded.replace(/[,;+"\\]/g, "\\$&")}`;
 };
 
