@@ -210,6 +210,13 @@ it("rejects a JSON object with one property per record, even if the object exten
   expect(() => planImport(head, false, { bare: true }, {})).toThrow("one property per entry");
 });
 
+it("recognizes a CSV file with bare CR line endings that extends past the sample", () => {
+  expect(planImport("name,cents\rTea,290\rJam,100\rHa", false, {}, {})).toMatchObject({
+    kind: "table",
+    separator: ",",
+  });
+});
+
 it("reads an LDIF group with a very large number of members", async () => {
   const members = Array.from({ length: 200_000 }, (_, index) => `member: uid=${index}\n`).join("");
   const text = `dn: cn=all\n${members}`;

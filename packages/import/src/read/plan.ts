@@ -31,7 +31,7 @@ export const planImport = (head: string, isWhole: boolean, options: ImportOption
     if (/^\s*(?:\{\s*"|\[\s*\{)/m.test(head)) return lines;
   }
   // Drop the last line, which may be truncated.
-  const wholeLines = isWhole ? head : head.slice(0, head.lastIndexOf("\n") + 1);
+  const wholeLines = isWhole ? head : head.slice(0, head.lastIndexOf("\n") + 1 || head.lastIndexOf("\r") + 1);
   const table = planTable(wholeLines, options, schema);
   if (table) return table;
   expectNoOtherText(head);
