@@ -112,6 +112,20 @@ describe("stalenessMaxMs", () => {
     expect(isStale(b)).toBe(false);
   });
 
+  it("makes a connected node stale from the moment that a restore replaces its database", async () => {
+    const backup = await backupOf(b);
+    await link(a, b);
+    await eventually(() => expect(statusOf(b).lag?.changes).toBe(0));
+    const { serverUuid } = b.replica;
+    const restoring = b.replica.restore({ backup: inPieces(backup), discardLocalChanges: true });
+    // The old connection outlives the switch only briefly, so look after every microtask.
+    for (let turn = 1; b.replica.serverUuid === serverUuid; turn += 1)
+      await (turn % 1_000 === 0 ? new Promise(setImmediate) : undefined);
+    expect(isStale(b)).toBe(true);
+    await restoring;
+    await eventually(() => expect(isStale(b)).toBe(false));
+  });
+
   it("does not apply to a node without full partners, or once the limit is removed", async () => {
     for (const { clock } of [a, b]) clock.advance(2 * MAX_MS);
     expect([isStale(a), isStale(b)]).toEqual([false, true]);
