@@ -4,7 +4,9 @@ import { prepareUndelete } from "@concordat/replica/internal";
 import type { Hono } from "hono";
 import { writerOf } from "../actor/request-actor.js";
 import type { EntryOperation } from "../entry/entry-operation.js";
+import { expectFitsInHeap } from "../entry/memory-budget.js";
 import { applyOperation, type OperationResult, writeHeaders } from "../entry/write-entry.js";
+import { heapLimitBytes } from "../request/heap-limit.js";
 import { readJsonBody } from "../request/request-body.js";
 import type { ApiContext } from "./api-context.js";
 import { parseTransactionBody } from "./transaction-body.js";
@@ -40,6 +42,7 @@ const applyAll = async (
     transaction,
     operations.flatMap(({ uuid }) => uuid ?? []),
   );
+  await expectFitsInHeap(transaction, operations, heapLimitBytes());
   for (const [index, operation] of operations.entries()) results.push(await applyAt(transaction, operation, index));
 };
 
