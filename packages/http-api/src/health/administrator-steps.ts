@@ -18,7 +18,8 @@ export const forItsRole = (condition: Condition, { administrators }: NodeFacts):
       return [{ ...way, steps: way.steps.map((step) => (isForAdministrator(step) ? { ...step, on: other } : step)) }];
     if (!administrators.includes(partner)) return [{ ...way, steps: [NEEDS_ONE, ...way.steps] }];
     const joins = remedy.some(({ steps }) => steps.some(({ argv, on }) => argv?.[1] === "join" && on === undefined));
-    return joins ? [] : [{ ...way, steps: [runOn(partner, "invite"), run("join", "TOKEN")] }];
+    const inviter = way.steps.some(isRenaming) ? "the node at its new origin" : partner;
+    return joins ? [] : [{ ...way, steps: [runOn(inviter, "invite"), run("join", "TOKEN")] }];
   };
   return { ...condition, remedy: remedy.flatMap(moved) };
 };
@@ -27,5 +28,7 @@ const NEEDS_ONE = doing("decide", "make a full node an administrator with `conco
 
 const needsAdministrator = ({ steps }: Way): boolean => steps.some(isForAdministrator);
 
-const isForAdministrator = ({ argv = [], on }: Step): boolean =>
-  on === undefined && (argv[1] === "invite" || (argv[1] === "members" && argv[2] === "rename"));
+const isForAdministrator = (step: Step): boolean =>
+  step.on === undefined && (step.argv?.[1] === "invite" || isRenaming(step));
+
+const isRenaming = ({ argv = [] }: Step): boolean => argv[1] === "members" && argv[2] === "rename";
