@@ -7,7 +7,8 @@ import { synced } from "./link-situations.js";
 import { joined } from "./member-situations.js";
 
 export const MAX_STALENESS = 'max_staleness = "2s"\n';
-const WAITING_PURGE = 'purge_waits_for_partners = true\nchangelog_max_age = "2s"\n';
+const PURGE_WAITS = "purge_waits_for_partners = true\n";
+const WAITING_PURGE = `${PURGE_WAITS}changelog_max_age = "2s"\n`;
 
 type Pair = Situation & { readonly others: readonly [TestNode] };
 
@@ -56,7 +57,7 @@ const lostMember = async (): Promise<Situation> => {
 
 /** Sets up a member whose table for the other member overrides the link that the membership provides. */
 const unlinkedMember = async (): Promise<Situation> => {
-  const pair = await joined(([first]) => first.addReplicationLines("purge_waits_for_partners = true\n"));
+  const pair = await joined((nodes) => Promise.all(nodes.map((node) => node.addReplicationLines(PURGE_WAITS))));
   const { node, others } = pair;
   const before = await node.config();
   await node.addPartner(others[0], { type: "allow-pull" });
@@ -68,8 +69,14 @@ const unlinkedMember = async (): Promise<Situation> => {
   return { ...pair, acts: { "edit-configuration": pin } };
 };
 
+const memberWithoutSetting = async (): Promise<Situation> => {
+  const pair = await joined(([first]) => first.addReplicationLines(PURGE_WAITS));
+  return { ...pair, acts: { "edit-configuration": () => pair.others[0].addReplicationLines(PURGE_WAITS) } };
+};
+
 export const OUTAGE_SITUATIONS = {
   stale: [staleNode, lastNode],
   "purge-waiting": [async () => waitingPurge(await synced()), lostMember],
   "purge-unlinked": [unlinkedMember],
+  "purge-setting-missing": [memberWithoutSetting],
 } as const;

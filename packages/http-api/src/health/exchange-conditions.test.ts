@@ -145,7 +145,8 @@ describe("a regular consumer in a ring that has stopped pulling", () => {
   const reported = ["partner-behind", "partner-does-not-pull"];
   const ring = (isResponding = true) => ({
     occasional: new Set([B, C]),
-    regularConsumers: [{ origin: B, isResponding }],
+    regularConsumers: [B],
+    unresponsive: isResponding ? [] : [B],
   });
   const other = (more: Partial<PartnerStatus>) => [partner("supply-only", { origin: C, type: "allow-pull", ...more })];
 

@@ -1,9 +1,12 @@
 import type { ReplicaStatus } from "@concordat/replica";
 import { type Condition, conditionOf } from "./condition.js";
 import type { NodeFacts } from "./health-facts.js";
-import { doing, oneWay, run, runAsAdministrator, type Step } from "./remedy.js";
+import { doing, oneWay, run, runAsAdministrator, runOn, type Step } from "./remedy.js";
 
-/** Reports the partners that delay the purge, and the members that `purge_waits_for_partners` cannot wait for. */
+/**
+ * Reports the partners that delay the purge, the members that `purge_waits_for_partners` cannot wait for, and the
+ * members that lack that setting.
+ */
 export const purgeConditions = ({ partners, purgeWaitsFor }: ReplicaStatus, node?: NodeFacts): Condition[] => {
   if (purgeWaitsFor === undefined) return [];
   const overdue = purgeWaitsFor.filter(({ isOverdue }) => isOverdue);
@@ -15,7 +18,8 @@ export const purgeConditions = ({ partners, purgeWaitsFor }: ReplicaStatus, node
       { when: "if the node is gone permanently", steps: removalSteps(origin, isLinked, node) },
     ]);
   });
-  return [...waiting, ...(node?.unlinkedMembers ?? []).map(unlinkedCondition)];
+  const { purgingEarly = [], unlinkedMembers = [] } = node ?? {};
+  return [...waiting, ...unlinkedMembers.map(unlinkedCondition), ...purgingEarly.map(missingSettingCondition)];
 };
 
 const removalSteps = (origin: string, isLinked: boolean, node: NodeFacts | undefined): Step[] => {
@@ -36,5 +40,20 @@ const unlinkedCondition = (origin: string): Condition =>
         `pin ${origin} and this node as each other's partners with type = "mutual-pull", or remove purge_waits_for_partners if they cannot be linked`,
       ),
       run("reload"),
+    ),
+  );
+
+const missingSettingCondition = (origin: string): Condition =>
+  conditionOf(
+    { origin },
+    "purge-setting-missing",
+    `purge_waits_for_partners is set on this node, but not on the full member ${origin}. After a long outage, a removed value can return through that member.`,
+    oneWay(
+      doing(
+        "edit-configuration",
+        `set purge_waits_for_partners = true under [replication] on ${origin} (in an application, purgeWaitsForPartners: true)`,
+        origin,
+      ),
+      runOn(origin, "reload"),
     ),
   );

@@ -29,11 +29,11 @@ const createCluster = async (size: number) => {
 const suppliersOf = ({ service }: ServiceNode): string[] =>
   service.partners([]).members.flatMap(({ origin, type }) => (type === "allow-pull" ? [] : [origin]));
 
-const consumersOf = ({ service }: ServiceNode) => service.regularConsumers?.() ?? [];
+const consumersOf = ({ service }: ServiceNode) => service.peerFacts?.().regularConsumers ?? [];
 
 test.for([5, 6, 8])("the regular consumers keep their links to an unreachable member among %i nodes", async (size) => {
   const { network, first: lost, nodes } = await createCluster(size);
-  const consumers = nodes.filter((node) => consumersOf(lost).some(({ origin }) => origin === node.origin));
+  const consumers = nodes.filter((node) => consumersOf(lost).includes(node.origin));
   expect(consumers).toHaveLength(size === 5 ? 4 : 3);
   network.nodes.delete(lost.origin);
   await runRounds(nodes.slice(1), 14, () => {
@@ -48,11 +48,12 @@ test("the suppliers of a read-only member notice that the member does not respon
   const { network, first, nodes } = await createCluster(6);
   const reader = await join(first, network.node("reader"), "reader");
   await runRounds([...nodes, reader], nodes.length);
-  const viewsOfReader = () => nodes.flatMap(consumersOf).filter(({ origin }) => origin === reader.origin);
-  expect(viewsOfReader().map(({ isResponding }) => isResponding)).toEqual([true, true, true]);
+  const suppliers = nodes.filter((node) => consumersOf(node).includes(reader.origin));
+  const unresponsive = () => suppliers.flatMap(({ service }) => service.peerFacts?.().unresponsive);
+  expect(unresponsive()).toEqual([]);
   network.nodes.delete(reader.origin);
   await runRounds(nodes, nodes.length);
-  expect(viewsOfReader().map(({ isResponding }) => isResponding)).toEqual([false, false, false]);
+  expect(unresponsive()).toEqual([reader.origin, reader.origin, reader.origin]);
 });
 
 test("an outbound-only node expects its partners in a ring to pull, but no node expects it to pull", async () => {
@@ -61,5 +62,5 @@ test("an outbound-only node expects its partners in a ring to pull, but no node 
   await runRounds([...nodes, laptop], 2);
   laptop.start();
   expect(laptop.service.partners([]).members.map(({ isOccasional }) => isOccasional)).toEqual([false, false]);
-  expect(nodes.flatMap(consumersOf).map(({ origin }) => origin)).not.toContain(laptop.origin);
+  expect(nodes.flatMap(consumersOf)).not.toContain(laptop.origin);
 });
