@@ -167,6 +167,15 @@ test.for([
   expect(await votesOn(steps.node, steps.id)).toBe(hasGap ? 0 : 110);
 });
 
+test("a retry that is rejected again may still have been applied, and counts once", async () => {
+  const { db, ...steps } = await setUp();
+  await reject({ db, ...steps });
+  await db.retry(db.status().rejected[0]?.id ?? "");
+  await steps.vote(10);
+  await steps.retry();
+  expect(await steps.settle()).toEqual({ votes: 11, findings: 0 });
+});
+
 test("a retry after the original has returned changes no counter", async () => {
   const steps = await setUp();
   await reject(steps);
