@@ -1,7 +1,7 @@
 // Tests two clients whose transactions depend on each other, and which resend them to a restored node in the wrong order.
 import type { Client, Uuid } from "@concordat/client";
 import { expect, test } from "vitest";
-import { oneDevice } from "../testing/one-device.js";
+import { oneDevice, syncWithin } from "../testing/one-device.js";
 import { type Board, Device } from "../testing/sync-world.js";
 
 const HELD = { code: "server_busy" };
@@ -107,4 +107,17 @@ test("a new transaction does not wait once the node has been serving the client 
   await node.db.kinds.task.modify(id, { area: "south" });
   await bob.sync();
   expect(bob.status().rejected).toMatchObject([{ code: "entry_not_found" }]);
+});
+
+test("a held write is decided even if its client tries only once an hour", async () => {
+  const { world, node, db } = await oneDevice(0);
+  const restore = await node.backUp();
+  const id = await node.db.kinds.task.create({ area: "north", title: "Lost with the disk" });
+  await db.sync();
+  await restore();
+  await db.kinds.task.modify(id, { title: "Edited" });
+  await expect(db.sync()).rejects.toMatchObject({ code: "server_busy" });
+  world.nowMs += 3_600_000;
+  await syncWithin(db, 2);
+  expect(db.status().rejected).toMatchObject([{ code: "entry_not_found" }]);
 });

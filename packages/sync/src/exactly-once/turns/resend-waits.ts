@@ -71,10 +71,11 @@ export class ResendWaits {
   /** Records that this node lacks writes that a client's token stands for. */
   observeBehind(client: ClientId, token: ClientToken): Wait {
     const known = this.#knownWaitOf(client);
-    // A client that alternates between nodes must not prolong its wait forever.
-    if (known?.wasHeld && ageOf(this.clock, known.round) < 2 * WAIT_MICROS) return known;
-    const { by, user } = client;
     const seenMicros = newestRowOf(token)?.seen ?? 0;
+    // A client must not prolong its wait forever by alternating between nodes, or by rarely repeating a held request.
+    if (known?.wasHeld && (known.seenMicros === seenMicros || ageOf(this.clock, known.round) < 2 * WAIT_MICROS))
+      return known;
+    const { by, user } = client;
     const round = this.turns.placeOf(client)?.round ?? this.openRound();
     const wait = { noticedMicros: this.clock.wallMicros(), seenMicros, round, wasHeld: false };
     this.#waitsByClient.set(user, by, wait);
