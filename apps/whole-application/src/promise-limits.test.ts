@@ -75,24 +75,28 @@ it.each([
 });
 
 it.each([
-  { action: "retry", points: 10 },
-  { action: "discard", points: 5 },
-] as const)("an item that may have been applied counts twice only after a retry: %o", async ({ action, points }) => {
-  const { rights, server } = till;
-  const backup = await server.backUp();
-  await till.kinds.customer.modify(customer, { points: { increment: 5 } });
-  await deliverAll();
-  await replaceHomeNode(backup);
-  till.rights = { ...rights, writes: [] };
-  await deliverAll();
-  till.rights = rights;
-  await till.db.sync();
-  const { rejected } = till.db.status();
-  expect(rejected).toMatchObject([{ mayHaveBeenApplied: true }]);
-  for (const { id } of rejected) await till.db[action](id);
-  await deliverAll();
-  expect(await readOnHub()).toMatchObject({ points });
-});
+  { action: "retry", tags: ["regular", "waiting"] },
+  { action: "discard", tags: ["regular"] },
+] as const)(
+  "an item that may have been applied counts once, but a retry repeats its values: %o",
+  async ({ action, tags }) => {
+    const { rights, server } = till;
+    const backup = await server.backUp();
+    await till.kinds.customer.modify(customer, { tags: { add: ["waiting"] }, points: { increment: 5 } });
+    await deliverAll();
+    await world.hubs[0].kinds.customer.modify(customer, { tags: { remove: ["waiting"] } });
+    await replaceHomeNode(backup);
+    till.rights = { ...rights, writes: [] };
+    await deliverAll();
+    till.rights = rights;
+    await till.db.sync();
+    const { rejected } = till.db.status();
+    expect(rejected).toMatchObject([{ mayHaveBeenApplied: true }]);
+    for (const { id } of rejected) await till.db[action](id);
+    await deliverAll();
+    expect(await readOnHub()).toMatchObject({ tags, points: 5 });
+  },
+);
 
 it.each([
   { days: 9, isReplaced: true, isBack: true },

@@ -6,7 +6,7 @@ const seeds = (process.env.CONCORDAT_STRICT_SEEDS ?? "1").split(",").map(Number)
 const fixed = process.env.CONCORDAT_STRICT_AREAS !== "moving";
 
 /** A seed that was chosen for its history runs without these features, which would change that history. */
-const PINNED = { team: false, sharedNode: false, rush: false, subscriptions: false };
+const PINNED = { team: false, sharedNode: false, rush: false, subscriptions: false, rejectedResend: false };
 
 it("the strict profile passes its seeds", { timeout: seeds.length * 120_000 }, async () => {
   for (const seed of seeds) {
@@ -42,7 +42,7 @@ it.each([2, 3])("the last write holds in the shifts of a team, with seed %i", as
 
 it("a replaced site reports no loss of a moved entry's change that it has delivered without vouching for it", async () => {
   const { failure } = await runSeed(173_000_041, {
-    overrides: { strict: true, incidents: true, move: true, rush: false, subscriptions: false },
+    overrides: { strict: true, incidents: true, move: true, rush: false, subscriptions: false, rejectedResend: false },
   });
   expect(failure).toBeUndefined();
 });

@@ -19,7 +19,7 @@ export const declaredRows = ({ schemaVersion }: Party, rows: Rows): Rows =>
 /** Runs the checks of one node or tablet that hold at all times. */
 export const inspectParty = async (run: RunContext, party: Party): Promise<void> => {
   const rows = declaredRows(party, await party.rows());
-  for (const row of rows) checkIncrements(run, row, party.name);
+  for (const row of rows) checkIncrements(run, row, party);
   if (party instanceof Tablet) {
     await checkTabletFiles(run, party, rows);
     await checkRejectedFiles(party);

@@ -2,6 +2,12 @@ import { mayRead, mayWrite, type Rights } from "./rights.js";
 import { familyOf, findRow, PARENT, REFERENCES, type Row, type Rows } from "./row.js";
 import { applyWrite, uniqueViolationOf, type Write, withDefaults } from "./write.js";
 
+/** A note that a rule in `allows` forbids, or that a customer's validator does not accept. */
+export interface Objection {
+  readonly code: "not_allowed" | "entry_invalid";
+  readonly note: string;
+}
+
 /** The circumstances in which a node receives a client's transaction. */
 export interface RouteSetting {
   readonly rights: Rights;
@@ -13,6 +19,8 @@ export interface RouteSetting {
   readonly isReleased: boolean;
   /** Whether the route enforces `breaksEntryRule` and `breaksPaymentRule`. */
   readonly hasRules: boolean;
+  /** A note that the node rejects for the moment. */
+  readonly objection: Objection | undefined;
   /** Whether the route accepts a reference to an entry of which it has a tombstone. */
   readonly acceptsDeleted: boolean;
   /** Whether another node has confirmed the transaction, so that an earlier deletion may be the transaction's own. */
@@ -172,6 +180,7 @@ function* causesOf(before: Rows, after: Rows, write: Write, setting: RouteSettin
     if (isNewReference && !mayBeDeleted && !mayRead(rights, findRow(before, value))) yield "entry_not_found";
   }
   if (write.isCondition) return;
+  if (setting.objection && setting.objection.note === write.fields.note) yield setting.objection.code;
   const order = findRow(after, written?.fields.order);
   if (setting.hasRules && !setting.isReleased && breaksPaymentRule(old, written, order)) yield "not_allowed";
   if (written && !mayWrite(rights, written)) yield "area_not_writable";

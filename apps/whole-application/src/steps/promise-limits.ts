@@ -1,5 +1,4 @@
-// Keeps a run within the limits of the promise, which docs/guides/client-guarantees.md lists. The step
-// `retryRejected` avoids the third limit.
+// Keeps a run within the limits of the promise, which docs/guides/client-guarantees.md lists.
 import { pull } from "../world/replication.js";
 import { RESEND_MS, START_MS } from "../world/run-context.js";
 import { DAY_MS, HOUR_MS } from "../world/test-clock.js";
@@ -34,7 +33,7 @@ export const avoidReturningElements = async (world: World): Promise<void> => {
   }
 };
 
-/** Avoids the fourth limit. All responses and writes are delivered before their receipts can be purged. */
+/** Avoids the third limit. All responses and writes are delivered before their receipts can be purged. */
 export const endLongOutage = async (world: World): Promise<void> => {
   if (world.run.nowMs - world.settledAtMs <= OUTAGE_MS_MAX) return;
   world.run.log(() => "everybody meets, because the outage has lasted almost a week");

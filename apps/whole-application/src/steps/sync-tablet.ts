@@ -18,7 +18,15 @@ import { codeOf } from "./write-transaction.js";
 const BACKOFF_MS_MAX = 120_000;
 
 /** The errors with which the network's faults reach the application. */
-const FAULT_CODES = ["offline", "unauthorized", "wrong_user", "wrong_site", "server_busy", "invalid_request"];
+const FAULT_CODES = [
+  "offline",
+  "unauthorized",
+  "wrong_user",
+  "wrong_site",
+  "server_busy",
+  "invalid_request",
+  "request_too_large",
+];
 
 /** Connects a tablet to its server until it has synced or has failed, and checks the result. */
 export const syncTablet = async (

@@ -40,6 +40,8 @@ export class TeamWatcher {
   readonly #sent = new Map<number, readonly Write[]>();
   /** The transactions that a client has sent without their writes, after a rejection. */
   readonly #emptied = new Set<readonly Write[] | undefined>();
+  /** For each transaction, the token that covers exactly its first execution. */
+  readonly #changeTokens = new Map<readonly Write[], string>();
   /** The attributes with a write whose order no node can prove. Only they may be reported. */
   readonly #unproven = new Set<string>();
 
@@ -97,7 +99,8 @@ export class TeamWatcher {
   }
 
   /** Checks the jobs and tasks once all tablets have delivered their writes. */
-  checkRows(rows: Rows, items: readonly RejectedTransaction[]): void {
+  async checkRows(node: TestNode, rows: Rows, items: readonly RejectedTransaction[]): Promise<void> {
+    const missing = await this.#findMissing(node);
     const rejected = items.flatMap(({ writes }) => writes.map(writeOfRejected));
     const findWork = (op: Write["op"], uuids: readonly string[]): Work<Party>[] =>
       this.history.filter(({ writes }) => writes.some((one) => one.op === op && uuids.includes(one.uuid)));
@@ -117,7 +120,7 @@ export class TeamWatcher {
       check(deletions.every(isTold), "a deleted entry is back", () => describeRow(row));
       check(row.fields.area === findRow(rows, job)?.fields.area, "a task has left its job", () => describeRow(row));
       this.#checkValues(row, attributesIn(rejected));
-      this.#checkPoints(row);
+      this.#checkPoints(row, missing);
     }
   }
 
@@ -137,12 +140,20 @@ export class TeamWatcher {
     }
   }
 
-  #checkPoints(row: Row): void {
+  /** Returns the rejected transactions, except for those whose first execution has returned to the node. */
+  async #findMissing(node: TestNode): Promise<ReadonlySet<unknown>> {
+    const missing = new Set(this.#emptied);
+    for (const [writes, token] of this.#changeTokens)
+      if (missing.has(writes) && (await node.covers(token))) missing.delete(writes);
+    return missing;
+  }
+
+  #checkPoints(row: Row, missing: ReadonlySet<unknown>): void {
     const sumOf = (writes: readonly Write[]): number =>
       writes.reduce((sum, { increment, uuid }) => sum + (uuid === row.uuid ? increment : 0), 0);
     const executed = this.history.map(({ writes }) => writes);
-    // A transaction that a node has applied, and that was rejected later, may count once or not at all.
-    const [least, most] = [sumOf(executed.filter((one) => !this.#emptied.has(one)).flat()), sumOf(executed.flat())];
+    // The team's increments are all equal, so the model cannot tell whether a partner has kept a resend of a missing one.
+    const [least, most] = [sumOf(executed.filter((one) => !missing.has(one)).flat()), sumOf(executed.flat())];
     check(
       least <= row.points && row.points <= most,
       "an increment is counted wrongly",
@@ -150,11 +161,13 @@ export class TeamWatcher {
     );
   }
 
-  #observe({ writes: carried }: SyncRequest, { last, rejected }: SyncResponse, tablet: Tablet): void {
-    for (const { isRetry, nonce, number, operations, token } of carried) {
+  #observe({ writes: carried }: SyncRequest, { changeTokens, last, rejected }: SyncResponse, tablet: Tablet): void {
+    for (const [at, { isRetry, nonce, number, operations, token }] of carried.entries()) {
       if (operations?.length === 0) this.#emptied.add(this.#sent.get(nonce));
       if (!operations?.length || number > last) continue;
       const writes = this.#confirm(nonce, operations.map(writeOfOperation), tablet);
+      const changeToken = changeTokens?.[at];
+      if (changeToken && token === undefined) this.#changeTokens.set(writes, changeToken);
       if (token === undefined) this.execute(writes, tablet, isRetry);
       else {
         this.resendCount += 1;

@@ -163,7 +163,7 @@ export class Team {
   async check(): Promise<void> {
     await this.watcher.review(this.node);
     const rejected = this.tablets.flatMap((tablet) => this.rejectedOf(tablet));
-    this.watcher.checkRows(await this.read(), rejected);
+    await this.watcher.checkRows(this.node, await this.read(), rejected);
   }
 
   /** Checks that a party has the node's jobs and tasks, as far as it may read them. */

@@ -55,6 +55,8 @@ export class TabletNetwork {
   isHeldBack = false;
   /** Replaces the page size that the client asks for, so that small downloads have several pages too. */
   pageBytes: number | undefined;
+  /** A proxy refuses each request that contains this marker as too large. */
+  refusedMarker: string | undefined;
   /** The node at which a long poll of the client is waiting. */
   pollingAt: TestNode | undefined;
   /** The client ID in the latest request. */
@@ -140,6 +142,10 @@ export class TabletNetwork {
     this.hasFailed ||= fault !== undefined;
     const uploadsTo = isWriting(request) && request.url.searchParams.get("entry");
     if (uploadsTo && fault) this.failedUploads.add(uploadsTo);
+    if (this.refusedMarker && typeof body === "string" && body.includes(JSON.stringify(this.refusedMarker))) {
+      this.hasFailed = true;
+      return { status: 413, headers: new Headers(), body: new Uint8Array() };
+    }
     if (fault === "proxy-busy") return { status: 503, headers: new Headers(), body: new Uint8Array() };
     if (fault === "delay" && sync?.writes.length) this.delayed.push(() => this.#deliver(server, request));
     if (fault === "delay" || fault === "lose-request") throw new TypeError("The request was lost.");
