@@ -11,3 +11,4 @@ export {
 } from "./files/input-files.js";
 export { reservePort, takeReservedPort } from "./sockets/reserved-ports.js";
 export { socketAddress } from "./sockets/socket-address.js";
+export { formatNames } from "./text/name-list.js";

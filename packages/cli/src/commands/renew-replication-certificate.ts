@@ -2,6 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { Command } from "@commander-js/extra-typings";
 import type { RenewalAnswer } from "@concordat/daemon";
 import { formatDuration } from "@concordat/system";
+import { formatNames } from "@concordat/system/internal";
 import type { DaemonClient } from "../client/daemon-client.js";
 import { defineCommand, isNotRunning } from "./command-context.js";
 import { withMembers } from "./with-members.js";
@@ -58,7 +59,7 @@ const sentences = ({ fingerprintSha256, renewal }: RenewalAnswer, isRunning: boo
     isRunning
       ? `Announced the new certificate ${successorFingerprintSha256}. ${having.length} of ${all} partners have received it.`
       : `Created the new certificate ${successorFingerprintSha256}. It will be announced to the partners when the daemon starts.`,
-    `  This node will switch to it once ${waitingFor.join(", ")} ${waitingFor.length === 1 ? "has" : "have"} received it, or in ${formatDuration(Date.parse(until) - Date.now())} at the latest. \`concordat status\` shows the progress.`,
+    `  This node will switch to it once ${formatNames(waitingFor)} ${waitingFor.length === 1 ? "has" : "have"} received it, or in ${formatDuration(Date.parse(until) - Date.now())} at the latest. \`concordat status\` shows the progress.`,
     "  To switch immediately, run: concordat renew-replication-certificate --now",
   ];
 };

@@ -95,3 +95,22 @@ it("shows the progress of an index build", () => {
   const lines = statusLines(status, { bold: plain, dim: plain, good: plain, bad: plain }, 60_000);
   expect(lines).toContain("building indexes · 12,000 of about 50,000 entries");
 });
+
+it("prints a few sites and a count for each state of a large fleet", () => {
+  const plain = (text: string): string => text;
+  const style = { bold: plain, dim: plain, good: plain, bad: plain };
+  const names = Array.from({ length: 1_000 }, (_, at) => `shop-${at}`);
+  const status = {
+    verdict: "In sync.",
+    conditions: [{ code: "site-silent", partner: "shop-700", message: "shop-700 is overdue.", remedies: [] }],
+    totals: { liveEntries: 1, tombstones: 1, recordBytes: 1 },
+    startedAt: new Date(0).toISOString(),
+    renewal: { successorFingerprintSha256: "AA", having: [], waitingFor: names, until: new Date(0).toISOString() },
+    partners: names.map((origin, at) => ({ origin, site: {}, state: at === 900 ? "clock-skew" : "in-sync" })),
+    refusedConnections: [],
+  } as unknown as NodeStatus;
+  const text = statusLines(status, style, 0).join("\n");
+  expect(new Set(text.match(/shop-\d+/g))).toEqual(new Set([...names.slice(0, 4), "shop-700", "shop-900"]));
+  expect(text).toContain("shop-2 and 997 more");
+  expect(text).toContain("994 more sites");
+});

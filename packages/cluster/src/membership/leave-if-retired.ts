@@ -12,7 +12,8 @@ import { holdsValues, type Replica } from "@concordat/replica";
  * @returns whether the site has left.
  */
 export const leaveIfRetired = async (service: MembershipService, replica: Replica, name: string): Promise<boolean> => {
-  const isRetired = (): boolean => [service.site, replica.status().site].every((site) => site && isRetiring(site));
+  const isRetired = (): boolean =>
+    service.site !== undefined && [service.site, replica.status().site].every((site) => site && isRetiring(site));
   if (!isRetired()) return false;
   // The damaged or replaced files are the last trace of lost writes, so keep them until an operator has seen the loss.
   const { damage, holes, losses } = replica.status();

@@ -58,5 +58,4 @@ export class MembershipLog {
   }
 }
 
-const originsOf = ({ members }: MembershipService): ReadonlySet<string> =>
-  new Set(members.flatMap(({ origin }) => origin ?? []));
+const originsOf = (service: MembershipService): ReadonlySet<string> => new Set(service.memberOrigins?.());

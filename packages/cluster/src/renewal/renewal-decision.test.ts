@@ -20,6 +20,13 @@ it("switches certificates once all partners have received the new certificate, o
   expect(decideSwitch(current, successor, partners("a"), NOW_MS + OVERLAP_MS).kind).toBe("overlap-over");
 });
 
+it("does not wait for the sites of another hub, once some partner has accepted the new certificate", () => {
+  const fleet = (...having: string[]) => ({ ...partners(...having), elsewhere: new Set(["b"]) });
+  expect(decideSwitch(current, successor, fleet(), NOW_MS)).toMatchObject({ kind: "wait", waitingFor: ["a"] });
+  expect(decideSwitch(current, successor, fleet("a"), NOW_MS).kind).toBe("all-have-it");
+  expect(decideSwitch(current, successor, { ...fleet(), all: ["b"] }, NOW_MS).kind).toBe("wait");
+});
+
 it("switches certificates before the current one expires", () => {
   const soon = { notAfterMs: NOW_MS + 2 * DAY_MS };
   expect(decideSwitch(soon, successor, partners(), NOW_MS)).toMatchObject({ kind: "wait", untilMs: NOW_MS + DAY_MS });

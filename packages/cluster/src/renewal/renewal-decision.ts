@@ -23,17 +23,26 @@ export interface SwitchDecision {
  * Decides whether the node switches to its successor certificate now. It switches as soon as every partner accepts the
  * successor. If only some partners accept it, the node waits until 14 days after the successor was created, or until
  * one day before the current certificate expires if that is sooner.
+ *
+ * @param partners `elsewhere` lists the sites that do not follow this node. They never receive its announcement, and
+ * learn the successor from the membership instead, so the node does not wait for them.
  */
 export const decideSwitch = (
   current: Pick<Certificate, "notAfterMs">,
   successor: Pick<Certificate, "notBeforeMs">,
-  partners: { readonly all: readonly string[]; readonly having: ReadonlySet<string> },
+  partners: {
+    readonly all: readonly string[];
+    readonly having: ReadonlySet<string>;
+    readonly elsewhere?: ReadonlySet<string>;
+  },
   nowMs: number,
 ): SwitchDecision => {
   const untilMs = Math.min(successor.notBeforeMs + BACKDATE_MS + OVERLAP_MS, current.notAfterMs - MARGIN_MS);
   const having = partners.all.filter((origin) => partners.having.has(origin));
-  const waitingFor = partners.all.filter((origin) => !partners.having.has(origin));
+  const lacking = partners.all.filter((origin) => !partners.having.has(origin));
+  const awaited = lacking.filter((origin) => !partners.elsewhere?.has(origin));
   // Never switch to a certificate that no partner accepts, even after the deadline.
+  const waitingFor = having.length + awaited.length > 0 ? awaited : lacking;
   const isOverlapOver = nowMs >= untilMs && having.length > 0;
   const kind = waitingFor.length === 0 ? "all-have-it" : isOverlapOver ? "overlap-over" : "wait";
   return { kind, having, waitingFor, untilMs };

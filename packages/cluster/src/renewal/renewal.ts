@@ -9,6 +9,7 @@ import {
   loadSuccessor,
   type SuccessorAnnouncement,
 } from "@concordat/identity";
+import { formatNames } from "@concordat/system/internal";
 import type { Logger } from "../log/logger.js";
 import { decideSwitch, isRenewalDue, type SwitchDecision } from "./renewal-decision.js";
 
@@ -47,12 +48,16 @@ export class Renewal {
   #effects: RenewalEffects = { show: () => undefined, sayHelloAgain: () => undefined };
   /** How long before expiry a renewal starts, or `undefined` to never renew. */
   renewBeforeMs: number | undefined;
+  /** Returns the sites that do not follow this node. A renewal does not wait for them. */
+  sitesElsewhere: () => ReadonlySet<string> = () => new Set();
   #identity: Identity;
   #successor: Successor | undefined;
   /** The partners that accept the successor. */
   readonly #having = new Set<string>();
   #last: Promise<unknown> = Promise.resolve();
   #timer: NodeJS.Timeout | undefined;
+  /** Whether a check is queued. One check serves all partners that have accepted the successor before it starts. */
+  #isLookQueued = false;
 
   private constructor(context: RenewalContext, identity: Identity) {
     this.#context = context;
@@ -163,7 +168,10 @@ export class Renewal {
   }
 
   #look(): void {
+    if (this.#isLookQueued) return;
+    this.#isLookQueued = true;
     void this.#serially(async () => {
+      this.#isLookQueued = false;
       const nowMs = this.#context.nowMs();
       await this.#dropInvalid(nowMs);
       if (this.#successor === undefined && isRenewalDue(this.#identity.certificate, this.renewBeforeMs, nowMs))
@@ -218,7 +226,7 @@ export class Renewal {
 
   #decide({ identity }: Successor): SwitchDecision {
     const { nowMs, partners } = this.#context;
-    const states = { all: partners(), having: this.#having };
+    const states = { all: partners(), having: this.#having, elsewhere: this.sitesElsewhere() };
     return decideSwitch(this.#identity.certificate, identity.certificate, states, nowMs());
   }
 
@@ -226,7 +234,7 @@ export class Renewal {
     const successor = this.#successor;
     if (successor === undefined) return;
     const { directory, logger, partners } = this.#context;
-    const without = this.#decide(successor).waitingFor;
+    const without = partners().filter((origin) => !this.#having.has(origin));
     await adoptSuccessor(directory);
     this.#identity = successor.identity;
     this.#successor = undefined;
@@ -236,11 +244,11 @@ export class Renewal {
       { event: "certificate_renewed", fingerprintSha256, why, without },
       without.length === 0
         ? `switched to the certificate ${fingerprintSha256}, which every partner has accepted`
-        : `switched to the certificate ${fingerprintSha256}, which ${without.join(", ")} did not receive yet; members receive it automatically, and for other partners, copy the output of show-replication-certificate into server.toml there`,
+        : `switched to the certificate ${fingerprintSha256}, which ${formatNames(without)} did not receive yet; members receive it automatically, and for other partners, copy the output of show-replication-certificate into server.toml there`,
     );
     // Partners that accept the new certificate reconnect without an interruption. The other partners are disconnected
     // in both directions so that they notice the change.
-    for (const origin of partners()) this.#effects.sayHelloAgain(origin, { both: without.includes(origin) });
+    for (const origin of partners()) this.#effects.sayHelloAgain(origin, { both: !this.#having.has(origin) });
   }
 
   #serially<T>(work: () => Promise<T>): Promise<T> {

@@ -22,8 +22,9 @@ export const renewalAnswer = (certificates: NodeCertificates): RenewalAnswer => 
 
 /** Describes the renewal in progress, or returns `undefined` if no renewal is running. */
 export const renewalJson = ({ renewal }: NodeCertificates): RenewalJson | undefined => {
-  if (renewal.progress === undefined) return undefined;
-  const { successor, having, waitingFor, untilMs } = renewal.progress;
+  const { progress } = renewal;
+  if (progress === undefined) return undefined;
+  const { successor, having, waitingFor, untilMs } = progress;
   const until = new Date(untilMs).toISOString();
   return { successorFingerprintSha256: successor.fingerprintSha256, having, waitingFor, until };
 };

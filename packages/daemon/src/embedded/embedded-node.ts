@@ -80,7 +80,11 @@ export const prepareNode = async (directory: string, given: Log = SILENT_LOG): P
     const backups = new ScheduledBackups(backedUp, backup);
     onAbort(closing, () => void backups.close());
     const parts: EmbeddedParts = { replica, directory, discardedFiles, room, backups, record, identityBackup, log };
-    const findings = { ...ownFindings(status, membership, directory), warnings, backups: record };
+    const findings = {
+      ...ownFindings(() => readStatus(parts, "sampled"), membership, directory),
+      warnings,
+      backups: record,
+    };
     rememberNodeHost(replica, { findings, log: ownLog, onRefusal: (code) => metrics?.observeRefusal(code) });
 
     const onMetrics = (created: NodeMetrics): void => {

@@ -2,7 +2,7 @@ import { findServedNode } from "@concordat/cluster/internal";
 import { DEFAULT_THRESHOLDS, type Remedy, remedyText, type StatusDetail } from "@concordat/http-api/json";
 import type { BackupOptions, Log, Replica } from "@concordat/replica";
 import { type LoginFacts, routeReportsOf } from "@concordat/replica/internal";
-import { type NodeDescription, type NodeStatus, nodeStatus } from "../admin/node-status.js";
+import { type NodeDescription, type NodeStatus, nodeStatus, sampledNodeStatus } from "../admin/node-status.js";
 import type { BackupRecord } from "../database/backup-record.js";
 import type { DiscardedFiles } from "../database/discarded-files.js";
 import type { DiskSpace } from "../database/disk-space.js";
@@ -23,7 +23,7 @@ export interface EmbeddedParts {
 }
 
 /** Returns the status that a daemon would have, with remedies that suit an application. */
-export const readStatus = (parts: EmbeddedParts, detail?: StatusDetail): NodeStatus => {
+export const readStatus = (parts: EmbeddedParts, detail?: StatusDetail | "sampled"): NodeStatus => {
   const { backups, directory, discardedFiles, replica, room } = parts;
   const { login } = routeReportsOf(replica);
   const { certificates, membership, refused = { list: () => [] } } = findServedNode(replica)?.network ?? {};
@@ -46,7 +46,8 @@ export const readStatus = (parts: EmbeddedParts, detail?: StatusDetail): NodeSta
     const remedies = problem.remedies && rewordForApplication(problem.remedies);
     return remedies ? { ...problem, remedies, remedy: remedyText(remedies, directory) } : problem;
   };
-  const status = nodeStatus({ replica, refused, node }, detail);
+  const sources = { replica, refused, node };
+  const status = detail === "sampled" ? sampledNodeStatus(sources) : nodeStatus(sources, detail);
   const conditions = (status.conditions ?? []).map((one) => ({
     ...reword(one),
     message: rewordConfiguration(one.message),
