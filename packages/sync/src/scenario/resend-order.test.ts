@@ -97,14 +97,17 @@ const setUp = async (clientVersion?: string) => {
 };
 
 describe("confirmed writes keep their order without a finding", () => {
-  test.for([undefined, "861bdba", RELEASE, "b2a832b"])("if the later device resends first (client: %s)", async (version) => {
-    const { ann, bob, restore, write, resend, read, reports } = await setUp(version);
-    await write(ann, CLOSE);
-    await write(bob, REOPEN);
-    await restore();
-    await resend(bob, ann);
-    expect([await read(), reports()]).toEqual([[...OPEN, 11], []]);
-  });
+  test.for([undefined, "861bdba", RELEASE, "b2a832b"])(
+    "if the later device resends first (client: %s)",
+    async (version) => {
+      const { ann, bob, restore, write, resend, read, reports } = await setUp(version);
+      await write(ann, CLOSE);
+      await write(bob, REOPEN);
+      await restore();
+      await resend(bob, ann);
+      expect([await read(), reports()]).toEqual([[...OPEN, 11], []]);
+    },
+  );
 
   test.for(["the same backup", "a backup of the resend"])("through a second restore from %s", async (source) => {
     const { ann, bob, backUp, restore, write, resend, read, reports } = await setUp();
