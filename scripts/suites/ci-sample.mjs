@@ -20,7 +20,7 @@ export const CI_SAMPLE = [
   "apps/node/test/replication/{conformance,refresh}",
   "apps/node/test/retention/{archive-kills,partner-waits}",
   "apps/node/test/sites/{fixed-areas,site-lifecycle,sites,stolen-site}",
-  "apps/node/test/sizes/{hard-limits,online-clients,only-hub,two-hubs}",
+  "apps/node/test/sizes/*",
   "apps/node/test/ui/{access,concurrent-writes,forms}",
   "apps/ui/test/operator/operator",
   "examples/directory/test/*",
