@@ -1,0 +1,90 @@
+// Eight applications form a ring in this process. The tests check the promises that depend on a node's partners.
+import { join } from "node:path";
+import { type SharedReplicaOptions, serve, sharedReplica } from "@concordat/concordat";
+import { SILENT_LOG } from "@concordat/replica";
+import { expect, it } from "vitest";
+import { advanceClock } from "../testing/clock-shift.js";
+import { eventually } from "../testing/eventually.js";
+import { freePort } from "../testing/free-port.js";
+import type { TestNode } from "../testing/node.js";
+import { applications, createNodes } from "../testing/nodes.js";
+
+const KINDS = { order: { placedAt: { type: "date", ordered: true } } } as const;
+const MINUTE_MS = 60_000;
+
+type Settings = Pick<SharedReplicaOptions, "purgeWaitsForPartners" | "stalenessMaxMs">;
+
+const start = async (node: TestNode, settings: Settings, bindAddress?: string) => {
+  const directory = join(node.directory, "data");
+  const getDb = sharedReplica({ directory, kinds: KINDS, log: SILENT_LOG, ...settings });
+  applications.push(getDb);
+  const db = await getDb();
+  const { members } = await serve(db, { directory, origin: node.origin, bindAddress, log: SILENT_LOG });
+  return { db, members, node, origin: node.origin, stop: () => getDb.close() };
+};
+
+type Application = Awaited<ReturnType<typeof start>>;
+
+/** Starts a ring, and restarts its nodes to end the additional links of their joins. */
+const startRing = async (settings: Settings = {}): Promise<[Application, ...Application[]]> => {
+  const joined: Application[] = [];
+  for (const node of await createNodes(8)) {
+    const application = await start(node, settings);
+    if (joined[0]) await application.members.join(await joined[0].members.invite());
+    joined.push(application);
+  }
+  await eventually(() => joined.every(({ members }) => members.list().length === 8), Boolean);
+  await Promise.all(joined.map(({ stop }) => stop()));
+  const ring = await Promise.all(joined.map(({ node }) => start(node, settings)));
+  const isLinked = ({ db }: Application) => db.status().partners.filter(({ state }) => state === "in-sync").length >= 3;
+  await eventually(() => ring.every(isLinked), Boolean);
+  return ring as [Application, ...Application[]];
+};
+
+const problemsOf = async ({ node }: Application) =>
+  ((await node.status()).conditions ?? []).filter(({ severity }) => severity !== "note");
+
+it("a member behind a closed port reports its unsent writes, and its consumers report the member", async () => {
+  const [first, ...others] = await startRing();
+  await first.stop();
+  const hidden = await start(first.node, {}, `127.0.0.1:${await freePort()}`);
+  const order = await hidden.db.kinds.order.create({ placedAt: new Date() });
+  expect(await hidden.db.waitUntilSent({ timeoutMs: 0 })).toEqual({ kind: "timeout" });
+
+  // A node used to drop its link as soon as a membership exchange with the member had failed.
+  const reportsMember = async (other: Application): Promise<boolean> =>
+    other.members.list().some(({ origin, answers }) => origin === hidden.origin && answers === false) &&
+    (await problemsOf(other)).some(({ code, partner }) => code === "unreachable" && partner === hidden.origin);
+  const countReporters = async () => (await Promise.all(others.map(reportsMember))).filter(Boolean).length;
+  expect(await eventually(countReporters, (count) => count >= 3)).toBeGreaterThanOrEqual(3);
+
+  advanceClock(2 * MINUTE_MS);
+  expect((await problemsOf(hidden)).map(({ code }) => code)).toContain("partner-behind");
+
+  await hidden.stop();
+  const back = await start(first.node, {});
+  expect(await back.db.waitUntilSent({ timeoutMs: 60_000 })).toEqual({ kind: "sent" });
+  await eventually(async () => (await Promise.all(others.map(({ db }) => db.get(order)))).every(Boolean), Boolean);
+});
+
+it("a lost member holds up its three consumers, and only a node without any partner becomes stale", async () => {
+  const [lost, ...others] = await startRing({ purgeWaitsForPartners: true, stalenessMaxMs: 5 * MINUTE_MS });
+  // The purge cannot wait for the four members that a node does not pull from regularly, and every node says so.
+  for (const application of [lost, ...others])
+    expect((await problemsOf(application)).filter(({ code }) => code === "purge-unlinked")).toHaveLength(4);
+
+  await lost.stop();
+  // Retention waits for the same list of suppliers as the purge.
+  const waitsForLost = ({ db }: Application) => db.status().purgeWaitsFor?.some(({ origin }) => origin === lost.origin);
+  await expect.poll(() => others.filter(waitsForLost)).toHaveLength(3);
+  for (const { db } of others) {
+    await db.kinds.order.create({ placedAt: new Date() });
+    expect(await db.waitUntilSent({ timeoutMs: 60_000 })).toEqual({ kind: "sent" });
+    expect(db.status().isStale).toBeUndefined();
+  }
+
+  const [last, ...rest] = others as [Application, ...Application[]];
+  await Promise.all(rest.map(({ stop }) => stop()));
+  advanceClock(6 * MINUTE_MS);
+  await expect.poll(() => last.db.status().isStale).toBe(true);
+});
