@@ -44,7 +44,9 @@ export const convertLdif = async (db: Database, ldif: string): Promise<Conversio
     const groupsOf = (member: LdapEntry): Uuid[] =>
       [...(memberships.get(member) ?? [])].flatMap((group) => uuids.get(group) ?? []);
     for (const [group, name] of groupNames) uuids.set(group, await kinds.group.create({ name }));
-    for (const [group, uuid] of uuids) await kinds.group.modify(uuid, { memberOf: { add: groupsOf(group) } });
+    // If an account is its own group, the other members of that group must not inherit the account's memberships.
+    for (const [group, uuid] of uuids)
+      if (!isPerson(group)) await kinds.group.modify(uuid, { memberOf: { add: groupsOf(group) } });
     for (const { entry, ...person } of attributes) await kinds.person.create({ ...person, memberOf: groupsOf(entry) });
   });
   const disabled = attributes.filter((person) => person.disabled).length;

@@ -90,6 +90,17 @@ test("groups with the same cn stay separate", async () => {
   ]);
 });
 
+test.each(["memberUid: ann", "member: uid=ann,ou=a"])(
+  "the members of an account's own group do not inherit the groups that list the account as %s",
+  async (member) => {
+    const { db } = await openMemoryNode();
+    const ann = person("ann", "objectClass: posixGroup\ncn: ann\ngidNumber: 7\nmemberUid: bob");
+    const admins = `dn: cn=admins,ou=a\nobjectClass: posixGroup\ncn: admins\n${member}\n\n`;
+    await convertLdif(db, ann + person("bob") + admins);
+    expect([await groupsOf(db, "ann"), await groupsOf(db, "bob")]).toEqual([["admins", "ann"], ["ann"]]);
+  },
+);
+
 test.each([
   ["two people with one uid", person("ann") + person("Ann", "", "b"), "occurs twice"],
   ["an invalid uid", person("ann") + person("a b"), "not a valid name"],
