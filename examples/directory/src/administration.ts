@@ -81,7 +81,9 @@ export class Administration {
   }
 
   removeSshKey(person: Uuid, label: string): Promise<SentOutcome> {
-    return this.#revoke(this.db.kinds.person.modify(person, { sshKeys: { remove: [label] } }, ALWAYS));
+    // With `always`, the entry stores the label until the purge, even if no key has that label.
+    const always = label.length <= LABEL_LENGTH_MAX;
+    return this.#revoke(this.db.kinds.person.modify(person, { sshKeys: { remove: [label] } }, { always }));
   }
 
   /** Sets a password, which ends all sessions. It also lifts a lock-out, by deleting the attempts that this node has. */

@@ -40,7 +40,8 @@ export class Authentication {
 
     const secret = randomBytes(32).toString("base64url");
     const { result: sessionId } = await this.db.transact(async ({ kinds: { attempt, session } }) => {
-      for (const uuid of attempts) await attempt.delete(uuid);
+      // A simultaneous log-in may have deleted some of these attempts already.
+      for (const entry of await attempt.getMany(attempts)) if (entry) await attempt.delete(entry.uuid);
       return session.create({
         person: person.uuid,
         secretHash: sha256(secret),

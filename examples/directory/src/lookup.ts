@@ -1,5 +1,5 @@
 import type { Entry, KindAttributes, Uuid } from "concordat";
-import type { Database, kinds } from "./kinds.js";
+import { type Database, type kinds, personName } from "./kinds.js";
 
 export type Person = Entry<KindAttributes<typeof kinds.person>>;
 
@@ -16,8 +16,10 @@ export const expectFresh = (db: Database): void => {
 };
 
 /** Finds a person by name. If two disconnected nodes have each given the name away, it identifies nobody. */
-export const findPerson = async (db: Database, name: string): Promise<Person | undefined> => {
-  const [person, namesake] = (await db.kinds.person.query({ where: { name: name.toLowerCase() }, limit: 2 })).entries;
+export const findPerson = async (db: Database, givenName: string): Promise<Person | undefined> => {
+  const { data: name } = personName.safeParse(givenName.toLowerCase());
+  if (name === undefined) return undefined;
+  const [person, namesake] = (await db.kinds.person.query({ where: { name }, limit: 2 })).entries;
   return namesake ? undefined : person;
 };
 

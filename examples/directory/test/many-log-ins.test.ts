@@ -60,6 +60,32 @@ test(`the cost of a log-in does not grow, and a person with ${LOG_INS} log-ins c
   expect([await auth.verify(token), await auth.logIn("monitor", "secret")]).toEqual([undefined, { kind: "rejected" }]);
 });
 
+test("simultaneous log-ins of one person all succeed", async () => {
+  const { admin, auth, db } = await openMemoryNode();
+  await setCheapPassword(db, await admin.createPerson("ann"), "secret");
+  await auth.logIn("ann", "typo");
+  const outcomes = await Promise.all([1, 2, 3].map(() => auth.logIn("ann", "secret")));
+  expect(outcomes.map(({ kind }) => kind)).toEqual(["accepted", "accepted", "accepted"]);
+  expect(await db.kinds.attempt.count()).toBe(0);
+});
+
+test("a log-in with a name that is not valid Unicode is rejected", async () => {
+  const { auth } = await openMemoryNode();
+  expect(await auth.logIn("ann\ud800", "secret")).toEqual({ kind: "rejected" });
+});
+
+test("removing an SSH key with an overlong label stores nothing, unless the person has that key", async () => {
+  const { admin, db } = await openMemoryNode();
+  const [person, label] = [await admin.createPerson("ann"), "x".repeat(1_000)];
+  const before = await db.kinds.person.get(person);
+  await admin.removeSshKey(person, label);
+  expect(await db.kinds.person.get(person)).toEqual(before);
+
+  await db.kinds.person.modify(person, { sshKeys: { set: { [label]: "ssh-ed25519 AAAA" } } });
+  await admin.removeSshKey(person, label);
+  expect((await db.kinds.person.get(person))?.attributes.sshKeys).toBeUndefined();
+});
+
 test("a person whose entry is full can be disabled", async () => {
   const { admin, db } = await openMemoryNode();
   const person = await admin.createPerson("ann");
