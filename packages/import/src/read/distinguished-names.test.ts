@@ -178,3 +178,19 @@ it("compares a dn in a CSV file as LDAP does, but not the other values of a colu
   await load(`dn;cents\n${ANN};1\nDN50;2\n`, options);
   expect(await load(`dn;cents\n${RESPELLED};1\ndn50;2\n`, options)).toMatchObject({ created: 1, updated: 1 });
 });
+
+it.each([{ key: "dn" }, { key: ["dn", "o"] }])(
+  "rejects a CSV file that has one key in two spellings with %j, instead of dropping a row",
+  async (options) => {
+    const { content, load } = await openImporting();
+    const text = `dn;o;cents\n${ANN};a;1\n${RESPELLED};a;2\n`;
+    await expect(load(text, { kind: "thing", ...options })).rejects.toThrow(/line 3 .*different spelling/);
+    expect(await content()).toEqual([]);
+  },
+);
+
+it("accepts two spellings of a dn in a CSV file if another part of the key differs", async () => {
+  const { load } = await openImporting();
+  const text = `dn;o;cents\n${ANN};a;1\n${RESPELLED};b;2\n`;
+  expect(await load(text, { kind: "thing", key: ["dn", "o"] })).toMatchObject({ created: 2 });
+});

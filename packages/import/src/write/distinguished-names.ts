@@ -52,6 +52,7 @@ export class DistinguishedNames {
    * @param entries the entries that the row matches
    */
   expectDistinct(key: RowKey, row: ImportRow, entries: readonly Entry[] = []): void {
+    if (row.isPart && key.hasDn) this.#expectOneSpelling(key, row);
     const column = key.column === undefined ? undefined : dnColumnOf(row);
     if (column === undefined) return;
     const given = looseText(row.attributes[column]) ?? "";
@@ -74,6 +75,14 @@ export class DistinguishedNames {
       reject(`occurs earlier in the file, with a different ${key.column}`);
     if (entries.length === 1 && !this.#pair(`entry ${entries[0]?.uuid}`, dn))
       reject(`and an earlier dn in the file match the same entry, one by its ${key.column} and the other by its dn`);
+  }
+
+  /** A CSV file must not repeat a key. The general check compares UUIDs, and each spelling derives another UUID. */
+  #expectOneSpelling(key: RowKey, row: ImportRow): void {
+    const given = looseText(key.valueIn(row));
+    if (given === undefined || this.#pair(`key ${key.isUnique ? "" : key.scopeOf(row)} ${key.textInRow(row)}`, given))
+      return;
+    throw new Problem("invalid_body", `An earlier line has the ${key.column} ${given} in a different spelling.`);
   }
 
   /** Pairs a subject with a value. Returns false if the subject already has another value. */
