@@ -12,16 +12,6 @@ export interface CounterIncrement extends Counter {
   readonly increment: number;
 }
 
-/** An increment that repeats a rejected transaction, and that counts under the identity of that transaction. */
-export interface RepeatedIncrement {
-  readonly by: string;
-  readonly number: number;
-  readonly increment: number;
-}
-
-/** A transaction's repeated increments, by the key of their counter. */
-export type RepeatedIncrements = ReadonlyMap<string, readonly RepeatedIncrement[]>;
-
 export const keyOfCounter = ({ attribute, uuid }: Counter): string => uuid + attribute;
 
 /** Returns the sum of a transaction's increments for each counter that it changes, including those of new entries. */

@@ -1,13 +1,23 @@
 import type { Operation } from "@concordat/client/protocol";
-import type { ClientCount } from "@concordat/replica";
+import type { ClientCount, Transaction } from "@concordat/replica";
 import { insertProvisional, markProvisional } from "@concordat/replica/internal";
 import { clientCountOf } from "@concordat/replica/sync";
-import type { OperationContext } from "./apply-operations.js";
+import type { UnpackedWrite } from "../request/received-request.js";
 import { type Counter, keyOfCounter } from "./counter-increments.js";
-import { firstStepOf, nextTotal } from "./running-total.js";
+import { firstStepOf, nextTotal, type Unknowns } from "./running-total.js";
+
+/** One operation of a client's transaction. */
+interface CounterContext extends Unknowns {
+  readonly transaction: Transaction;
+  /** The client ID under which counters store this client's running totals. */
+  readonly by: string;
+  readonly write: UnpackedWrite;
+  /** The index of the operation in `write`. */
+  readonly at: number;
+}
 
 /** Returns the running total that counts the increment of one operation under the client's own ID. */
-export const countIncrement = async (context: OperationContext, { attribute, uuid }: Counter): Promise<ClientCount> => {
+export const countIncrement = async (context: CounterContext, { attribute, uuid }: Counter): Promise<ClientCount> => {
   const { at, by, transaction, write } = context;
   const known = await clientCountOf(transaction, uuid, attribute, by);
   const next: ClientCount = { by, ...nextTotal(known, { write, at, attribute }, context) };
@@ -19,7 +29,7 @@ export const countIncrement = async (context: OperationContext, { attribute, uui
  * Returns whether `countInParts` must change a counter, after the rest of the operation has been written. That is the
  * case in a retry. After a rejection, it is also the case for a new entry, which another database may already have.
  */
-export const isCountedInParts = ({ at, hasRejected, write }: OperationContext, counter: Counter): boolean =>
+export const isCountedInParts = ({ at, hasRejected, write }: CounterContext, counter: Counter): boolean =>
   write.repeated?.has(keyOfCounter(counter)) || (hasRejected && write.operations[at]?.op === "create");
 
 /**
@@ -27,7 +37,7 @@ export const isCountedInParts = ({ at, hasRejected, write }: OperationContext, c
  * becomes a provisional total of its original transaction, so the original replaces it. Only the rest is new.
  */
 export const countInParts = async (
-  context: OperationContext,
+  context: CounterContext,
   counter: Counter,
   writeCount: (count: ClientCount) => Promise<void>,
 ): Promise<void> => {

@@ -1,9 +1,10 @@
-import { PROTOCOL_LIMITS, type SyncResponse } from "@concordat/client/protocol";
+import { PROTOCOL_LIMITS } from "@concordat/client/protocol";
 import { type Clock, isWriterOf } from "@concordat/replica";
 import type { TokenRow } from "@concordat/replica/internal";
 import { decodeToken } from "@concordat/replica/sync";
 import { type ClientToken, encodeContent } from "../../request/client-token.js";
 import type { ReceivedRequest } from "../../request/received-request.js";
+import type { PushOutcome } from "../push-outcome.js";
 import type { Receipts } from "../receipts/receipts.js";
 import { RejectedIncrements } from "../rejections/rejected-increments.js";
 import { isRejectionMark } from "../rejections/rejection-marks.js";
@@ -40,8 +41,6 @@ type State =
   | "new-gap"
   /** An earlier request has found that gap. The gap lasts until the client has a new ID. */
   | "known-gap";
-
-export type PushOutcome = Pick<SyncResponse, "last" | "rejected" | "fork">;
 
 export const hasGap = ({ state }: Standing): boolean => state === "new-gap" || state === "known-gap";
 

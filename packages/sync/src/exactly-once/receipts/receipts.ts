@@ -2,8 +2,8 @@ import type { Write } from "@concordat/client/protocol";
 import { type ChangeId, notesIn, type Transaction, type Uuid } from "@concordat/replica";
 import { isOwnSiteChange } from "@concordat/replica/internal";
 import { coversChange, type Receipt, readReceipts, tokenOfChange, writeReceipt } from "@concordat/replica/sync";
+import type { RepeatedIncrements } from "../../request/received-request.js";
 import { SyncProblem } from "../../request/sync-problem.js";
-import type { RepeatedIncrements } from "../../write/counter-increments.js";
 import { hashedUuid } from "../../write/hashed-uuid.js";
 
 const DAY_MICROS = 86_400_000_000;

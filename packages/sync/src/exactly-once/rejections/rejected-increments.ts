@@ -1,14 +1,14 @@
 import type { Operation, ValueChange } from "@concordat/client/protocol";
 import type { ServerUuid } from "@concordat/replica";
-import { type ReceivedRequest, type ReceivedWrite, unpackWrite } from "../../request/received-request.js";
 import {
-  type Counter,
-  keyOfCounter,
+  type ReceivedRequest,
+  type ReceivedWrite,
   type RepeatedIncrement,
   type RepeatedIncrements,
-  sumIncrements,
-} from "../../write/counter-increments.js";
-import type { PushOutcome } from "../gaps/client-position.js";
+  unpackWrite,
+} from "../../request/received-request.js";
+import { type Counter, keyOfCounter, sumIncrements } from "../../write/counter-increments.js";
+import type { PushOutcome } from "../push-outcome.js";
 import type { Receipts } from "../receipts/receipts.js";
 import { closedMarkOf, findOriginal, type Original, originalMarkOf, readRejectionMarks } from "./rejection-marks.js";
 

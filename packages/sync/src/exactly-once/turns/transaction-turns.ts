@@ -1,7 +1,7 @@
 import type { Operation } from "@concordat/client/protocol";
 import { type ReceivedRequest, type ReceivedWrite, unpackWrite } from "../../request/received-request.js";
 import type { UserRights } from "../../request/user-rights.js";
-import type { PushOutcome } from "../gaps/client-position.js";
+import type { PushOutcome } from "../push-outcome.js";
 import { claimOf } from "../receipts/change-token.js";
 import { readConfirmed } from "../resends/order-marks.js";
 import { needsOrder } from "../resends/resend-plan.js";
