@@ -87,6 +87,7 @@ export const addInvite = (program: Command): void => {
               "If the new machine has no open port (for example behind NAT), omit --origin to make it outbound-only.",
             ]
           : [`  concordat join ${answer.token}`]),
+        "That command sets up a server. An application passes the token to members.join() instead.",
       ],
       notes: warningsOf(answer, removal ? [] : members),
     };
