@@ -346,6 +346,24 @@ describe("a strict node whose validator has been tightened", () => {
       expect(await overStored(type, newer, { ...newer, size: "x" })).toHaveProperty("size", 12);
     });
 
+    it("keeps a valid edit of an inner object that also gets its own fallback", async () => {
+      const outerDefaults = { editor: { ...defaults, size: 14 }, version: 1 };
+      const outer = z.object({ editor: type, version: z.number() }).catch(outerDefaults);
+      const editor = { ...stored, language: "de", theme: "sepia" };
+      for (const edit of validEdits) {
+        const edited = { editor: { ...editor, ...edit } };
+        expect(await overStored(outer, { editor }, edited)).toEqual(edited);
+      }
+    });
+
+    it("does not store an invalid member that the fallback's variant of a union ignores", async () => {
+      const light = z.object({ theme: z.literal("light"), size: z.number(), glare: z.number() });
+      const union = z
+        .discriminatedUnion("theme", [light, z.object({ ...members, theme: z.literal("dark") })])
+        .catch({ theme: "light", size: 12, glare: 1 });
+      expect(await overStored(union, stored, { ...stored, size: 18, nickname: 7 })).not.toHaveProperty("nickname");
+    });
+
     it("compares the types if the fallback itself is invalid", async () => {
       const unanswerable = z.object(members).catch({ ...defaults, language: "" });
       expect(await overStored(unanswerable, stored, { ...stored, size: 18 })).toEqual({ ...stored, size: 18 });
