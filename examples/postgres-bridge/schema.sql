@@ -198,12 +198,12 @@ declare
   part regclass;
   virtual_column text := (
     select min(quote_ident(attname)) from pg_attribute
-    where attrelid = source and attgenerated = 'v' and not attisdropped and (
-      attname in (
-        select (parse_ident(captures[1], false))[1]
-        from regexp_matches(query, $re$\mchanged["\s)]*\.\s*("(?:[^"]|"")+"|[[:alpha:]_][\w$]*)$re$, 'gi') as captures
-      )
-      or query ~* $re$\(\s*changed(\.\*)?\s*\)$re$ and strpos(query, quote_literal(attname)) > 0
+    where attrelid = source and attgenerated = 'v' and not attisdropped and attname in (
+      select coalesce((parse_ident(captures[1], false))[1], captures[2])
+      from regexp_matches(query, concat_ws('|',
+        $re$--[^\n]*|/\*(?:[^*]|\*+[^*/])*\*+/|'[^']*'$re$,
+        $re$\mchanged["\s)]*\.\s*("(?:[^"]|"")+"|[[:alpha:]_][\w$]*)$re$,
+        $re$\(\s*changed(?:\.\*)?\s*\)(?:::jsonb?)?\s*->>?\s*'([^']*)'$re$), 'gi') as captures
     )
   );
 begin

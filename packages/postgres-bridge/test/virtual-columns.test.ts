@@ -34,6 +34,8 @@ describe.runIf(Number(version) >= 180_000)("on a table with virtual columns", ()
     'select changed."Odd ""Name"',
     "select changed.uuid_stored where changed.uuid is not null",
     "select (to_jsonb(changed) ->> 'uuid')::uuid",
+    "select (row_to_json(changed.*)::jsonb->>'uuid')::uuid",
+    "select /* the row's key */ changed.uuid where 'a' <> '--'",
   ])("bridge_watch rejects %s", async (query) => {
     const { pool, watch } = await start();
     await expect(watch(query)).rejects.toMatchObject({ code: "0A000", message: expect.stringContaining("as stored") });
@@ -45,6 +47,11 @@ describe.runIf(Number(version) >= 180_000)("on a table with virtual columns", ()
     "select md5(changed.id::text)::uuid",
     "select products.uuid from public.products where id = changed.id",
     "select (to_jsonb(changed) ->> 'uuid_stored')::uuid",
+    "select changed.uuid_stored -- changed.uuid is virtual\n",
+    "select /* not changed.uuid */ changed.uuid_stored",
+    "select changed.uuid_stored where 'changed.uuid' <> ''",
+    "select (changed).uuid_stored where 'uuid' <> ''",
+    "select (jsonb_build_object('uuid', to_jsonb(changed) -> 'uuid_stored') ->> 'uuid')::uuid",
     null,
   ])("bridge_watch accepts %s", async (query) => {
     const { pool, watch } = await start();
