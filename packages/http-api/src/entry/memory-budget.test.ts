@@ -2,7 +2,6 @@ import type { Uuid } from "@concordat/crdt";
 import { type Attributes, openReplica, type Replica } from "@concordat/replica";
 import { memoryStorage } from "@concordat/storage";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { oldSpaceBytes } from "../request/heap-limit.js";
 import type { EntryOperation } from "./entry-operation.js";
 import { expectFitsInHeap } from "./memory-budget.js";
 
@@ -57,9 +56,4 @@ it("rejects nothing with a heap of 1 GiB", async () => {
   const operations = creations(2_000, () => ({ text }));
   expect(await verdictOn(operations, 1_023 * MIB)).toBe("body_too_large");
   expect(await verdictOn(operations, 1_024 * MIB)).toBe("fits");
-});
-
-it("takes the heap limit from the last explicit option, or else from V8", () => {
-  expect(oldSpaceBytes(448 * MIB, ["--max-old-space-size=128 --trace-gc", "--max_old_space_size=256"])).toBe(256 * MIB);
-  expect(oldSpaceBytes(448 * MIB, ["--expose-gc"])).toBe(448 * MIB);
 });

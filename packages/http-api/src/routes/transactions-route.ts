@@ -1,12 +1,11 @@
 import { problemOfError } from "@concordat/json";
 import { ReplicaError, readAhead, type Transaction } from "@concordat/replica";
-import { prepareUndelete } from "@concordat/replica/internal";
+import { heapLimitBytes, prepareUndelete } from "@concordat/replica/internal";
 import type { Hono } from "hono";
 import { writerOf } from "../actor/request-actor.js";
 import type { EntryOperation } from "../entry/entry-operation.js";
 import { expectFitsInHeap } from "../entry/memory-budget.js";
 import { applyOperation, type OperationResult, writeHeaders } from "../entry/write-entry.js";
-import { heapLimitBytes } from "../request/heap-limit.js";
 import { readJsonBody } from "../request/request-body.js";
 import type { ApiContext } from "./api-context.js";
 import { parseTransactionBody } from "./transaction-body.js";

@@ -3,6 +3,7 @@ import { performance } from "node:perf_hooks";
 import process from "node:process";
 import zlib from "node:zlib";
 import type { Clock, Crc32, CreateHash, Log, Random } from "../api/ports.js";
+import { oldSpaceBytes } from "./old-space.js";
 import { onAbort } from "./on-abort.js";
 
 /** Prints warnings for an application that has no log. */
@@ -62,3 +63,20 @@ export const systemHash: CreateHash = Object.assign(
 );
 
 export const systemCrc32: Crc32 = zlib.crc32;
+
+let knownHeapBytes: number | undefined;
+
+/**
+ * Returns how many bytes of long-lived objects the JavaScript heap can hold, or infinity if there is no limit. The module
+ * `node:v8` is loaded on the first call, because most processes never need it.
+ */
+export const heapLimitBytes = (): number => {
+  // Bun's heap has no limit, and the number that Bun reports depends on the memory that it has used so far.
+  knownHeapBytes ??= process.versions.bun
+    ? Number.POSITIVE_INFINITY
+    : oldSpaceBytes(process.getBuiltinModule("node:v8").getHeapStatistics().heap_size_limit, [
+        process.env.NODE_OPTIONS ?? "",
+        ...process.execArgv,
+      ]);
+  return knownHeapBytes;
+};
