@@ -210,3 +210,22 @@ test("a site leaves a hub that runs an older version, and prefers an upgraded hu
   await rounds(site, 3 * PAST_VISIT);
   expect(site.follows).toBe(current.origin);
 });
+
+test("a site that avoids its frozen hub links to another hub without waiting for the frozen one", async () => {
+  const { network, a, b, site } = await chain();
+  const connect = network.connect.bind(network);
+  let thaw = (): void => undefined;
+  const frozen = new Promise<undefined>((resolve) => {
+    thaw = () => resolve(undefined);
+  });
+  network.connect = (from, origin) => ({
+    ...connect(from, origin),
+    ...(origin === a.origin && { receive: () => frozen }),
+  });
+  site.avoidedHubs.add(a.origin);
+  site.applied = [];
+  const round = site.start().exchange();
+  await vi.waitFor(() => expect(site.applied).toMatchObject([{ origin: a.origin }, { origin: b.origin }]));
+  thaw();
+  await round;
+});

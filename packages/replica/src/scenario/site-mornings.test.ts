@@ -6,6 +6,7 @@
 import type { Channel } from "@concordat/protocol";
 import { faultyStorage, memoryStorage } from "@concordat/storage";
 import { expect, onTestFinished, test, vi } from "vitest";
+import { memberLinksOf } from "../index.js";
 import { linkState, refused } from "../testing/links.js";
 import { rightsOf } from "../testing/sites.js";
 import { closeAll, dial, originOf, partner, refreshFrom, restart, testNode } from "../testing/test-topology.js";
@@ -104,6 +105,22 @@ test.for([
   }
   expect(count).toBeGreaterThanOrEqual(runsMin);
   expect(count).toBeLessThanOrEqual(runsMax);
+});
+
+test("a site looks for another hub from its start if its own hub has been silent for long enough", async () => {
+  const { a, failHub, follows, night, run, site } = await openChain();
+  const isAvoidedAfter = async (runMs: number): Promise<boolean> => {
+    await run(runMs);
+    await night();
+    await run(0);
+    return memberLinksOf(site.replica).avoidsHub(originOf(a));
+  };
+  failHub(frozen);
+  await night();
+  expect(await isAvoidedAfter(SWITCH_AFTER_MS - 4_000)).toBe(false);
+  // This run ends before the unanswered connection counts as a fault, so the site cannot switch yet.
+  expect(await isAvoidedAfter(8_000)).toBe(true);
+  expect(follows()).toBe(originOf(a));
 });
 
 test("an outage that has ended does not count towards the next one, even after a power cut", async () => {

@@ -44,6 +44,11 @@ export class HubSilence implements BackgroundJob {
     this.#observedMs = this.#storedMs;
   }
 
+  /** Whether the hub has been silent for `switchAfterMs`, according to the stored time. */
+  get hasLasted(): boolean {
+    return this.#storedMs > 0 && this.#storedMs >= (this.context.live().switchAfterMs ?? 0);
+  }
+
   /** Records whether the hub is silent now, and returns the observed time in milliseconds. */
   observe(isSilent: boolean): number {
     const dueAtMs = this.dueAtMs();
