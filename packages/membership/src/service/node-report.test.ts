@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { memberSecret } from "../member-key.js";
+import { ServiceNetwork } from "../testing/service-network.js";
 import { decodeMessage, encodeMessage } from "./message.js";
 import { type NodeReport, NodeReports } from "./node-report.js";
 
@@ -28,4 +29,13 @@ test.for<[string, NodeReport[], NodeReport["settings"]]>([
   const reports = new NodeReports();
   for (const one of received) reports.take([one], new Set([key]), 10);
   expect(reports.of(key)?.settings).toEqual(expected);
+});
+
+test.for([true, false])("the cluster's backups are known only if every node records its own: %s", async (records) => {
+  const network = new ServiceNetwork();
+  const [a, b] = [network.node("a"), network.node("b")];
+  b.reported = { settings: { ...settings, ...(!records && { areBackupsUnknown: true }) } };
+  await b.service.join((await a.service.invite()).token);
+  await a.service.exchange();
+  expect(a.service.backups.isKnown).toBe(records);
 });

@@ -11,7 +11,7 @@ import type { StoredSightings } from "../service/fleet-view.js";
 import type { MembershipState, Renaming } from "../service/membership-host.js";
 import { MembershipService } from "../service/membership-service.js";
 import { decodeMessage, encodeMessage, type Message } from "../service/message.js";
-import type { LinkReport } from "../service/node-report.js";
+import type { LinkReport, NodeReport } from "../service/node-report.js";
 import { SeededChance } from "./seeded-chance.js";
 
 /** The author of every change that these nodes make. */
@@ -96,6 +96,8 @@ export class ServiceNode {
   clockOffMs = 0;
   domainUuid: DomainUuid | undefined;
   links: readonly LinkReport[] = [];
+  /** Further fields of the node's report. */
+  reported: Partial<NodeReport> = {};
   /** False if an application sets the node's origin, as `serve` does. */
   hasOwnOrigin = true;
   isDiskFull = false;
@@ -169,7 +171,13 @@ export class ServiceNode {
         onChange: async () => {
           this.applied = this.service.partners([]).members;
         },
-        report: () => ({ version: "1", certificateEndsMs: 1, links: this.links, domainUuid: this.domainUuid }),
+        report: () => ({
+          version: "1",
+          certificateEndsMs: 1,
+          links: this.links,
+          domainUuid: this.domainUuid,
+          ...this.reported,
+        }),
         ...(this.hasOwnOrigin && { rename: (origin: string) => this.answerAt(origin) }),
         health: () => this.health,
         follows: () => this.follows,
