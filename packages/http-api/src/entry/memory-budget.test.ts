@@ -51,9 +51,19 @@ it("counts the current values of the entries, unless the request writes only one
   expect(await verdictOn(deletions.slice(1))).toBe("fits");
 });
 
+it.for([
+  { letter: "x", length: MIB / 2, expected: "body_too_large" },
+  { letter: "x", length: MIB, expected: "fits" },
+  { letter: "é", length: MIB, expected: "body_too_large" },
+])("counts a stored string unless it is kept outside the heap: $length × $letter", async (given) => {
+  const uuids = await Promise.all(times(3, () => replica.create({ text: given.letter.repeat(given.length) })));
+  const deletions = uuids.map((uuid): EntryOperation => ({ op: "delete", uuid, precondition: undefined }));
+  expect(await verdictOn(deletions)).toBe(given.expected);
+});
+
 it("rejects nothing with a heap of 1 GiB", async () => {
-  const text = "x".repeat(MIB);
-  const operations = creations(2_000, () => ({ text }));
+  const text = "x".repeat(MIB / 2);
+  const operations = creations(4_000, () => ({ text }));
   expect(await verdictOn(operations, 1_023 * MIB)).toBe("body_too_large");
   expect(await verdictOn(operations, 1_024 * MIB)).toBe("fits");
 });

@@ -107,8 +107,14 @@ const countKeys = (value: unknown): number => {
   return Object.keys(value).length + (isRecord(value.set) ? Object.keys(value.set).length : 0);
 };
 
+/**
+ * Returns whether Node.js keeps a string outside the heap after reading it from the database. A request's own strings
+ * are always on the heap, but the size of its body limits them.
+ */
+const isExternal = (text: string): boolean => text.length >= MIB && Buffer.byteLength(text) === text.length;
+
 const estimateValue = (value: unknown): number => {
-  if (typeof value === "string") return BYTES.value + value.length;
+  if (typeof value === "string") return BYTES.value + (isExternal(value) ? 0 : value.length);
   if (typeof value !== "object" || value === null || value instanceof Uint8Array) return BYTES.value;
   const parts: readonly unknown[] = Array.isArray(value) ? value : Object.values(value);
   return parts.reduce((bytes: number, part) => bytes + estimateValue(part), BYTES.container);
