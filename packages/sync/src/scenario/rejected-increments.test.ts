@@ -5,6 +5,7 @@ import type { SyncRequest } from "@concordat/client/protocol";
 import { describe, expect, test } from "vitest";
 import { oneDevice, syncWithin } from "../testing/one-device.js";
 import { votesOn } from "../testing/plain-client.js";
+import { loadReleasedLibrary } from "../testing/released-library.js";
 import { type Board, DAY_MS } from "../testing/sync-world.js";
 
 interface Situation {
@@ -13,10 +14,13 @@ interface Situation {
   readonly isCompact?: boolean;
   /** Whether the client sends neither `mayHaveCounted` nor `repeats`, like a client up to version 1.3. */
   readonly isUnmarked?: boolean;
+  /** The commit of a released client. */
+  readonly release?: string;
 }
 
-const setUp = async ({ isCompact, isUnmarked, returns = true }: Situation = {}) => {
-  const { world, node, id, db, device } = await oneDevice(1);
+const setUp = async ({ isCompact, isUnmarked, release, returns = true }: Situation = {}) => {
+  const { world, node, id, db: current, device } = await oneDevice(1);
+  const db = release ? await device.openTab({}, await loadReleasedLibrary(release)) : current;
   if (isCompact) await node.db.enableCompactCounters({ force: true });
   if (isUnmarked) device.prepare = async (request) => withoutMembers(request, "mayHaveCounted", "repeats");
   const partner = await world.addNode();
@@ -249,5 +253,46 @@ describe("the node reports the counter", () => {
     world.grant("ann", ["north"], { writes: [] });
     await steps.sync();
     expect(await steps.settle()).toEqual({ votes: 1, findings: 1 });
+  });
+});
+
+describe("a client of version 1.3.0", () => {
+  test.for([true, false])("counts a retry once if it adds an entry (the original returns: %s)", async (returns) => {
+    const steps = await setUp({ release: "861bdba", returns });
+    await reject(steps);
+    await steps.retry(({ kinds }) => kinds.task.create({ area: "north", title: "Buy tea" }));
+    expect(await steps.settle()).toEqual({ votes: 1, findings: 0 });
+  });
+
+  test("counts a retry once if an upgraded page has to retry it again", async () => {
+    const steps = await setUp({ release: "861bdba" });
+    await reject(steps);
+    await steps.db.close();
+    const db = await steps.device.openTab();
+    const retry = async (): Promise<void> => {
+      steps.world.grant("ann", ["north"]);
+      await db.retry(db.status().rejected[0]?.id ?? "");
+      await syncWithin(db, 3);
+    };
+    await retry();
+    await steps.restore();
+    steps.forbidProjects();
+    await syncWithin(db, 3);
+    await retry();
+    expect(await steps.settle()).toEqual({ votes: 1, findings: 0 });
+  });
+
+  test.for([false, true])("causes a finding if it corrects an amount (rejected again: %s)", async (isRejectedAgain) => {
+    const steps = await setUp({ release: "861bdba" });
+    await reject(steps);
+    const amend = ({ kinds }: ClientTransaction<Board>) => kinds.task.modify(steps.id, { votes: { increment: 10 } });
+    if (isRejectedAgain) {
+      await steps.db.retry(steps.db.status().rejected[0]?.id ?? "", amend);
+      await steps.sync();
+    }
+    steps.world.grant("ann", ["north"]);
+    await steps.db.retry(steps.db.status().rejected[0]?.id ?? "", isRejectedAgain ? () => undefined : amend);
+    await steps.sync();
+    expect(await steps.settle()).toMatchObject({ findings: 1 });
   });
 });

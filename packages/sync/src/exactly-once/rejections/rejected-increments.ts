@@ -94,10 +94,12 @@ export class RejectedIncrements {
             repeated.set(key, withIncrement(known, original, repeat.increment));
           else doubts.set(key, { uuid, attribute });
         }
-    const inferred = repeated.size === 0 ? findOriginal(this.#marks, operations) : undefined;
-    if (inferred)
+    const inferred = findOriginal(this.#marks, operations);
+    // After an upgrade of the page, `repeats` may name only an earlier retry, which has counted under the original.
+    if (inferred && ![...repeated.values()].flat().some((one) => isSameOriginal(one, inferred)))
       for (const { increment, ...counter } of sumIncrements(operations))
-        repeated.set(keyOfCounter(counter), [{ ...inferred, increment }]);
+        if (inferred.isAmended) doubts.set(keyOfCounter(counter), counter);
+        else repeated.set(keyOfCounter(counter), [{ by: inferred.by, number: inferred.number, increment }]);
     return { repeated, doubts: [...doubts.values()] };
   }
 
@@ -154,12 +156,14 @@ export class RejectedIncrements {
   }
 }
 
+const isSameOriginal = (one: Original, other: Original): boolean => one.by === other.by && one.number === other.number;
+
 /** Adds an increment to the amount that repeats `original`, because several operations may change one counter. */
 const withIncrement = (
   known: readonly RepeatedIncrement[],
   original: Original,
   increment: number,
 ): RepeatedIncrement[] => {
-  const same = known.find(({ by, number }) => by === original.by && number === original.number);
+  const same = known.find((one) => isSameOriginal(one, original));
   return [...known.filter((one) => one !== same), { ...original, increment: (same?.increment ?? 0) + increment }];
 };

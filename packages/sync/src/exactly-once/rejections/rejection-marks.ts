@@ -11,10 +11,13 @@ import { clientTagOf, formatMark } from "../tokens/token-marks.js";
  *
  *     a closed ID   ffffff70, and the 24 digits of the client's name in counters
  *     an original   ffffff6, 5 digits for the client, 8 for the transaction's number, and 12 for its fingerprint
+ *
+ * The fingerprint is a hash of the transaction's first new entry, followed by a hash of its increments.
  */
 const [CLOSED_PREFIX, ORIGINAL_PREFIX] = ["ffffff70", "ffffff6"];
 const NUMBER_DIGITS = 8;
-const FINGERPRINT_DIGITS = 12;
+const [ENTRY_DIGITS, INCREMENTS_DIGITS] = [8, 4];
+const FINGERPRINT_DIGITS = ENTRY_DIGITS + INCREMENTS_DIGITS;
 
 export const isRejectionMark = (mark: string): boolean =>
   mark.startsWith(CLOSED_PREFIX) || mark.startsWith(ORIGINAL_PREFIX);
@@ -31,29 +34,42 @@ export interface Original {
   readonly number: number;
 }
 
+/** A rejected transaction that a later transaction retries. */
+export interface Retried extends Original {
+  /** Whether the retry has other increments than the rejected transaction, whose amounts the mark does not have. */
+  readonly isAmended: boolean;
+}
+
 /** Returns the mark by which `findOriginal` recognizes a retry of the operations, if a retry can be recognized. */
 export const originalMarkOf = ({ by, number }: Original, operations: readonly Operation[]): ServerUuid | undefined => {
-  const [fingerprint, digits] = [fingerprintOf(operations), number.toString(16).padStart(NUMBER_DIGITS, "0")];
-  if (fingerprint === undefined || digits.length > NUMBER_DIGITS) return undefined;
-  return formatMark(ORIGINAL_PREFIX + clientTagOf(by) + digits + fingerprint);
+  const [created, digits] = [operations.find(isCreation), number.toString(16).padStart(NUMBER_DIGITS, "0")];
+  if (created === undefined || digits.length > NUMBER_DIGITS) return undefined;
+  return formatMark(ORIGINAL_PREFIX + clientTagOf(by) + digits + hashEntry(created) + hashIncrements(operations));
 };
 
-/** Returns the rejected transaction of a closed ID that has created the same entries, with the same increments. */
-export const findOriginal = (marks: readonly ServerUuid[], operations: readonly Operation[]): Original | undefined => {
+/**
+ * Returns the rejected transaction of a closed ID whose first new entry the operations create again. Only the UUID of a
+ * new entry distinguishes a retry from a new transaction with the same increments.
+ */
+export const findOriginal = (marks: readonly ServerUuid[], operations: readonly Operation[]): Retried | undefined => {
   const originals = digitsAfter(ORIGINAL_PREFIX, marks);
-  const fingerprint = originals.length > 0 ? fingerprintOf(operations) : undefined;
-  const digits = fingerprint && originals.find((one) => one.endsWith(fingerprint))?.slice(0, -FINGERPRINT_DIGITS);
-  if (!digits) return undefined;
-  const by = digitsAfter(CLOSED_PREFIX, marks).find((one) => digits.startsWith(clientTagOf(one)));
-  return by === undefined ? undefined : { by, number: Number.parseInt(digits.slice(-NUMBER_DIGITS), 16) };
+  if (originals.length === 0) return undefined;
+  // A retry may create further entries, such as a parent that was missing.
+  const created = new Set(operations.filter(isCreation).map(hashEntry));
+  const digits = originals.find((one) => created.has(one.slice(-FINGERPRINT_DIGITS, -INCREMENTS_DIGITS)));
+  const by = digits && digitsAfter(CLOSED_PREFIX, marks).find((one) => digits.startsWith(clientTagOf(one)));
+  if (!digits || !by) return undefined;
+  const number = Number.parseInt(digits.slice(0, -FINGERPRINT_DIGITS).slice(-NUMBER_DIGITS), 16);
+  return { by, number, isAmended: !digits.endsWith(hashIncrements(operations)) };
 };
 
-/** Only the UUID of a new entry distinguishes a retry from a new transaction with the same increments. */
-const fingerprintOf = (operations: readonly Operation[]): string | undefined => {
-  const created = operations.flatMap(({ op, uuid }) => (op === "create" ? uuid : []));
-  if (created.length === 0) return undefined;
+const isCreation = ({ op }: Operation): boolean => op === "create";
+
+const hashEntry = ({ uuid }: Operation): string => hashedUuid("retry", uuid).slice(-ENTRY_DIGITS);
+
+const hashIncrements = (operations: readonly Operation[]): string => {
   const increments = sumIncrements(operations).map(({ attribute, increment, uuid }) => [uuid, attribute, increment]);
-  return hashedUuid("retry", JSON.stringify([created.sort(), increments.sort()])).slice(-FINGERPRINT_DIGITS);
+  return hashedUuid("retry", JSON.stringify(increments.sort())).slice(-INCREMENTS_DIGITS);
 };
 
 const digitsAfter = (prefix: string, marks: readonly ServerUuid[]): string[] =>
