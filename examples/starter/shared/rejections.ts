@@ -11,8 +11,8 @@ const REASONS: Partial<Record<RejectionCode, string>> = {
   invalid_change: "The till and the shop's computer ran different releases.",
   entry_invalid: "The shop's computer did not accept one of the values.",
   entry_not_found: "A product or its stock was missing on the shop's computer.",
-  outcome_unknown: "The shop's computer was restored or replaced before it had confirmed this.",
-  write_lost: "The shop's computer has lost this, and the till has been offline for too long to send it again.",
+  outcome_unknown: "The till could not safely send this again, usually because the shop's computer was restored.",
+  write_lost: "The till could not read this, or an earlier change, from its own storage.",
   check_failed: "The shop's computer failed while checking it.",
   not_allowed: "This till was not allowed to do that.",
 };
