@@ -7,6 +7,7 @@ import { internalsOf } from "../internals/internals-of.js";
 import { setRetention } from "../internals/retention-access.js";
 import { Purging } from "../purge/purging.js";
 import type { StorageFailures } from "../replication/link/storage-failures.js";
+import type { HubSilence } from "../replication/site/hub-silence.js";
 import { backupOf, inPieces } from "../testing/backups.js";
 import { settled } from "../testing/event-loop.js";
 import { Gate } from "../testing/gate.js";
@@ -64,6 +65,12 @@ const CASES: Record<string, (node: TestNode, round: number, job: BackgroundJob) 
   "the trial commit after a storage failure": (_node, _round, job) => {
     (job as StorageFailures).observe("repl://partner", new StorageError("store_full", "The disk is full."));
     (job as StorageFailures).observe("repl://partner");
+  },
+  "the storing of a hub's silence": (node, _round, job) => {
+    node.replica.adjust({ switchAfterMs: 24 * HOUR_MS });
+    const rights = { attribute: "area", reads: ["s2"], writes: ["s2"] };
+    Object.assign(databaseOf(node), { site: { follows: "repl://hub", copiedAtMicros: 1, rights } });
+    (job as HubSilence).observe(true);
   },
   retention: ({ replica }) => setRetention(replica, { order: { by: "at", keepMs: HOUR_MS } }),
 };
