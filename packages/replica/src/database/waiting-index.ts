@@ -19,6 +19,10 @@ export class WaitingIndex {
     return this.#names.get(uuid) ?? [];
   }
 
+  hasNotes(uuid: Uuid): boolean {
+    return this.#names.has(uuid);
+  }
+
   /** Records that the note `name` is being written or removed. */
   observeNote(uuid: Uuid, name: string): void {
     this.#names.set(uuid, (this.#names.get(uuid) ?? new Set<string>()).add(name));
