@@ -109,12 +109,14 @@ const CAUSES = {
 
 const reject = CAUSES["the node rejects a resend"];
 
-describe.for(Object.entries(CAUSES))("if %s", ([, cause]) => {
+describe.for(Object.entries(CAUSES))("if %s", ([name, cause]) => {
   test.for([false, true])("a later increment does not hide the original (unmarked: %s)", async (isUnmarked) => {
     const steps = await setUp({ isUnmarked });
     await cause(steps);
     await steps.vote(10);
-    expect(await steps.settle()).toEqual({ votes: 11, findings: 0 });
+    // The node has not seen what the proxy has refused, so the later increment could be its retry.
+    const findings = isUnmarked && name === "a proxy refuses a resend" ? 1 : 0;
+    expect(await steps.settle()).toEqual({ votes: 11, findings });
   });
 
   test.for([true, false])("a retry counts once (the original returns: %s)", async (returns) => {
@@ -262,6 +264,22 @@ describe("a client of version 1.3.0", () => {
     await reject(steps);
     await steps.retry(({ kinds }) => kinds.task.create({ area: "north", title: "Buy tea" }));
     expect(await steps.settle()).toEqual({ votes: 1, findings: 0 });
+  });
+
+  test.for([0, 0.9])("causes a finding if it retries what a proxy has refused, after %d days", async (days) => {
+    const steps = await setUp({ release: "861bdba" });
+    await CAUSES["a proxy refuses a resend"](steps);
+    steps.world.nowMs += days * DAY_MS;
+    await steps.retry();
+    expect(await steps.settle()).toMatchObject({ findings: 1 });
+  });
+
+  test("causes no finding with a sale that it makes a day after such a refusal", async () => {
+    const steps = await setUp({ release: "861bdba" });
+    await CAUSES["a proxy refuses a resend"](steps);
+    steps.world.nowMs += DAY_MS;
+    await steps.vote(10);
+    expect(await steps.settle()).toEqual({ votes: 11, findings: 0 });
   });
 
   test("counts a retry once if an upgraded page has to retry it again", async () => {

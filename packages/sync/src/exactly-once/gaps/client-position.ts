@@ -91,7 +91,8 @@ export class ClientPosition {
     this.firstResent = request.writes.find(({ token }) => token)?.token ?? request.nextUpload;
     const mayBeElsewhere = (): boolean =>
       request.token !== undefined && readUnanswered(request.token, context.replica.serverUuid).isFromElsewhere;
-    this.rejections = new RejectedIncrements(request, receipts, { owed: this.owed, mayBeElsewhere });
+    const attempts = { owed: this.owed, settled: this.#progress?.settled ?? 0, mayBeElsewhere };
+    this.rejections = new RejectedIncrements(request, receipts, attempts, context.clock);
   }
 
   /** The last transaction that a node has asked the client to resend, or 0. */

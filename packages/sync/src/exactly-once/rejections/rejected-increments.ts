@@ -1,5 +1,5 @@
 import type { Operation, ValueChange } from "@concordat/client/protocol";
-import type { ServerUuid } from "@concordat/replica";
+import type { Clock, ServerUuid } from "@concordat/replica";
 import {
   type ReceivedRequest,
   type ReceivedWrite,
@@ -10,7 +10,16 @@ import {
 import { type Counter, keyOfCounter, sumIncrements } from "../../write/counter-increments.js";
 import type { PushOutcome } from "../push-outcome.js";
 import type { Receipts } from "../receipts/receipts.js";
-import { closedMarkOf, findOriginal, type Original, originalMarkOf, readRejectionMarks } from "./rejection-marks.js";
+import {
+  closedMarkOf,
+  doubtMarkOf,
+  findOriginal,
+  isDoubtMark,
+  type Original,
+  originalMarkOf,
+  readDoubtEnd,
+  readRejectionMarks,
+} from "./rejection-marks.js";
 
 /** The maximum number of marks for one client ID. The counters of further rejections are reported instead. */
 const OWN_MARKS_MAX = 32;
@@ -20,6 +29,9 @@ const FORK_MARKS_MAX = 48;
 
 /** The maximum number of originals that one transaction repeats in one counter. Each may leave a row there. */
 const ORIGINALS_MAX = 25;
+
+/** For how long a client's new increments are reported, if any of them may be a retry that the node cannot recognize. */
+const DOUBT_MICROS = 86_400_000_000;
 
 type Repeat = NonNullable<Extract<ValueChange, { readonly merge: "counter" }>["repeats"]>[number];
 
@@ -41,6 +53,8 @@ interface RejectionRecord {
 interface Attempts {
   /** The last transaction that a node has asked the client to resend, or 0. */
   readonly owed: number;
+  /** The last transaction that a node has applied or rejected. */
+  readonly settled: number;
   /** Returns whether the client's unanswered transactions may have reached another database. */
   readonly mayBeElsewhere: () => boolean;
 }
@@ -60,11 +74,14 @@ export class RejectedIncrements {
   readonly #marks: readonly ServerUuid[];
   /** The number from which the transactions of this request are under a closed ID. */
   readonly #closedFrom: number;
+  /** The first resend that the client has rejected itself, without marking its increments or showing them to a node. */
+  readonly #unseen: number;
 
   constructor(
     private readonly request: ReceivedRequest,
     private readonly receipts: Receipts,
     private readonly attempts: Attempts,
+    private readonly clock: Clock,
   ) {
     const own = readRejectionMarks(request.token);
     this.#marks = [...own, ...request.forgottenTokens.flatMap(readRejectionMarks)];
@@ -74,6 +91,13 @@ export class RejectedIncrements {
       (write.number <= attempts.owed && !write.token && unpackWrite(write).operations.length === 0);
     const wasClosed = own.length > 0 && own.includes(closedMarkOf(receipts.by));
     this.#closedFrom = wasClosed ? 0 : (request.writes.find(closes)?.number ?? Number.POSITIVE_INFINITY);
+    const isUnseen = (write: ReceivedWrite): boolean =>
+      write.mayHaveCounted === undefined &&
+      write.number > attempts.settled &&
+      closes(write) &&
+      write.operations !== undefined &&
+      !write.withdrawn;
+    this.#unseen = request.writes.find(isUnseen)?.number ?? Number.POSITIVE_INFINITY;
   }
 
   /** Returns whether the client's ID is closed when the transaction with this number is applied. */
@@ -100,6 +124,9 @@ export class RejectedIncrements {
       for (const { increment, ...counter } of sumIncrements(operations))
         if (inferred.isAmended) doubts.set(keyOfCounter(counter), counter);
         else repeated.set(keyOfCounter(counter), [{ by: inferred.by, number: inferred.number, increment }]);
+    if (!inferred && this.#mayRetryUnseen(number))
+      for (const { attribute, uuid } of sumIncrements(operations))
+        doubts.set(keyOfCounter({ uuid, attribute }), { uuid, attribute });
     return { repeated, doubts: [...doubts.values()] };
   }
 
@@ -129,7 +156,16 @@ export class RejectedIncrements {
       else doubts.push(...counters);
     }
     // A client keeps only its latest fork token, and may still list the rejections of earlier IDs.
-    return { marks: [...new Set([...marks, ...(fork ? this.#marks : [])])].slice(0, FORK_MARKS_MAX), doubts };
+    const all = [...new Set([...marks, ...(fork ? this.#marks : [])])];
+    const endMicros = this.#unseen <= last ? this.clock.wallMicros() + DOUBT_MICROS : readDoubtEnd(all);
+    const doubt = endMicros > 0 ? [doubtMarkOf(endMicros)] : [];
+    return { marks: [...doubt, ...all.filter((mark) => !isDoubtMark(mark))].slice(0, FORK_MARKS_MAX), doubts };
+  }
+
+  /** Returns whether a transaction is new, and follows a recent rejection whose operations the node has not seen. */
+  #mayRetryUnseen(number: number): boolean {
+    if (number <= this.attempts.owed) return false;
+    return number > this.#unseen || (this.#marks.length > 0 && readDoubtEnd(this.#marks) > this.clock.wallMicros());
   }
 
   /** Returns the request's rejected transactions that may exist elsewhere, if their retries will lack `repeats`. */

@@ -6,27 +6,38 @@ import { hashedUuid } from "../../write/hashed-uuid.js";
 import { clientTagOf, formatMark } from "../tokens/token-marks.js";
 
 /*
- * Two marks record the rejections of transactions that another database may have applied. They are in the client's
+ * These marks record the rejections of transactions that another database may have applied. They are in the client's
  * token, and not on the node, so that they survive a further restore.
  *
  *     a closed ID   ffffff70, and the 24 digits of the client's name in counters
+ *     a doubt       ffffff71, and 24 digits for the time at which the doubt ends
  *     an original   ffffff6, 5 digits for the client, 8 for the transaction's number, and 12 for its fingerprint
  *
  * The fingerprint is a hash of the transaction's first new entry, followed by a hash of its increments.
  */
-const [CLOSED_PREFIX, ORIGINAL_PREFIX] = ["ffffff70", "ffffff6"];
+const [CLOSED_PREFIX, DOUBT_PREFIX, ORIGINAL_PREFIX] = ["ffffff70", "ffffff71", "ffffff6"];
 const NUMBER_DIGITS = 8;
 const [ENTRY_DIGITS, INCREMENTS_DIGITS] = [8, 4];
 const FINGERPRINT_DIGITS = ENTRY_DIGITS + INCREMENTS_DIGITS;
 
 export const isRejectionMark = (mark: string): boolean =>
-  mark.startsWith(CLOSED_PREFIX) || mark.startsWith(ORIGINAL_PREFIX);
+  mark.startsWith(CLOSED_PREFIX) || isDoubtMark(mark) || mark.startsWith(ORIGINAL_PREFIX);
 
 export const readRejectionMarks = (token: TokenContent | undefined): ServerUuid[] =>
   token?.marks.filter(isRejectionMark) ?? [];
 
 /** Returns the mark of a client ID under which nodes write only provisional totals. */
 export const closedMarkOf = (by: string): ServerUuid => formatMark(CLOSED_PREFIX + by);
+
+/** Returns the mark of a client whose new increments may retry a transaction that the node has never seen. */
+export const doubtMarkOf = (endMicros: number): ServerUuid =>
+  formatMark(DOUBT_PREFIX + Math.floor(endMicros).toString(16).padStart(24, "0"));
+
+export const isDoubtMark = (mark: string): boolean => mark.startsWith(DOUBT_PREFIX);
+
+/** Returns the time at which the last doubt among the marks ends, or 0. */
+export const readDoubtEnd = (marks: readonly ServerUuid[]): number =>
+  digitsAfter(DOUBT_PREFIX, marks).reduce((latest, digits) => Math.max(latest, Number.parseInt(digits, 16)), 0);
 
 /** The identity under which a rejected transaction may count in another database. */
 export interface Original {
