@@ -274,6 +274,14 @@ describe("a client of version 1.3.0", () => {
     expect(await steps.settle()).toMatchObject({ findings: 1 });
   });
 
+  test("causes that finding even if the response to its placeholder is lost", async () => {
+    const { device, ...steps } = await setUp({ release: "861bdba" });
+    device.faultOf = ({ writes }) => (writes[0]?.operations?.length === 0 ? "lose-response" : undefined);
+    await CAUSES["a proxy refuses a resend"]({ device, ...steps });
+    await steps.retry();
+    expect(await steps.settle()).toMatchObject({ findings: 1 });
+  });
+
   test("causes no finding with a sale that it makes a day after such a refusal", async () => {
     const steps = await setUp({ release: "861bdba" });
     await CAUSES["a proxy refuses a resend"](steps);

@@ -92,11 +92,7 @@ export class RejectedIncrements {
     const wasClosed = own.length > 0 && own.includes(closedMarkOf(receipts.by));
     this.#closedFrom = wasClosed ? 0 : (request.writes.find(closes)?.number ?? Number.POSITIVE_INFINITY);
     const isUnseen = (write: ReceivedWrite): boolean =>
-      write.mayHaveCounted === undefined &&
-      write.number > attempts.settled &&
-      closes(write) &&
-      write.operations !== undefined &&
-      !write.withdrawn;
+      write.mayHaveCounted === undefined && write.number > attempts.settled && closes(write) && !write.withdrawn;
     this.#unseen = request.writes.find(isUnseen)?.number ?? Number.POSITIVE_INFINITY;
   }
 
