@@ -91,7 +91,7 @@ bench
 bench
   .command("sale")
   .description("Compare the CPU time of one sale in a transaction, through the sync route and in a pull with SQLite.")
-  .option("--runs <number>", "The number of runs, each in new processes. The table shows the medians.", Number, 5)
+  .option("--runs <number>", "The number of runs, each in new processes. The table shows their range.", Number, 5)
   .action(async ({ runs }: { readonly runs: number }) => {
     const { compareSales } = await import("./sqlite/compare-sales.js");
     process.stdout.write(`${await compareSales(runs)}\n`);
