@@ -1,7 +1,8 @@
 // PostgreSQL owns the published attributes, so their conflicts need no decision from an operator.
-import { connect, type Uuid } from "@concordat/replica";
+import { connect, openReplica, type Uuid } from "@concordat/replica";
 import { afterAll, describe, expect, it } from "vitest";
-import { openNode } from "./databases/company-node.js";
+import { postgresBridge } from "../src/index.js";
+import { KINDS, OWN_LIBRARY, openNode } from "./databases/company-node.js";
 import { startOrderServer } from "./databases/order-database.js";
 import { sell, startSingleHub } from "./databases/single-hub.js";
 
@@ -9,10 +10,10 @@ const server = await startOrderServer();
 afterAll(() => server?.stop());
 
 /** Starts a hub and its partner, which both have a product for 100 cents. They replicate only during `meet`. */
-const startPair = async () => {
-  const hub = await startSingleHub(server);
+const startPair = async (library = OWN_LIBRARY) => {
+  const hub = await startSingleHub(server, undefined, library);
   const { bridge, column, company, db } = hub;
-  const partner = await openNode();
+  const partner = await openNode(undefined, undefined, library);
   const meet = async (): Promise<void> => {
     const connection = connect(db, partner);
     await partner.waitFor(db.token());
@@ -37,18 +38,19 @@ const startPair = async () => {
   return { ...hub, meet, partner, publish, settle, tea };
 };
 
+/** Leaves the attribute `sku` to the shops. */
+const VIEW_WITHOUT_SKU = `create or replace view bridge.published as
+  select uuid, 'product' as kind, jsonb_build_object('area', 'all', 'cents', cents) as attributes from products`;
+
 describe.skipIf(!server)("the bridge", () => {
-  it.for([
-    ["a new price", "update products set cents = 300", 300],
-    ["a deletion", "delete from products", undefined],
-  ] as const)("leaves no conflict if a lost price returns after %s", async ([, statement, cents]) => {
+  it("leaves no conflict if a lost price returns after a new price", async () => {
     const { backUp, meet, publish, settle } = await startPair();
     const restore = await backUp();
     await publish("update products set cents = 200");
     await meet();
     await restore();
-    await publish(statement);
-    expect(await settle()).toEqual({ cents, conflicts: [] });
+    await publish("update products set cents = 300");
+    expect(await settle()).toEqual({ cents: 300, conflicts: [] });
   });
 
   it.for([
@@ -64,20 +66,37 @@ describe.skipIf(!server)("the bridge", () => {
     expect(await settle()).toEqual({ cents: 300, conflicts: [] });
   });
 
-  it("keeps the conflict of a deletion on another node that has also deleted orders", async () => {
-    const { column, db, meet, partner, settle } = await startPair();
+  it.for(["in SQL", "on another node"])("keeps a shop's value that has lost to a deletion %s", async (place) => {
+    const { db, partner, publish, settle, tea } = await startPair();
+    await publish(VIEW_WITHOUT_SKU);
+    await partner.kinds.product.modify(tea, { sku: "green" });
+    await (place === "in SQL" ? publish("delete from products") : db.delete(tea));
+    await settle();
+    const { conflicts } = await partner.conflicts();
+    expect(conflicts).toMatchObject([{ kind: "deletion", losers: [{ attributes: { sku: "green" } }] }]);
+  });
+
+  it.for([true, false])("keeps a deletion's conflict if it has deleted orders (mapped: %s)", async (isMapped) => {
+    const kinds = { ...KINDS, customer: { ...KINDS.customer, name: { type: "string" } } } as const;
+    const { column, db, meet, partner, publish, settle } = await startPair({
+      ...OWN_LIBRARY,
+      openReplica: ((options) => openReplica({ ...options, kinds })) as typeof openReplica,
+      postgresBridge: (options) => postgresBridge(isMapped ? options : { ...options, tables: {} }),
+    });
+    // The view has all of the customer's attributes, so only the orders are a reason to keep the conflict.
+    await publish(`create or replace view bridge.published as
+      select uuid, 'customer' as kind, jsonb_build_object('area', area, 'name', 'Ann') as attributes from customers`);
     const customer = (await column("select uuid from customers where area = 'office'"))[0] as Uuid;
     await sell(db, 0, { customer });
     await meet();
-    await db.modify(customer, { name: "Ann" });
+    await db.modify(customer, { name: "Bea" });
     await partner.delete(customer);
     expect((await settle()).conflicts).toContain("deletion");
   });
 
   it("keeps the conflicts of an attribute and of a kind that the view lacks", async () => {
     const { db, meet, partner, publish, settle, tea } = await startPair();
-    await publish(`create or replace view bridge.published as
-      select uuid, 'product' as kind, jsonb_build_object('area', 'all', 'cents', cents) as attributes from products`);
+    await publish(VIEW_WITHOUT_SKU);
     const order = await sell(db, 0);
     await meet();
     await db.kinds.product.modify(tea, { sku: "green" });
