@@ -7,6 +7,7 @@ import { pagesIn } from "../database/snapshot-reads.js";
 import { type AttributeChanges, defineKinds, type Random, type SiteOptions } from "../index.js";
 import { siteTagIn } from "../runtime/node-key.js";
 import { comparableRows } from "./comparable-rows.js";
+import { settled } from "./event-loop.js";
 import { totalAt, valueAt } from "./faulty-site.js";
 import { claimOf, dialLiar } from "./lying-partner.js";
 import { restartSeeds } from "./node-seeds.js";
@@ -121,6 +122,10 @@ class DrawnHistory {
       hub,
       names.map((name) => dials.get(name) as () => Channel),
     );
+    // A background job removes the waiting writes that have become needless, after a pause of up to one second.
+    await settled();
+    hub.clock.advance(1_000);
+    await settled();
     const result = { ...(await describe(hub, sequence, names, round)), notified: watch.end() };
     for (const site of sites) if (this.random.fraction() < 0.8) await follow(site, hub);
     return { result, order: round.order.map((at) => names[at] as string), commits: round.commits };
