@@ -76,6 +76,8 @@ export class RejectedIncrements {
   readonly #closedFrom: number;
   /** The first resend that the client has rejected itself, without marking its increments or showing them to a node. */
   readonly #unseen: number;
+  /** Whether neither the tokens nor the writes of the request tell of a rejection. */
+  readonly #isOrdinary: boolean;
 
   constructor(
     private readonly request: ReceivedRequest,
@@ -91,9 +93,11 @@ export class RejectedIncrements {
       (write.number <= attempts.owed && !write.token && unpackWrite(write).operations.length === 0);
     const wasClosed = own.length > 0 && own.includes(closedMarkOf(receipts.by));
     this.#closedFrom = wasClosed ? 0 : (request.writes.find(closes)?.number ?? Number.POSITIVE_INFINITY);
+    this.#isOrdinary = this.#marks.length === 0 && this.#closedFrom === Number.POSITIVE_INFINITY;
     const isUnseen = (write: ReceivedWrite): boolean =>
       write.mayHaveCounted === undefined && write.number > attempts.settled && closes(write) && !write.withdrawn;
-    this.#unseen = request.writes.find(isUnseen)?.number ?? Number.POSITIVE_INFINITY;
+    const unseen = this.#isOrdinary ? undefined : request.writes.find(isUnseen);
+    this.#unseen = unseen?.number ?? Number.POSITIVE_INFINITY;
   }
 
   /** Returns whether the client's ID is closed when the transaction with this number is applied. */
@@ -114,6 +118,7 @@ export class RejectedIncrements {
             repeated.set(key, withIncrement(known, original, repeat.increment));
           else doubts.set(key, { uuid, attribute });
         }
+    if (this.#isOrdinary) return { repeated, doubts: [...doubts.values()] };
     const inferred = findOriginal(this.#marks, operations);
     // After an upgrade of the page, `repeats` may name only an earlier retry, which has counted under the original.
     if (inferred && ![...repeated.values()].flat().some((one) => isSameOriginal(one, inferred)))
@@ -136,6 +141,7 @@ export class RejectedIncrements {
     const { by } = this.receipts;
     const unmarked = this.#findUnmarked(outcome);
     const isClosed = this.isClosedAt(last) || unmarked.length > 0 || (hasGap && fork !== undefined);
+    if (this.#isOrdinary && !isClosed) return { marks: [], doubts: [] };
     // The first token of a new ID is the fork token, whose marks the client keeps anyway.
     const earlier = this.#closedFrom === 0 ? readRejectionMarks(this.request.token) : [];
     const marks = new Set(isClosed ? [closedMarkOf(by), ...earlier] : []);
