@@ -86,7 +86,9 @@ export class Administration {
     return this.#revoke(this.db.kinds.person.modify(person, { sshKeys: { remove: [label] } }, { always }));
   }
 
-  /** Sets a password, which ends all sessions. It also lifts a lock-out, by deleting the attempts that this node has. */
+  /**
+   * Sets a password, which ends all sessions. It also lifts a lock-out, by deleting the attempts that this node has.
+   */
   async setPassword(person: Uuid, password: string): Promise<SentOutcome> {
     if ([...password].length < PASSWORD_LENGTH_MIN)
       throw new RangeError(`A password must have at least ${PASSWORD_LENGTH_MIN} characters.`);
@@ -99,7 +101,9 @@ export class Administration {
     );
   }
 
-  /** Ends the person's session with the ID that `logIn` returned, even if this node has not received that session yet. */
+  /**
+   * Ends the person's session with the ID that `logIn` returned, even if this node has not received that session yet.
+   */
   endSession(person: Uuid, session: Uuid): Promise<SentOutcome> {
     return this.#revoke(this.db.kinds.logOut.create({ person, session, expiresAt: new Date(Date.now() + SESSION_MS) }));
   }

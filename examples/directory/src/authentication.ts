@@ -75,7 +75,9 @@ export class Authentication {
     return (await kinds.logOut.count({ session: uuid, person: person.uuid })) === 0 ? person.uuid : undefined;
   }
 
-  /** Returns whether this node has the writes of a consistency token. Anybody can send a token, so it may be invalid. */
+  /**
+   * Returns whether this node has the writes of a consistency token. Anybody can send a token, so it may be invalid.
+   */
   async #waitFor(written: string): Promise<boolean> {
     try {
       return (await this.db.waitFor(written, { timeoutMs: this.partnerWaitMs })).kind === "seen";

@@ -130,7 +130,9 @@ export class PostgresStore implements Store {
     this.onClose();
   }
 
-  /** Whether this node is known to own the schema. Its session can end, even unnoticed, and another node can take over. */
+  /**
+   * Whether this node is known to own the schema. Its session can end, even unnoticed, and another node can take over.
+   */
   get #isOwner(): boolean {
     return this.sessions.writer.isConnected && this.sessions.writer.isConfirmed;
   }

@@ -100,7 +100,9 @@ const startNode = async () => {
   return { clock, network, node, openDevice };
 };
 
-/** Lets the devices write in rounds. A quarter of the writes create a job, and the others edit a recent job of the team. */
+/**
+ * Lets the devices write in rounds. A quarter of the writes create a job, and the others edit a recent job of the team.
+ */
 const work = async (devices: readonly Device[], clock: VirtualClock): Promise<void> => {
   const jobsByTeam = new Map<string, Uuid[]>();
   for (let round = 0; round < WRITES_PER_DEVICE; round += 1)

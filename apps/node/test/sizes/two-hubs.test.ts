@@ -1,5 +1,5 @@
-// A chain with two hubs goes through two mornings, a price list, a hub's restart, a failover and a restore. The shops sell
-// during each event. Afterwards, every hub and every shop must match the ledger.
+// A chain with two hubs goes through two mornings, a price list, a hub's restart, a failover and a restore. The shops
+// sell during each event. Afterwards, every hub and every shop must match the ledger.
 import { expect, it } from "vitest";
 import { campaignTimeoutMs } from "../../../../vitest.defaults.js";
 import type { TestNode } from "../testing/node.js";

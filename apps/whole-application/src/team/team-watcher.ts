@@ -152,7 +152,8 @@ export class TeamWatcher {
     const sumOf = (writes: readonly Write[]): number =>
       writes.reduce((sum, { increment, uuid }) => sum + (uuid === row.uuid ? increment : 0), 0);
     const executed = this.history.map(({ writes }) => writes);
-    // The team's increments are all equal, so the model cannot tell whether a partner has kept a resend of a missing one.
+    // The team's increments are all equal, so the model cannot tell whether a partner has kept a resend of a missing
+    // one.
     const [least, most] = [sumOf(executed.filter((one) => !missing.has(one)).flat()), sumOf(executed.flat())];
     check(
       least <= row.points && row.points <= most,

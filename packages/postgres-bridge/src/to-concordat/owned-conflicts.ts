@@ -1,5 +1,6 @@
-// PostgreSQL owns the attributes in the view, so an operator has nothing to decide about their conflicts. Such conflicts
-// arise if somebody edits an entry on another node, or if a value returns that the bridge's node has lost in a restore.
+// PostgreSQL owns the attributes in the view, so an operator has nothing to decide about their conflicts. Such
+// conflicts arise if somebody edits an entry on another node, or if a value returns that the bridge's node has lost in
+// a restore.
 
 import type { Uuid } from "@concordat/crdt";
 import { type Attributes, type Conflict, type Replica, ReplicaError } from "@concordat/replica";

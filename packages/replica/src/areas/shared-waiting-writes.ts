@@ -26,7 +26,9 @@ import {
  * witnesses. A witness takes the note over when the first site's writes are discarded or differ from the note.
  */
 
-/** The most witnesses that a note lists. Each witness rewrites the note, so a complete list would grow quadratically. */
+/**
+ * The most witnesses that a note lists. Each witness rewrites the note, so a complete list would grow quadratically.
+ */
 const WITNESSES_MAX = 8;
 
 /** The most notes of one entry that are compared with a site's changes. Version 1.3 stored one note for each site. */

@@ -195,7 +195,9 @@ export class WaitingCount implements BackgroundJob {
     addTo(this.#sites, origins[0], difference);
   }
 
-  /** Asks for the relayed writes that have just stopped waiting for their authors. This reads nothing from the store. */
+  /**
+   * Asks for the relayed writes that have just stopped waiting for their authors. This reads nothing from the store.
+   */
   #releaseRelayed(ruv: Ruv): void {
     for (const [name, wasReleased] of this.#relayed) {
       const write = this.#writes.get(name) as CountedWrite;

@@ -67,8 +67,8 @@ export const systemCrc32: Crc32 = zlib.crc32;
 let knownHeapBytes: number | undefined;
 
 /**
- * Returns how many bytes of long-lived objects the JavaScript heap can hold, or infinity if there is no limit. The module
- * `node:v8` is loaded on the first call, because most processes never need it.
+ * Returns how many bytes of long-lived objects the JavaScript heap can hold, or infinity if there is no limit. The
+ * module `node:v8` is loaded on the first call, because most processes never need it.
  */
 export const heapLimitBytes = (): number => {
   // Bun's heap has no limit, and the number that Bun reports depends on the memory that it has used so far.

@@ -30,7 +30,9 @@ const FORK_MARKS_MAX = 48;
 /** The maximum number of originals that one transaction repeats in one counter. Each may leave a row there. */
 const ORIGINALS_MAX = 25;
 
-/** For how long a client's new increments are reported, if any of them may be a retry that the node cannot recognize. */
+/**
+ * For how long a client's new increments are reported, if any of them may be a retry that the node cannot recognize.
+ */
 const DOUBT_MICROS = 86_400_000_000;
 
 type Repeat = NonNullable<Extract<ValueChange, { readonly merge: "counter" }>["repeats"]>[number];
@@ -183,8 +185,8 @@ export class RejectedIncrements {
   }
 
   /**
-   * Returns the original that the transaction `retry` names, if its ID is closed. A node of an earlier version leaves the
-   * ID open, so a later total may lack the original, and would hide the retry too.
+   * Returns the original that the transaction `retry` names, if its ID is closed. A node of an earlier version leaves
+   * the ID open, so a later total may lack the original, and would hide the retry too.
    */
   #findClosed({ client, number }: Repeat, retry: number): Original | undefined {
     if (client === undefined || number === undefined) return undefined;

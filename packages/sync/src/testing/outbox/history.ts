@@ -72,7 +72,9 @@ const VERDICTS: readonly ((write: {
 ];
 
 class Run {
-  /** An upgrade changes a default on purpose. Without a log of its own, the replica would print a warning about that. */
+  /**
+   * An upgrade changes a default on purpose. Without a log of its own, the replica would print a warning about that.
+   */
   readonly #world = new SyncWorld({ replica: { kinds: RELEASES[0], log: { ...SILENT_LOG } } });
   readonly #tablets: Tablet[] = [];
   /** A client gives up its reports after three failed requests, so no tablet has more than two losses in a row. */
