@@ -16,6 +16,9 @@ export interface CountedWork {
 /** The functions of lmdb-js that search the tree. */
 const SEARCHES = ["getBinaryFast", "position"];
 
+/** How often lmdb-js calls this function depends on the pace of its writer thread. */
+const TIMED_FUNCTION = "resolveWrites";
+
 /**
  * Counts the work of one run of an operation, including the checkpoint that follows it.
  *
@@ -60,7 +63,7 @@ export const countOperation = async (operation: Operation, session: Session): Pr
       const name = functionName || "(anonymous)";
       add("calls", calls);
       // A function that runs less often than once for two items belongs to the setup or to a checkpoint.
-      if (2 * calls >= items) functionCount += 1;
+      if (2 * calls >= items && name !== TIMED_FUNCTION) functionCount += 1;
       for (const { count } of ranges) add("blocks", count);
       if (url.includes("/lmdb/") && SEARCHES.includes(name)) add("searches", calls);
       callsByFunction.set(name, (callsByFunction.get(name) ?? 0) + calls / items);
