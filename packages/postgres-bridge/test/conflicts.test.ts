@@ -1,6 +1,6 @@
 // PostgreSQL owns the published attributes, so their conflicts need no decision from an operator.
 import { connect, openReplica, type Uuid } from "@concordat/replica";
-import { afterAll, describe, expect, it } from "vitest";
+import { afterAll, describe, expect, it, vi } from "vitest";
 import { postgresBridge } from "../src/index.js";
 import { KINDS, OWN_LIBRARY, openNode } from "./databases/company-node.js";
 import { startOrderServer } from "./databases/order-database.js";
@@ -73,6 +73,35 @@ describe.skipIf(!server)("the bridge", () => {
     await (place === "in SQL" ? publish("delete from products") : db.delete(tea));
     await settle();
     const { conflicts } = await partner.conflicts();
+    expect(conflicts).toMatchObject([{ kind: "deletion", losers: [{ attributes: { sku: "green" } }] }]);
+  });
+
+  it("keeps a shop's value that arrives while the bridge decides on a deletion's conflict", async () => {
+    const { bridge, db, meet, partner, publish, tea } = await startPair();
+    await publish(VIEW_WITHOUT_SKU);
+    await db.kinds.product.modify(tea, { sku: undefined });
+    await meet();
+    const shop = await openNode();
+    const meetShop = async (): Promise<void> => {
+      const connection = connect(db, shop);
+      await shop.waitFor(db.token());
+      await db.waitFor(shop.token());
+      connection.disconnect();
+    };
+    await meetShop();
+    await shop.kinds.product.modify(tea, { sku: "green" });
+    await partner.delete(tea);
+    await publish("update products set cents = 300");
+    await meet();
+
+    const { resolveConflict } = db;
+    vi.spyOn(db, "resolveConflict").mockImplementation(async (...given) => {
+      await meetShop();
+      return resolveConflict(...given);
+    });
+    await bridge.catchUp(db);
+    await meetShop();
+    const { conflicts } = await db.conflicts();
     expect(conflicts).toMatchObject([{ kind: "deletion", losers: [{ attributes: { sku: "green" } }] }]);
   });
 

@@ -35,7 +35,7 @@ export const resolveOwnedConflicts = async (db: Replica, row: ViewRow): Promise<
       });
 };
 
-/** Returns whether PostgreSQL owns everything that `keep-loser` would bring back. */
+/** Returns whether PostgreSQL owns everything that `keep-loser` could bring back. */
 const isOwned = (db: Replica, { attributes, kind }: ViewRow, conflict: Conflict): boolean => {
   const { byName } = kindsInForce(db);
   const declared = byName.get(kind)?.attributes;
@@ -45,6 +45,8 @@ const isOwned = (db: Replica, { attributes, kind }: ViewRow, conflict: Conflict)
   if (conflict.kind !== "deletion") return false;
   // `keep-loser` also undeletes the children.
   if ([...byName.keys()].some((name) => listAncestorKinds(db, name, "cascade").includes(kind))) return false;
+  // A shop's write can join the conflict until the resolution has the write lock, so the listed values are not enough.
+  if (![...(declared?.values() ?? [])].every(({ stored }) => isInView(stored))) return false;
   const names = conflict.losers.flatMap((loser) => Object.keys({ ...loser.attributes, ...loser.unread }));
   return names.every((name) => name === "kind" || isInView(name));
 };
