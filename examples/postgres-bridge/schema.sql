@@ -203,7 +203,7 @@ declare
       from regexp_matches(query, concat_ws('|',
         $re$--[^\n]*|/\*(?:[^*]|\*+[^*/])*\*+/|'[^']*'$re$,
         $re$\mchanged["\s)]*\.\s*("(?:[^"]|"")+"|[[:alpha:]_][\w$]*)$re$,
-        $re$\(\s*changed(?:\.\*)?\s*\)(?:::jsonb?)?\s*->>?\s*'([^']*)'$re$), 'gi') as captures
+        $re$\(\s*changed(?:\.\*)?\s*\)(?:::jsonb?|[\s)])*->>?\s*'([^']*)'$re$), 'gi') as captures
     )
   );
 begin

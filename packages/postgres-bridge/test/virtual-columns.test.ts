@@ -35,6 +35,8 @@ describe.runIf(Number(version) >= 180_000)("on a table with virtual columns", ()
     "select changed.uuid_stored where changed.uuid is not null",
     "select (to_jsonb(changed) ->> 'uuid')::uuid",
     "select (row_to_json(changed.*)::jsonb->>'uuid')::uuid",
+    "select ((to_jsonb(changed)) ->> 'uuid')::uuid",
+    "select ((row_to_json(changed)::jsonb) ->> 'uuid')::uuid",
     "select /* the row's key */ changed.uuid where 'a' <> '--'",
   ])("bridge_watch rejects %s", async (query) => {
     const { pool, watch } = await start();

@@ -3,7 +3,7 @@ const SKIPPED = String.raw`--[^\n]*|/\*(?:[^*]|\*+[^*/])*\*+/|'[^']*'`;
 /** Matches `changed.name`, and captures the identifier. */
 const FIELD = String.raw`\mchanged["\s)]*\.\s*("(?:[^"]|"")+"|[[:alpha:]_][\w$]*)`;
 /** Matches the end of `to_jsonb(changed) ->> 'name'`, and captures the key. */
-const JSON_KEY = String.raw`\(\s*changed(?:\.\*)?\s*\)(?:::jsonb?)?\s*->>?\s*'([^']*)'`;
+const JSON_KEY = String.raw`\(\s*changed(?:\.\*)?\s*\)(?:::jsonb?|[\s)])*->>?\s*'([^']*)'`;
 
 /**
  * Returns an SQL expression for the name of a virtual generated column that a trigger's query reads from the row
