@@ -1,7 +1,7 @@
 // Eight applications form a ring in this process. The tests check the promises that depend on a node's partners.
 import { join } from "node:path";
 import { type SharedReplicaOptions, serve, sharedReplica } from "@concordat/concordat";
-import { SILENT_LOG } from "@concordat/replica";
+import { SILENT_LOG, type Uuid } from "@concordat/replica";
 import { expect, it } from "vitest";
 import { advanceClock } from "../testing/clock-shift.js";
 import { eventually } from "../testing/eventually.js";
@@ -11,8 +11,9 @@ import { applications, createNodes } from "../testing/nodes.js";
 
 const KINDS = { order: { placedAt: { type: "date", ordered: true } } } as const;
 const MINUTE_MS = 60_000;
+const OUTAGE_SETTINGS = { purgeWaitsForPartners: true, stalenessMaxMs: 5 * MINUTE_MS };
 
-type Settings = Pick<SharedReplicaOptions, "purgeWaitsForPartners" | "stalenessMaxMs">;
+type Settings = Pick<SharedReplicaOptions, "purgeWaitsForPartners" | "retention" | "stalenessMaxMs">;
 
 const start = async (node: TestNode, settings: Settings, bindAddress?: string) => {
   const directory = join(node.directory, "data");
@@ -44,6 +45,35 @@ const startRing = async (settings: Settings = {}): Promise<[Application, ...Appl
 const problemsOf = async ({ node }: Application) =>
   ((await node.status()).conditions ?? []).filter(({ severity }) => severity !== "note");
 
+/**
+ * Renews the first order on the stopped member `lost`, where no node can pull the change. Checks that retention on
+ * `consumer` keeps that order, although the six other members are reachable. Both orders must become due within a
+ * minute. Restarts both nodes, and returns them.
+ */
+const expectRenewalSurvives = async (consumer: Application, lost: Application, orders: readonly [Uuid, Uuid]) => {
+  const [renewed, expired] = orders;
+  const offline = await start(lost.node, {}, `127.0.0.1:${await freePort()}`);
+  await offline.db.kinds.order.modify(renewed, { placedAt: new Date(Date.now() + 60 * MINUTE_MS) });
+  await offline.stop();
+
+  await consumer.stop();
+  const keeper = await start(consumer.node, {
+    ...OUTAGE_SETTINGS,
+    retention: { order: { by: "placedAt", keepMs: 0 } },
+  });
+  const findKept = async () => (await keeper.db.getMany(orders)).flatMap((order) => order?.uuid ?? []);
+  advanceClock(2 * MINUTE_MS);
+  const findAwaited = async () => (await keeper.db.runRetention())[0]?.waitsFor?.map(({ origin }) => origin) ?? [];
+  const awaited = await eventually(findAwaited, (origins) => origins.every((origin) => origin === lost.origin));
+  expect(await findKept()).toEqual([renewed, expired]);
+  expect(awaited).toEqual([lost.origin]);
+
+  const back = await start(lost.node, OUTAGE_SETTINGS);
+  const runRule = () => keeper.db.runRetention().then(findKept);
+  expect(await eventually(runRule, (kept) => !kept.includes(expired))).toEqual([renewed]);
+  return [keeper, back];
+};
+
 it("a member behind a closed port reports its unsent writes, and its consumers report the member", async () => {
   const [first, ...others] = await startRing();
   await first.stop();
@@ -67,14 +97,16 @@ it("a member behind a closed port reports its unsent writes, and its consumers r
   await eventually(async () => (await Promise.all(others.map(({ db }) => db.get(order)))).every(Boolean), Boolean);
 });
 
-it("a lost member holds up its three consumers, and only a node without any partner becomes stale", async () => {
-  const [lost, ...others] = await startRing({ purgeWaitsForPartners: true, stalenessMaxMs: 5 * MINUTE_MS });
+it("a lost member holds up its consumers' purge and retention, and only a node without a partner becomes stale", async () => {
+  const [lost, ...others] = await startRing(OUTAGE_SETTINGS);
   // The purge cannot wait for the four members that a node does not pull from regularly, and every node says so.
   for (const application of [lost, ...others])
     expect((await problemsOf(application)).filter(({ code }) => code === "purge-unlinked")).toHaveLength(4);
 
+  const createOrder = () => lost.db.kinds.order.create({ placedAt: new Date(Date.now() + MINUTE_MS) });
+  const orders = [await createOrder(), await createOrder()] as const;
+  await Promise.all(others.map(({ db }) => db.waitFor(lost.db.token())));
   await lost.stop();
-  // Retention waits for the same list of suppliers as the purge.
   const waitsForLost = ({ db }: Application) => db.status().purgeWaitsFor?.some(({ origin }) => origin === lost.origin);
   await expect.poll(() => others.filter(waitsForLost)).toHaveLength(3);
   for (const { db } of others) {
@@ -83,8 +115,11 @@ it("a lost member holds up its three consumers, and only a node without any part
     expect(db.status().isStale).toBeUndefined();
   }
 
-  const [last, ...rest] = others as [Application, ...Application[]];
-  await Promise.all(rest.map(({ stop }) => stop()));
+  const consumer = others.find(waitsForLost) as Application;
+  const restarted = await expectRenewalSurvives(consumer, lost, orders);
+
+  const [last, ...rest] = others.filter((other) => other !== consumer) as [Application, ...Application[]];
+  await Promise.all([...rest, ...restarted].map(({ stop }) => stop()));
   advanceClock(6 * MINUTE_MS);
   await expect.poll(() => last.db.status().isStale).toBe(true);
 });
