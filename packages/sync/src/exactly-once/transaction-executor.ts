@@ -10,6 +10,7 @@ import {
 } from "../request/received-request.js";
 import type { UserRights } from "../request/user-rights.js";
 import type { FailingChecks } from "../write/failing-checks.js";
+import { writeFieldReceipts } from "../write/field-receipts.js";
 import { Rejection, SuspectedFork } from "../write/rejection.js";
 import { applyNew } from "./apply-new.js";
 import { decideTransaction, type Past, type TransactionFacts } from "./decide-transaction.js";
@@ -110,7 +111,10 @@ export class TransactionExecutor {
     const { isEmpty, past } = decision;
     const operations = isEmpty ? [] : sent;
     const { rejections } = this.position;
-    const { doubts, repeated } = rejections.findRepeats(received.number, operations);
+    const named = rejections.findRepeats(received.number, operations);
+    const { doubts, repeated, replacements } = rejections.hasMarks
+      ? await rejections.inferRepeats(transaction, receipts.by, { ...received, operations }, named)
+      : named;
     const write = { ...received, operations, isRetry: past !== "new", repeated };
     const hasRejected = rejections.isClosedAt(received.number);
     const context = { transaction, rights, by: receipts.by, hasGap, hasRejected, acceptsDeleted, doubts };
@@ -120,6 +124,7 @@ export class TransactionExecutor {
       : await applyNew(context, write);
     if (outcome.kind === "held") return outcome;
 
+    if (replacements) await writeFieldReceipts(transaction, replacements);
     this.repeatsHashes.set(received.nonce, outcome.repeatsHash);
     await receipts.record(transaction, write, hasGap, repeated);
     if (operations.length > 0) failingChecks.observeSuccess(rights.user, receipts.by);

@@ -2,6 +2,7 @@
 // Each increment is a power of ten, so the counter shows how often each one counts.
 import type { ClientTransaction } from "@concordat/client";
 import type { SyncRequest } from "@concordat/client/protocol";
+import type { Uuid } from "@concordat/replica";
 import { describe, expect, test } from "vitest";
 import { oneDevice, syncWithin } from "../testing/one-device.js";
 import { votesOn } from "../testing/plain-client.js";
@@ -52,7 +53,7 @@ const setUp = async ({ isCompact, isUnmarked, release, returns = true }: Situati
     },
     forbidProjects: () => world.grant("ann", ["north"], { kinds: ["task"] }),
     /** Removes the cause, and retries the only rejected item. */
-    retry: async (amend: (transaction: ClientTransaction<Board>) => unknown = () => undefined): Promise<void> => {
+    retry: async (amend: Work = () => undefined): Promise<void> => {
       world.grant("ann", ["north"]);
       await sync();
       expect(db.status().rejected).toMatchObject([{ mayHaveBeenApplied: true }]);
@@ -70,6 +71,7 @@ const setUp = async ({ isCompact, isUnmarked, release, returns = true }: Situati
 };
 
 type Test = Awaited<ReturnType<typeof setUp>>;
+type Work = (transaction: ClientTransaction<Board>) => unknown;
 
 const withoutMembers = (request: SyncRequest, ...names: string[]): SyncRequest =>
   JSON.parse(JSON.stringify(request, (name, value: unknown) => (names.includes(name) ? undefined : value)));
@@ -110,13 +112,13 @@ const CAUSES = {
 const reject = CAUSES["the node rejects a resend"];
 
 describe.for(Object.entries(CAUSES))("if %s", ([name, cause]) => {
-  test.for([false, true])("a later increment does not hide the original (unmarked: %s)", async (isUnmarked) => {
+  test.for([false, true])("a later increment hides no original silently (unmarked: %s)", async (isUnmarked) => {
     const steps = await setUp({ isUnmarked });
     await cause(steps);
     await steps.vote(10);
     // The node has not seen what the proxy has refused, so the later increment could be its retry.
-    const findings = isUnmarked && name === "a proxy refuses a resend" ? 1 : 0;
-    expect(await steps.settle()).toEqual({ votes: 11, findings });
+    const mayBeRetry = isUnmarked && name === "a proxy refuses a resend";
+    expect(await steps.settle()).toEqual(mayBeRetry ? { votes: 10, findings: 1 } : { votes: 11, findings: 0 });
   });
 
   test.for([true, false])("a retry counts once (the original returns: %s)", async (returns) => {
@@ -259,39 +261,152 @@ describe("the node reports the counter", () => {
 });
 
 describe("a client of version 1.3.0", () => {
-  test.for([true, false])("counts a retry once if it adds an entry (the original returns: %s)", async (returns) => {
-    const steps = await setUp({ release: "861bdba", returns });
+  const release = "861bdba";
+
+  /** Rejects the resend of each transaction, because the user has lost the right to write. */
+  const rejectAll = async ({ db, loseNode, sync, world }: Test, ...works: Work[]): Promise<void> => {
+    for (const work of works) await db.transact(work);
+    await sync();
+    await loseNode();
+    world.grant("ann", ["north"], { writes: [] });
+    await sync();
+    world.grant("ann", ["north"]);
+    await sync();
+  };
+
+  const retryAll = async ({ db, sync }: Test): Promise<void> => {
+    for (const { id } of db.status().rejected) await db.retry(id);
+    await sync();
+  };
+
+  /** Returns a transaction with one increment and a number of new entries. */
+  const sale =
+    ({ id }: Test, increment: number, entries: number): Work =>
+    async ({ kinds }) => {
+      await kinds.task.modify(id, { votes: { increment } });
+      for (let count = 0; count < entries; count += 1) await kinds.project.create({ area: "north" });
+    };
+
+  const abandonFirstEntry = ({ db }: Test): Work => {
+    const created = db.status().rejected[0]?.writes.find(({ op }) => op === "create");
+    return ({ kinds }) => kinds.project.delete(created?.uuid as Uuid);
+  };
+
+  describe.for([true, false])("counts a retry once (the original returns: %s)", (returns) => {
+    test("if it adds an entry", async () => {
+      const steps = await setUp({ release, returns });
+      await reject(steps);
+      await steps.retry(({ kinds }) => kinds.task.create({ area: "north", title: "Buy tea" }));
+      expect(await steps.settle()).toEqual({ votes: 1, findings: 0 });
+    });
+
+    test.for([10, -1])("if it corrects the amount by %i", async (increment) => {
+      const steps = await setUp({ release, returns });
+      await reject(steps);
+      await steps.retry(sale(steps, increment, 0));
+      expect(await steps.settle()).toEqual({ votes: 1 + increment, findings: 0 });
+    });
+
+    test("if it omits its first new entry", async () => {
+      const steps = await setUp({ release, returns });
+      await rejectAll(steps, sale(steps, 1, 2));
+      await steps.retry(abandonFirstEntry(steps));
+      expect(await steps.settle()).toEqual({ votes: 1, findings: 0 });
+    });
+
+    test("if it omits its only new entry", async () => {
+      const steps = await setUp({ release, returns });
+      await reject(steps);
+      await steps.retry(abandonFirstEntry(steps));
+      await steps.vote(1);
+      expect(await steps.settle()).toEqual({ votes: 2, findings: 1 });
+    });
+
+    test.for([0, 60])("if it has %i new entries", async (entries) => {
+      const steps = await setUp({ release, returns });
+      await rejectAll(steps, sale(steps, 1, entries));
+      await steps.retry(sale(steps, 10, 0));
+      expect(await steps.settle()).toEqual({ votes: 11, findings: 1 });
+    });
+
+    test.for([
+      [0, 1],
+      [1, 0],
+    ] as const)("if two rejected transactions have %i and %i new entries", async ([first, second]) => {
+      const steps = await setUp({ release, returns });
+      await rejectAll(steps, sale(steps, 1, first), sale(steps, 10, second));
+      await retryAll(steps);
+      await steps.vote(100);
+      expect(await steps.settle()).toEqual({ votes: 111, findings: 1 });
+    });
+
+    test("if a new transaction has looked like the retry", async () => {
+      const steps = await setUp({ release, returns });
+      await reject(steps);
+      await steps.vote(1);
+      await steps.retry();
+      expect(await steps.settle()).toEqual({ votes: 2, findings: 1 });
+    });
+
+    test.for([0, 3])("if a proxy had refused it %i days ago", async (days) => {
+      const steps = await setUp({ release, returns });
+      await CAUSES["a proxy refuses a resend"](steps);
+      steps.world.nowMs += days * DAY_MS;
+      await steps.retry();
+      expect(await steps.settle()).toEqual({ votes: 1, findings: 1 });
+    });
+  });
+
+  test("counts a corrected retry once after the original has returned", async () => {
+    const steps = await setUp({ release });
     await reject(steps);
-    await steps.retry(({ kinds }) => kinds.task.create({ area: "north", title: "Buy tea" }));
-    expect(await steps.settle()).toEqual({ votes: 1, findings: 0 });
+    await steps.settle();
+    await steps.retry(sale(steps, 10, 0));
+    expect(await steps.settle()).toEqual({ votes: 11, findings: 0 });
   });
 
-  test.for([0, 0.9])("causes a finding if it retries what a proxy has refused, after %d days", async (days) => {
-    const steps = await setUp({ release: "861bdba" });
-    await CAUSES["a proxy refuses a resend"](steps);
-    steps.world.nowMs += days * DAY_MS;
+  test("counts a correction once if the corrected retry is rejected after a further restore", async () => {
+    const steps = await setUp({ release });
+    await reject(steps);
+    await steps.retry(sale(steps, 10, 0));
+    await steps.loseNode();
+    steps.forbidProjects();
+    await steps.sync();
     await steps.retry();
-    expect(await steps.settle()).toMatchObject({ findings: 1 });
+    expect(await steps.settle()).toEqual({ votes: 11, findings: 0 });
   });
 
-  test("causes that finding even if the response to its placeholder is lost", async () => {
-    const { device, ...steps } = await setUp({ release: "861bdba" });
+  test("causes a finding after a proxy's refusal, even if the response to its placeholder is lost", async () => {
+    const { device, ...steps } = await setUp({ release });
     device.faultOf = ({ writes }) => (writes[0]?.operations?.length === 0 ? "lose-response" : undefined);
     await CAUSES["a proxy refuses a resend"]({ device, ...steps });
     await steps.retry();
-    expect(await steps.settle()).toMatchObject({ findings: 1 });
+    expect(await steps.settle()).toEqual({ votes: 1, findings: 1 });
   });
 
-  test("causes no finding with a sale that it makes a day after such a refusal", async () => {
-    const steps = await setUp({ release: "861bdba" });
+  test("causes that finding only with its first increment of a counter, however late that is", async () => {
+    const steps = await setUp({ release });
     await CAUSES["a proxy refuses a resend"](steps);
-    steps.world.nowMs += DAY_MS;
+    steps.world.nowMs += 3 * DAY_MS;
+    await steps.vote(10);
+    await steps.vote(100);
+    expect(steps.world.logged.splice(0).filter((one) => String(one).includes(steps.id))).toHaveLength(1);
+  });
+
+  test("causes no finding if the request with the placeholder of a node's rejection is lost", async () => {
+    const { device, ...steps } = await setUp({ release });
+    device.faultOf = ({ writes }) => {
+      if (writes[0]?.operations?.length !== 0) return undefined;
+      device.faultOf = () => undefined;
+      return "lose-request";
+    };
+    await reject({ device, ...steps });
     await steps.vote(10);
     expect(await steps.settle()).toEqual({ votes: 11, findings: 0 });
   });
 
   test("counts a retry once if an upgraded page has to retry it again", async () => {
-    const steps = await setUp({ release: "861bdba" });
+    const steps = await setUp({ release });
     await reject(steps);
     await steps.db.close();
     const db = await steps.device.openTab();
@@ -306,19 +421,5 @@ describe("a client of version 1.3.0", () => {
     await syncWithin(db, 3);
     await retry();
     expect(await steps.settle()).toEqual({ votes: 1, findings: 0 });
-  });
-
-  test.for([false, true])("causes a finding if it corrects an amount (rejected again: %s)", async (isRejectedAgain) => {
-    const steps = await setUp({ release: "861bdba" });
-    await reject(steps);
-    const amend = ({ kinds }: ClientTransaction<Board>) => kinds.task.modify(steps.id, { votes: { increment: 10 } });
-    if (isRejectedAgain) {
-      await steps.db.retry(steps.db.status().rejected[0]?.id ?? "", amend);
-      await steps.sync();
-    }
-    steps.world.grant("ann", ["north"]);
-    await steps.db.retry(steps.db.status().rejected[0]?.id ?? "", isRejectedAgain ? () => undefined : amend);
-    await steps.sync();
-    expect(await steps.settle()).toMatchObject({ findings: 1 });
   });
 });

@@ -23,5 +23,5 @@ export const sumIncrements = (operations: readonly Operation[]): CounterIncremen
       const key = keyOfCounter({ uuid, attribute });
       sums.set(key, { uuid, attribute, increment: (sums.get(key)?.increment ?? 0) + change.increment });
     }
-  return [...sums.values()].filter(({ increment }) => increment !== 0);
+  return [...sums.values()];
 };

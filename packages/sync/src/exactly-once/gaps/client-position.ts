@@ -92,7 +92,7 @@ export class ClientPosition {
     const mayBeElsewhere = (): boolean =>
       request.token !== undefined && readUnanswered(request.token, context.replica.serverUuid).isFromElsewhere;
     const attempts = { owed: this.owed, settled: this.#progress?.settled ?? 0, mayBeElsewhere };
-    this.rejections = new RejectedIncrements(request, receipts, attempts, context.clock);
+    this.rejections = new RejectedIncrements(request, receipts, attempts);
   }
 
   /** The last transaction that a node has asked the client to resend, or 0. */
@@ -150,9 +150,11 @@ export class ClientPosition {
     const mayResend = writes.length >= PROTOCOL_LIMITS.writesMax || writes.some(({ number }) => number > last);
     const unanswered = token && mayResend ? readUnanswered(token, replica.serverUuid) : undefined;
     const marks = this.#visits.recordIn(withUnanswered(keptMarks, unanswered), client, this.declined);
-    marks.push(...this.rejections.record(outcome, hasGap(standing)).marks);
+    marks.push(...this.rejections.marksAfter(outcome, hasGap(standing)));
     const owed = Math.max(this.owed, this.request.last);
-    const progress = { settled: rejected ? last + 1 : last, owed: owed > last ? owed : 0 };
+    // A rejection stays settled until its placeholder arrives.
+    const isRejected = rejected || (last === this.request.last && this.#progress?.settled === last + 1);
+    const progress = { settled: isRejected ? last + 1 : last, owed: owed > last ? owed : 0 };
     const own = decodeToken(replica.token());
     // A node that has applied the request's writes has a row of its own.
     const isNamed = last > this.request.last || own.some(({ server }) => isWriterOf(replica.serverUuid, server));

@@ -1,55 +1,44 @@
 import type { Operation, ValueChange } from "@concordat/client/protocol";
-import type { Clock, ServerUuid } from "@concordat/replica";
+import type { ServerUuid, Transaction } from "@concordat/replica";
 import {
   type ReceivedRequest,
   type ReceivedWrite,
   type RepeatedIncrement,
-  type RepeatedIncrements,
+  type UnpackedWrite,
   unpackWrite,
 } from "../../request/received-request.js";
-import { type Counter, keyOfCounter, sumIncrements } from "../../write/counter-increments.js";
+import { type Counter, keyOfCounter } from "../../write/counter-increments.js";
 import type { PushOutcome } from "../push-outcome.js";
 import type { Receipts } from "../receipts/receipts.js";
 import {
   closedMarkOf,
   doubtMarkOf,
-  findOriginal,
   isDoubtMark,
   type Original,
-  originalMarkOf,
-  readDoubtEnd,
+  originalMarksOf,
+  readDoubt,
+  readOriginals,
   readRejectionMarks,
 } from "./rejection-marks.js";
+import {
+  findFirstIncrements,
+  findNewEntries,
+  findNewIncrements,
+  inferRepeats,
+  isSameOriginal,
+  type Repeats,
+} from "./unmarked-retries.js";
 
-/** The maximum number of marks for one client ID. The counters of further rejections are reported instead. */
-const OWN_MARKS_MAX = 32;
+/** The maximum number of marks in a token, which the client sends with every request. */
+const MARKS_MAX = 64;
 
-/** The maximum number of marks in a fork token, which the client sends with every request. */
-const FORK_MARKS_MAX = 48;
+/** The part of that limit which rejected transactions may fill. The rest is for closed IDs and doubts. */
+const ORIGINAL_MARKS_MAX = 56;
 
 /** The maximum number of originals that one transaction repeats in one counter. Each may leave a row there. */
 const ORIGINALS_MAX = 25;
 
-/**
- * For how long a client's new increments are reported, if any of them may be a retry that the node cannot recognize.
- */
-const DOUBT_MICROS = 86_400_000_000;
-
 type Repeat = NonNullable<Extract<ValueChange, { readonly merge: "counter" }>["repeats"]>[number];
-
-/** The increments of a transaction that repeat rejected transactions. */
-export interface Repeats {
-  readonly repeated: RepeatedIncrements;
-  /** The counters that may count a retry twice, because the identity of its original cannot be used. */
-  readonly doubts: readonly Counter[];
-}
-
-/** What a response must remember about the rejections of its client. */
-interface RejectionRecord {
-  readonly marks: readonly ServerUuid[];
-  /** The counters of the rejected transactions whose retries the node will not recognize. */
-  readonly doubts: readonly Counter[];
-}
 
 /** What a request's token says about the earlier attempts of its writes. */
 interface Attempts {
@@ -70,36 +59,35 @@ interface Attempts {
  * increments, which also allows a retry to count under that ID.
  *
  * A client tells the node about both with `mayHaveCounted` and `repeats`. For a client that sends neither, the node
- * infers as much as it can.
+ * closes the ID only if it will recognize the retry. Otherwise, it reports the counters.
  */
 export class RejectedIncrements {
-  readonly #marks: readonly ServerUuid[];
+  /** Whether the client's tokens or its placeholders have led to any marks. */
+  readonly hasMarks: boolean;
+  /** The marks of the client's former IDs. They are in its fork token, which it keeps. */
+  readonly #former: readonly ServerUuid[];
+  /** The marks for the response's token. */
+  readonly #own: ServerUuid[];
+  /** The counters of the rejected transactions whose retries the node will not recognize. */
+  readonly #doubts: Counter[] = [];
   /** The number from which the transactions of this request are under a closed ID. */
-  readonly #closedFrom: number;
-  /** The first resend that the client has rejected itself, without marking its increments or showing them to a node. */
-  readonly #unseen: number;
-  /** Whether neither the tokens nor the writes of the request tell of a rejection. */
-  readonly #isOrdinary: boolean;
+  #closedFrom = Number.POSITIVE_INFINITY;
 
   constructor(
     private readonly request: ReceivedRequest,
     private readonly receipts: Receipts,
     private readonly attempts: Attempts,
-    private readonly clock: Clock,
   ) {
+    this.#former = request.forgottenTokens.flatMap(readRejectionMarks).slice(0, MARKS_MAX);
     const own = readRejectionMarks(request.token);
-    this.#marks = [...own, ...request.forgottenTokens.flatMap(readRejectionMarks)];
-    // A confirmed transaction loses its token only by a rejection, which the client may have made itself.
-    const closes = (write: ReceivedWrite): boolean =>
-      write.mayHaveCounted ??
-      (write.number <= attempts.owed && !write.token && unpackWrite(write).operations.length === 0);
-    const wasClosed = own.length > 0 && own.includes(closedMarkOf(receipts.by));
-    this.#closedFrom = wasClosed ? 0 : (request.writes.find(closes)?.number ?? Number.POSITIVE_INFINITY);
-    this.#isOrdinary = this.#marks.length === 0 && this.#closedFrom === Number.POSITIVE_INFINITY;
-    const isUnseen = (write: ReceivedWrite): boolean =>
-      write.mayHaveCounted === undefined && write.number > attempts.settled && closes(write) && !write.withdrawn;
-    const unseen = this.#isOrdinary ? undefined : request.writes.find(isUnseen);
-    this.#unseen = unseen?.number ?? Number.POSITIVE_INFINITY;
+    this.#own = own.filter((mark) => !this.#former.includes(mark)).slice(0, MARKS_MAX);
+    if (own.length > 0 && own.includes(closedMarkOf(receipts.by))) this.#closedFrom = 0;
+    for (const write of request.writes) {
+      if (write.mayHaveCounted) this.#closedFrom = Math.min(this.#closedFrom, write.number);
+      else if (write.withdrawn) this.#observeRejected({ ...write, operations: write.withdrawn.operations });
+      else if (write.operations && write.number <= attempts.owed) this.#observeUnseen(write);
+    }
+    this.hasMarks = this.#former.length + this.#own.length > 0;
   }
 
   /** Returns whether the client's ID is closed when the transaction with this number is applied. */
@@ -107,7 +95,7 @@ export class RejectedIncrements {
     return number >= this.#closedFrom;
   }
 
-  /** Finds the increments of the transaction `number` that repeat rejected transactions. */
+  /** Finds the increments of the transaction `number` that name the rejected transactions which they repeat. */
   findRepeats(number: number, operations: readonly Operation[]): Repeats {
     const repeated = new Map<string, RepeatedIncrement[]>();
     const doubts = new Map<string, Counter>();
@@ -120,68 +108,80 @@ export class RejectedIncrements {
             repeated.set(key, withIncrement(known, original, repeat.increment));
           else doubts.set(key, { uuid, attribute });
         }
-    if (this.#isOrdinary) return { repeated, doubts: [...doubts.values()] };
-    const inferred = findOriginal(this.#marks, operations);
-    // After an upgrade of the page, `repeats` may name only an earlier retry, which has counted under the original.
-    if (inferred && ![...repeated.values()].flat().some((one) => isSameOriginal(one, inferred)))
-      for (const { increment, ...counter } of sumIncrements(operations))
-        if (inferred.isAmended) doubts.set(keyOfCounter(counter), counter);
-        else repeated.set(keyOfCounter(counter), [{ by: inferred.by, number: inferred.number, increment }]);
-    if (!inferred && this.#mayRetryUnseen(number))
-      for (const { attribute, uuid } of sumIncrements(operations))
-        doubts.set(keyOfCounter({ uuid, attribute }), { uuid, attribute });
     return { repeated, doubts: [...doubts.values()] };
   }
 
+  /** Adds what the marks say about a transaction that is executed under the client ID `by`. */
+  async inferRepeats(transaction: Transaction, by: string, write: UnpackedWrite, named: Repeats): Promise<Repeats> {
+    const marks = this.#marks;
+    const repeats = await inferRepeats(transaction, readOriginals(marks), { by, write }, named);
+    if (by !== this.receipts.by || !marks.some(isDoubtMark)) return repeats;
+    // Any counter may have an increment of the unseen transaction, which the client's next total hides or repeats.
+    const first = await findFirstIncrements(transaction, { by, number: readDoubt(marks, by) }, write.operations);
+    return { ...repeats, doubts: [...repeats.doubts, ...first] };
+  }
+
+  /** Records the rejections that the outcome reveals, and returns all counters that the node must report. */
+  observeOutcome({ last, rejected }: PushOutcome): readonly Counter[] {
+    for (const write of this.request.writes) {
+      if (rejected && write.number === last + 1) this.#observeRejected(write);
+      // A probe is known to be a placeholder only if the node has applied it before.
+      else if (!write.operations && write.number <= last) this.#observeUnseen(write);
+    }
+    return this.#doubts;
+  }
+
   /**
-   * Returns the marks for the response's token, and the counters that the node must report.
+   * Returns the marks for the response's token.
    *
    * @param hasGap whether the node may lack earlier transactions of the client. A gap closes the ID too, when it ends.
    */
-  record(outcome: PushOutcome, hasGap: boolean): RejectionRecord {
-    const { fork, last } = outcome;
-    const { by } = this.receipts;
-    const unmarked = this.#findUnmarked(outcome);
-    const isClosed = this.isClosedAt(last) || unmarked.length > 0 || (hasGap && fork !== undefined);
-    if (this.#isOrdinary && !isClosed) return { marks: [], doubts: [] };
-    // The first token of a new ID is the fork token, whose marks the client keeps anyway.
-    const earlier = this.#closedFrom === 0 ? readRejectionMarks(this.request.token) : [];
-    const marks = new Set(isClosed ? [closedMarkOf(by), ...earlier] : []);
-    const doubts: Counter[] = [];
-    for (const { confirmedAs, ...write } of unmarked) {
-      const { operations } = unpackWrite(write);
-      const counters = sumIncrements(operations);
-      if (counters.length === 0 || findOriginal(this.#marks, operations)) continue;
-      const original = confirmedAs
-        ? { by: this.receipts.ofClient(confirmedAs.client).by, number: confirmedAs.number }
-        : { by, number: write.number };
-      const mark = marks.size < OWN_MARKS_MAX ? originalMarkOf(original, operations) : undefined;
-      if (mark) marks.add(mark);
-      else doubts.push(...counters);
-    }
+  marksAfter({ fork, last }: PushOutcome, hasGap: boolean): ServerUuid[] {
+    const isClosed = last >= this.#closedFrom || (hasGap && fork !== undefined);
+    if (!isClosed && !fork) return this.#own;
     // A client keeps only its latest fork token, and may still list the rejections of earlier IDs.
-    const all = [...new Set([...marks, ...(fork ? this.#marks : [])])];
-    const endMicros = this.#unseen <= last ? this.clock.wallMicros() + DOUBT_MICROS : readDoubtEnd(all);
-    const doubt = endMicros > 0 ? [doubtMarkOf(endMicros)] : [];
-    return { marks: [...doubt, ...all.filter((mark) => !isDoubtMark(mark))].slice(0, FORK_MARKS_MAX), doubts };
+    const former = fork ? this.#former.filter((mark) => !isDoubtMark(mark)) : [];
+    const closed = isClosed ? [closedMarkOf(this.receipts.by)] : [];
+    return [...new Set([...closed, ...this.#own, ...former])].slice(0, MARKS_MAX);
   }
 
-  /** Returns whether a transaction is new, and follows a recent rejection whose operations the node has not seen. */
-  #mayRetryUnseen(number: number): boolean {
-    if (number <= this.attempts.owed) return false;
-    return number > this.#unseen || (this.#marks.length > 0 && readDoubtEnd(this.#marks) > this.clock.wallMicros());
+  get #marks(): ServerUuid[] {
+    return [...this.#own, ...this.#former];
   }
 
-  /** Returns the request's rejected transactions that may exist elsewhere, if their retries will lack `repeats`. */
-  #findUnmarked({ last, rejected }: PushOutcome): ReceivedWrite[] {
+  /** Marks a rejected transaction that may exist elsewhere, if its retry will lack `repeats`. */
+  #observeRejected(write: ReceivedWrite): void {
+    const { confirmedAs, isRetry, mayHaveCounted, number, token } = write;
     const { mayBeElsewhere, owed } = this.attempts;
-    return this.request.writes.flatMap((write) => {
-      const { isRetry, mayHaveCounted, number, token, withdrawn } = write;
-      const isRejected = number <= last ? withdrawn !== undefined : rejected !== undefined && number === last + 1;
-      if (!isRejected || mayHaveCounted !== undefined) return [];
-      const isInDoubt = token !== undefined || number <= owed || (isRetry && mayBeElsewhere());
-      return isInDoubt ? { ...write, operations: withdrawn?.operations ?? write.operations } : [];
-    });
+    if (mayHaveCounted !== undefined || !(token || number <= owed || (isRetry && mayBeElsewhere()))) return;
+    const [{ operations }, marks] = [unpackWrite(write), this.#marks];
+    const increments = findNewIncrements(readOriginals(marks), operations);
+    if (increments.length === 0) return;
+    const { by } = confirmedAs ? this.receipts.ofClient(confirmedAs.client) : this.receipts;
+    // The retry of an unseen transaction counts once only as long as the ID stays open.
+    const mayClose = marks.includes(closedMarkOf(by)) || (!confirmedAs && readDoubt(marks, by) === 0);
+    const entries = mayClose ? findNewEntries(operations) : [];
+    const added = originalMarksOf({ by, number: confirmedAs?.number ?? number }, entries, increments);
+    const fits = added !== undefined && new Set([...marks, ...added]).size <= ORIGINAL_MARKS_MAX;
+    if (fits) this.#add(added);
+    if (!fits || entries.length === 0) this.#doubts.push(...increments);
+    else if (!confirmedAs) {
+      this.#add([closedMarkOf(by)]);
+      this.#closedFrom = Math.min(this.#closedFrom, number);
+    }
+  }
+
+  /** Marks a resend that the client has rejected itself, without marking its increments or showing them to a node. */
+  #observeUnseen(write: ReceivedWrite): void {
+    const { owed, settled } = this.attempts;
+    // A confirmed transaction loses its token only by a rejection.
+    const isRejected = write.number > settled && write.number <= owed && !write.token;
+    if (isRejected && write.mayHaveCounted === undefined && unpackWrite(write).operations.length === 0)
+      this.#add([doubtMarkOf({ by: this.receipts.by, number: owed })]);
+  }
+
+  #add(marks: readonly ServerUuid[]): void {
+    this.#own.push(...marks.filter((mark) => !this.#own.includes(mark)));
   }
 
   /**
@@ -195,8 +195,6 @@ export class RejectedIncrements {
     return isClosed ? { by, number } : undefined;
   }
 }
-
-const isSameOriginal = (one: Original, other: Original): boolean => one.by === other.by && one.number === other.number;
 
 /** Adds an increment to the amount that repeats `original`, because several operations may change one counter. */
 const withIncrement = (
