@@ -15,7 +15,7 @@ const GUIDES = ["guides/monitoring", "guides/backup-and-recovery", "guides/admin
 const shown = GUIDES.flatMap((guide) => {
   const page = textOfFile(`docs/${guide}.md`).replace(/<!-- shell session -->.*<!-- end of shell session -->/s, "");
   const blocks = page.match(/^```sh\n.*?^```$/gms) ?? [];
-  return [...blocks.join("\n").matchAll(/^(concordat .*?)(?: +# .*)?$/gm)].map(([, line = ""]) => line);
+  return [...blocks.join("\n").matchAll(/^concordat .*$/gm)].map(([line]) => line);
 });
 
 const readiness = async ({ socketPath }: TestNode): Promise<number> =>
@@ -86,7 +86,6 @@ it("the commands in the operations guides work on a cluster of four nodes", asyn
   const { stdout: status } = await follow("concordat status");
   expect(status).toMatch(/^In sync with all 3 partners/);
   expect(status).toMatch(/^PARTNER +STATE +LAG +BEHIND BY +LAST PULL$/m);
-  expect(left.delete("concordat status --watch")).toBe(true);
   const watch = startCommand(["status", "--watch"], a.directory);
   await eventually(
     () => watch.output.stdout,
@@ -94,16 +93,13 @@ it("the commands in the operations guides work on a cluster of four nodes", asyn
   );
   watch.interrupt();
   expect((await watch.exited).exitCode).toBe(0);
-  const { conditions, partners } = JSON.parse((await follow("concordat status --json")).stdout);
+  const { conditions, partners } = await a.json("status");
   expect({ conditions, lag: partners[0].lag.seconds }).toEqual({ conditions: [], lag: 0 });
 
   // The doctor
   await allWell();
   await follow("concordat doctor");
-  expect(JSON.parse((await follow("concordat doctor --json")).stdout)).toMatchObject({
-    daemon: "running",
-    findings: [],
-  });
+  expect(await a.json("doctor")).toMatchObject({ daemon: "running", findings: [] });
 
   // Back up, restore
   await follow("concordat backup /var/backups/node-a.concordat");
@@ -180,7 +176,7 @@ it("the commands in the operations guides work on a cluster of four nodes", asyn
     ({ certificate }) => certificate?.fingerprintSha256 !== before,
   );
   await allWell();
-  await follow("concordat renew-replication-certificate --now");
+  expect(await a.run("renew-replication-certificate", "--now")).toMatchObject({ exitCode: 0 });
   await follow("concordat status", [0, 6]);
   expect([...left], "commands that this test does not run").toEqual([]);
 });

@@ -33,7 +33,7 @@ export const testRemedies = (situations: Readonly<Record<string, Plants>>): void
     const found = await eventually(
       async () => (await ask()).find((one) => one.code === code),
       // While a partner is still starting, its commands are only instructions that depend on whether it exists.
-      (finding) => finding !== undefined && !finding.remedy?.includes(" still exists, "),
+      (finding) => finding !== undefined && !finding.remedy?.includes(" still exists, make sure "),
     );
     const remedies = found?.remedies ?? [];
     expect(remedies.length, `Every alternative of this remedy needs a test: ${found?.remedy}`).toBe(ways);
