@@ -1,5 +1,5 @@
 import { mapMembers } from "@concordat/json/portable";
-import type { Operation, ValueChange, Write } from "../api/messages.js";
+import type { Operation, OriginalIncrement, ValueChange, Write } from "../api/messages.js";
 
 /*
  * A transaction that a client lists as rejected may have been applied by another database. Its increments therefore
@@ -24,6 +24,16 @@ export const withRepeats = (operations: readonly Operation[], origin: Write["for
 /** Returns whether the operations have increments that count under their own transaction's identity. */
 export const hasNewIncrements = (operations: readonly Operation[]): boolean =>
   operations.some(({ changes }) => Object.values(changes).some((change) => newIncrementOf(change) !== 0));
+
+/** Returns the increments that the operations repeat, unless their identities are unknown. */
+export const findOriginals = (operations: readonly Operation[]): OriginalIncrement[] =>
+  operations.flatMap(({ changes, uuid }) =>
+    Object.entries(changes).flatMap(([name, change]) =>
+      ((change.merge === "counter" && change.repeats) || []).flatMap(({ client, number }) =>
+        client === undefined || number === undefined ? [] : [[client, number, uuid, name] as const],
+      ),
+    ),
+  );
 
 /** Returns the part of an increment that does not repeat an earlier transaction. */
 const newIncrementOf = (change: ValueChange): number =>

@@ -1,3 +1,4 @@
+import { parseUuid, type Uuid } from "@concordat/replica";
 import * as v from "valibot";
 import { SyncProblem } from "./sync-problem.js";
 
@@ -16,6 +17,8 @@ export const integerUpTo = (max: number): v.GenericSchema<number> =>
 export const transactionNumber = integerUpTo(NUMBER_MAX);
 
 export const shortString = v.pipe(v.string(), v.minLength(1), v.maxLength(100));
+
+export const entryUuid = v.custom<Uuid>((uuid) => typeof uuid === "string" && parseUuid(uuid) === uuid);
 
 export const isTooDeep = (json: unknown, depthMax = DEPTH_MAX): boolean =>
   typeof json === "object" &&

@@ -423,3 +423,69 @@ describe("a client of version 1.3.0", () => {
     expect(await steps.settle()).toEqual({ votes: 1, findings: 0 });
   });
 });
+
+describe("a device shows an unsent retry once", () => {
+  const readVotes = async ({ db, id }: Test) => (await db.kinds.task.get(id))?.attributes.votes;
+
+  const retryOffline = async ({ db }: Test, amend: Work = () => undefined): Promise<void> => {
+    await db.retry(db.status().rejected[0]?.id ?? "", amend);
+    expect(db.status().unsent).toBeGreaterThan(0);
+  };
+
+  describe.for(Object.entries(CAUSES))("if %s", ([, cause]) => {
+    test.for([true, false])("and the original has returned: %s", async (hasReturned) => {
+      const steps = await setUp();
+      await cause(steps);
+      await steps.vote(10);
+      if (hasReturned) await steps.settle();
+      await steps.sync();
+      await retryOffline(steps);
+      expect(await readVotes(steps)).toBe(11);
+    });
+  });
+
+  test("if the original returns while the retry is queued, and the node is then restored again", async () => {
+    const steps = await setUp();
+    await reject(steps);
+    await retryOffline(steps);
+    // The first request after a failure has no operations, and the retry never gets through.
+    steps.device.faultOf = ({ writes }) => (writes.some((one) => one.operations?.length) ? "lose-request" : undefined);
+    for (const change of [steps.settle, steps.restore]) {
+      await change();
+      await expect(steps.sync()).rejects.toMatchObject({ code: "offline" });
+      expect(await readVotes(steps)).toBe(1);
+    }
+  });
+
+  test("if its entries are still those from before the restore", async () => {
+    const steps = await setUp();
+    steps.device.faultOf = () => (steps.db.status().rejected.length > 0 ? "lose-request" : undefined);
+    await expect(reject(steps)).rejects.toMatchObject({ code: "offline" });
+    await retryOffline(steps);
+    expect(await readVotes(steps)).toBe(1);
+  });
+
+  test("to the callback that corrects it, and to another tab", async () => {
+    const steps = await setUp();
+    await reject(steps);
+    await steps.settle();
+    await steps.sync();
+    await retryOffline(steps, ({ kinds }) => kinds.task.modify(steps.id, { votes: 5 }));
+    expect(await readVotes({ ...steps, db: await steps.device.openTab() })).toBe(5);
+    steps.world.grant("ann", ["north"]);
+    await steps.sync();
+    expect(await steps.settle()).toEqual({ votes: 5, findings: 0 });
+  });
+
+  test("if a later total under an open ID has hidden the original", async () => {
+    const steps = await setUp();
+    await steps.writeOriginal();
+    steps.device.failNextWrite("lose-request");
+    steps.device.prepare = async (request) => withoutMembers(request, "mayHaveCounted");
+    steps.forbidProjects();
+    await steps.sync();
+    await steps.vote(10);
+    await retryOffline(steps);
+    expect(await readVotes(steps)).toBe(11);
+  });
+});

@@ -1,8 +1,8 @@
 import type { Operation } from "@concordat/client/protocol";
 import type { ClientCount, Transaction } from "@concordat/replica";
-import { insertProvisional, markProvisional } from "@concordat/replica/internal";
+import { includesStep, insertProvisional, markProvisional } from "@concordat/replica/internal";
 import { clientCountOf } from "@concordat/replica/sync";
-import type { UnpackedWrite } from "../request/received-request.js";
+import type { RepeatedIncrement, UnpackedWrite } from "../request/received-request.js";
 import { type Counter, keyOfCounter } from "./counter-increments.js";
 import { firstStepOf, nextTotal, type Unknowns } from "./running-total.js";
 
@@ -65,3 +65,10 @@ export const countInParts = async (
   };
   await writeCount(await countIncrement({ ...context, at: 0, write: { ...write, operations: [operation] } }, counter));
 };
+
+/** Returns whether a counter includes a transaction of a closed client ID, either from its original or from a retry. */
+export const includesOriginal = (
+  transaction: Transaction,
+  { attribute, uuid }: Counter,
+  original: Pick<RepeatedIncrement, "by" | "number">,
+): Promise<boolean> => includesStep(transaction, uuid, attribute, { by: original.by, step: firstStepOf(original) - 1 });

@@ -8,6 +8,7 @@ import {
   unpackWrite,
 } from "../../request/received-request.js";
 import { type Counter, keyOfCounter } from "../../write/counter-increments.js";
+import { includesOriginal } from "../../write/counter-writes.js";
 import type { PushOutcome } from "../push-outcome.js";
 import type { Receipts } from "../receipts/receipts.js";
 import {
@@ -121,6 +122,16 @@ export class RejectedIncrements {
     return { ...repeats, doubts: [...repeats.doubts, ...first] };
   }
 
+  /** Returns, for each of the request's `originals`, whether its counter includes it, so that a retry adds nothing. */
+  async findCounted(transaction: Transaction): Promise<boolean[]> {
+    const answers: boolean[] = [];
+    for (const [client, number, uuid, attribute] of this.request.originals ?? []) {
+      const original = this.#findClosed({ client, number }, Number.MAX_SAFE_INTEGER);
+      answers.push(original !== undefined && (await includesOriginal(transaction, { uuid, attribute }, original)));
+    }
+    return answers;
+  }
+
   /** Records the rejections that the outcome reveals, and returns all counters that the node must report. */
   observeOutcome({ last, rejected }: PushOutcome): readonly Counter[] {
     for (const write of this.request.writes) {
@@ -188,7 +199,7 @@ export class RejectedIncrements {
    * Returns the original that the transaction `retry` names, if its ID is closed. A node of an earlier version leaves
    * the ID open, so a later total may lack the original, and would hide the retry too.
    */
-  #findClosed({ client, number }: Repeat, retry: number): Original | undefined {
+  #findClosed({ client, number }: Omit<Repeat, "increment">, retry: number): Original | undefined {
     if (client === undefined || number === undefined) return undefined;
     const { by } = this.receipts.ofClient(client);
     const isClosed = by === this.receipts.by ? this.isClosedAt(retry) : this.#marks.includes(closedMarkOf(by));

@@ -1,9 +1,9 @@
 import type { Operation } from "@concordat/client/protocol";
 import type { Transaction, Uuid } from "@concordat/replica";
-import { includesStep } from "@concordat/replica/internal";
 import { clientCountOf } from "@concordat/replica/sync";
 import type { RepeatedIncrement, RepeatedIncrements, UnpackedWrite } from "../../request/received-request.js";
 import { type Counter, type CounterIncrement, keyOfCounter, sumIncrements } from "../../write/counter-increments.js";
+import { includesOriginal } from "../../write/counter-writes.js";
 import { hasFieldReceipt } from "../../write/field-receipts.js";
 import { hashedUuid } from "../../write/hashed-uuid.js";
 import { firstStepOf } from "../../write/running-total.js";
@@ -53,8 +53,7 @@ export const inferRepeats = async (
         const isAlike = entries.length === 0 || (created.length === 0 && increment === amount);
         // A resend under the original's ID is older than the rejection.
         const mayBeRetry = isAlike && !(write.token && original.by === by);
-        const part = { by: original.by, step: firstStepOf(original) - 1 };
-        if (!mayBeRetry || (await includesStep(transaction, counter.uuid, counter.attribute, part))) continue;
+        if (!mayBeRetry || (await includesOriginal(transaction, counter, original))) continue;
         doubts.push(counter);
         replacements.push(receipt);
       }
