@@ -3,7 +3,7 @@
 import type { ClientTransaction } from "@concordat/client";
 import type { SyncRequest } from "@concordat/client/protocol";
 import type { Uuid } from "@concordat/replica";
-import { describe, expect, test } from "vitest";
+import { describe, expect, test, vi } from "vitest";
 import { oneDevice, syncWithin } from "../testing/one-device.js";
 import { votesOn } from "../testing/plain-client.js";
 import { loadReleasedLibrary } from "../testing/released-library.js";
@@ -457,6 +457,20 @@ describe("a device shows an unsent retry once", () => {
     }
   });
 
+  test("if the original returns after the node has checked the counter, but before it reads the entries", async () => {
+    const steps = await setUp();
+    await reject(steps);
+    await steps.sync();
+    const { db } = steps.node;
+    const transact = db.transact.bind(db);
+    // That check is the first transaction of a request without writes.
+    vi.spyOn(db, "transact").mockImplementationOnce((work) => transact(work).finally(() => steps.world.meet()));
+    await steps.db.sync();
+    expect(await readVotes(steps)).toBe(1);
+    await retryOffline(steps);
+    expect(await readVotes(steps)).toBe(1);
+  });
+
   test("if its entries are still those from before the restore", async () => {
     const steps = await setUp();
     steps.device.faultOf = () => (steps.db.status().rejected.length > 0 ? "lose-request" : undefined);
@@ -488,4 +502,17 @@ describe("a device shows an unsent retry once", () => {
     await retryOffline(steps);
     expect(await readVotes(steps)).toBe(11);
   });
+});
+
+test("`hasOriginals` does not distinguish an entry that the user may not read from a missing entry", async () => {
+  const { device, ...steps } = await setUp();
+  const readAnswers = async (): Promise<unknown> => {
+    await steps.sync();
+    return JSON.parse(device.heard.at(-1) ?? "").hasOriginals;
+  };
+  await reject({ device, ...steps });
+  await steps.settle();
+  expect(await readAnswers()).toEqual([true]);
+  await steps.node.db.kinds.task.modify(steps.id, { area: "south" });
+  expect(await readAnswers()).toEqual([false]);
 });

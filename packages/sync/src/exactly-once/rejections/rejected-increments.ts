@@ -7,6 +7,7 @@ import {
   type UnpackedWrite,
   unpackWrite,
 } from "../../request/received-request.js";
+import type { UserRights } from "../../request/user-rights.js";
 import { type Counter, keyOfCounter } from "../../write/counter-increments.js";
 import { includesOriginal } from "../../write/counter-writes.js";
 import type { PushOutcome } from "../push-outcome.js";
@@ -123,11 +124,13 @@ export class RejectedIncrements {
   }
 
   /** Returns, for each of the request's `originals`, whether its counter includes it, so that a retry adds nothing. */
-  async findCounted(transaction: Transaction): Promise<boolean[]> {
+  async findCounted(transaction: Transaction, rights: UserRights): Promise<boolean[]> {
     const answers: boolean[] = [];
     for (const [client, number, uuid, attribute] of this.request.originals ?? []) {
       const original = this.#findClosed({ client, number }, Number.MAX_SAFE_INTEGER);
-      answers.push(original !== undefined && (await includesOriginal(transaction, { uuid, attribute }, original)));
+      const isCounted = original !== undefined && (await includesOriginal(transaction, { uuid, attribute }, original));
+      // An entry that the user may not read must be indistinguishable from a missing entry.
+      answers.push(isCounted && rights.mayRead((await transaction.get(uuid))?.attributes));
     }
     return answers;
   }
