@@ -93,8 +93,9 @@ it("the commands in the operations guides work on a cluster of four nodes", asyn
   );
   watch.interrupt();
   expect((await watch.exited).exitCode).toBe(0);
-  const { conditions, partners } = await a.json("status");
-  expect({ conditions, lag: partners[0].lag.seconds }).toEqual({ conditions: [], lag: 0 });
+  const { conditions, partners } = await a.json<{ conditions: unknown; partners: unknown[] }>("status");
+  expect(conditions).toEqual([]);
+  expect(partners[0]).toMatchObject({ lag: { seconds: 0 } });
 
   // The doctor
   await allWell();
