@@ -131,6 +131,33 @@ describe.for(Object.entries(CAUSES))("if %s", ([name, cause]) => {
   });
 });
 
+describe.for([undefined, "861bdba"])("a client that takes its new ID after a long silence (release: %s)", (release) => {
+  /** Returns the gaps that a further restore causes. It loses a write before the silence, and a write after it. */
+  const findGapsAfter = async (silentDays: number) => {
+    const steps = await setUp({ release });
+    const { db, node, sync, vote, world } = steps;
+    await reject(steps);
+    await world.meet();
+    const restore = await node.backUp();
+    await db.kinds.task.create({ area: "north", title: "Before the silence" });
+    await sync();
+    world.nowMs += silentDays * DAY_MS;
+    await vote(10);
+    await restore();
+    await sync();
+    expect(await votesOn(node, steps.id)).toBe(11);
+    return node.db.status().losses?.flatMap(({ gaps = [] }) => gaps) ?? [];
+  };
+
+  test("causes no gap if it can resend every lost write", async () => {
+    expect(await findGapsAfter(0.5)).toEqual([]);
+  });
+
+  test("causes a gap if a lost write has expired during the silence", async () => {
+    expect(await findGapsAfter(6.5)).not.toEqual([]);
+  });
+});
+
 test.for([
   { returns: true, isCompact: false },
   { returns: false, isCompact: true },

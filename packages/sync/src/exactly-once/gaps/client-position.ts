@@ -12,7 +12,15 @@ import { issuerMarkOf, newestRowOf, readUnanswered, withUnanswered } from "../re
 import { DomainVisits } from "../tokens/domain-visits.js";
 import { isNeededMark, neededPartOf, withNeededRows } from "../tokens/fork-token.js";
 import { coversToken } from "../tokens/replication-waits.js";
-import { hasMark, markOf, type Progress, readProgress, withProgress } from "../tokens/token-marks.js";
+import {
+  hasMark,
+  markOf,
+  type Progress,
+  readProgress,
+  readTimeMark,
+  timeMarkOf,
+  withProgress,
+} from "../tokens/token-marks.js";
 import type { ResendWaits } from "../turns/resend-waits.js";
 import type { ClientWarnings } from "./client-warnings.js";
 import { type GapContext, Gaps } from "./gaps.js";
@@ -73,6 +81,7 @@ export class ClientPosition {
   readonly #visits: DomainVisits;
   readonly #progress: Progress | undefined;
   readonly #gaps: Gaps;
+  #isForkDeferred = false;
 
   constructor(
     private readonly context: PositionContext,
@@ -151,6 +160,7 @@ export class ClientPosition {
     const unanswered = token && mayResend ? readUnanswered(token, replica.serverUuid) : undefined;
     const marks = this.#visits.recordIn(withUnanswered(keptMarks, unanswered), client, this.declined);
     marks.push(...this.rejections.marksAfter(outcome, hasGap(standing)));
+    if (this.#isForkDeferred) marks.push(timeMarkOf(this.context.clock.wallMicros()));
     const owed = Math.max(this.owed, this.request.last);
     // A rejection stays settled until its placeholder arrives.
     const isRejected = rejected || (last === this.request.last && this.#progress?.settled === last + 1);
@@ -167,13 +177,20 @@ export class ClientPosition {
   }
 
   /**
-   * Returns whether a client leaves its ID only because of a rejection, and keeps what it has declared as kept. After a
-   * long silence, further writes may expire with this response, and only the fork token would then stand for them.
+   * Returns the outcome without its fork, if the client must first send a current list of the writes that it keeps.
+   * After a long silence, further writes may expire with this response, and the fork token would not stand for them.
    */
-  #carriesAll({ state }: Standing, { last }: PushOutcome): boolean {
+  deferFork(standing: Standing, outcome: PushOutcome): PushOutcome {
     const { token } = this.request;
-    const silentMicros = this.context.clock.wallMicros() - ((token && newestRowOf(token)?.seen) ?? 0);
-    return state === "current" && this.rejections.isClosedAt(last) && silentMicros < SILENCE_MICROS_MAX;
+    const heardMicros = token ? Math.max(newestRowOf(token)?.seen ?? 0, readTimeMark(token)) : 0;
+    const isSilent = this.context.clock.wallMicros() - heardMicros >= SILENCE_MICROS_MAX;
+    this.#isForkDeferred = isSilent && this.#carriesAll(standing, outcome);
+    return this.#isForkDeferred ? { last: outcome.last } : outcome;
+  }
+
+  /** Returns whether a client leaves its ID only because of a rejection, and so keeps its confirmed writes. */
+  #carriesAll({ state }: Standing, { last }: PushOutcome): boolean {
+    return state === "current" && this.rejections.isClosedAt(last);
   }
 
   /** Returns rows that cover all writes which the client no longer keeps, if the request has tokens for all of them. */

@@ -21,6 +21,19 @@ export const hasMark = ({ marks }: TokenContent, reminder: Reminder, replica: Re
 /** Formats 32 hexadecimal digits as a mark. */
 export const formatMark = (digits: string): ServerUuid => formatUuid(digits) as ServerUuid;
 
+/** A mark with this prefix has the time of a response, in microseconds. */
+const TIME_PREFIX = "ffffff6";
+const TIME_DIGITS = 25;
+
+export const timeMarkOf = (micros: number): ServerUuid =>
+  formatMark(TIME_PREFIX + Math.floor(micros).toString(16).padStart(TIME_DIGITS, "0"));
+
+/** Returns the time in a token's mark, or 0 if the token has no such mark. */
+export const readTimeMark = ({ marks }: TokenContent): number => {
+  const mark = marks.find((one) => one.startsWith(TIME_PREFIX));
+  return mark === undefined ? 0 : Number.parseInt(mark.replaceAll("-", "").slice(TIME_PREFIX.length), 16);
+};
+
 /** How far a client had come when a token was issued. The node therefore need not take the client's word for it. */
 export interface Progress {
   /** The last transaction that the node had applied or rejected. The token says nothing about later transactions. */
