@@ -245,6 +245,29 @@ test.for([0, 1])("a retried entry that began at %i counts its later increments o
   expect(await votesOn(node, id)).toBe(votes + 10);
 });
 
+test("a retried creation claims no later edit of its returned original, and keeps that edit", async () => {
+  const { db, device, node, world, ...steps } = await setUp();
+  const { result: id } = await db.transact(async ({ kinds }) => {
+    await kinds.project.create({ area: "north" });
+    return kinds.task.create({ area: "north", title: "Buy tea" });
+  });
+  await steps.sync();
+  await steps.loseNode();
+  steps.forbidProjects();
+  await steps.sync();
+  await world.meet();
+  await node.db.kinds.task.modify(id, { title: "Buy coffee" });
+  const sent: string[] = [];
+  device.prepare = async (request) => {
+    sent.push(JSON.stringify(request.writes));
+    return request;
+  };
+  await steps.retry();
+  expect(sent.join()).toContain("Buy tea");
+  expect(sent.join()).not.toContain("Buy coffee");
+  expect((await db.kinds.task.get(id))?.attributes.title).toBe("Buy coffee");
+});
+
 test("a retry counts after a request was lost, and its only node then rejected the transaction", async () => {
   const { db, device, ...steps } = await setUp();
   await steps.writeOriginal();
