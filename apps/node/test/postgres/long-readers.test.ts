@@ -3,7 +3,7 @@ import { openReplica, type Replica } from "@concordat/replica";
 import { memoryStorage, type ReadTurn } from "@concordat/storage";
 import { postgresStorage } from "@concordat/storage-postgres";
 import { type PostgresServer, startPostgres } from "@concordat/storage-postgres/testing";
-import { afterAll, describe, expect, it, onTestFinished } from "vitest";
+import { afterAll, describe, expect, it, onTestFinished, vi } from "vitest";
 
 const server = (await startPostgres({ fsync: false })) as PostgresServer;
 afterAll(() => server?.stop());
@@ -101,12 +101,17 @@ describe.runIf(server !== undefined)("long readers of a hub on PostgreSQL", () =
     };
     const copies: Promise<Replica>[] = [];
     const snapshotCounts: number[] = [];
+    // On a slow machine, the copies would count as stalled, and the waiting sites would borrow further sessions.
+    const nowMs = performance.now();
+    const stoppedClock = vi.spyOn(performance, "now").mockReturnValue(nowMs);
+    onTestFinished(() => stoppedClock.mockRestore());
     // A sale between the requests gives each copy another state, so that the copies cannot share a session.
     for (const name of names.slice(1)) {
       copies.push(copy(name, slow));
       await sell();
       snapshotCounts.push(await countSnapshots());
     }
+    stoppedClock.mockRestore();
     // Twelve copies have a turn, and the sale's own snapshot may not have ended yet.
     expect(Math.max(...snapshotCounts)).toBeGreaterThan(1);
     expect(Math.max(...snapshotCounts)).toBeLessThanOrEqual(13);
