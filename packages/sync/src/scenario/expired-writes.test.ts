@@ -1,5 +1,5 @@
 // Tests that a device lists the expired writes which its node lacks, instead of deleting their last copy.
-import { expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { oneDevice } from "../testing/one-device.js";
 import { jpeg, photoWorld } from "../testing/photo-world.js";
 import { DAY_MS } from "../testing/sync-world.js";
@@ -107,4 +107,27 @@ test.for(["queued", "resent"])("an upload is listed if the %s deletion of its en
   for (const item of db.status().rejected) if (item.attribute === "photo") await db.retry(item.id);
   await db.sync();
   expect(await onNode()).toBe("signed");
+});
+
+describe.for(["resent", "unanswered"])("a write that was %s during a gap", (cause) => {
+  test.for([true, false])("is listed only if a further restore loses it (lost: %s)", async (isLost) => {
+    const { world, node, db, device, sell, listed } = await setUp();
+    const restore = await node.backUp();
+    await sell("Expired");
+    world.nowMs += 3 * DAY_MS;
+    if (cause === "unanswered") device.failNextWrite("lose-request");
+    await sell("Confirmed in the gap").catch(() => undefined);
+    await restore();
+    world.nowMs += 4 * DAY_MS;
+    const restoreEarlier = await node.backUp();
+    await db.sync();
+    expect(await node.db.kinds.task.count()).toBe(2);
+    const restoreLater = await node.backUp();
+    await node.db.kinds.task.create({ area: "north", title: "Seen by the device" });
+    await db.sync();
+    await (isLost ? restoreEarlier : restoreLater)();
+    world.nowMs += 7 * DAY_MS;
+    await db.sync();
+    expect(listed().map(([, title]) => title)).toEqual(isLost ? ["Expired", "Confirmed in the gap"] : ["Expired"]);
+  });
 });

@@ -10,7 +10,7 @@ import { RejectedIncrements } from "../rejections/rejected-increments.js";
 import { isRejectionMark } from "../rejections/rejection-marks.js";
 import { issuerMarkOf, newestRowOf, readUnanswered, withUnanswered } from "../resends/order-marks.js";
 import { DomainVisits } from "../tokens/domain-visits.js";
-import { isNeededMark, neededPartOf, withNeededRows } from "../tokens/fork-token.js";
+import { isNeededMark, neededPartOf, withNeededRows } from "../tokens/needed-rows.js";
 import { coversToken } from "../tokens/replication-waits.js";
 import {
   hasMark,
@@ -169,11 +169,14 @@ export class ClientPosition {
     // A node that has applied the request's writes has a row of its own.
     const isNamed = last > this.request.last || own.some(({ server }) => isWriterOf(replica.serverUuid, server));
     if (!isNamed && !kept) marks.push(issuerMarkOf(replica.serverUuid));
-    const content = { rows: [...own, ...(kept?.rows ?? [])], marks: withProgress(marks, this.receipts.by, progress) };
+    const whole = { rows: [...own, ...(kept?.rows ?? [])], marks: withProgress(marks, this.receipts.by, progress) };
+    const content = kept && last > this.request.last ? withNeededRows(whole, "confirmation", own) : whole;
     // After the resend, this node has every transaction that the client has not forgotten.
     const isForkToken = fork && progress.owed === 0 && (kept || this.#carriesAll(standing, outcome));
     const forgotten = isForkToken ? this.#findForgottenRows(kept !== undefined) : undefined;
-    return encodeContent(forgotten ? withNeededRows(content, kept ? [...own, ...forgotten] : forgotten) : content);
+    return encodeContent(
+      forgotten ? withNeededRows(content, "fork", kept ? [...own, ...forgotten] : forgotten) : content,
+    );
   }
 
   /**
@@ -199,7 +202,7 @@ export class ClientPosition {
     // An upload that this node lacks could expire with this response, and then only the fork token would cover it.
     if (isAfterGap && hasUploads) return undefined;
     if (floorToken === undefined && (isAfterGap || floor > 1)) return undefined;
-    const tokens = [...(floorToken ? [floorToken] : []), ...forgottenTokens.map(neededPartOf)];
+    const tokens = [...(floorToken ? [floorToken] : []), ...forgottenTokens.map((one) => neededPartOf(one, "fork"))];
     const { domainUuid } = this.context.replica;
     if (tokens.some((token) => new DomainVisits(domainUuid, token).isFromElsewhere)) return undefined;
     return tokens.flatMap(({ rows }) => rows);

@@ -1,6 +1,8 @@
 import type { ReceivedRequest } from "../../request/received-request.js";
 import { DomainVisits } from "../tokens/domain-visits.js";
+import { neededPartOf } from "../tokens/needed-rows.js";
 import { coversToken, type WaitContext } from "../tokens/replication-waits.js";
+import { readClientTag } from "../tokens/token-marks.js";
 
 /**
  * Returns, for each expired write that a client is about to delete, whether this node lacks it. A write that another
@@ -13,7 +15,10 @@ export const findLackedWrites = async (
   const lacks: boolean[] = [];
   for (const { changeToken, token } of expired) {
     const { isFromElsewhere } = new DomainVisits(context.replica.domainUuid, token);
-    const isCovered = (await coversToken(context, changeToken ?? token, 0)) || (await coversToken(context, token, 0));
+    // A gap leaves a transaction without a change token, or names the client in it. An upload's token never does that.
+    const isFromGap = changeToken === undefined || readClientTag(changeToken) !== undefined;
+    const needed = isFromGap ? neededPartOf(token, "confirmation") : token;
+    const isCovered = (await coversToken(context, changeToken ?? needed, 0)) || (await coversToken(context, needed, 0));
     lacks.push(!isFromElsewhere && !isCovered);
   }
   return lacks;

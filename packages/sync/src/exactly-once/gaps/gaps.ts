@@ -2,7 +2,7 @@ import { describeGap, findInternals, keepsReceiptsAfter } from "@concordat/repli
 import type { ClientToken, TokenContent } from "../../request/client-token.js";
 import type { ReceivedRequest } from "../../request/received-request.js";
 import type { Receipts } from "../receipts/receipts.js";
-import { neededPartOf } from "../tokens/fork-token.js";
+import { neededPartOf } from "../tokens/needed-rows.js";
 import { coversToken, type WaitContext } from "../tokens/replication-waits.js";
 import { isForOtherId } from "../tokens/token-marks.js";
 
@@ -88,7 +88,7 @@ export class Gaps {
   /** Reports forgotten writes that have no number, which are uploads and the transactions of a former client ID. */
   async reportUnnumbered(): Promise<void> {
     const missing: TokenContent[] = [];
-    for (const token of this.request.forgottenTokens.map(neededPartOf))
+    for (const token of this.request.forgottenTokens.map((one) => neededPartOf(one, "fork")))
       if (!(await coversToken(this.context, token, 0))) missing.push(token);
     if (missing.length > 0) await this.#report(0, 0, missing);
   }
