@@ -1,7 +1,7 @@
 import type { TokenRow } from "@concordat/replica/internal";
 import type { TokenContent } from "../../request/client-token.js";
 import { hashedUuid } from "../../write/hashed-uuid.js";
-import { formatMark } from "./token-marks.js";
+import { findProgressMark, formatMark } from "./token-marks.js";
 
 /*
  * During a gap, a response's token keeps the rows that the node lacks, so that the gap is not forgotten. The client
@@ -32,10 +32,11 @@ export const withNeededRows = (token: TokenContent, purpose: Purpose, needed: re
   const neededMicros = new Map<string, number>();
   for (const { seen, server } of needed) neededMicros.set(server, Math.max(seen, neededMicros.get(server) ?? 0));
   const microsOf = ({ server }: TokenRow): number => neededMicros.get(server) ?? 0;
+  const prefixFor = createPrefixFor(token, purpose);
   const marks = token.rows
     .filter((row) => row.seen > microsOf(row))
     .slice(0, MARKED_ROWS_MAX)
-    .map((row) => formatMark(prefixFor(purpose, row) + microsOf(row).toString(16).padStart(TIME_DIGITS, "0")));
+    .map((row) => formatMark(prefixFor(row) + microsOf(row).toString(16).padStart(TIME_DIGITS, "0")));
   return { rows: [...token.rows, ...needed], marks: [...token.marks, ...marks] };
 };
 
@@ -45,9 +46,10 @@ export const neededPartOf = (token: TokenContent, purpose: Purpose): TokenConten
   for (const digits of token.marks.filter(isNeededMark).map((mark) => mark.replaceAll("-", "")))
     neededMicros.set(digits.slice(0, -TIME_DIGITS), Number.parseInt(digits.slice(-TIME_DIGITS), 16));
   if (neededMicros.size === 0) return token;
+  const prefixFor = createPrefixFor(token, purpose);
   const rows = token.rows.map((row) => ({
     server: row.server,
-    seen: Math.min(row.seen, neededMicros.get(prefixFor(purpose, row)) ?? row.seen),
+    seen: Math.min(row.seen, neededMicros.get(prefixFor(row)) ?? row.seen),
   }));
   return { rows: rows.filter(({ seen }) => seen > 0), marks: token.marks };
 };
@@ -55,5 +57,10 @@ export const neededPartOf = (token: TokenContent, purpose: Purpose): TokenConten
 export const isNeededMark = (mark: string): boolean =>
   mark.startsWith(PREFIXES.fork) || mark.startsWith(PREFIXES.confirmation);
 
-const prefixFor = (purpose: Purpose, { seen, server }: TokenRow): string =>
-  PREFIXES[purpose] + hashedUuid("row", server, seen).slice(-HASH_DIGITS);
+/** Creates a function that returns the digits which precede the time in the mark of a row. */
+const createPrefixFor = (token: TokenContent, purpose: Purpose): ((row: TokenRow) => string) => {
+  // A node of version 1.3 keeps the marks of a confirmation when it confirms further transactions, which may need
+  // more. That node replaces the progress, so a hash that includes the progress no longer matches.
+  const scope = purpose === "confirmation" ? `row ${findProgressMark(token)}` : "row";
+  return ({ seen, server }) => PREFIXES[purpose] + hashedUuid(scope, server, seen).slice(-HASH_DIGITS);
+};

@@ -50,9 +50,10 @@ const TAG_DIGITS = 5;
 /** Returns the digits by which a token identifies its client among the clients of one user. */
 export const clientTagOf = (by: string): string => by.slice(-TAG_DIGITS);
 
-export const readClientTag = ({ marks }: TokenContent): string | undefined =>
-  marks
-    .find(isProgress)
+export const findProgressMark = ({ marks }: TokenContent): ServerUuid | undefined => marks.find(isProgress);
+
+export const readClientTag = (token: TokenContent): string | undefined =>
+  findProgressMark(token)
     ?.replaceAll("-", "")
     .slice(PROGRESS_PREFIX.length, PROGRESS_PREFIX.length + TAG_DIGITS);
 
