@@ -40,6 +40,7 @@ export const parseWrite = (sent: SentWrite, toToken: (text: string) => ClientTok
     // Only a transaction that a node has confirmed has tokens.
     isRetry: read("isRetry", flag) === true || (token ?? changeToken) !== undefined,
     mayHaveCounted: read("mayHaveCounted", flag),
+    isRepeat: read("isRepeat", flag),
     former: read("former", identity),
     confirmedAs: read("carried", identity),
     withdrawn: parseWithdrawn(sent.withdrawn),

@@ -261,3 +261,17 @@ describe("a site's twin of an entry that has moved to another shop", () => {
     expect(await read(partner)).toEqual(action === "keep-winner" ? moved : undefined);
   });
 });
+
+test("a user's retry of a rejected creation is deleted together with its original", async () => {
+  const { world, first, second, db, id, resend, outcome } = await setUp();
+  world.grant("ann", ["north"], { kinds: ["project"] });
+  await resend();
+  world.grant("ann", ["north"]);
+  await db.sync();
+  expect(db.status().rejected).toMatchObject([{ mayHaveBeenApplied: true }]);
+  await db.retry(db.status().rejected[0]?.id ?? "");
+  await syncWithin(db, 3);
+  expect(await second.db.kinds.task.count()).toBe(1);
+  await first.db.kinds.task.delete(id);
+  expect(await outcome()).toEqual([undefined, undefined, []]);
+});
