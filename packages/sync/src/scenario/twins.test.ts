@@ -275,3 +275,24 @@ test("a user's retry of a rejected creation is deleted together with its origina
   await first.db.kinds.task.delete(id);
   expect(await outcome()).toEqual([undefined, undefined, []]);
 });
+
+test.for([1, 2])(
+  "a value that a user has amended in retry 1 of %i survives an edit of the original",
+  async (retries) => {
+    const { world, first, db, id, resend, outcome } = await setUp();
+    world.grant("ann", ["north"], { kinds: ["project"] });
+    await resend();
+    await first.db.kinds.task.modify(id, { title: "served" });
+    for (let retry = 1; retry <= retries; retry += 1) {
+      world.nowMs += 1_000;
+      world.grant("ann", ["north"]);
+      await db.sync();
+      await db.retry(db.status().rejected[0]?.id ?? "", async ({ kinds }) => {
+        if (retry === 1) await kinds.task.modify(id, { title: "amended" });
+      });
+      if (retry < retries) world.grant("ann", ["north"], { kinds: ["project"] });
+      await syncWithin(db, 3);
+    }
+    expect(await outcome()).toMatchObject([{ title: "amended" }, { title: "amended" }, ["overwrite"]]);
+  },
+);
