@@ -38,7 +38,7 @@ export const withDependents = <T extends LocalTransaction>(
 };
 
 /**
- * Divides rejections into items, and keeps their order. A rejection shares an item with its bases. Rejections that
+ * Divides rejections into items, in the order of a retry. A rejection shares an item with its bases. Rejections that
  * write the same field share an item too, so that they cannot be retried in the wrong order.
  */
 export const groupIntoItems = <T extends LocalTransaction & Pick<StoredRejection, "waitedFor">>(
@@ -60,7 +60,22 @@ export const groupIntoItems = <T extends LocalTransaction & Pick<StoredRejection
   }
   const items = rejections.map((): T[] => []);
   for (const [at, one] of rejections.entries()) items[rootOf(at)]?.push(one);
-  return items.filter((item): item is [T, ...T[]] => item.length > 0);
+  return items.map(withCreationsFirst).filter((item): item is [T, ...T[]] => item.length > 0);
+};
+
+/**
+ * Moves each transaction in front of the first one that needs its new entries. A retry can have queued a creation behind
+ * the resends that follow its original.
+ */
+const withCreationsFirst = <T extends LocalTransaction>(item: readonly T[]): T[] => {
+  const ordered: T[] = [];
+  const firstUsers = new Map<unknown, T>();
+  for (const one of item) {
+    const users = one.operations.flatMap(({ op, uuid }) => (op === "create" && firstUsers.get(uuid)) || []);
+    ordered.splice(Math.min(ordered.length, ...users.map((user) => ordered.indexOf(user))), 0, one);
+    for (const used of one.operations.flatMap(usedBy)) if (!firstUsers.has(used)) firstUsers.set(used, one);
+  }
+  return ordered;
 };
 
 /**

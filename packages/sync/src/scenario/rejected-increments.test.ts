@@ -566,3 +566,24 @@ test("`hasOriginals` does not distinguish an entry that the user may not read fr
   await steps.node.db.kinds.task.modify(steps.id, { area: "south" });
   expect(await readAnswers()).toEqual([false]);
 });
+
+test("an edit that was rejected before its entry's retried creation is retried after that creation", async () => {
+  const { db, node, world, ...steps } = await setUp({ returns: false });
+  const { result: id } = await db.transact(async ({ kinds }) => {
+    await kinds.project.create({ area: "north" });
+    return kinds.task.create({ area: "north", title: "Buy tea", votes: 1 });
+  });
+  await db.kinds.task.modify(id, { title: "Buy milk", votes: { increment: 10 } });
+  await steps.sync();
+  await steps.loseNode();
+  steps.forbidProjects();
+  // The edit waits in case another device has its entry, and the user retries the creation meanwhile.
+  await expect(steps.sync()).rejects.toMatchObject({ code: "server_busy" });
+  await db.retry(db.status().rejected[0]?.id ?? "");
+  await db.kinds.task.modify(id, { title: "Buy rice", votes: { increment: 100 } });
+  world.nowMs += DAY_MS;
+  await syncWithin(db, 6);
+  expect(db.status().rejected.map(({ writes }) => writes.length)).toEqual([4]);
+  await steps.retry();
+  expect([await votesOn(node, id), db.status().rejected]).toEqual([111, []]);
+});
