@@ -64,18 +64,27 @@ export const groupIntoItems = <T extends LocalTransaction & Pick<StoredRejection
 };
 
 /**
- * Moves each transaction in front of the first one that needs its new entries. A retry can have queued a creation behind
- * the resends that follow its original.
+ * Moves each retried creation in front of the first transaction that needs the new entry. The retry can have been
+ * queued behind the resends that follow its original. Every other transaction keeps its place.
  */
 const withCreationsFirst = <T extends LocalTransaction>(item: readonly T[]): T[] => {
   const ordered: T[] = [];
   const firstUsers = new Map<unknown, T>();
   for (const one of item) {
-    const users = one.operations.flatMap(({ op, uuid }) => (op === "create" && firstUsers.get(uuid)) || []);
-    ordered.splice(Math.min(ordered.length, ...users.map((user) => ordered.indexOf(user))), 0, one);
+    const created = one.isRepeatInDoubt ? one.operations.filter(({ op }) => op === "create") : [];
+    const users = created.flatMap(({ uuid }) => firstUsers.get(uuid) ?? []);
+    const at = Math.min(ordered.length, ...users.map((user) => ordered.indexOf(user)));
+    const mustStay = ordered.slice(at).some((earlier) => overwritesRetry(one, earlier));
+    ordered.splice(mustStay ? ordered.length : at, 0, one);
     for (const used of one.operations.flatMap(usedBy)) if (!firstUsers.has(used)) firstUsers.set(used, one);
   }
   return ordered;
+};
+
+/** Returns whether a transaction overwrites a field of an existing entry that an earlier retry writes too. */
+const overwritesRetry = (one: LocalTransaction, earlier: LocalTransaction): boolean => {
+  const fields = new Set(earlier.isRepeatInDoubt ? writesOf(earlier).flatMap(fieldsOf) : []);
+  return writesOf(one).some((write) => write.op === "modify" && fieldsOf(write).some((field) => fields.has(field)));
 };
 
 /**

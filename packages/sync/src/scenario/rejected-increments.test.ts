@@ -587,3 +587,20 @@ test("an edit that was rejected before its entry's retried creation is retried a
   await steps.retry();
   expect([await votesOn(node, id), db.status().rejected]).toEqual([111, []]);
 });
+
+test("an ordinary item keeps its order if a value names an entry before that entry is created", async () => {
+  const { db, id, node, sync, world } = await setUp();
+  const uuid = db.newUuid();
+  await db.kinds.task.modify(id, { title: uuid, status: "drafting" });
+  await db.transact(async ({ kinds }) => {
+    await kinds.project.create({ area: "north" }, { uuid });
+    await kinds.task.modify(id, { status: "done" });
+  });
+  world.grant("ann", ["north"], { kinds: ["project"] });
+  await sync();
+  world.grant("ann", ["north"]);
+  await sync();
+  for (const item of db.status().rejected) await db.retry(item.id);
+  await sync();
+  expect((await node.db.kinds.task.get(id))?.attributes).toMatchObject({ title: uuid, status: "done" });
+});
