@@ -16,7 +16,7 @@ interface Situation {
   /** Whether the client sends neither `mayHaveCounted` nor `repeats`, like a client up to version 1.3. */
   readonly isUnmarked?: boolean;
   /** The commit of a released client. */
-  readonly release?: string;
+  readonly release?: string | undefined;
 }
 
 const setUp = async ({ isCompact, isUnmarked, release, returns = true }: Situation = {}) => {
