@@ -46,3 +46,16 @@ it("a replaced site reports no loss of a moved entry's change that it has delive
   });
   expect(failure).toBeUndefined();
 });
+
+it("a site that switches its hub does not repeat a write that it has counted under a closed client ID", async () => {
+  const overrides = { strict: true, fixed: true };
+  const { failure } = await runSeed(191_004_026, { steps: [6, 31, 35, 41, 46], overrides });
+  expect(failure).toBeUndefined();
+});
+
+it("a gap names a lost transaction that a client has carried to a new ID", async () => {
+  const overrides = { strict: true, fixed: true };
+  const { events, failure } = await runSeed(191_002_237, { steps: [2, 10, 16, 20, 22, 23, 58, 59], overrides });
+  expect(failure).toBeUndefined();
+  expect(events.counts.get("lost transactions that a gap names")).toBeGreaterThan(0);
+});

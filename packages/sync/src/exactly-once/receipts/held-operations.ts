@@ -22,13 +22,14 @@ export const heldOperationsOf = async (
 ): Promise<ReadonlySet<Operation> | undefined> => {
   if (!isOwnSiteChange(transaction, receipt)) return undefined;
   const { operations } = write;
+  // A provisional total has the step just below the transaction's first step.
+  const stepMin = firstStepOf(write) - 1;
   const isHeld = async (operation: Operation): Promise<boolean> => {
     const { changes, uuid } = operation;
     // A deleted entry shows the totals of only one of its creations.
     const isDeleted = (await deletedValuesOf(transaction, uuid)) !== undefined;
     for (const [stored, { merge }] of isDeleted ? [] : Object.entries(changes))
-      if (merge === "counter" && (await clientCountOf(transaction, uuid, stored, by)).step < firstStepOf(write))
-        return false;
+      if (merge === "counter" && (await clientCountOf(transaction, uuid, stored, by)).step < stepMin) return false;
     return (await holdsOwnChange(transaction, uuid, receipt)) || isOverwritten(transaction, operation, receipt);
   };
   const lost = new Set<Uuid>();
