@@ -53,7 +53,7 @@ const faults = [
     name: "the route does not mark a resent creation",
     seed: 12,
     file: `${ROUTE}/write/apply-operations.ts`,
-    find: 'op === "create" && context.write.isRetry',
+    find: 'op === "create" && (context.write.isRetry || context.write.isRepeat)',
     replace: "false",
   },
   {
