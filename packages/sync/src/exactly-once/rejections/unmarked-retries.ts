@@ -26,8 +26,8 @@ export interface Repeats {
 /**
  * Adds the repeats of the marked `originals` to those that the client has `named`.
  *
- * An increment that only may be a retry replaces an original which the counter still lacks, and is reported. That is the
- * value which the client's running total would give under an open ID, so a retry counts once.
+ * An increment that only may be a retry replaces an original which the counter still lacks, and is reported. That is
+ * the value which the client's running total would give under an open ID, so a retry counts once.
  *
  * @param by the client ID under which `write` is executed.
  */
