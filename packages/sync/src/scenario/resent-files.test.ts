@@ -107,3 +107,45 @@ test("a resent removal that `allows` rejects cancels no upload", async () => {
   for (const db of [second, first]) await db.sync();
   expect(await onNode()).toBe("blurred");
 });
+
+const UNDONE = [undefined, "old"].flatMap((former) =>
+  [[], ["dark"]].flatMap((drafts) => [true, false].map((isAnswered) => ({ former, drafts, isAnswered }))),
+);
+
+test.for(UNDONE)("a write that undoes a lost upload is not silently replaced: %o", async (history) => {
+  const { world, node, device, db: first, id, addDevice, onNode } = await photoWorld();
+  const { comment } = first.kinds;
+  const second = await addDevice().open();
+  if (history.former) await comment.putFile(id, "photo", jpeg(history.former));
+  await first.sync();
+  const restore = await node.backUp();
+  await comment.putFile(id, "photo", jpeg("blurred"));
+  const { intercept } = device;
+  if (!history.isAnswered)
+    device.intercept = (deliver) => deliver().then(() => Promise.reject(new TypeError("offline")));
+  await first.sync().catch(() => undefined);
+  device.intercept = intercept;
+  world.nowMs += 1_000;
+  await second.sync();
+  await second.kinds.comment.putFile(id, "photo", jpeg("sharp"));
+  await second.sync();
+
+  for (const draft of history.drafts) await comment.putFile(id, "photo", jpeg(draft));
+  await (history.former ? comment.putFile(id, "photo", jpeg(history.former)) : comment.deleteFile(id, "photo"));
+  await restore();
+  await first.sync();
+  // Without `autoSync`, a device keeps the turn of a skipped upload for three minutes.
+  world.nowMs += 180_000;
+  await second.sync();
+  const codes = [first, second].map((db) => db.status().rejected.map(({ code }) => code));
+  expect([await onNode(), codes]).toEqual([history.former, [[], ["version_mismatch"]]]);
+});
+
+test("a file that was added and removed without being sent causes no write", async () => {
+  const { node, db, id } = await photoWorld();
+  await db.kinds.comment.putFile(id, "photo", jpeg("blurred"));
+  await db.kinds.comment.deleteFile(id, "photo");
+  const token = node.db.token();
+  await db.sync();
+  expect([node.db.token(), db.status().rejected]).toEqual([token, []]);
+});
