@@ -6,3 +6,4 @@ export { GzipEncoder } from "./parts/gzip-encoder.js";
 export { parseWindows, resolveWindows } from "./parts/window-rules.js";
 export { parseRequest } from "./request/parse-request.js";
 export { SyncProblem } from "./request/sync-problem.js";
+export { deviceIdOf } from "./write/hashed-uuid.js";

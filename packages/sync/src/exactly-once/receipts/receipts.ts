@@ -4,7 +4,7 @@ import { isOwnSiteChange } from "@concordat/replica/internal";
 import { coversChange, type Receipt, readReceipts, tokenOfChange, writeReceipt } from "@concordat/replica/sync";
 import type { RepeatedIncrements } from "../../request/received-request.js";
 import { SyncProblem } from "../../request/sync-problem.js";
-import { hashedUuid } from "../../write/hashed-uuid.js";
+import { deviceIdOf, hashedUuid } from "../../write/hashed-uuid.js";
 
 const DAY_MICROS = 86_400_000_000;
 
@@ -52,7 +52,7 @@ export class Receipts {
     private readonly client: string,
     private readonly clientsMax: number,
   ) {
-    this.by = hashedUuid("client", user, client).replaceAll("-", "").slice(-24);
+    this.by = deviceIdOf(user, client);
   }
 
   /** The name is hashed on demand, because a long poll never needs it. */
