@@ -109,41 +109,49 @@ test("a resent removal that `allows` rejects cancels no upload", async () => {
 });
 
 const UNDONE = [undefined, "old"].flatMap((former) =>
-  [[], ["dark"]].flatMap((drafts) => [true, false].map((isAnswered) => ({ former, drafts, isAnswered }))),
+  ["none", "queued", "overtaken"].map((draft) => ({ former, draft })),
 );
 
-test.for(UNDONE)("a write that undoes a lost upload is not silently replaced: %o", async (history) => {
-  const { world, node, device, db: first, id, addDevice, onNode } = await photoWorld();
+test.for(UNDONE)("a write that undoes a lost upload is not silently replaced: %o", async ({ draft, former }) => {
+  const { world, node, comments, device, db: first, id, task, addDevice, onNode } = await photoWorld();
   const { comment } = first.kinds;
   const second = await addDevice().open();
-  if (history.former) await comment.putFile(id, "photo", jpeg(history.former));
+  const other = await comments.create({ task });
+  if (former) await comment.putFile(id, "photo", jpeg(former));
   await first.sync();
   const restore = await node.backUp();
   await comment.putFile(id, "photo", jpeg("blurred"));
-  const { intercept } = device;
-  if (!history.isAnswered)
-    device.intercept = (deliver) => deliver().then(() => Promise.reject(new TypeError("offline")));
-  await first.sync().catch(() => undefined);
-  device.intercept = intercept;
+  if (draft === "overtaken") await comment.putFile(other, "photo", jpeg("unrelated"));
+  for (const db of [first, second]) await db.sync();
   world.nowMs += 1_000;
-  await second.sync();
   await second.kinds.comment.putFile(id, "photo", jpeg("sharp"));
   await second.sync();
 
-  for (const draft of history.drafts) await comment.putFile(id, "photo", jpeg(draft));
-  await (history.former ? comment.putFile(id, "photo", jpeg(history.former)) : comment.deleteFile(id, "photo"));
+  if (draft !== "none") await comment.putFile(id, "photo", jpeg("dark"));
   await restore();
+  if (draft === "overtaken") {
+    // The device skips the lost upload, and fails before it reaches the draft.
+    const { intercept } = device;
+    device.intercept = (deliver, method) => (method === "PUT" ? Promise.reject(new TypeError("offline")) : deliver());
+    await expect(first.sync()).rejects.toMatchObject({ code: "offline" });
+    device.intercept = intercept;
+  }
+  await (former ? comment.putFile(id, "photo", jpeg(former)) : comment.deleteFile(id, "photo"));
   await first.sync();
   // Without `autoSync`, a device keeps the turn of a skipped upload for three minutes.
   world.nowMs += 180_000;
   await second.sync();
   const codes = [first, second].map((db) => db.status().rejected.map(({ code }) => code));
-  expect([await onNode(), codes]).toEqual([history.former, [[], ["version_mismatch"]]]);
+  expect([await onNode(), codes]).toEqual([former, [[], ["version_mismatch"]]]);
 });
 
-test("a file that was added and removed without being sent causes no write", async () => {
-  const { node, db, id } = await photoWorld();
+test("a file that is removed after its upload has failed causes no write", async () => {
+  const { node, device, db, id } = await photoWorld();
+  const { intercept } = device;
+  device.intercept = () => Promise.reject(new TypeError("offline"));
   await db.kinds.comment.putFile(id, "photo", jpeg("blurred"));
+  await expect(db.sync()).rejects.toMatchObject({ code: "offline" });
+  device.intercept = intercept;
   await db.kinds.comment.deleteFile(id, "photo");
   const token = node.db.token();
   await db.sync();
