@@ -157,3 +157,18 @@ test("a file that is removed after its upload has failed causes no write", async
   await db.sync();
   expect([node.db.token(), db.status().rejected]).toEqual([token, []]);
 });
+
+test.for([undefined, "sharp"])("a write that replaces a lost upload survives another restore: %s", async (last) => {
+  const { node, comments, comment, db, id, onNode } = await photoWorld();
+  await comment.putFile(id, "photo", jpeg("mine"));
+  await db.sync();
+  await comments.modify(id, { photo: storedFile("old") });
+  await db.sync();
+  const restore = await node.backUp();
+  await comment.putFile(id, "photo", jpeg("blurred"));
+  await db.sync();
+  await (last ? comment.putFile(id, "photo", jpeg(last)) : comment.deleteFile(id, "photo"));
+  await restore().then(() => db.sync());
+  await restore().then(() => db.sync());
+  expect([await onNode(), db.status().rejected]).toEqual([last, []]);
+});
