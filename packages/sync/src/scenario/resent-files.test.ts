@@ -172,3 +172,40 @@ test.for([undefined, "sharp"])("a write that replaces a lost upload survives ano
   await restore().then(() => db.sync());
   expect([await onNode(), db.status().rejected]).toEqual([last, []]);
 });
+
+test("an upload that replaces a lost upload may have the previous file's content", async () => {
+  const { node, comments, comment, db, id } = await photoWorld();
+  await comment.putFile(id, "photo", jpeg("old"));
+  await db.sync();
+  const restore = await node.backUp();
+  await comment.putFile(id, "photo", jpeg("blurred"));
+  await db.sync();
+  await comment.putFile(id, "photo", new File(["old"], "copy.jpg", { type: "image/jpeg" }));
+  await restore().then(() => db.sync());
+  expect([(await comments.get(id))?.attributes.photo?.name, db.status().rejected]).toEqual(["copy.jpg", []]);
+});
+
+test("a removal holds if its upload had itself replaced a lost write", async () => {
+  const { world, node, db: first, id, addDevice, onNode } = await photoWorld();
+  const [{ comment }, second] = [first.kinds, await addDevice().open()];
+  const restoreEmpty = await node.backUp();
+  await comment.putFile(id, "photo", jpeg("old"));
+  await first.sync();
+  const restoreOld = await node.backUp();
+  await comment.deleteFile(id, "photo");
+  await first.sync();
+  await comment.putFile(id, "photo", jpeg("blurred"));
+  await restoreOld();
+  await syncInRounds(world, first, second);
+  await second.sync();
+  await second.kinds.comment.putFile(id, "photo", jpeg("sharp"));
+  world.nowMs += 180_000;
+  await second.sync();
+
+  await comment.deleteFile(id, "photo");
+  await restoreEmpty();
+  await first.sync();
+  world.nowMs += 180_000;
+  await second.sync();
+  expect([await onNode(), second.status().rejected.map(({ code }) => code)]).toEqual([undefined, ["version_mismatch"]]);
+});
