@@ -209,3 +209,24 @@ test("a removal holds if its upload had itself replaced a lost write", async () 
   await second.sync();
   expect([await onNode(), second.status().rejected.map(({ code }) => code)]).toEqual([undefined, ["version_mismatch"]]);
 });
+
+test.for([1, 2, 3])("a removal that skips lost files is accepted after %i restores", async (restores) => {
+  const { world, node, db: first, id, addDevice, onNode } = await photoWorld();
+  const second = await addDevice().open();
+  await first.kinds.comment.putFile(id, "photo", jpeg("old"));
+  await first.sync();
+  const restore = await node.backUp();
+  for (const [db, text] of [[first], [second, "blurred"], [second], [first, "sharp"]] as const) {
+    await db.sync();
+    await (text ? db.kinds.comment.putFile(id, "photo", jpeg(text)) : db.kinds.comment.deleteFile(id, "photo"));
+    await db.sync();
+  }
+  for (let count = 0; count < restores; count += 1) {
+    await restore();
+    for (const db of [second, first]) {
+      world.nowMs += 180_000;
+      await db.sync();
+    }
+  }
+  expect([await onNode(), first.status().rejected, second.status().rejected]).toEqual(["sharp", [], []]);
+});

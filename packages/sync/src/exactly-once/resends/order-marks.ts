@@ -26,10 +26,13 @@ interface OrderMark {
   readonly micros: number;
 }
 
+/** Returns the hash by which a first commit names the database of a writer. */
+export const databaseOf = (server: string): string => hashedUuid("database", nodeKeyOf(server)).slice(-DATABASE_DIGITS);
+
 /** Reads a write's first commit from the token that has last confirmed the write. */
 export const readConfirmed = (token: TokenContent): Confirmed => {
   const { seen = 0, server = "" } = newestRowOf(token) ?? {};
-  const latest = hashedUuid("database", nodeKeyOf(server)).slice(-DATABASE_DIGITS);
+  const latest = databaseOf(server);
   const { database = latest, detail = 0, micros = seen } = readMark(token, CONFIRMED_PREFIX) ?? {};
   const earliestMicros = readMark(token, EARLIEST_PREFIX)?.micros;
   const first = { micros, earliestMicros, databases: [...new Set([database, latest])] };
