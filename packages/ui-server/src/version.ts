@@ -1,4 +1,4 @@
-import { readFileSync } from "node:fs";
+import { RELEASE } from "@concordat/replica/internal";
 
-/** The version of this package. The `concordat` bundle replaces it with its own version. */
-export const VERSION: string = JSON.parse(readFileSync(new URL("../package.json", import.meta.url), "utf8")).version;
+/** The version of Concordat, which can differ from this package's version. The `concordat` bundle adds its commit. */
+export const VERSION: string = RELEASE;

@@ -5,6 +5,7 @@ import os, { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describeMember, type MembershipState, type Statement, withStatements } from "@concordat/membership";
 import { openReplica, type Replica, SILENT_LOG } from "@concordat/replica";
+import { RELEASE } from "@concordat/replica/internal";
 import { memoryStorage } from "@concordat/storage";
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from "vitest";
 import { freePort } from "../../../../apps/node/test/testing/free-port.js";
@@ -131,6 +132,13 @@ it("lets applications join with a token from any member", async () => {
   await vi.waitFor(() => expect(b.served.members.list().some(({ isSelf }) => isSelf)).toBe(false));
   expect(c.replica.status().partners.map(({ origin }) => origin)).toEqual([a.origin]);
   await expect(b.served.members.join("hello")).rejects.toMatchObject({ code: "not_a_token" });
+});
+
+it("reports the version of Concordat to the other members, and not the version of this package", async () => {
+  const [a, b] = [await node("a"), await node("b")];
+  await b.served.members.join(await a.served.members.invite());
+  const reported = () => a.served.members.list().find(({ isSelf }) => !isSelf)?.report?.version;
+  await expect.poll(reported, { timeout: 10_000 }).toBe(RELEASE);
 });
 
 it("throws when a join fails, with a message that refers to library calls instead of CLI commands", async () => {
