@@ -11,6 +11,7 @@ import { readPackages, writePackages } from "../surface/package-declarations.js"
 import { packFolder } from "./folder-archive.js";
 import { makeArchive } from "./make-archive.js";
 import { makeBridge, makeStampedBridge } from "./make-bridge.js";
+import { makeClosedClientId } from "./make-closed.js";
 import { makeCluster } from "./make-cluster.js";
 import { concordat, runConcordat, startServer, stopServer } from "./make-commands.js";
 import type { MadeDatabase } from "./make-database.js";
@@ -76,6 +77,9 @@ const showNode = async (directory: string, deleted: readonly string[]): Promise<
     await stopServer(server);
   }
 };
+
+write("closed.json", await makeClosedClientId(folder("closed-nodes")));
+archive("closed-nodes");
 
 write("revoked.json", await makeRevocation(folder("revoked-nodes")));
 archive("revoked-nodes");

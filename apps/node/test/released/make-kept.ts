@@ -6,7 +6,7 @@ import { lmdbStorage } from "@concordat/storage-lmdb";
 import { createSync } from "@concordat/sync";
 import { type StoredOutbox, TILL_CLIENT_OPTIONS, TILL_KINDS, TILL_SYNC_OPTIONS } from "./shown-outbox.js";
 
-/** The contents of `kept.json` and of `expired.json`. */
+/** The contents of `kept.json`, `expired.json` and `closed.json`. */
 export type StoredKeptSales = Omit<StoredOutbox, "uuids">;
 
 /** A client no longer keeps a transaction after this time. */

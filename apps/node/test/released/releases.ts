@@ -14,6 +14,7 @@ export const RELEASES = [
   "8eb6811",
   "5936d38",
   "861bdba",
+  "2f61733",
 ] as const;
 
 /**
@@ -51,6 +52,9 @@ export const COMPACT_COUNTER_RELEASES = RELEASES.slice(RELEASES.indexOf("5936d38
 
 /** The releases with former server UUIDs, stored removals and expired writes. Their fixtures have all three. */
 export const REVOCATION_RELEASES = RELEASES.slice(RELEASES.indexOf("861bdba"));
+
+/** The releases that close a client's ID after a rejected resend. Each of them has a fixture with a closed ID. */
+export const CLOSED_ID_RELEASES = RELEASES.slice(RELEASES.indexOf("2f61733"));
 
 /** The releases from before sites, outbound-only nodes and the shared schema. */
 export const EARLY_RELEASES = RELEASES.slice(0, RELEASES.indexOf("700e82c"));
