@@ -6,11 +6,12 @@ import { isPlaceholder } from "./states.js";
 import type { Transitions } from "./transitions.js";
 import { UploadOrder } from "./upload-order.js";
 
-/** What the callback of a transaction sees. A rejection that arrives during the callback does not change this view. */
+/** What the callback of a transaction sees. Nothing that arrives during the callback changes this view. */
 export interface View {
-  readonly entries: IndexedEntries;
-  /** The unconfirmed writes that `entries` includes. */
-  readonly predicted: readonly (QueuedTransaction | Upload)[];
+  readonly entries: IndexedEntries & {
+    /** Returns the unconfirmed writes that the entries include. */
+    predicted(): readonly (QueuedTransaction | Upload)[];
+  };
   readonly rejections: readonly Rejection[];
 }
 
@@ -26,14 +27,15 @@ export const applyLateRejections = (
   const { outbox } = update;
   if (outbox.rejections === view.rejections) return;
   const listed = new Map(outbox.rejections.map((one) => [one.nonce, one]));
-  const transactions = view.predicted.filter((one) => "number" in one);
+  const predicted = view.entries.predicted();
+  const transactions = predicted.filter((one) => "number" in one);
   // Another tab may have discarded the rejection already, but the placeholder remains.
   const wasRejected = (one: QueuedTransaction): boolean => {
     const row = outbox.queued(one.number);
     return listed.has(one.nonce) || (row?.nonce === one.nonce && isPlaceholder(row));
   };
   const bases = new Set<LocalTransaction>(transactions.filter((one) => !isPlaceholder(one) && wasRejected(one)));
-  const uploads = view.predicted.filter((one) => !("number" in one) && listed.has(one.nonce));
+  const uploads = predicted.filter((one) => !("number" in one) && listed.has(one.nonce));
   const order = new UploadOrder(outbox, view.entries, kinds);
   const waitedFor = (one: LocalTransaction): number[] | undefined => {
     const needed = uploads.filter((upload) => order.dependsOn(one, upload));

@@ -3,6 +3,7 @@ import type { Operation, ValueChange } from "../api/messages.js";
 import { changedValue, elementsOf, type Prediction, type Stamp } from "../change/prediction.js";
 import { storedValueOf, valueChangeOf } from "../change/value-change.js";
 import { rebaseChange } from "./converted-parts.js";
+import { writesOf } from "./dependencies.js";
 import type { Item, Rejection } from "./rows.js";
 
 /** A write that has a converted part whose input is unknown, so that a retry would convert that part again. */
@@ -59,6 +60,27 @@ export const expectAmended = (lostInputs: readonly LostInput[], amendments: read
       { entry: uuid, attribute: attribute.name },
     );
   }
+};
+
+/**
+ * A node skips the creation of an entry that it has, so a retry cannot correct the initial values of such an entry. An
+ * amendment may still correct the item's later edits, or delete the entry.
+ *
+ * @throws ReplicaError `version_mismatch` if an amendment changes an initial value of one of the `saved` entries.
+ */
+export const expectCorrectable = (item: Item, amendments: readonly Operation[], saved: ReadonlySet<Uuid>): void => {
+  const editsOf = (one: Pick<Rejection, "operations">): Operation[] =>
+    writesOf(one).filter(({ op, uuid }) => op === "modify" && saved.has(uuid));
+  const edited = new Set(
+    item.flatMap(editsOf).flatMap(({ changes, uuid }) => Object.keys(changes).map((name) => uuid + name)),
+  );
+  for (const { changes, kind, uuid } of editsOf({ operations: amendments }))
+    if (Object.keys(changes).some((name) => !edited.has(uuid + name)))
+      throw new ReplicaError(
+        "version_mismatch",
+        `Cannot correct the new ${kind} ${uuid}, because it has been saved after all. Retry the item without this correction, and then edit the entry.`,
+        { entry: uuid },
+      );
 };
 
 /** Returns a change with the same result in the attribute's merge type, or `change` itself if there is none. */

@@ -118,7 +118,7 @@ export class UploadOrder {
   }
 }
 
-export const createsEntry = ({ operations }: LocalTransaction, uuid: Uuid | undefined): boolean =>
+export const createsEntry = ({ operations }: Pick<LocalTransaction, "operations">, uuid: Uuid | undefined): boolean =>
   operations.some((one) => one.op === "create" && one.uuid === uuid);
 
 /** Returns whether an upload has to wait for a transaction. */
