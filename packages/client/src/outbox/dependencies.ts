@@ -1,6 +1,5 @@
 import type { Operation, ValueChange } from "../api/messages.js";
 import type { LocalTransaction, StoredRejection } from "./rows.js";
-import { mayHaveBeenApplied } from "./states.js";
 
 /*
  * The rule for dependencies. A rejected write takes along every queued transaction that depends on it, directly or
@@ -130,9 +129,9 @@ class RejectedWrites {
     const { operations } = one;
     const writes = writesOf(one);
     const conditions = operations.filter(({ isCondition }) => isCondition);
-    // A transaction in doubt still goes to the server if it only uses a missing entry. The server detects that itself,
-    // and may yet receive the entry from another node.
-    const used = mayHaveBeenApplied(one) ? [] : operations.flatMap(usedBy);
+    // A transaction that a node has confirmed before still goes to the server if it only uses a missing entry. The
+    // server detects that itself, and may yet receive the entry from another node.
+    const used = "confirmed" in one && one.confirmed ? [] : operations.flatMap(usedBy);
     const expected = attributesOf(conditions);
     const assigned = attributesOf(writes, isAssignment);
     // If a register has become a set or a map, the change is a difference from the register's value, like an
