@@ -85,8 +85,8 @@ export const overwritesUnseen = (change: ValueChange, had: Value | undefined): b
 };
 
 /**
- * Returns one change that has the effect of two consecutive changes. Its `seen` must be set afterwards. Changes of
- * different merge types cannot be combined, so the later one must not have been computed from the earlier one.
+ * Returns one change that has the effect of two consecutive changes. Each value keeps the `seen` of its first write.
+ * Changes of different merge types cannot be combined, so the later one must not have been computed from the earlier one.
  */
 export const combinedChange = (earlier: ValueChange, later: ValueChange): ValueChange => {
   if (earlier.merge === "counter" && later.merge === "counter") {
@@ -94,7 +94,7 @@ export const combinedChange = (earlier: ValueChange, later: ValueChange): ValueC
     return { ...earlier, ...later, ...repeats, increment: earlier.increment + later.increment };
   }
   if (earlier.merge === "register" && later.merge === "register")
-    return { ...later, isDefault: earlier.isDefault && later.isDefault };
+    return { ...later, seen: earlier.seen, isDefault: earlier.isDefault && later.isDefault };
   if (earlier.merge === "set" && later.merge === "set")
     return {
       ...later,
@@ -104,8 +104,11 @@ export const combinedChange = (earlier: ValueChange, later: ValueChange): ValueC
   if (earlier.merge !== "map" || later.merge !== "map") return later;
   const removed = new Set(later.remove);
   const kept = Object.entries(earlier.set).filter(([key]) => !removed.has(key));
+  const isFirstWrite = ([key]: [string, unknown]): boolean =>
+    !Object.hasOwn(earlier.set, key) && !earlier.remove.includes(key);
   return {
     ...later,
+    seen: { ...Object.fromEntries(Object.entries(later.seen).filter(isFirstWrite)), ...earlier.seen },
     set: { ...Object.fromEntries(kept), ...later.set },
     remove: [...without(earlier.remove, Object.keys(later.set)), ...later.remove],
   };
