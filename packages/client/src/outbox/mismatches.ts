@@ -21,7 +21,7 @@ export const mismatchesOf = (
   visible: IndexedEntries,
 ): Mismatch[] => {
   const fields = new Map<string, FieldWrite & { readonly uuid: Uuid; readonly attribute: EntryAttribute }>();
-  for (const { changes, kind, uuid } of operations)
+  for (const { changes, kind, uuid } of operations.filter(mayOverwrite))
     for (const [name, change] of Object.entries(changes))
       for (const write of fieldWritesOf(change)) {
         const id = JSON.stringify([uuid, name, write.key]);
@@ -53,6 +53,10 @@ export const mismatchesOf = (
     return { entry: uuid, attribute: attribute.name, key, ...values };
   });
 };
+
+/** Returns whether an operation can replace somebody else's value. A node skips the creation of an entry that it has. */
+export const mayOverwrite = ({ changes, isCondition, op }: Operation): boolean =>
+  op === "modify" && !isCondition && Object.values(changes).some((change) => fieldWritesOf(change).length > 0);
 
 const fieldWritesOf = (change: ValueChange): FieldWrite[] => {
   if (change.merge !== "map") return change.merge === "register" && !change.isDefault ? [change] : [];
