@@ -1,0 +1,23 @@
+// The command behind the campaign `hostile-devices`. See src/testing/hostile/README.md.
+import { parseArgs } from "node:util";
+import { runSeed } from "../src/testing/hostile/run-seed.js";
+
+const print = (line: string): void => void process.stdout.write(`${line}\n`);
+
+const text = { type: "string" } as const;
+const { values } = parseArgs({ options: { first: text, seeds: text, seed: text } });
+const first = Number(values.seed ?? values.first ?? 1);
+const count = Number(values.seeds ?? 1);
+
+let failedCount = 0;
+for (let seed = first; seed < first + count; seed += 1) {
+  const report = await runSeed(seed);
+  if (report !== undefined) {
+    failedCount += 1;
+    print(values.seed === undefined ? report.slice(report.indexOf(`Seed ${seed}`)) : report);
+  }
+  if ((seed - first + 1) % 500 === 0) print(`${seed - first + 1} seeds are done.`);
+}
+
+print(`${failedCount} of ${count} seeds failed, from seed ${first} on.`);
+process.exit(failedCount === 0 ? 0 : 1);
