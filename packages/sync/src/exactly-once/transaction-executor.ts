@@ -15,6 +15,7 @@ import { Rejection, SuspectedFork } from "../write/rejection.js";
 import { applyNew } from "./apply-new.js";
 import { decideTransaction, type Past, type TransactionFacts } from "./decide-transaction.js";
 import type { ClientPosition, PositionContext } from "./gaps/client-position.js";
+import { LateRequest } from "./late-requests.js";
 import { findConfirmed } from "./receipts/change-token.js";
 import { heldOperationsOf } from "./receipts/held-operations.js";
 import type { Finding, Receipts } from "./receipts/receipts.js";
@@ -69,7 +70,7 @@ export class TransactionExecutor {
   /**
    * Applies a transaction unless this node already has it.
    *
-   * @throws Rejection, SuspectedFork, CheckFailure
+   * @throws Rejection, SuspectedFork, CheckFailure, LateRequest
    */
   async apply(received: ReceivedWrite, circumstances: Circumstances): Promise<ExecutionResult> {
     if (received.number <= this.position.declined) return { kind: "applied" };
@@ -78,6 +79,21 @@ export class TransactionExecutor {
     const execution = { ...circumstances, receipts: this.receipts };
     const { confirmedAs } = received;
     return confirmedAs ? this.#executeCarried(received, confirmedAs, execution) : this.#execute(received, execution);
+  }
+
+  /**
+   * Keeps late requests from applying a transaction that the node is about to reject, or to answer with a fork. Returns
+   * false if another request has applied the transaction since it failed.
+   */
+  async refuse(received: ReceivedWrite): Promise<boolean> {
+    const { expectSameDatabase, lateRequests, replica } = this.context;
+    const { result } = await replica.transact(async (transaction) => {
+      expectSameDatabase();
+      if ((await this.receipts.find(transaction, received)).kind === "applied") return false;
+      lateRequests.observeRefusal(this.receipts, received);
+      return true;
+    });
+    return result;
   }
 
   async #execute(received: ReceivedWrite, execution: Execution): Promise<ExecutionResult> {
@@ -94,7 +110,7 @@ export class TransactionExecutor {
 
   async #executeIn(transaction: Transaction, received: ReceivedWrite, execution: Execution): Promise<ExecutionResult> {
     const { hasGap, previous, receipts, rights } = execution;
-    const { acceptsDeleted, expectSameDatabase, failingChecks, warnings } = this.context;
+    const { acceptsDeleted, expectSameDatabase, failingChecks, lateRequests, warnings } = this.context;
     expectSameDatabase();
     if (previous && (await receipts.find(transaction, previous)).kind !== "applied") return { kind: "unknown" };
     if (this.isSingle && (await receipts.lastNoted(transaction, [received]))) return { kind: "applied" };
@@ -103,6 +119,9 @@ export class TransactionExecutor {
 
     const decision = decideTransaction(await this.#readFacts(transaction, received, sent, finding, execution));
     if (decision.kind === "skip") return finding;
+    // The refused transaction is still checked, so that a client that has lost the response gets the same answer.
+    const refusal = lateRequests.findOvertaking(this.receipts, this.request);
+    if (refusal && refusal.nonce !== received.nonce) throw new LateRequest();
     if (decision.kind === "malformed") throw malformedRejection(received);
     if (await receipts.notesOther(transaction, received)) warnings.reportReusedNumber(this.request, received.number);
     if (decision.kind === "rolled-back") throw new Rejection("rolled_back");
@@ -116,17 +135,19 @@ export class TransactionExecutor {
       ? await rejections.inferRepeats(transaction, receipts.by, { ...received, operations }, named)
       : named;
     const write = { ...received, operations, isRetry: past !== "new", repeated };
-    const hasRejected = rejections.isClosedAt(received.number);
+    const hasRejected =
+      rejections.isClosedAt(received.number) || (receipts === this.receipts && (await receipts.isClosed(transaction)));
     const context = { transaction, rights, by: receipts.by, hasGap, hasRejected, acceptsDeleted, doubts };
     const resend = past === "new" ? undefined : await this.#findResend(transaction, received, finding, past);
     const outcome = resend
       ? await this.#applyAgain(context, write, { finding, receipts, resend })
       : await applyNew(context, write);
     if (outcome.kind === "held") return outcome;
+    if (refusal) throw new LateRequest();
 
     if (replacements) await writeFieldReceipts(transaction, replacements);
     this.repeatsHashes.set(received.nonce, outcome.repeatsHash);
-    await receipts.record(transaction, write, hasGap, repeated);
+    await receipts.record(transaction, write, context, repeated);
     if (operations.length > 0) failingChecks.observeSuccess(rights.user, receipts.by);
     return outcome;
   }

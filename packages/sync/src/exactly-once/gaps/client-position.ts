@@ -4,6 +4,7 @@ import type { TokenRow } from "@concordat/replica/internal";
 import { decodeToken } from "@concordat/replica/sync";
 import { type ClientToken, encodeContent } from "../../request/client-token.js";
 import type { ReceivedRequest } from "../../request/received-request.js";
+import type { LateRequests } from "../late-requests.js";
 import type { PushOutcome } from "../push-outcome.js";
 import type { Receipts } from "../receipts/receipts.js";
 import { RejectedIncrements } from "../rejections/rejected-increments.js";
@@ -61,6 +62,7 @@ export const asksForUploads = ({ state }: Standing, fork?: PushOutcome["fork"]):
 
 export interface PositionContext extends GapContext {
   readonly clock: Clock;
+  readonly lateRequests: LateRequests;
   readonly resendWaits: ResendWaits;
   readonly warnings: ClientWarnings;
 }
@@ -160,6 +162,7 @@ export class ClientPosition {
     const unanswered = token && mayResend ? readUnanswered(token, replica.serverUuid) : undefined;
     const marks = this.#visits.recordIn(withUnanswered(keptMarks, unanswered), client, this.declined);
     marks.push(...this.rejections.marksAfter(outcome, hasGap(standing)));
+    marks.push(...this.context.lateRequests.marksAfter(this.receipts, last).filter((mark) => !marks.includes(mark)));
     if (this.#isForkDeferred) marks.push(timeMarkOf(this.context.clock.wallMicros()));
     const owed = Math.max(this.owed, this.request.last);
     // A rejection stays settled until its placeholder arrives.

@@ -5,6 +5,7 @@ import { coversChange, type Receipt, readReceipts, tokenOfChange, writeReceipt }
 import type { RepeatedIncrements } from "../../request/received-request.js";
 import { SyncProblem } from "../../request/sync-problem.js";
 import { deviceIdOf, hashedUuid } from "../../write/hashed-uuid.js";
+import type { Unknowns } from "../../write/running-total.js";
 
 const DAY_MICROS = 86_400_000_000;
 
@@ -15,6 +16,8 @@ const REMEMBERED_MICROS = 90 * DAY_MICROS;
 interface LastWrite extends Receipt {
   readonly by: string;
   readonly number: number;
+  /** Whether a rejection has closed the client's ID. */
+  readonly isClosed?: true;
 }
 
 type WriteId = Pick<Write, "number" | "nonce">;
@@ -111,6 +114,11 @@ export class Receipts {
     return last?.number === number && last.nonce !== nonce;
   }
 
+  /** Returns whether the local record says that the client's ID is closed. A late request cannot know that. */
+  async isClosed(transaction: Transaction): Promise<boolean> {
+    return (await this.#lastWrite(transaction))?.isClosed === true;
+  }
+
   /** Returns the receipt with this sequence number, if this node has all writes from its transaction. */
   async findCovered(transaction: Transaction, number: number): Promise<Receipt | undefined> {
     const receipts = await readReceipts(transaction, this.#uuidOf(number));
@@ -156,7 +164,7 @@ export class Receipts {
   async record(
     transaction: Transaction,
     { number, nonce }: WriteId,
-    isAfterGap: boolean,
+    { hasGap: isAfterGap, hasRejected }: Unknowns,
     repeated: RepeatedIncrements,
   ): Promise<void> {
     const { by, clientsMax } = this;
@@ -174,7 +182,9 @@ export class Receipts {
         `This user has written from ${clientsMax} other clients within a day. The writes will be sent later.`,
       );
     const receipt = { nonce, changeId, ...(isAfterGap && { isAfterGap }) };
-    const latest: LastWrite[] = [{ by, number, ...receipt }, ...others].slice(0, clientsMax);
+    const isClosed = hasRejected || (await this.isClosed(transaction));
+    const own: LastWrite = { by, number, ...receipt, ...(isClosed && { isClosed }) };
+    const latest = [own, ...others].slice(0, clientsMax);
     notesIn(transaction).write(this.#noteName, JSON.stringify(latest));
     await writeReceipt(transaction, this.#uuidOf(number), receipt);
     this.#known.set(number, receipt);

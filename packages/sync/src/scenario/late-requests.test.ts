@@ -1,0 +1,209 @@
+// A request reaches its node after the node has rejected one of its transactions, or has asked for a new client ID.
+// Each increment is a power of ten, so the counter shows how often each one counts.
+import type { SyncRequest } from "@concordat/client/protocol";
+import { describe, expect, test } from "vitest";
+import { oneDevice, syncWithin } from "../testing/one-device.js";
+import { ask, type Members, voteFor, votesOn } from "../testing/plain-client.js";
+
+const setUp = async () => {
+  const { world, node, id, db, device } = await oneDevice(1);
+  await db.sync();
+  /** Lets `allows` reject an increment of exactly this amount. */
+  const forbid = (amount?: number): void =>
+    world.grant("ann", ["north"], {
+      allows: ({ after, before }) => Object(after?.attributes).votes - Object(before?.attributes).votes !== amount,
+    });
+  return {
+    world,
+    node,
+    id,
+    db,
+    device,
+    forbid,
+    votes: () => votesOn(node, id),
+    vote: (increment: number) => db.kinds.task.modify(id, { votes: { increment } }),
+    /** Syncs until the network fails at the first request that matches. */
+    syncUntil: async (fails: (request: SyncRequest) => boolean): Promise<void> => {
+      device.faultOf = (request) => (fails(request) ? "lose-request" : undefined);
+      await expect(db.sync()).rejects.toMatchObject({ code: "offline" });
+      device.faultOf = () => undefined;
+    },
+    /** Delivers every request that the node has answered once more. */
+    duplicateAll: async (): Promise<void> => {
+      for (const body of device.sent.slice(0, device.heard.length)) await (await node.post("ann", JSON.parse(body))).text();
+    },
+    retryAll: async (): Promise<void> => {
+      await syncWithin(db, 3);
+      for (const item of db.status().rejected) await db.retry(item.id);
+      await syncWithin(db, 3);
+    },
+  };
+};
+
+const hasPlaceholder = ({ writes }: SyncRequest): boolean => writes.some(({ operations }) => operations?.length === 0);
+
+describe("a rejection", () => {
+  test.each(["nothing", "a restore"])("survives a duplicate that follows %s", async (event) => {
+    const { duplicateAll, forbid, node, retryAll, syncUntil, vote, votes } = await setUp();
+    const restore = await node.backUp();
+    forbid(1);
+    await vote(1);
+    await vote(10);
+    await syncUntil(hasPlaceholder);
+    forbid();
+    if (event === "a restore") await restore();
+
+    await duplicateAll();
+    expect(await votes()).toBe(0);
+    await retryAll();
+    expect(await votes()).toBe(11);
+  });
+
+  test("survives a request that the client had given up", async () => {
+    const { db, device, forbid, syncUntil, vote, votes, world } = await setUp();
+    forbid(1);
+    await vote(1);
+    device.failNextWrite("delay");
+    await expect(db.sync()).rejects.toMatchObject({ code: "offline" });
+    await syncUntil(hasPlaceholder);
+    forbid();
+
+    await world.deliverDelayed();
+    expect(await votes()).toBe(0);
+  });
+
+  test("is not sent for a transaction that a concurrent copy of the request applies", async () => {
+    const { id, node, votes, world } = await setUp();
+    let checks = 0;
+    world.grant("ann", ["north"], { allows: () => ++checks > 1 });
+    const request = { writes: [{ number: 1, nonce: 1, operations: voteFor(id, 1) }] };
+
+    const answers = await Promise.all([ask(node, request), ask(node, request)]);
+    expect(answers.map(({ last, rejected }) => rejected ?? last)).toEqual([1, 1]);
+    expect(await votes()).toBe(1);
+  });
+
+  test("keeps a late request from applying a transaction that the client has withdrawn with it", async () => {
+    const { forbid, id, node, votes } = await setUp();
+    const { token } = await ask(node, {});
+    const writes = [1, 10].map((increment, at) => ({ number: at + 1, nonce: at, operations: voteFor(id, increment) }));
+    forbid(1);
+    const rejection = await ask(node, { token, writes });
+    await ask(node, { token: rejection.token, writes: [{ ...writes[0], operations: [] }] });
+
+    expect(await ask(node, { token, writes })).toMatchObject({ last: 1 });
+    expect(await votes()).toBe(0);
+  });
+
+  test("whose response was lost is sent again while its reason lasts", async () => {
+    const { forbid, id, node } = await setUp();
+    const request = { writes: [{ number: 1, nonce: 1, operations: voteFor(id, 1) }] };
+    forbid(1);
+    await ask(node, request);
+    expect(await ask(node, request)).toMatchObject({ last: 0, rejected: { code: "not_allowed" } });
+  });
+
+  test("whose response was lost is forgotten with its reason", async () => {
+    const { db, device, forbid, vote, votes } = await setUp();
+    forbid(1);
+    await vote(1);
+    device.failNextWrite("lose-response");
+    await expect(db.sync()).rejects.toMatchObject({ code: "offline" });
+    forbid();
+
+    await db.sync();
+    expect([await votes(), db.status().rejected]).toEqual([1, []]);
+  });
+});
+
+describe("a closed client ID", () => {
+  test.each(["nothing", "a restart"])("stays closed for a late request that follows %s", async (event) => {
+    const { db, device, forbid, node, retryAll, syncUntil, vote, votes, world } = await setUp();
+    forbid(1);
+    await vote(1);
+    await vote(10);
+    device.failNextWrite("delay");
+    await expect(db.sync()).rejects.toMatchObject({ code: "offline" });
+    // Only the placeholder reaches the node before the late request does.
+    device.prepare = async (request) =>
+      hasPlaceholder(request) ? { ...request, writes: request.writes.slice(0, 1) } : request;
+    await syncUntil(({ last }) => last === 1);
+    if (event === "a restart") await node.restart();
+
+    await world.deliverDelayed();
+    forbid();
+    await retryAll();
+    expect(await votes()).toBe(11);
+  });
+});
+
+describe("a transaction that needs a new client ID", () => {
+  /** Closes the ID, and lets the node answer the increment 10 with a fork. */
+  const setUpFork = async () => {
+    const steps = await setUp();
+    const { id, node } = steps;
+    const placeholder = { number: 1, nonce: 1, operations: [], isRetry: true, mayHaveCounted: true };
+    const { token } = await ask(node, { writes: [placeholder] });
+    const sale = { number: 2, nonce: 2, operations: voteFor(id, 10) };
+    expect(await ask(node, { last: 1, token, writes: [sale] })).toMatchObject({ last: 1, fork: "suspected" });
+    const retry = { last: 1, token, writes: [{ ...sale, isRetry: true, mayHaveCounted: false }] };
+    return { ...steps, retry };
+  };
+
+  test("is not applied under the former ID by a late request", async () => {
+    const { node, retry, votes } = await setUpFork();
+    for (const _ of ["the request", "its duplicate"]) expect(await ask(node, retry)).toMatchObject({ last: 1 });
+    expect(await votes()).toBe(0);
+  });
+
+  test("is applied under the former ID if the client has lost the fork, because another node may have it", async () => {
+    const { node, retry, votes } = await setUpFork();
+    const { token } = await ask(node, retry);
+    expect(await ask(node, { ...retry, token })).toMatchObject({ last: 2 });
+    expect(await votes()).toBe(10);
+  });
+});
+
+describe("a handwritten client", () => {
+  const setUpRejection = async () => {
+    const steps = await setUp();
+    const { forbid, id, node } = steps;
+    const first = await ask(node, { writes: [{ number: 1, nonce: 1, operations: [] }] });
+    const send = (token: string | undefined, increment: number, members: Members = {}) =>
+      ask(node, { last: 1, token, writes: [{ number: 2, nonce: 2, operations: voteFor(id, increment), ...members }] });
+    forbid(1);
+    const rejection = await send(first.token, 1);
+    expect(rejection.rejected).toBeDefined();
+    forbid();
+    const tokens = { "the latest token": rejection.token, "the previous token": first.token, "no token": undefined };
+    return { ...steps, send, tokens };
+  };
+
+  test.each(["the latest token", "the previous token", "no token"] as const)(
+    "corrects a rejected transaction under its number, with %s",
+    async (name) => {
+      const { send, tokens, votes } = await setUpRejection();
+      expect(await send(tokens[name], 10)).toMatchObject({ last: 2 });
+      expect(await votes()).toBe(10);
+    },
+  );
+
+  test.each(["the latest token", "no token"] as const)("repeats a rejected transaction, with %s", async (name) => {
+    const { send, tokens } = await setUpRejection();
+    expect(await send(tokens[name], 1)).toMatchObject({ last: 2 });
+  });
+
+  test("that ignores the token of a rejection needs one more request", async () => {
+    const { send, tokens, votes } = await setUpRejection();
+    const { token } = await send(tokens["the previous token"], 1);
+    expect(await send(token, 1)).toMatchObject({ last: 2 });
+    expect(await votes()).toBe(1);
+  });
+
+  test("that never stores a token again is served after an hour", async () => {
+    const { send, tokens, world } = await setUpRejection();
+    const laterMs = world.clock.monotonicMs() + 3_600_000;
+    Object.assign(world.clock, { monotonicMs: () => laterMs });
+    expect(await send(tokens["the previous token"], 1)).toMatchObject({ last: 2 });
+  });
+});
