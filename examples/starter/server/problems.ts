@@ -63,12 +63,12 @@ const findMissingCashUps: Finder = (records, day, till, arrived) => {
   const unclosed = { key: `cash-up ${till} ${day}`, text, remedy };
   if (silent.length === 0) return cashUps.some((one) => (one.from ?? one.day) <= day) ? [] : [unclosed];
 
-  const problems = silent.map(({ uuid, createdAt }) => {
-    const since = dayOf(new Date(createdAt.ts / 1_000), records.shop.timeZone);
-    const which = `The till has had several tablets. The tablet that was registered on ${since} has not cashed up.`;
+  const hasSeveral = tablets.some(({ attributes }) => attributes.device !== tablets[0]?.attributes.device);
+  const problems = silent.map(({ uuid, registeredOn }) => {
+    const which = `The till has had several tablets. The tablet that was registered on ${registeredOn} has not cashed up.`;
     return {
       key: tabletKeyOf(uuid),
-      text: tablets.some(({ attributes }) => attributes.device !== tablets[0]?.attributes.device) ? which : text,
+      text: hasSeveral ? which : text,
       remedy: "Cash up on the tablet, and let it sync. If the tablet was lost, cleared or retired, write it off.",
     };
   });

@@ -1,14 +1,15 @@
 // Reads everything except the orders that headquarters needs in order to judge a shop's days.
-import type { RejectedWrite } from "concordat/client";
-import * as v from "valibot";
-import { addDays, dayOf, isDay, startOfDay } from "../shared/days.ts";
+import { addDays, dayOf, startOfDay } from "../shared/days.ts";
 import type { Attributes, Entry } from "../shared/kinds.ts";
-import { RECEIPT_TYPES, receiptIdOf, type Shop } from "../shared/receipts.ts";
-import { unwrapValues } from "../shared/rejections.ts";
+import type { Shop } from "../shared/receipts.ts";
 import type { Database } from "./node.ts";
+import { readRejection } from "./read-rejection.ts";
 
 /** This is several times as many cash-ups as a till makes in the days of one report. */
 const CASH_UPS_MAX = 60;
+
+/** A registration is missing only if a shop's computer has lost it, so a sound tablet names very few such tablets. */
+const MISSING_PREDECESSORS_MAX = 3;
 
 export type ShopRecords = Awaited<ReturnType<typeof readShopRecords>>;
 
@@ -39,7 +40,7 @@ export const readShopRecords = async (db: Database, area: string, from: string, 
     cashUps,
     closedDays,
     tills: await attributesOf(kinds.till.query({ where: { area } })),
-    tablets: await readTablets(db, area),
+    tablets: await readTablets(db, shop),
     rejections: await readRejections(db, shop, from),
     gaps: await attributesOf(kinds.gap.query({ where: { area } })),
     writeOffs: await attributesOf(kinds.writeOff.query({ where: { area } })),
@@ -58,15 +59,34 @@ const readCashUps = async ({ kinds }: Database, area: string, from: string) => {
 };
 
 /** Returns a shop's tablets. A tablet that is known only from its successor's entry is registered again first. */
-const readTablets = async ({ kinds }: Database, area: string): Promise<readonly Entry<"tablet">[]> => {
-  const tablets = [...(await kinds.tablet.query({ where: { area } })).entries];
-  for (const { till, predecessors = {} } of tablets.map(({ attributes }) => attributes))
-    for (const [device, firstDay] of Object.entries(predecessors)) {
-      if (tablets.some(({ attributes }) => attributes.till === till && attributes.device === device)) continue;
-      await kinds.tablet.create({ area, till, device, firstDay });
-      tablets.push(...(await kinds.tablet.query({ where: { area, till, device } })).entries);
-    }
-  return tablets;
+const readTablets = async (db: Database, { code: area, timeZone }: Shop) => {
+  const read = async () => (await db.kinds.tablet.query({ where: { area } })).entries;
+  const stored = await read();
+  const missing = findMissingTablets(stored);
+  if (missing.length > 0)
+    await db.transact(async ({ kinds }) => {
+      for (const tablet of missing) await kinds.tablet.create({ area, ...tablet });
+    });
+  return (missing.length > 0 ? await read() : stored).map(({ uuid, attributes, createdAt }) => ({
+    uuid,
+    attributes,
+    registeredOn: dayOf(new Date(createdAt.ts / 1_000), timeZone),
+  }));
+};
+
+/** Returns the predecessors that have no entry. If a tablet names too many of them, one entry stands for them all. */
+const findMissingTablets = (tablets: readonly Entry<"tablet">[]) => {
+  const keyOf = (till: string, device: string): string => JSON.stringify([till, device]);
+  const known = new Set(tablets.map(({ attributes: { till, device } }) => keyOf(till, device)));
+  const missing = new Map<string, Pick<Attributes<"tablet">, "till" | "device" | "firstDay">>();
+  for (const { uuid, attributes } of tablets) {
+    const { till, predecessors = {} } = attributes;
+    const unknown = Object.entries(predecessors).filter(([device]) => !known.has(keyOf(till, device)));
+    const standIn = [`predecessors of ${uuid}`, unknown.map(([, day]) => day).sort()[0] ?? ""] as const;
+    for (const [device, firstDay] of unknown.length > MISSING_PREDECESSORS_MAX ? [standIn] : unknown)
+      if (!known.has(keyOf(till, device))) missing.set(keyOf(till, device), { till, device, firstDay });
+  }
+  return [...missing.values()];
 };
 
 const readRejections = async (db: Database, shop: Shop, from: string) => {
@@ -76,35 +96,6 @@ const readRejections = async (db: Database, shop: Shop, from: string) => {
   for (const rejection of await attributesOf(db.kinds.rejection.query({ where, orderBy: "rejectedAt" })))
     rejections.push(await readRejection(db, shop, rejection));
   return rejections;
-};
-
-// The writes of a rejected transaction have not passed the schema, so they may contain anything.
-const Writes = v.pipe(
-  v.string(),
-  v.parseJson(),
-  v.array(v.object({ kind: v.string(), uuid: v.pipe(v.string(), v.uuid()), changes: v.record(v.string(), v.any()) })),
-);
-
-/** Adds the payments and refunds in a rejected transaction, and whether each has arrived since. */
-const readRejection = async (db: Database, { timeZone }: Shop, rejection: Attributes<"rejection">) => {
-  const rejectedOn = dayOf(rejection.rejectedAt, timeZone);
-  const writes = v.parse(v.fallback(Writes, []), rejection.writes) as unknown as RejectedWrite[];
-  const receipts = [];
-  for (const { uuid, changes } of writes.filter(({ kind }) => kind === "order").map(unwrapValues))
-    for (const { type, on, at, by } of RECEIPT_TYPES) {
-      // A cash-up that corrects the date of a wrong clock writes only the day. That day must wait for the receipt too.
-      if (!changes[by] && !changes[on]) continue;
-      const time = new Date(String(changes[at]));
-      const stated = String(changes[on] ?? (time.toJSON() && dayOf(time, timeZone)));
-      const day = isDay(stated) && stated <= addDays(rejectedOn, 1) ? stated : rejectedOn;
-      // A cashier can retry a receipt, or enter it again. If the order has an earlier one, money changed hands twice.
-      const order = (await db.kinds.order.get(uuid))?.attributes;
-      const isStored = order?.[by] === rejection.till && !((order[at] ?? time) < time);
-      const awaitsItsDay = !changes[by] && (order?.[on] ?? day) > addDays(dayOf(new Date(), timeZone), 1);
-      const hasArrived = isStored && !awaitsItsDay;
-      receipts.push({ id: receiptIdOf(type, uuid), day, hasArrived });
-    }
-  return { ...rejection, rejectedOn, receipts };
 };
 
 export const attributesOf = async <T>(page: Promise<{ entries: readonly { attributes: T }[] }>): Promise<T[]> =>

@@ -1,5 +1,7 @@
 import type { Line } from "./orders.ts";
 
+const TEXT_LENGTH_MAX = 500;
+
 const money = new Intl.NumberFormat(undefined, { style: "currency", currency: "EUR" });
 const time = new Intl.DateTimeFormat(undefined, { weekday: "short", hour: "numeric", minute: "2-digit" });
 
@@ -22,6 +24,10 @@ export const formatDay = (day: string, options = FULL_DAY): string =>
   new Date(day).toLocaleDateString(undefined, { ...options, timeZone: "UTC" });
 
 export const formatCount = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? "" : "s"}`;
+
+/** Shortens a string that a till has chosen, and replaces the halves of surrogate pairs, which no entry can store. */
+export const shorten = (text: string): string =>
+  (text.length > TEXT_LENGTH_MAX ? `${text.slice(0, TEXT_LENGTH_MAX)}…` : text).replace(/\p{Surrogate}/gu, "\uFFFD");
 
 export const formatLines = (lines: readonly Partial<Line>[]): string =>
   lines.map(({ quantity, name }) => `${quantity} × ${name}`).join(", ");

@@ -57,6 +57,7 @@ export const openTestShop = async () => {
     };
     return {
       db,
+      route,
       cashier,
       orderTwoTeas,
       pay: (order: Uuid, method: PaymentMethod) => db.transact((tx) => payOrder(tx, cashier, order, method)),
