@@ -103,6 +103,33 @@ describe.each(["creation", "deletion"] as const)("a tombstone whose %s is uncove
   });
 });
 
+describe("the tombstone of an entry that no lost write has changed", () => {
+  /** Deletes another customer some days after the restore, and returns on which day the hub purges its tombstone. */
+  const countDaysUntilPurge = async (daysAfterRestore: number): Promise<number> => {
+    const { hub, site, meet, pass } = await openChain("deletion");
+    await pass(daysAfterRestore);
+    const uuid = await hub.replica.create({ area: "shop", ...VALUES });
+    await meet();
+    await hub.replica.delete(uuid);
+    await meet();
+    await pass(0.5);
+    let days = 0;
+    for (; days < 30 && (await hub.replica.lookup(uuid)).kind === "tombstone"; days += 1) await pass(1);
+    await meet();
+    await expectDeleted(uuid, hub, site);
+    expect([await holdsSecret(hub), await holdsSecret(site)]).toEqual([false, false]);
+    return days;
+  };
+
+  it.each([7, 60])("is purged at the usual age if it was deleted %i days after a restore", async (days) => {
+    expect(await countDaysUntilPurge(days)).toBe(7);
+  });
+
+  it.each([0, 4])("waits until the lost write is 14 days old if it was deleted after %i days", async (days) => {
+    expect(await countDaysUntilPurge(days)).toBe(14 - days);
+  });
+});
+
 describe("an erased entry", () => {
   it("stays deleted when a site returns from a backup in which the entry is live", async () => {
     const { hub, site, uuid, meet, pass } = await openChain("creation");
