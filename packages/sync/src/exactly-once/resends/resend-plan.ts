@@ -49,6 +49,8 @@ export class ResendPlan {
   readonly hidden = new Set<Uuid>();
   /** Only the first write to a field can be compared with the stored value. Further writes share its fate. */
   readonly #decisions = new Map<string, Decision>();
+  /** The entries that the transaction creates. No earlier write to them can be missing. */
+  readonly #created = new Set<Uuid>();
 
   private constructor(private readonly context: PlanContext) {}
 
@@ -60,6 +62,7 @@ export class ResendPlan {
   ): Promise<ResendPlan> {
     const plan = new ResendPlan(context);
     for (const operation of operations) {
+      if (operation.op === "create") plan.#created.add(operation.uuid);
       const rest = held?.has(operation) ? undefined : await plan.#reduce(operation);
       plan.operations.push(rest ?? operation);
       if (rest === undefined) plan.held.add(operation);
@@ -143,7 +146,7 @@ export class ResendPlan {
     const { transaction } = this.context;
     const [stored] = await lastWritesOf(transaction, field);
     const order = await this.#orderOf(stored);
-    if (order === "earlier" && found === "own") this.early.push(field);
+    if (order === "earlier" && found === "own" && !this.#created.has(field.uuid)) this.early.push(field);
     if (stored === undefined || order === "earlier") return { stored, order, isSkipped: false };
     const isUnauthorized =
       found !== "own" &&
