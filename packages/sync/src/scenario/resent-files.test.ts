@@ -16,7 +16,7 @@ const setUp = async ({ isAnswered = true } = {}) => {
   world.nowMs += 1_000;
   await second.sync();
   const findings = () => node.db.status().losses?.flatMap(({ unorderedWrites = [] }) => unorderedWrites) ?? [];
-  return { ...rest, world, id, first, second, restore, findings };
+  return { ...rest, world, id, device, addDevice, first, second, restore, findings };
 };
 
 /** Syncs all devices at the same time, until none of them has to wait for its turn. */
@@ -59,6 +59,38 @@ test("an unanswered upload that follows a resent removal is reported", async () 
   await restore();
   for (const db of [second, first]) await db.sync();
   expect(findings()).toHaveLength(1);
+});
+
+test.for([1, 2])("an unanswered upload that follows %i queued removals is reported", async (removals) => {
+  const { id, first, second, restore, findings, addDevice, onNode } = await setUp({ isAnswered: false });
+  const removers = removals === 1 ? [second] : [second, await addDevice().open()];
+  for (const db of removers) await db.sync();
+  for (const db of removers) await db.kinds.comment.deleteFile(id, "photo");
+  await restore();
+  for (const db of [...removers, first]) await db.sync();
+  expect([await onNode(), findings()]).toEqual(["blurred", [{ uuid: id, attribute: "image", user: "ann" }]]);
+});
+
+test("a new file that follows the queued removal of a lost file is not reported", async () => {
+  const { id, second, restore, findings, onNode } = await setUp();
+  await second.kinds.comment.deleteFile(id, "photo");
+  await restore().then(() => second.sync());
+  await second.kinds.comment.putFile(id, "photo", jpeg("sharp"));
+  await second.sync();
+  expect([await onNode(), findings(), second.status().rejected]).toEqual(["sharp", [], []]);
+});
+
+test("without a restore, a repeated upload is not reported after two devices have removed a file", async () => {
+  const { id, first, second, device, findings, onNode } = await setUp();
+  for (const db of [first, second]) await db.kinds.comment.deleteFile(id, "photo");
+  for (const db of [first, second]) await db.sync();
+  await first.kinds.comment.putFile(id, "photo", jpeg("sharp"));
+  const { intercept } = device;
+  device.intercept = () => Promise.reject(new TypeError("offline"));
+  await expect(first.sync()).rejects.toMatchObject({ code: "offline" });
+  device.intercept = intercept;
+  await first.sync();
+  expect([await onNode(), findings()]).toEqual(["sharp", []]);
 });
 
 test.for([true, false])(
