@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { runSeed } from "./run-seed.js";
+import { allSteps, runSeed } from "./run-seed.js";
 
 // The mutants in scripts/mutants/strict-profile.mjs pass their seeds and their profile in these variables.
 const seeds = (process.env.CONCORDAT_STRICT_SEEDS ?? "1").split(",").map(Number);
@@ -58,4 +58,14 @@ it("a gap names a lost transaction that a client has carried to a new ID", async
   const { events, failure } = await runSeed(191_002_237, { steps: [2, 10, 16, 20, 22, 23, 58, 59], overrides });
   expect(failure).toBeUndefined();
   expect(events.counts.get("lost transactions that a gap names")).toBeGreaterThan(0);
+});
+
+it.for([
+  { history: "hubs that purge a tombstone at different times", seed: 18_800_023 },
+  { history: "a crash between the transactions of one request on the same entry", seed: 18_800_117 },
+  { history: "a gap that a second restore repeats", seed: 18_724_068 },
+  { history: "an upload to a photo whose line is not on the device", seed: 216_000_087, steps: [3, 5, 6] },
+])("the model predicts $history", { timeout: 120_000 }, async ({ seed, steps = allSteps({ strict: true }) }) => {
+  const { failure } = await runSeed(seed, { steps, overrides: { strict: true, fixed: true } });
+  expect(failure).toBeUndefined();
 });

@@ -1,5 +1,5 @@
 import { mayRead } from "../model/rights.js";
-import { checkRows, describeRow, findRow, inFirstVersion, type Rows } from "../model/row.js";
+import { checkRows, describeRow, findRow, inFirstVersion, type Rows, withPlaceholders } from "../model/row.js";
 import { check } from "../model/violation.js";
 import { randomQuestion } from "../steps/random-question.js";
 import { fileBytesOf, readRows } from "../world/conversions.js";
@@ -25,7 +25,8 @@ export const inspectParty = async (run: RunContext, party: Party): Promise<void>
     await checkRejectedFiles(party);
     await checkForeignFiles(party);
   } else {
-    checkRows(await readRows(party.kinds), rows, "the kinds differ from the list of entries", party.name);
+    const expected = rows.map(withPlaceholders);
+    checkRows(await readRows(party.kinds), expected, "the kinds differ from the list of entries", party.name);
     const foreign = rows.find((row) => !mayRead(party.rights, row));
     check(!foreign, "a site holds a foreign entry", () => `${party.name}: ${describeRow(foreign)}`);
     await checkNodeFiles(party, rows);

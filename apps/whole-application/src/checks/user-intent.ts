@@ -45,6 +45,10 @@ export const checkIntent = (run: RunContext, tablet: Tablet, rows: Rows, writes:
   }
 };
 
+/** Returns whether a window or a subscription keeps a photo's line off a tablet, which then cannot find the order. */
+export const lacksParent = ({ server }: Tablet, rows: Rows, photo: string): boolean =>
+  (server.hasWindow || server.hasSubscriptions) && !findRow(rows, findRow(rows, photo)?.fields.line);
+
 /**
  * Returns whether the user had seen a node's row when they deleted it. Returns `undefined` if the user has deleted
  * several versions of the row, or if the row may differ in a way that the test cannot read.

@@ -67,6 +67,19 @@ export const isDuplicate = (rows: Rows, row: Row): boolean => {
 export const inFirstVersion = (row: Row): Row =>
   row.fields.channel === undefined ? row : { ...row, fields: { ...row.fields, channel: undefined } };
 
+const NIL_UUID = "00000000-0000-0000-0000-000000000000";
+
+/**
+ * Returns a row as it is read through its kind, which has a placeholder for each missing required value. An interrupted
+ * pull can deliver a part of an entry.
+ */
+export const withPlaceholders = (row: Row): Row => {
+  const parent = PARENT[row.kind];
+  const [name, placeholder] = row.kind === "order" ? ["placedAt", 0] : [parent, NIL_UUID];
+  if (name === undefined || row.fields[name] !== undefined) return row;
+  return { ...row, fields: { ...row.fields, [name]: placeholder } };
+};
+
 const MARKER = /^m\d+x\d+$/;
 
 /** Returns whether a value is a marker, which is a string that is written only once in a run. */

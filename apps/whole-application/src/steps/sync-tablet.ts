@@ -6,6 +6,7 @@ import {
   reviewGaps,
   reviewRejections,
 } from "../checks/tablet-check.js";
+import { lacksParent } from "../checks/user-intent.js";
 import { findRow } from "../model/row.js";
 import { check } from "../model/violation.js";
 import type { RunContext } from "../world/run-context.js";
@@ -87,10 +88,10 @@ const observeCache = async ({ ledger }: RunContext, tablet: Tablet): Promise<voi
   const rows = await tablet.rows();
   for (const fact of ledger.facts.values()) {
     if (fact.field !== "image" || fact.author !== tablet.name) continue;
-    const { image, line } = findRow(rows, fact.uuid)?.fields ?? {};
+    const image = findRow(rows, fact.uuid)?.fields.image;
     const mayDrop = tablet.hasRunReleased || tablet.deletionTargets.has(fact.uuid);
     if (fact.executions > 0 || fact.isStray) fact.isEvicted ||= mayDrop && image !== fact.id;
-    else fact.isOutOfWindow ||= (tablet.server.hasWindow || tablet.server.hasSubscriptions) && !findRow(rows, line);
+    else fact.isOutOfWindow ||= lacksParent(tablet, rows, fact.uuid);
   }
 };
 

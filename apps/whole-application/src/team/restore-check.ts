@@ -57,7 +57,7 @@ export class RestoreCheck {
     );
     checkRows(withoutUpload, this.rows, "a calm restore changes the data", team.node.name);
     await team.watcher.review(team.node);
-    check(reported.size === this.#reportCount, "a calm restore causes a finding", () => [...reported].join());
+    check(reported.size === this.#reportCount, "a calm restore causes a finding", () => [...reported.keys()].join());
   }
 
   /** Compares writes instead of items, because a new rejection joins an earlier item that writes the same field. */

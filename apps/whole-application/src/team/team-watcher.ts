@@ -29,8 +29,8 @@ export class TeamWatcher {
   isRecovering = false;
   /** The transactions and uploads, in the order of their first execution. */
   readonly history: Work<Party>[] = [];
-  /** The attributes that a finding or a conflict has named. */
-  readonly reported = new Set<string>();
+  /** The attributes that a finding or a conflict has named, each with the length of `history` at its last report. */
+  readonly reported = new Map<string, number>();
   /** How many confirmed transactions the node has confirmed again. */
   resendCount = 0;
   /** Is called with each response to a sync request, before the response reaches its tablet. */
@@ -40,8 +40,8 @@ export class TeamWatcher {
   readonly #sent = new Map<number, readonly Write[]>();
   /** The transactions that a client has sent without their writes, after a rejection. */
   readonly #emptied = new Set<readonly Write[] | undefined>();
-  /** For each transaction, the token that covers exactly its first execution. */
-  readonly #changeTokens = new Map<readonly Write[], string>();
+  /** For each transaction, the tokens that each cover exactly one of its executions. */
+  readonly #changeTokens = new Map<readonly Write[], readonly string[]>();
   /** The attributes with a write whose order no node can prove. Only they may be reported. */
   readonly #unproven = new Set<string>();
 
@@ -91,10 +91,10 @@ export class TeamWatcher {
     const findings = node.db.status().losses?.flatMap(({ unorderedWrites = [] }) => unorderedWrites) ?? [];
     for (const { attribute = "", uuid } of [...findings, ...(await node.reviewConflicts())]) {
       const name = nameOf(uuid, attribute);
-      if (!this.jobsByUuid.has(uuid) || this.reported.has(name)) continue;
+      if (!this.jobsByUuid.has(uuid)) continue;
       check(this.#unproven.has(name), "a node raises a false alarm", () => `${name} on ${node.name}`);
-      this.run.events.add("team: attributes that a node reports");
-      this.reported.add(name);
+      if (!this.reported.has(name)) this.run.events.add("team: attributes that a node reports");
+      this.reported.set(name, this.history.length);
     }
   }
 
@@ -131,8 +131,10 @@ export class TeamWatcher {
       const holds = values.get(field) === (value ?? (field === "status" ? "open" : undefined));
       // A rejected upload has no number, so the client sends nothing in its place.
       const isRejected = (field === "image" || this.#emptied.has(writes)) && rejected.includes(name);
+      // A report excuses no write that was made after the report had ended.
+      const isReported = this.history.slice(0, this.reported.get(name) ?? 0).some((one) => one.writes === writes);
       check(
-        holds || isRejected || this.reported.has(name),
+        holds || isRejected || isReported,
         "the last write does not hold",
         () => `${field}=${value ?? "none"} by ${author}, in ${describeRow(row)}`,
       );
@@ -140,11 +142,11 @@ export class TeamWatcher {
     }
   }
 
-  /** Returns the rejected transactions, except for those whose first execution has returned to the node. */
+  /** Returns the rejected transactions, except for those of which an execution has returned to the node. */
   async #findMissing(node: TestNode): Promise<ReadonlySet<unknown>> {
     const missing = new Set(this.#emptied);
-    for (const [writes, token] of this.#changeTokens)
-      if (missing.has(writes) && (await node.covers(token))) missing.delete(writes);
+    for (const [writes, tokens] of this.#changeTokens)
+      for (const token of tokens) if (missing.has(writes) && (await node.covers(token))) missing.delete(writes);
     return missing;
   }
 
@@ -152,13 +154,11 @@ export class TeamWatcher {
     const sumOf = (writes: readonly Write[]): number =>
       writes.reduce((sum, { increment, uuid }) => sum + (uuid === row.uuid ? increment : 0), 0);
     const executed = this.history.map(({ writes }) => writes);
-    // The team's increments are all equal, so the model cannot tell whether a partner has kept a resend of a missing
-    // one.
-    const [least, most] = [sumOf(executed.filter((one) => !missing.has(one)).flat()), sumOf(executed.flat())];
+    const expected = sumOf(executed.filter((one) => !missing.has(one)).flat());
     check(
-      least <= row.points && row.points <= most,
+      row.points === expected,
       "an increment is counted wrongly",
-      () => `${describeRow(row)}, expected ${least} to ${most}`,
+      () => `${describeRow(row)}, expected ${expected}`,
     );
   }
 
@@ -168,7 +168,7 @@ export class TeamWatcher {
       if (!operations?.length || number > last) continue;
       const writes = this.#confirm(nonce, operations.map(writeOfOperation), tablet);
       const changeToken = changeTokens?.[at];
-      if (changeToken && token === undefined) this.#changeTokens.set(writes, changeToken);
+      if (changeToken) this.#changeTokens.set(writes, [...(this.#changeTokens.get(writes) ?? []), changeToken]);
       if (token === undefined) this.execute(writes, tablet, isRetry);
       else {
         this.resendCount += 1;
