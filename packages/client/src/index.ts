@@ -8,6 +8,7 @@ export {
   type KindQuery,
   type KindWhere,
   type NewKindAttributes,
+  parseUuid,
   ReplicaError,
   type Uuid,
 } from "@concordat/replica/portable";
