@@ -29,7 +29,8 @@ const test = async (/** @type {Machine} */ machine) => {
 
 /** Packs the library, installs it with the printed command, and compares the tutorial's output with the page. */
 const library = async (/** @type {Machine} */ machine) => {
-  const packed = await machine.paste(findInReadme(machine, "npm run pack:concordat")).finish();
+  // The README's command may install the registry's version, which is not the commit under test.
+  const packed = await machine.paste("npm run pack:concordat").finish();
   const [install] = /^npm install .*/m.exec(packed) ?? [];
   if (install === undefined) throw new Error("npm run pack:concordat has printed no command to install the package.");
 

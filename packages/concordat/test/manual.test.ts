@@ -8,7 +8,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { freePort } from "../../../apps/node/test/testing/free-port.js";
 import { installInto } from "./testing/install.js";
 import { NODE_VERSIONS } from "./testing/node-versions.js";
-import { installCommand, outputPattern, PAGES_WITH_EXAMPLES, programsOf, shellSessionOf } from "./testing/page.js";
+import { outputPattern, PAGES_WITH_EXAMPLES, programsOf, shellSessionOf } from "./testing/page.js";
 import { ShellSession } from "./testing/shell-session.js";
 
 // Runs the examples in the README, the tutorials and the guides against the installed package. CONTRIBUTING.md
@@ -25,7 +25,7 @@ const sessions = PAGES_WITH_EXAMPLES.map((page) => ({ page, blocks: shellSession
 let project = "";
 
 beforeAll(async () => {
-  project = await installInto("manual", installCommand());
+  project = await installInto("manual");
   // One recipe imports Yjs, which the workspace already has for the benchmarks.
   const yjs = createRequire(new URL("../../../apps/bench/", import.meta.url)).resolve("yjs/package.json");
   await symlink(dirname(yjs), join(project, "node_modules/yjs"), "junction");

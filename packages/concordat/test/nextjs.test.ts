@@ -10,8 +10,7 @@ import { promisify } from "node:util";
 import { chromium, type Page } from "playwright-core";
 import { expect, it, onTestFinished } from "vitest";
 import { freePort } from "../../../apps/node/test/testing/free-port.js";
-import { TARBALLS } from "./testing/pack.js";
-import { installCommand } from "./testing/page.js";
+import { installCommand } from "./testing/install.js";
 import { temporaryFolder } from "./testing/temporary-folder.js";
 
 const pathOf = (path: string): string => fileURLToPath(new URL(`../../../${path}`, import.meta.url));
@@ -65,10 +64,7 @@ it.runIf(browserPath !== "")(
     const [project, data] = [temporaryFolder(), temporaryFolder()];
     const filter = (path: string): boolean => ![".next", "data", "node_modules"].includes(basename(path));
     await cp(pathOf("examples/nextjs"), project, { recursive: true, filter });
-    await run(
-      project,
-      `${installCommand().replace("/path/to/concordat/tarballs", TARBALLS)} --no-audit --no-fund --prefer-offline`,
-    );
+    await run(project, installCommand());
     const concordat = (line: string): Promise<string> => run(project, `node_modules/.bin/concordat ${line} -c ${data}`);
 
     const first = await deploy(project, data);

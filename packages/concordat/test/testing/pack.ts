@@ -1,14 +1,12 @@
 import { execFileSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { mkdirSync, rmSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 
 /** The directory with the packed tarballs, which are kept until the next run. */
 export const TARBALLS = fileURLToPath(new URL("../../node_modules/.cache/tarballs", import.meta.url));
 
 /** Packs every published package, as `npm run pack` does. The packages must already be built. */
-export const setup = (): (() => void) => {
+export const setup = (): void => {
   rmSync(TARBALLS, { recursive: true, force: true });
   mkdirSync(TARBALLS, { recursive: true });
   execFileSync(
@@ -18,8 +16,4 @@ export const setup = (): (() => void) => {
       stdio: ["ignore", "ignore", "inherit"],
     },
   );
-  // The tests cache their installations in this directory.
-  const installed = mkdtempSync(join(tmpdir(), "concordat-installed-"));
-  process.env.CONCORDAT_INSTALLED = installed;
-  return () => rmSync(installed, { recursive: true, force: true });
 };
