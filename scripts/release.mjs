@@ -1,10 +1,11 @@
 // Versions, builds and publishes every package that has changed, including `concordat`.
 //
-//     npm run release [-- --registry URL] [--trust OWNER/REPOSITORY] [--no-publish] [--built]
+//     npm run release [-- --registry URL] [--repository OWNER/REPOSITORY] [--no-publish] [--built]
 //
-// The script pushes its commits to `main` before it publishes anything, and pushes each tag after its publication.
+// The script audits the dependencies and pushes its commits to `main` before it publishes anything. It pushes each tag
+// after its publication.
 // With `--no-publish`, the script ends once it has committed and tagged the new versions, and pushes nothing.
-// With `--trust`, the workflow of that GitHub repository is allowed to publish the packages that this release creates.
+// With `--repository`, the packages name that GitHub repository as their source. `--trust` is the option's former name.
 // With `--built`, the script publishes the existing build, and skips installing and building.
 // The script is safe to rerun after a failure, because it publishes only the versions that the registry lacks.
 import { execFileSync, spawnSync } from "node:child_process";
@@ -13,18 +14,19 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 import { install } from "./lib/build.mjs";
+import { auditRelease } from "./lib/installation-audit.mjs";
 import { findUnversionedInternals } from "./lib/internal-changes.mjs";
+import { readPages, writePages } from "./lib/markdown-pages.mjs";
 import { npm, selectRegistry } from "./lib/npm.mjs";
 import { pnpm } from "./lib/pnpm.mjs";
+import { findUnpublishedInstructions, rewriteForRegistry } from "./lib/registry-instructions.mjs";
 import { findTarballFaults, packRelease } from "./lib/release-tarballs.mjs";
-import { isPublished, newPackages, planTrust, trustWorkflow } from "./lib/trusted-publishing.mjs";
 import {
   addBundleToChangesets,
   addDependentsChangeset,
   copyBundleVersion,
   pendingChangesets,
   setRepository,
-  useRegistryInReadmes,
 } from "./lib/versions.mjs";
 import { workspacePackages } from "./lib/workspace.mjs";
 
@@ -32,14 +34,13 @@ const root = fileURLToPath(new URL("..", import.meta.url));
 const { values: options } = parseArgs({
   options: {
     registry: { type: "string" },
+    repository: { type: "string" },
     trust: { type: "string" },
     "no-publish": { type: "boolean" },
     built: { type: "boolean" },
   },
 });
-const { built: isBuilt, registry, trust } = options;
-
-const { GITHUB_ACTIONS: inWorkflow, GITHUB_SERVER_URL: server, GITHUB_REPOSITORY: repositoryName } = process.env;
+const { built: isBuilt, registry, repository = options.trust } = options;
 
 const git = (...args) => execFileSync("git", args, { cwd: root, encoding: "utf8" }).trim();
 const build = (...args) => pnpm("exec", "turbo", "run", "build", "--output-logs=errors-only", ...args);
@@ -81,57 +82,59 @@ const pushVersions = (startCommit) => {
   if (push("refs/heads/main")) return;
   git("reset", "--quiet", "--hard", startCommit);
   fail(
-    "Pushing main to the origin failed, so nothing was published. If main has new commits, pull them and run this command again, or start a new run of the workflow.",
+    "Pushing main to the origin failed, so nothing was published. If main has new commits, pull them and run this command again.",
   );
 };
 
-/** Returns the URL of the source. Provenance requires the repository that the workflow runs in, even in a fork. */
-const findRepository = () => {
-  if (server && repositoryName) return `git+${server}/${repositoryName}.git`;
-  return trust ? `git+https://github.com/${trust}.git` : rootManifest().repository?.url;
-};
-
-/** Commits what a package needs for its first publication: its repository, and a README that installs it from npm. */
+/** Commits what a package needs for its first publication: its repository, and instructions that install it from npm. */
 const commitFirstPublication = () => {
-  const repository = findRepository();
-  if (repository) setRepository(repository);
-  else if (!registry)
-    fail("The packages do not name their repository yet. Run: npm run release -- --trust OWNER/REPOSITORY");
-  useRegistryInReadmes();
+  const url = repository ? `git+https://github.com/${repository}.git` : rootManifest().repository?.url;
+  if (!url && !registry)
+    fail("The packages do not name their repository yet. Run: npm run release -- --repository OWNER/REPOSITORY");
+  const pages = readPages().map((page) => rewriteForRegistry(page, url?.replace(/^git\+/, "")));
+  const leftovers = pages.flatMap(findUnpublishedInstructions);
+  if (leftovers.length > 0)
+    fail(
+      `${leftovers.join("\n")}\nNothing was published. Reword these instructions as CONTRIBUTING.md describes under "Release", and run this command again.`,
+    );
+  writePages(pages);
+  if (url) setRepository(url);
   if (git("status", "--porcelain") === "") return;
-  git("commit", "--all", "--quiet", "--message", "release: prepare the manifests and READMEs for the registry");
+  git("commit", "--all", "--quiet", "--message", "release: prepare the manifests and the manual for the registry");
 };
 
 const manifestFiles = () =>
   [...workspacePackages("packages", "apps").values()].map(({ folder }) => `${folder}/package.json`);
+
+/** Returns whether the registry has a release such as `concordat@1.2.3`. */
+const isPublished = (release) => {
+  const { status, stdout, stderr } = npm(["view", release, "version", "--prefer-online"]);
+  if (status !== 0 && !stderr.includes("E404"))
+    fail(`${stderr}\nLooking up ${release} in the registry failed. Fix the error above, and run this command again.`);
+  return stdout.trim() !== "";
+};
+
+/** Returns the advice for the error output of a failed `npm publish`. */
+const adviseAfter = (errorOutput) => {
+  if (/\bE409\b/.test(errorOutput))
+    return "The registry probably has this version already, and hides it while it scans the upload. Wait about 15 minutes";
+  return /\bE429\b/.test(errorOutput) ? "The registry limits the rate of uploads. Wait a while" : "Fix the error above";
+};
 
 /** Publishes a tarball unless the registry has its version, and pushes that version's tag. */
 const publish = ({ path, manifest: { name, version } }) => {
   const release = `${name}@${version}`;
   if (isPublished(release)) process.stdout.write(`${release} is already published.\n`);
   else {
-    if (trust && !isPublished(name)) planTrust([name]);
-    // npm requires an explicit `--access` option to publish a new package with provenance, even if the package is
-    // unscoped.
-    if (npm(["publish", path, "--access=public", "--ignore-scripts", "--loglevel=warn"], "inherit").status !== 0)
-      fail(`Publishing ${release} failed. Fix the error above, and run this command again.`);
+    // npm asks for a second factor only if its input and its output are the terminal.
+    const stdio = ["inherit", "inherit", "pipe"];
+    const { status, stderr } = npm(["publish", path, "--access=public", "--ignore-scripts", "--loglevel=warn"], stdio);
+    process.stderr.write(stderr);
+    if (status !== 0) fail(`Publishing ${release} failed. ${adviseAfter(stderr)}, and run this command again.`);
   }
   tagRelease(release);
   if (!push(`refs/tags/${release}`))
     fail(`Pushing the tag ${release} failed. Fix the error above, and run this command again.`);
-};
-
-/**
- * If there are new packages, stops the workflow before it changes anything. The workflow cannot create packages, so it
- * would publish only part of the release.
- */
-const expectNoNewPackages = () => {
-  const names = newPackages();
-  if (names.length === 0) return;
-  fail(
-    `Trusted publishing cannot create a package, and the registry does not have ${names.join(", ")}.\n` +
-      `Make this release from a terminal: npm run release -- --trust ${repositoryName}`,
-  );
 };
 
 if (git("status", "--porcelain") !== "")
@@ -141,8 +144,8 @@ if (git("rev-parse", "--is-shallow-repository") === "true")
   fail("This clone is shallow, but a release needs the whole history. Run git fetch --unshallow first.");
 if (!options["no-publish"] && git("branch", "--show-current") !== "main")
   fail("A release is published from the branch main. Run git switch main first.");
-if (trust !== undefined && !/^[\w.-]+\/[\w.-]+$/.test(trust))
-  fail(`--trust must name a GitHub repository as OWNER/REPOSITORY, but got "${trust}".`);
+if (repository !== undefined && !/^[\w.-]+\/[\w.-]+$/.test(repository))
+  fail(`--repository must name a GitHub repository as OWNER/REPOSITORY, but got "${repository}".`);
 if (isBuilt && pendingChangesets().length > 0)
   fail("The pending changesets need a new build. Run this command without --built.");
 const unversioned = findUnversionedInternals(`concordat@${rootVersion()}`);
@@ -152,7 +155,6 @@ if (unversioned.length > 0)
 const startCommit = git("rev-parse", "HEAD");
 if (!isBuilt) install();
 if (registry) selectRegistry(registry);
-if (inWorkflow === "true") expectNoNewPackages();
 if (!options["no-publish"]) commitFirstPublication();
 if (pendingChangesets().length > 0) commitVersions();
 if (options["no-publish"]) {
@@ -169,11 +171,10 @@ const tarballs = packRelease();
 const faults = findTarballFaults(tarballs);
 if (faults.length > 0)
   fail(`${faults.join("\n")}\nNothing was published. Fix these packages, and run this command again.`);
+if (!auditRelease(tarballs))
+  fail(
+    "The audit of the dependencies failed, so nothing was published. Update the affected packages or fix the error above, and run this command again.",
+  );
 pushVersions(startCommit);
 for (const tarball of tarballs) publish(tarball);
-const untrusted = trust && (await trustWorkflow(trust));
-if (untrusted)
-  fail(
-    `Everything is published, but ${untrusted} has no trusted publisher. Fix the error above, and run this command again.`,
-  );
 process.stdout.write("\nEverything is published and pushed.\n");

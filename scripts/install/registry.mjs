@@ -1,14 +1,11 @@
-// Runs `npm run release` against a Verdaccio registry on the loopback interface, and installs the published packages.
+// Runs `npm run release` against a Verdaccio registry on the loopback interface, installs the published packages,
+// and tests the released tree.
 import { deepEqual, equal, match, notEqual, rejects } from "node:assert/strict";
-import { spawn } from "node:child_process";
-import { once } from "node:events";
 import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 import { freePort } from "../../apps/node/test/testing/free-port.js";
 import { readmeExample } from "../lib/readme-example.mjs";
-
-const VERDACCIO = "verdaccio@6.3.2";
+import { startRegistry } from "./verdaccio.mjs";
 
 /** The packages that must be usable without the rest of Concordat. */
 const STANDALONE = ["config", "identity", "protocol", "crdt", "storage-lmdb"];
@@ -27,17 +24,6 @@ console.log((await b.get(id)).attributes.title);
 await b.close();
 await a.close();
 `;
-
-/**
- * The environment variables that GitHub Actions sets for the workflow. The loopback registry needs no OpenID Connect
- * token.
- */
-const WORKFLOW_VARIABLES = [
-  "CI=true",
-  "GITHUB_ACTIONS=true",
-  "GITHUB_SERVER_URL=https://github.invalid",
-  "GITHUB_REPOSITORY=owner/concordat",
-];
 
 const STORAGE_FIX = '---\n"@concordat/storage": patch\n"@concordat/storage-lmdb": patch\n---\n\nFix the storage.\n';
 const REPLICA_FEATURE = '---\n"@concordat/replica": minor\n---\n\nExtend the replica.\n';
@@ -61,20 +47,7 @@ export const testRegistry = async ({ follow, newProgram, env, repository }) => {
     await git("commit", "--quiet", "--message", `Add the change ${name}`);
     await git("push", "--quiet", "origin", "main");
   };
-  const release = (...variables) =>
-    follow(
-      clone,
-      "env",
-      "-u",
-      "GITHUB_ACTIONS",
-      ...variables,
-      "npm",
-      "run",
-      "release",
-      "--",
-      "--registry",
-      registry.url,
-    );
+  const release = (...options) => follow(clone, "npm", "run", "release", "--", "--registry", registry.url, ...options);
 
   const install = async (name, ...packages) => {
     const program = newProgram(`registry ${name}`);
@@ -108,11 +81,7 @@ export const testRegistry = async ({ follow, newProgram, env, repository }) => {
     await git("config", "remote.origin.url", origin);
     await git("push", "--quiet", "origin", "main");
 
-    // The workflow cannot create packages, so the owner makes the first release.
-    const head = await git("rev-parse", "HEAD");
-    await rejects(release(...WORKFLOW_VARIABLES), /npm run release -- --trust owner\/concordat/);
-    equal(await git("rev-parse", "HEAD"), head);
-    await release();
+    await release("--repository", "owner/concordat");
     equal(await git("status", "--porcelain"), "");
 
     const program = await install("concordat", "concordat");
@@ -123,20 +92,21 @@ export const testRegistry = async ({ follow, newProgram, env, repository }) => {
     equal(await follow(program, "npx", "--no", "--", "concordat", "--version"), `${version}+${commit}\n`);
     for (const name of STANDALONE) await runExample(name);
 
-    // The workflow makes the later releases. After a fix in two packages, only those packages, the two bundles and
-    // the starter are released.
+    await testReleasedTree(clone, follow);
+
+    // After a fix in two packages, only those packages, the two bundles and the starter are released.
     await commitChangeset("storage-fix", STORAGE_FIX);
 
-    // Somebody pushes while the workflow runs. That run publishes nothing, and the next run has both changes.
+    // Somebody pushes during a release. That run publishes nothing, and the next run has both changes.
     await commitChangeset("late-fix", STORAGE_FIX.replace("Fix the storage.", "Fix the storage again."));
     await git("reset", "--quiet", "--hard", "HEAD~");
-    await rejects(release(...WORKFLOW_VARIABLES), /nothing was published/);
+    await rejects(release(), /nothing was published/);
     equal((await follow(clone, "npm", "view", "concordat", "version", "--registry", registry.url)).trim(), version);
     await git("pull", "--quiet", "--ff-only", "origin", "main");
-    await release(...WORKFLOW_VARIABLES);
+    await release();
     equal(await git("status", "--porcelain"), "");
     const named = await follow(clone, "npm", "view", "concordat", "repository.url", "--registry", registry.url);
-    equal(named.trim(), "git+https://github.invalid/owner/concordat.git");
+    equal(named.trim(), "git+https://github.com/owner/concordat.git");
     const tags = (await git("-C", origin, "tag", "--points-at", "main")).trim().split("\n");
     deepEqual(tags.map((tag) => tag.replace(/@[\d.]+$/, "")).sort(), [
       "@concordat/node",
@@ -155,13 +125,23 @@ export const testRegistry = async ({ follow, newProgram, env, repository }) => {
     // After a minor release, a new installation of the previous version still gets packages that fit together.
     const previous = ["cli", "replica"].map((name) => `@concordat/${name}@${readVersion(`packages/${name}`)}`);
     await commitChangeset("replica-feature", REPLICA_FEATURE);
-    await release(...WORKFLOW_VARIABLES);
+    await release();
     notEqual(`@concordat/replica@${readVersion("packages/replica")}`, previous[1]);
     deepEqual(findDuplicates(await install("previous", ...previous)), []);
     deepEqual(findDuplicates(await install("latest", "@concordat/cli", "@concordat/replica")), []);
   } finally {
     await registry.stop();
   }
+};
+
+/** Runs the checks that read the instructions which the first release has rewritten. */
+const testReleasedTree = async (clone, follow) => {
+  const { packageManager } = JSON.parse(readFileSync(join(clone, "package.json"), "utf8"));
+  const test = (name, ...files) =>
+    follow(clone, "npx", "--yes", packageManager, "--filter", name, "exec", "vitest", "run", ...files);
+  await test("@concordat/node", "repository/documentation", "repository/pasted-commands", "repository/published-pages");
+  await test("@concordat/concordat", "test/manual.test.ts", "test/package-readmes.test.ts");
+  await follow(clone, "node", "scripts/test-first-run.mjs", "node-24");
 };
 
 /**
@@ -173,42 +153,3 @@ const findDuplicates = (program) =>
   readdirSync(join(program, "node_modules"), { recursive: true })
     .flatMap((file) => file.match(/@concordat[\\/]([\w-]+)[\\/]package\.json$/)?.[1] ?? [])
     .filter((name, at, names) => names.indexOf(name) !== at);
-
-/** Starts Verdaccio. It serves the Concordat packages itself, and fetches all others from npm's configured registry. */
-const startRegistry = async (directory, follow, env) => {
-  await follow(directory, "npm", "install", "--no-audit", "--no-fund", VERDACCIO);
-  const own = { access: "$all", publish: "$all" };
-  const config = {
-    storage: "./storage",
-    max_body_size: "100mb",
-    web: { enable: false },
-    log: { type: "stdout", format: "pretty", level: "error" },
-    uplinks: { upstream: { url: (await follow(directory, "npm", "config", "get", "registry")).trim(), timeout: "5m" } },
-    packages: {
-      concordat: own,
-      "create-concordat": own,
-      "@concordat/*": own,
-      "**": { access: "$all", proxy: "upstream" },
-    },
-  };
-  // JSON is valid YAML.
-  writeFileSync(join(directory, "config.yaml"), JSON.stringify(config));
-  const address = `127.0.0.1:${await freePort()}`;
-  // npm does not publish without a token, although this registry accepts anonymous users.
-  writeFileSync(join(env.HOME, ".npmrc"), `//${address}/:_authToken=anonymous\n`, { flag: "a" });
-
-  const args = ["node_modules/verdaccio/bin/verdaccio", "--config", "config.yaml", "--listen", address];
-  const server = spawn(process.execPath, args, { cwd: directory, env, stdio: ["ignore", "inherit", "inherit"] });
-  const exited = once(server, "exit");
-  const url = `http://${address}/`;
-  while (!(await fetch(`${url}-/ping`).catch(() => undefined))?.ok) {
-    if (server.exitCode !== null || server.signalCode !== null)
-      throw new Error("Verdaccio exited before it was ready.");
-    await sleep(100);
-  }
-  const stop = () => {
-    server.kill();
-    return exited;
-  };
-  return { url, stop };
-};

@@ -3,6 +3,7 @@
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { readPages, writePages } from "./markdown-pages.mjs";
 import { publicPackages, withDependencies, workspacePackages } from "./workspace.mjs";
 
 const root = fileURLToPath(new URL("../..", import.meta.url));
@@ -86,21 +87,17 @@ export const copyBundleVersion = () => {
   );
   rmSync(join(root, changelog));
 
-  for (const page of readdirSync(join(root, "docs"), { recursive: true }).filter((name) => name.endsWith(".md")))
-    edit(join("docs", page), (text) => text.replaceAll(`concordat-${previous}.tgz`, `concordat-${version}.tgz`));
-};
-
-/** Replaces the READMEs' instructions for installing from a clone, which apply only until the first release. */
-export const useRegistryInReadmes = () => {
-  for (const { folder } of publicPackages().values()) {
-    edit(`${folder}/README.md`, (text) =>
-      text.replace(/This package is not on npm yet\.[^#]*?```sh\nnpm run pack -- /, "```sh\nnpm install "),
-    );
-  }
+  writePages(
+    readPages().map(({ path, text }) => ({
+      path,
+      text: text.replaceAll(`concordat-${previous}.tgz`, `concordat-${version}.tgz`),
+    })),
+  );
 };
 
 /**
- * Sets `repository` in the manifest of every published package. npm links to it, and provenance requires it.
+ * Sets `repository` in the manifest of every published package. npm links to it, and resolves the README's links
+ * against it.
  *
  * @type {(url: string) => void}
  */

@@ -1,6 +1,5 @@
-// Rehearses the first publication. The release script runs four times in a copy of the built repository, with three
-// versions of npm: with a faulty package, with a main branch that has moved, with an interruption, and to the end. The
-// tests depend on that order.
+// Rehearses the first publication. The release script runs in a copy of the built repository, with three versions of
+// npm. It meets several faults and an interruption, and then runs to the end. The tests depend on that order.
 //
 // Nothing can be published elsewhere. The commands inherit no settings or credentials, their only token is for the
 // test's registry, and their proxy for all other hosts is a second local server that forwards nothing.
@@ -115,6 +114,16 @@ describe("the first release", { timeout: 600_000 }, () => {
     expect((await run(12, project, "npm", "publish", "--registry", elsewhere.url)).stderr).toContain("ENEEDAUTH");
   });
 
+  it("changes nothing if a page would keep instructions for an unpublished package (npm 12)", async () => {
+    const head = await git("rev-parse", "HEAD");
+    fs.appendFileSync(join(clone, "docs/guides/queries.md"), "\nFirst run `npm run pack:concordat`.\n");
+    await git("commit", "--quiet", "--all", "--message", "Add an instruction");
+    const { hasFailed, stderr } = await release(12);
+    expect(stderr).toContain("docs/guides/queries.md");
+    expect([hasFailed, await git("rev-parse", "HEAD~"), await git("status", "--porcelain")]).toEqual([true, head, ""]);
+    await git("reset", "--quiet", "--hard", head);
+  });
+
   it("publishes nothing if any package is faulty (npm 11)", async () => {
     const entryPoint = join(clone, "packages/cli/dist/index.js");
     fs.renameSync(entryPoint, `${entryPoint}.aside`);
@@ -124,11 +133,25 @@ describe("the first release", { timeout: 600_000 }, () => {
     expect([hasFailed, registry.published.size, await git("tag")]).toEqual([true, 0, ""]);
   });
 
+  it("pushes and publishes nothing if a bundled package has a serious advisory (npm 12)", async () => {
+    const pushed = await git("-C", origin, "rev-parse", "main");
+    // Only the web UI's bundle contains this package, so no tarball names it as a dependency.
+    registry.vulnerable = "uplot";
+    const { hasFailed, stdout, stderr } = await release(12);
+    registry.vulnerable = undefined;
+    expect(stdout, stderr).toContain("A rehearsed fault");
+    expect([hasFailed, registry.published.size, await git("-C", origin, "rev-parse", "main")]).toEqual([
+      true,
+      0,
+      pushed,
+    ]);
+  });
+
   it("publishes nothing, and undoes its commit, if main has moved meanwhile (npm 11)", async () => {
     const head = await git("rev-parse", "HEAD");
     const fix = await git("commit-tree", "-p", head, "-m", "Merge a fix", "HEAD^{tree}");
     await git("push", "--quiet", "origin", `${fix}:refs/heads/main`);
-    const { hasFailed, stderr } = await release(11, "--trust", "owner/repository");
+    const { hasFailed, stderr } = await release(11, "--repository", "owner/repository");
     expect([hasFailed, registry.published.size, await git("rev-parse", "HEAD")], stderr).toEqual([true, 0, head]);
     expect(stderr).toContain("nothing was published");
     expect(await git("-C", origin, "tag")).toBe("");
@@ -136,10 +159,19 @@ describe("the first release", { timeout: 600_000 }, () => {
   });
 
   it("stops when the registry reports a failure (npm 10)", async () => {
+    // The former name of --repository must keep working.
     registry.failsAt = 2;
     const { hasFailed, stderr } = await release(10, "--trust", "owner/repository");
     expect([hasFailed, registry.published.size], stderr).toEqual([true, 2]);
     expect(await git("-C", origin, "rev-parse", "main")).toBe(await git("rev-parse", "HEAD"));
+  });
+
+  it("says to wait while the registry hides an uploaded version (npm 11)", async () => {
+    registry.hidden.add("concordat");
+    const { hasFailed, stderr } = await release(11);
+    registry.hidden.clear();
+    expect([hasFailed, registry.published.size]).toEqual([true, 2]);
+    expect(stderr).toMatch(/E409.*Wait about 15 minutes/s);
   });
 
   it("publishes and tags the remaining packages when it is repeated (npm 12)", async () => {
@@ -161,6 +193,17 @@ describe("the first release", { timeout: 600_000 }, () => {
       expect(manifest, name).toHaveProperty("repository.url", "git+https://github.com/owner/repository.git");
       expect(manifest, name).toHaveProperty("readme", expect.stringMatching(/^# /m));
     }
+  });
+
+  it("publishes pages that install from the registry", () => {
+    for (const [name, { tarball }] of registry.published) {
+      const pages = execFileSync("tar", ["-xzO", "--wildcards", "*.md"], { input: tarball, maxBuffer: 2 ** 26 });
+      expect(String(pages).match(/.*(on\s+npm\s+yet|concordat-[\d.]+\.tgz).*/g), name).toBeNull();
+    }
+    expect(registry.published.get("concordat")?.manifest).toHaveProperty(
+      "readme",
+      expect.stringMatching(/^npm create concordat .*^git clone https:\/\/github\.com\/owner\/repository\.git /ms),
+    );
   });
 
   it("lets a project install and use concordat and a separate package", async () => {

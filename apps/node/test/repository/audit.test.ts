@@ -67,8 +67,8 @@ it("finds the bundled packages in both forms of notices", () => {
   expect(listBundledPackages(notices)).toEqual(["@noble/hashes@2.4.0", "preact@11.2.0"]);
 });
 
-it("the workflow audits before it releases", () => {
+it("the workflow audits every push, and publishes nothing", () => {
   const workflow = textOfFile(".github/workflows/ci.yml");
   expect(workflow).toMatch(/^ {2}audit:\n(?: {4}.*\n)+? {6}- run: node scripts\/audit\.mjs$/m);
-  expect(workflow).toMatch(/^ {2}release:\n.*\n {4}needs: \[.*\baudit\b/m);
+  expect(workflow).not.toMatch(/npm (run release|publish)/);
 });

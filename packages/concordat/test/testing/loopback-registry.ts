@@ -6,6 +6,7 @@ import type { AddressInfo } from "node:net";
 import { basename, dirname, join } from "node:path";
 import { json } from "node:stream/consumers";
 import { fileURLToPath } from "node:url";
+import { createGunzip } from "node:zlib";
 import type { Manifest } from "./published-package.js";
 
 /** The document that `npm publish` sends, and that the registry returns for a package. */
@@ -26,6 +27,13 @@ type Reply = readonly [status: number, body: object];
 
 const INSTALLED = fileURLToPath(new URL("../../../../node_modules/.pnpm", import.meta.url));
 const NOT_FOUND: Reply = [404, { error: "Not found" }];
+const ADVISORY = {
+  id: 1,
+  url: "https://advisories.invalid/1",
+  title: "A rehearsed fault",
+  severity: "high",
+  vulnerable_versions: "*",
+};
 
 /**
  * An npm registry that accepts one version of each package. It never contacts another registry, and serves third-party
@@ -38,6 +46,10 @@ export class LoopbackRegistry {
   readonly requests: string[] = [];
   /** The number of the publication that is stored, but reported as failed. */
   failsAt: number | undefined;
+  /** The packages that are stored, but hidden while the registry scans them. */
+  readonly hidden = new Set<string>();
+  /** The package for which an audit reports a serious advisory. */
+  vulnerable: string | undefined;
 
   readonly #server = createServer(async (request, response) => {
     this.requests.push(`${request.method} ${request.url}`);
@@ -67,7 +79,8 @@ export class LoopbackRegistry {
       .slice(1)
       .split("/-/");
     if (request.method === "PUT") return this.#publish((await json(request)) as Packument);
-    const found = this.published.get(name);
+    if (request.url === "/-/npm/v1/security/advisories/bulk") return this.#audit(request);
+    const found = this.hidden.has(name) ? undefined : this.published.get(name);
     if (found) return [200, file === undefined ? found.packument : found.tarball];
     return name.includes("concordat") ? NOT_FOUND : this.#serveInstalled(name, file);
   }
@@ -75,9 +88,19 @@ export class LoopbackRegistry {
   #publish({ _attachments = {}, ...packument }: Packument): Reply {
     const [[manifest], [attachment]] = [Object.values(packument.versions), Object.values(_attachments)];
     if (manifest === undefined || attachment === undefined) return [400, { error: "The tarball is missing." }];
+    if (this.hidden.has(packument.name)) return [409, { error: "This version is being processed." }];
     if (this.published.has(packument.name)) return [403, { error: "This package is already published." }];
     this.published.set(packument.name, { packument, manifest, tarball: Buffer.from(attachment.data, "base64") });
     return this.published.size === this.failsAt ? [504, { error: "Gateway timeout" }] : [200, { ok: true }];
+  }
+
+  async #audit(request: IncomingMessage): Promise<Reply> {
+    const isCompressed = request.headers["content-encoding"] === "gzip";
+    const names = Object.keys((await json(isCompressed ? request.pipe(createGunzip()) : request)) as object);
+    return [
+      200,
+      Object.fromEntries(names.filter((name) => name === this.vulnerable).map((name) => [name, [ADVISORY]])),
+    ];
   }
 
   #serveInstalled(name: string, file: string | undefined): Reply {
