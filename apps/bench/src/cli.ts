@@ -231,6 +231,14 @@ bench
   });
 
 bench
+  .command("repeats")
+  .description("Measure how long a sale waits behind another user's request with 2,500 repeated increments.")
+  .action(async () => {
+    const { measureRepeats } = await import("./client/measure-repeats.js");
+    process.stdout.write(`${await measureRepeats()}\n`);
+  });
+
+bench
   .command("till")
   .description("Measure a till's first screen and a payment in Chromium, on the first day and after a week.")
   .argument("[version]", "A commit or a built checkout to compare with.")

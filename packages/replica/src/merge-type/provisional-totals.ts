@@ -25,28 +25,39 @@ interface Parts {
   readonly amountsByStep: Map<number, number>;
 }
 
-/** Adds the rows that explain the provisional total `next`, which builds on the client's total `known`. */
-export const addProvisionalParts = (rows: Rows, known: Total, next: ClientCount): Rows => {
+/**
+ * Adds the rows for those increments that their clients' totals do not include yet. Returns those increments, and the
+ * provisional totals that end with one of them.
+ *
+ * @param latestOf returns a client's total before the increments.
+ */
+export const addProvisionalParts = <Part extends ProvisionalPart>(
+  rows: Rows,
+  increments: readonly Part[],
+  latestOf: (by: string) => Total,
+): { readonly added: Part[]; readonly totals: ClientCount[] } => {
   const partsByClient = takeParts(rows);
-  const parts = partsByClient.get(next.by) ?? { base: NO_TOTAL, amountsByStep: new Map() };
-  if (!parts.amountsByStep.has(known.step)) parts.base = known;
-  parts.amountsByStep.set(next.step, next.total - known.total);
-  for (const [by, one] of partsByClient.set(next.by, parts)) putParts(rows, by, one);
-  return rows;
+  const [added, totals] = [[] as Part[], new Map<string, ClientCount>()];
+  for (const part of increments) {
+    const { by, increment, step } = part;
+    const known = totals.get(by) ?? latestOf(by);
+    if (step <= known.step && !lacksStep(partsByClient.get(by), step)) continue;
+    const parts = partsByClient.get(by) ?? { base: NO_TOTAL, amountsByStep: new Map() };
+    if (step > known.step && !parts.amountsByStep.has(known.step)) parts.base = known;
+    parts.amountsByStep.set(step, increment);
+    partsByClient.set(by, parts);
+    totals.set(by, { by, step: Math.max(step, known.step), total: known.total + increment });
+    added.push(part);
+  }
+  for (const [by, parts] of partsByClient) putParts(rows, by, parts);
+  return { added, totals: [...totals.values()].filter(({ by, step }) => step > latestOf(by).step) };
 };
 
-/**
- * Adds an increment to a provisional total that has a later step. Returns whether `rows` has changed, which is not the
- * case if the client's total already includes that step.
- */
-export const insertProvisionalPart = (rows: Rows, { by, increment, step }: ProvisionalPart): boolean => {
-  const partsByClient = takeParts(rows);
-  const parts = partsByClient.get(by);
-  const isMissing = parts !== undefined && parts.base.step < step && !parts.amountsByStep.has(step);
-  if (isMissing) parts.amountsByStep.set(step, increment);
-  for (const [client, one] of partsByClient) putParts(rows, client, one);
-  return isMissing;
-};
+/** Returns whether a client's provisional total has a later step, but lacks the increment at this step. */
+export const skipsStep = (rows: Rows, by: string, step: number): boolean => lacksStep(takeParts(rows).get(by), step);
+
+const lacksStep = (parts: Parts | undefined, step: number): boolean =>
+  parts !== undefined && parts.base.step < step && !parts.amountsByStep.has(step);
 
 /**
  * Rebuilds each provisional total in `rows` on the client's latest true total, and drops the parts that it includes.

@@ -1,6 +1,7 @@
 import type { Operation } from "@concordat/client/protocol";
 import { actingAs, type ChangeId, type Transaction } from "@concordat/replica";
-import { wasRolledBack } from "@concordat/replica/sync";
+import { countProvisionalRows } from "@concordat/replica/internal";
+import { kindsInForce, wasRolledBack } from "@concordat/replica/sync";
 import {
   packOperations,
   type ReceivedRequest,
@@ -9,11 +10,13 @@ import {
   unpackWrite,
 } from "../request/received-request.js";
 import type { UserRights } from "../request/user-rights.js";
+import { keepDeclared, sumIncrements } from "../write/counter-increments.js";
 import type { FailingChecks } from "../write/failing-checks.js";
 import { writeFieldReceipts } from "../write/field-receipts.js";
 import { Rejection, SuspectedFork } from "../write/rejection.js";
 import { applyNew } from "./apply-new.js";
 import { decideTransaction, type Past, type TransactionFacts } from "./decide-transaction.js";
+import { FindingLog } from "./finding-log.js";
 import type { ClientPosition, PositionContext } from "./gaps/client-position.js";
 import { LateRequest } from "./late-requests.js";
 import { findConfirmed } from "./receipts/change-token.js";
@@ -23,6 +26,12 @@ import { type ApplyContext, applyInOrder, type OrderOutcome } from "./resends/ap
 import { readUnanswered } from "./resends/order-marks.js";
 import type { Resend, Unanswered } from "./resends/order-rules.js";
 import { coversToken } from "./tokens/replication-waits.js";
+
+/** With this many provisional increments, a write to a counter costs several times as much as usual. */
+const PROVISIONAL_ROWS_WARNING = 1_000;
+
+/** A transaction whose counters have this many provisional increments takes milliseconds. */
+const PROVISIONAL_ROWS_COSTLY = 250;
 
 export interface ExecutorContext extends PositionContext {
   readonly acceptsDeleted: boolean;
@@ -50,8 +59,11 @@ export type ExecutionResult = Finding | OrderOutcome;
 export class TransactionExecutor {
   /** Whether the request has committed anything. */
   hasWritten = false;
+  /** Whether a transaction has rewritten so many provisional increments that the request must let other requests run. */
+  isCostly = false;
   /** For the nonce of each executed transaction, a hash of the fields that already had its values. */
   readonly repeatsHashes = new Map<number, number>();
+  readonly findings: FindingLog;
   #unanswered: Unanswered | undefined;
 
   constructor(
@@ -59,7 +71,9 @@ export class TransactionExecutor {
     private readonly request: ReceivedRequest,
     private readonly receipts: Receipts,
     private readonly position: ClientPosition,
-  ) {}
+  ) {
+    this.findings = new FindingLog(context.onWarning);
+  }
 
   /** Whether the request has just one ordinary transaction, which is looked up and applied under one write lock. */
   get isSingle(): boolean {
@@ -97,12 +111,12 @@ export class TransactionExecutor {
   }
 
   async #execute(received: ReceivedWrite, execution: Execution): Promise<ExecutionResult> {
-    const { onWarning, replica, resendWaits } = this.context;
+    const { replica, resendWaits } = this.context;
     const { user } = execution.rights;
     const { result, changeId } = await actingAs(replica, `user ${user}`).transact((transaction) =>
       this.#executeIn(transaction, received, execution),
     );
-    if ("warnings" in result) for (const warning of result.warnings) onWarning(warning);
+    if ("warnings" in result) this.findings.write(result.warnings);
     this.hasWritten ||= changeId !== undefined;
     if (changeId && received.token !== undefined) resendWaits.observeResent(user, changeId.ts);
     return result;
@@ -131,9 +145,10 @@ export class TransactionExecutor {
     const operations = isEmpty ? [] : sent;
     const { rejections } = this.position;
     const named = rejections.findRepeats(received.number, operations);
-    const { doubts, repeated, replacements } = rejections.hasMarks
+    const { repeated, replacements, ...found } = rejections.hasMarks
       ? await rejections.inferRepeats(transaction, receipts.by, { ...received, operations }, named)
       : named;
+    const doubts = keepDeclared(found.doubts, operations, rights.layout.kinds);
     const write = { ...received, operations, isRetry: past !== "new", repeated };
     const hasRejected =
       rejections.isClosedAt(received.number) || (receipts === this.receipts && (await receipts.isClosed(transaction)));
@@ -148,6 +163,7 @@ export class TransactionExecutor {
     if (replacements) await writeFieldReceipts(transaction, replacements);
     this.repeatsHashes.set(received.nonce, outcome.repeatsHash);
     await receipts.record(transaction, write, context, repeated);
+    if (hasGap || hasRejected || repeated.size > 0) await this.#checkProvisionalRows(transaction, operations);
     if (operations.length > 0) failingChecks.observeSuccess(rights.user, receipts.by);
     return outcome;
   }
@@ -182,6 +198,19 @@ export class TransactionExecutor {
     // A client chooses the length of its token, so the token is read only once.
     this.#unanswered ??= token && readUnanswered(token, this.context.replica.serverUuid);
     return this.#unanswered;
+  }
+
+  /** Warns of the counters in which the user has left many provisional increments. No limit would be safe. */
+  async #checkProvisionalRows(transaction: Transaction, operations: readonly Operation[]): Promise<void> {
+    const identities = await this.receipts.listIdentities(transaction);
+    let total = 0;
+    for (const counter of keepDeclared(sumIncrements(operations), operations, kindsInForce(this.context.replica))) {
+      const rowCount = await countProvisionalRows(transaction, counter.uuid, counter.attribute, identities);
+      if (rowCount >= PROVISIONAL_ROWS_WARNING)
+        this.context.warnings.reportProvisionalRows(this.receipts.user, counter, rowCount);
+      total += rowCount;
+    }
+    this.isCostly ||= total >= PROVISIONAL_ROWS_COSTLY;
   }
 
   /** Returns what is known about the earlier execution of a transaction. */

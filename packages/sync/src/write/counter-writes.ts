@@ -1,10 +1,17 @@
 import type { Operation } from "@concordat/client/protocol";
 import type { ClientCount, Transaction } from "@concordat/replica";
-import { includesStep, insertProvisional, markProvisional } from "@concordat/replica/internal";
+import { addProvisional, includesStep, markProvisional } from "@concordat/replica/internal";
 import { clientCountOf } from "@concordat/replica/sync";
 import type { RepeatedIncrement, UnpackedWrite } from "../request/received-request.js";
 import { type Counter, keyOfCounter } from "./counter-increments.js";
+import { Rejection } from "./rejection.js";
 import { firstStepOf, nextTotal, type Unknowns } from "./running-total.js";
+
+/**
+ * By how much the parts of an increment may exceed the increment itself. Huge parts that cancel each other would leave
+ * the counter's value unchanged, but would make its sum inexact for every user.
+ */
+const EXCESS_MAX = 2 ** 40;
 
 /** One operation of a client's transaction. */
 interface CounterContext extends Unknowns {
@@ -35,35 +42,34 @@ export const isCountedInParts = ({ at, hasRejected, write }: CounterContext, cou
 /**
  * Applies all of a transaction's increments of one counter, together with the last of them. Each repeated increment
  * becomes a provisional total of its original transaction, so the original replaces it. Only the rest is new.
+ *
+ * @returns the repeated increments that the counter had lacked.
  */
 export const countInParts = async (
   context: CounterContext,
   counter: Counter,
   writeCount: (count: ClientCount) => Promise<void>,
-): Promise<void> => {
+): Promise<readonly RepeatedIncrement[]> => {
   const { at, transaction, write } = context;
   const { attribute, uuid } = counter;
   const changes = write.operations.map((one) => (one.uuid === uuid ? one.changes[attribute] : undefined));
-  if (changes.findLastIndex((change) => change?.merge === "counter") !== at) return;
-  let rest = changes.reduce((sum, change) => (change?.merge === "counter" ? sum + change.increment : sum), 0);
-  for (const original of write.repeated?.get(keyOfCounter(counter)) ?? []) {
-    const { by, increment } = original;
-    const known = await clientCountOf(transaction, uuid, attribute, by);
-    const step = firstStepOf(original) - 1;
-    if (known.step < step) {
-      const next = { by, step, total: known.total + increment };
-      await markProvisional(transaction, uuid, attribute, next);
-      await writeCount(next);
-    } else await insertProvisional(transaction, uuid, attribute, { by, step, increment });
-    rest -= increment;
-  }
-  if (rest === 0) return;
+  if (changes.findLastIndex((change) => change?.merge === "counter") !== at) return [];
+  const whole = changes.reduce((sum, change) => (change?.merge === "counter" ? sum + change.increment : sum), 0);
+  const repeated = write.repeated?.get(keyOfCounter(counter)) ?? [];
+  const magnitude = repeated.reduce((sum, { increment }) => sum + Math.abs(increment), 0);
+  if (!Number.isSafeInteger(magnitude) || magnitude - Math.abs(whole) > EXCESS_MAX)
+    throw new Rejection("invalid_change", uuid, { stored: attribute });
+  const parts = repeated.map((original) => ({ ...original, step: firstStepOf(original) - 1 }));
+  const added = parts.length > 0 ? await addProvisional(transaction, uuid, attribute, parts) : [];
+  const rest = repeated.reduce((sum, { increment }) => sum - increment, whole);
+  if (rest === 0) return added;
   const operation: Operation = {
     ...(write.operations[at] as Operation),
     op: "modify",
     changes: { [attribute]: { merge: "counter", increment: rest } },
   };
   await writeCount(await countIncrement({ ...context, at: 0, write: { ...write, operations: [operation] } }, counter));
+  return added;
 };
 
 /** Returns whether a counter includes a transaction of a closed client ID, either from its original or from a retry. */

@@ -1,7 +1,7 @@
 import { PROTOCOL_LIMITS } from "@concordat/client/protocol";
 import { type Clock, isWriterOf } from "@concordat/replica";
 import type { TokenRow } from "@concordat/replica/internal";
-import { decodeToken } from "@concordat/replica/sync";
+import { decodeToken, kindsInForce } from "@concordat/replica/sync";
 import { type ClientToken, encodeContent } from "../../request/client-token.js";
 import type { ReceivedRequest } from "../../request/received-request.js";
 import type { LateRequests } from "../late-requests.js";
@@ -103,7 +103,7 @@ export class ClientPosition {
     const mayBeElsewhere = (): boolean =>
       request.token !== undefined && readUnanswered(request.token, context.replica.serverUuid).isFromElsewhere;
     const attempts = { owed: this.owed, settled: this.#progress?.settled ?? 0, mayBeElsewhere };
-    this.rejections = new RejectedIncrements(request, receipts, attempts);
+    this.rejections = new RejectedIncrements(request, receipts, attempts, kindsInForce(context.replica));
   }
 
   /** The last transaction that a node has asked the client to resend, or 0. */

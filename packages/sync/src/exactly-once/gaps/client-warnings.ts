@@ -1,5 +1,6 @@
 import { FairMap } from "../../request/fair-map.js";
 import type { ReceivedRequest } from "../../request/received-request.js";
+import { type Counter, keyOfCounter } from "../../write/counter-increments.js";
 
 type Sender = Pick<ReceivedRequest, "client" | "user">;
 
@@ -29,6 +30,15 @@ export class ClientWarnings {
       "does not send the token from its latest response, so this node cannot tell whether it has the device's " +
       "earlier transactions. A restore would lose this device's writes, or has already lost them.";
     this.#warn(sender, `no token ${database}`, `${problem} ${REMEDY}`);
+  }
+
+  /** The warning concerns the user, because a user can spread the rows over many client IDs. */
+  reportProvisionalRows(user: string, counter: Counter, rowCount: number): void {
+    const problem =
+      `has left ${rowCount} provisional increments in the counter ${JSON.stringify(counter.attribute)} of entry ` +
+      `${counter.uuid}, which slow down every write to that counter. If that device has not resent writes after a ` +
+      "restore, correct it, or withdraw the user's rights. To get a fast counter again, replace the entry with a new one.";
+    this.#warn({ user, client: "" }, `provisional ${keyOfCounter(counter)}`, problem);
   }
 
   /** Records an incident, and returns whether it is new. */

@@ -23,11 +23,19 @@ export const commitGroupOf = (writes: readonly ReceivedWrite[], { hasAllows, lay
     if (write.operations === undefined || write.token !== undefined || write.withdrawn || write.malformed) break;
     bytes += write.operations.length;
     if (bytes > GROUP_BYTES_MAX) break;
+    const { operations } = unpackWrite(write);
+    // A retry rewrites all rows of its counters, so other writers get a turn after each retry.
+    if (operations.some(hasRepeats)) break;
     group.push(write);
     // Children follow their parent only at the commit, and the rights of later transactions depend on where they are.
-    if (unpackWrite(write).operations.some((operation) => mayCascade(operation, layout))) break;
+    if (operations.some((operation) => mayCascade(operation, layout))) break;
   }
   return group.length > 1 ? group : [];
+};
+
+const hasRepeats = ({ changes }: Operation): boolean => {
+  for (const name in changes) if (changes[name]?.merge === "counter" && changes[name].repeats) return true;
+  return false;
 };
 
 const mayCascade = ({ changes, kind, op }: Operation, { areaAttribute, kinds }: Layout): boolean => {

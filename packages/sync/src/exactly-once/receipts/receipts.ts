@@ -69,6 +69,11 @@ export class Receipts {
     return new Receipts(this.user, client, this.clientsMax);
   }
 
+  /** Returns the names in counters that this node knows to belong to the user's clients. */
+  async listIdentities(transaction: Transaction): Promise<string[]> {
+    return [this.by, ...(await this.#lastWrites(transaction)).map(({ by }) => by)];
+  }
+
   async find(transaction: Transaction, { number, nonce }: WriteId): Promise<Finding> {
     const all = await readReceipts(transaction, this.#uuidOf(number));
     const own = all.filter((receipt) => receipt.nonce === nonce);

@@ -1,5 +1,6 @@
 import type { Operation, ValueChange } from "@concordat/client/protocol";
 import type { ServerUuid, Transaction } from "@concordat/replica";
+import type { EntryKinds } from "@concordat/replica/portable";
 import {
   type ReceivedRequest,
   type ReceivedWrite,
@@ -8,7 +9,7 @@ import {
   unpackWrite,
 } from "../../request/received-request.js";
 import type { UserRights } from "../../request/user-rights.js";
-import { type Counter, keyOfCounter } from "../../write/counter-increments.js";
+import { type Counter, keepDeclared, keyOfCounter } from "../../write/counter-increments.js";
 import { includesOriginal } from "../../write/counter-writes.js";
 import type { PushOutcome } from "../push-outcome.js";
 import type { Receipts } from "../receipts/receipts.js";
@@ -26,6 +27,7 @@ import {
   findFirstIncrements,
   findNewEntries,
   findNewIncrements,
+  findPossibleRepeats,
   inferRepeats,
   isSameOriginal,
   type Repeats,
@@ -72,6 +74,8 @@ export class RejectedIncrements {
   readonly #own: ServerUuid[];
   /** The counters of the rejected transactions whose retries the node will not recognize. */
   readonly #doubts: Counter[] = [];
+  /** For each client ID that the request names, its name in counters, and whether a mark says that it is closed. */
+  readonly #namedClients = new Map<string, { readonly by: string; readonly isMarked: boolean }>();
   /** The number from which the transactions of this request are under a closed ID. */
   #closedFrom = Number.POSITIVE_INFINITY;
 
@@ -79,6 +83,7 @@ export class RejectedIncrements {
     private readonly request: ReceivedRequest,
     private readonly receipts: Receipts,
     private readonly attempts: Attempts,
+    private readonly kinds: EntryKinds,
   ) {
     this.#former = request.forgottenTokens.flatMap(readRejectionMarks).slice(0, MARKS_MAX);
     const own = readRejectionMarks(request.token);
@@ -116,7 +121,15 @@ export class RejectedIncrements {
   /** Adds what the marks say about a transaction that is executed under the client ID `by`. */
   async inferRepeats(transaction: Transaction, by: string, write: UnpackedWrite, named: Repeats): Promise<Repeats> {
     const marks = this.#marks;
-    const repeats = await inferRepeats(transaction, readOriginals(marks), { by, write }, named);
+    // A client can write any name into its token, so the node counts only under the names of the signed-in user.
+    const own = [by, ...(await this.receipts.listIdentities(transaction))];
+    const originals = readOriginals(marks);
+    const [proven, unproven] = [
+      originals.filter((one) => own.includes(one.by)),
+      originals.filter((one) => !own.includes(one.by)),
+    ];
+    const inferred = await inferRepeats(transaction, proven, { by, write }, named);
+    const repeats = { ...inferred, doubts: [...inferred.doubts, ...findPossibleRepeats(unproven, write.operations)] };
     if (by !== this.receipts.by || !marks.some(isDoubtMark)) return repeats;
     // Any counter may have an increment of the unseen transaction, which the client's next total hides or repeats.
     const first = await findFirstIncrements(transaction, { by, number: readDoubt(marks, by) }, write.operations);
@@ -169,7 +182,7 @@ export class RejectedIncrements {
     const { mayBeElsewhere, owed } = this.attempts;
     if (mayHaveCounted !== undefined || !(token || number <= owed || (isRetry && mayBeElsewhere()))) return;
     const [{ operations }, marks] = [unpackWrite(write), this.#marks];
-    const increments = findNewIncrements(readOriginals(marks), operations);
+    const increments = keepDeclared(findNewIncrements(readOriginals(marks), operations), operations, this.kinds);
     if (increments.length === 0) return;
     const { by } = confirmedAs ? this.receipts.ofClient(confirmedAs.client) : this.receipts;
     // The retry of an unseen transaction counts once only as long as the ID stays open.
@@ -204,9 +217,15 @@ export class RejectedIncrements {
    */
   #findClosed({ client, number }: Omit<Repeat, "increment">, retry: number): Original | undefined {
     if (client === undefined || number === undefined) return undefined;
+    const { by, isMarked } = this.#namedClients.get(client) ?? this.#lookUp(client);
+    return (by === this.receipts.by ? this.isClosedAt(retry) : isMarked) ? { by, number } : undefined;
+  }
+
+  #lookUp(client: string): { readonly by: string; readonly isMarked: boolean } {
     const { by } = this.receipts.ofClient(client);
-    const isClosed = by === this.receipts.by ? this.isClosedAt(retry) : this.#marks.includes(closedMarkOf(by));
-    return isClosed ? { by, number } : undefined;
+    const named = { by, isMarked: this.#marks.includes(closedMarkOf(by)) };
+    this.#namedClients.set(client, named);
+    return named;
   }
 }
 

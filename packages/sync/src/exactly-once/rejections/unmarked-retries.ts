@@ -50,9 +50,9 @@ export const inferRepeats = async (
       const receipt = hashedUuid("replaced", original.by, original.number, key);
       if (await hasFieldReceipt(transaction, receipt)) continue;
       if (!entries.some((one) => created.includes(one))) {
-        const isAlike = entries.length === 0 || (created.length === 0 && increment === amount);
         // A resend under the original's ID is older than the rejection.
-        const mayBeRetry = isAlike && !(write.token && original.by === by);
+        const mayBeRetry =
+          isAlike({ amounts, entries }, created, hash, increment) && !(write.token && original.by === by);
         if (!mayBeRetry || (await includesOriginal(transaction, counter, original))) continue;
         doubts.push(counter);
         replacements.push(receipt);
@@ -65,6 +65,30 @@ export const inferRepeats = async (
   }
   return { repeated, doubts, replacements };
 };
+
+/** Returns the counters in which a transaction may repeat one of the `originals`. */
+export const findPossibleRepeats = (
+  originals: readonly MarkedOriginal[],
+  operations: readonly Operation[],
+): Counter[] => {
+  const created = findNewEntries(operations).map(hashEntry);
+  const counters: Counter[] = [];
+  for (const { increment, ...counter } of originals.length > 0 ? sumIncrements(operations) : []) {
+    const hash = hashCounter(counter);
+    const mayRepeat = (original: MarkedOriginal): boolean =>
+      original.entries.some((one) => created.includes(one)) || isAlike(original, created, hash, increment);
+    if (originals.some((original) => original.amounts.has(hash) && mayRepeat(original))) counters.push(counter);
+  }
+  return counters;
+};
+
+/** Returns whether an increment can be a retry, although its transaction has none of the original's new entries. */
+const isAlike = (
+  { amounts, entries }: Pick<MarkedOriginal, "amounts" | "entries">,
+  created: readonly string[],
+  counterHash: string,
+  increment: number,
+): boolean => entries.length === 0 || (created.length === 0 && increment === amounts.get(counterHash));
 
 /** Returns the parts of a transaction's increments that do not repeat one of the `originals`. */
 export const findNewIncrements = (

@@ -16,6 +16,9 @@ import { hashFields } from "./order-marks.js";
 import type { Resend } from "./order-rules.js";
 import { needsOrder, type PlanContext, ResendPlan } from "./resend-plan.js";
 
+/** Limits the work under the write lock. A transaction has at most this many operations. */
+const FINDINGS_MAX = 1_000;
+
 export interface ApplyContext extends WriteContext {
   /** The counters that may count the transaction twice, because it retries a rejected transaction. */
   readonly doubts: readonly Counter[];
@@ -70,9 +73,9 @@ export const applyInOrder = async (context: OrderContext, write: UnpackedWrite):
 
 /** Stores a finding for each field, and returns the distinct warnings for the log. */
 export const reportDoubts = (
-  { rights, transaction }: WriteContext,
+  { rights, transaction }: Pick<WriteContext, "rights" | "transaction">,
   fields: readonly Pick<FieldName, "attribute" | "uuid">[],
-): string[] => [...new Set(fields.map((field) => reportDoubt(transaction, rights.user, field)))];
+): string[] => [...new Set(fields.slice(0, FINDINGS_MAX).map((field) => reportDoubt(transaction, rights.user, field)))];
 
 /** Stores the finding that a user's resent write may be out of order, and returns the warning for the log. */
 export const reportDoubt = (
