@@ -1,4 +1,4 @@
-import { afterAll, afterEach, describe, expect, it } from "vitest";
+import { afterAll, afterEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import type { Channel } from "../channel/channel.js";
 import { FRAME_HEADER_BYTES, frameHeader } from "../channel/frame.js";
 import { DEFAULT_LIMITS } from "../limits.js";
@@ -262,6 +262,18 @@ describe("close", () => {
     await consumer.close();
     expect(await supplier.receive()).toBeUndefined();
   });
+
+  it.for([undefined, new Error("the disk is full")])(
+    "can be repeated without a warning (reason: %s)",
+    async (reason) => {
+      const warn = vi.spyOn(process, "emitWarning").mockReturnValue();
+      onTestFinished(() => warn.mockRestore());
+      const { consumer, supplier } = await fixture.pair();
+      const closings = Array.from({ length: 20 }, () => consumer.close(reason));
+      await Promise.all([...closings, supplier.close()]);
+      expect(warn).not.toHaveBeenCalled();
+    },
+  );
 
   it("closing with a reason delivers the frames already sent, and rejects calls with that reason as the cause", async () => {
     const { consumer, supplier } = await fixture.pair();

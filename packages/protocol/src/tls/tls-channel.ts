@@ -100,6 +100,8 @@ export class TlsChannel implements Channel {
   #isHolding = false;
   #failure: ProtocolError | undefined;
   #expiryTimer: NodeJS.Timeout | undefined;
+  #closed: Promise<void> | undefined;
+  #closedWithReason: Promise<void> | undefined;
 
   constructor(options: TlsChannelOptions) {
     this.partner = options.pin.partner;
@@ -199,7 +201,10 @@ export class TlsChannel implements Channel {
     const isClean = reason === undefined;
     // A clean close still delivers the frame that is being sent, so the pending `send` call resolves.
     if (this.#failure === undefined) this.#stop(closedBecause(reason), isClean);
-    await endSocket(this.#socket, isClean ? this.#limits.frameTimeoutMs : undefined);
+    // A close with a reason shortens the wait of an earlier clean close. Any other repetition only waits.
+    if (isClean) this.#closed ??= endSocket(this.#socket, this.#limits.frameTimeoutMs);
+    else this.#closed = this.#closedWithReason ??= endSocket(this.#socket);
+    await this.#closed;
   }
 
   #listen(received: ReceivedBytes | undefined): void {
