@@ -2,6 +2,7 @@ import { strictText, TextError } from "@concordat/config";
 import { parseUuid, type Uuid } from "@concordat/crdt";
 import type { Json } from "@concordat/json";
 import { Problem, parseJson, pointerTo } from "@concordat/json";
+import { isPausedRequest } from "@concordat/system/internal";
 import type { Context } from "hono";
 import * as v from "valibot";
 import { HTTP_LIMITS } from "./http-limits.js";
@@ -81,7 +82,7 @@ const checkContentEncoding = (request: Request): void => {
 const readBytes = async (request: Request, bytesMax: number): Promise<Uint8Array> => {
   const announced = request.headers.get("Content-Length");
   if (Number(announced) > bytesMax) throw tooLarge(bytesMax);
-  if (announced === null) return readStream(request, bytesMax);
+  if (announced === null || isPausedRequest(request)) return readStream(request, bytesMax);
   // The server never delivers more bytes than Content-Length specifies, so the body can safely be read in one call.
   const bytes = await request.arrayBuffer().catch((cause: unknown) => {
     throw incomplete(cause);
