@@ -102,3 +102,10 @@ it.for<[string, PartnerStatus[], Partial<ReplicaStatus>, Partial<NodeFacts>, str
   const steps = conditions.flatMap(({ remedy }) => remedy.flatMap((way) => way.steps));
   expect(steps.filter(({ act, on = "" }) => act === "run" && lost.includes(on))).toEqual([]);
 });
+
+it("prefers an administrator with a working link to one whose state is unknown", () => {
+  const conditions = conditionsOf([link(B, "in-sync", { connected: true })], { readOnly: true }, MANY_PROBLEMS);
+  const commands = conditions.flatMap(({ remedy }) => remedy.flatMap(({ steps }) => steps));
+  const elsewhere = commands.filter(({ argv = [], on }) => on && ["members", "token"].includes(argv[1] ?? ""));
+  expect(new Set(elsewhere.map(({ on }) => on))).toEqual(new Set([B]));
+});

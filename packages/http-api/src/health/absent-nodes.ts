@@ -30,6 +30,20 @@ export const avoidAbsentNodes = (status: ReplicaStatus, node: NodeFacts): ((cond
   };
 };
 
+/**
+ * Orders the administrators by how likely they are to be running, because remedies name the first suitable one. A node
+ * may have no recent news of an administrator that it has no link to.
+ */
+export const preferRunningAdministrators = (status: ReplicaStatus, node: NodeFacts): NodeFacts => {
+  if (node.administrators === undefined || node.administrators.length < 2) return node;
+  const absent = findAbsentNodes(status, node);
+  const isConnected = (origin: string): boolean =>
+    status.partners.some((partner) => partner.origin === origin && partner.connected);
+  const rankOf = (origin: string): number => (absent.has(origin) ? 2 : isConnected(origin) ? 0 : 1);
+  const administrators = node.administrators.toSorted((one, other) => rankOf(one) - rankOf(other));
+  return { ...node, administrators, administrator: administrators[0] as string };
+};
+
 /** The state of a link is more recent than the outcome of a membership exchange, so the link takes precedence. */
 const findAbsentNodes = ({ partners }: ReplicaStatus, { nowMs, pins, unresponsive = [] }: NodeFacts): Set<string> => {
   // A member with an invalid certificate fails every exchange, even while it is running.
