@@ -1,12 +1,14 @@
 /*
  * A site with two hubs is switched off, and starts again while its own hub does not answer. Only the time for which the
- * site runs counts towards `switchAfterMs`. See docs/internals/sites.md.
+ * site runs counts towards `switchAfterMs`, until the hub has missed whole runs. See docs/internals/sites.md.
  */
 
 import type { Channel } from "@concordat/protocol";
 import { faultyStorage, memoryStorage } from "@concordat/storage";
 import { expect, onTestFinished, test, vi } from "vitest";
+import { localNoteOperations } from "../database/local-notes.js";
 import { memberLinksOf } from "../index.js";
+import { internalsOf } from "../internals/internals-of.js";
 import { linkState, refused } from "../testing/links.js";
 import { rightsOf } from "../testing/sites.js";
 import { closeAll, dial, originOf, partner, refreshFrom, restart, testNode } from "../testing/test-topology.js";
@@ -61,11 +63,11 @@ const openChain = async () => {
       site.replica.reconnectPartner(originOf(a));
     },
     /** Switches the site off for a night. After a power cut, the site cannot store anything while it closes. */
-    night: async ({ isPowerCut = false } = {}): Promise<void> => {
+    night: async ({ isPowerCut = false, ms = NIGHT_MS } = {}): Promise<void> => {
       hasPower = !isPowerCut;
       await site.replica.close();
       hasPower = true;
-      skip(NIGHT_MS);
+      skip(ms);
       await restart(site, { partners });
     },
   };
@@ -91,20 +93,102 @@ test("a site does not count the time for which its machine was asleep", async ()
 });
 
 test.for([
-  { hub: "refuses connections", fault: refused, runMs: 10_000, isPowerCut: false, runs: [12, 14] },
-  { hub: "refuses connections, despite power cuts", fault: refused, runMs: 20_000, isPowerCut: true, runs: [6, 12] },
-  { hub: "is frozen", fault: frozen, runMs: 30_000, isPowerCut: false, runs: [4, 5] },
-])("the short runs of a site add up while its hub $hub", async ({ fault, isPowerCut, runMs, runs }) => {
-  const { a, failHub, follows, night, run } = await openChain();
-  const [runsMin = 0, runsMax = 0] = runs;
+  { hub: "refuses connections", fault: refused, isPowerCut: false },
+  { hub: "refuses connections, despite a power cut", fault: refused, isPowerCut: true },
+  { hub: "is frozen", fault: frozen, isPowerCut: false },
+])("the time before and after a night adds up while the hub $hub", async ({ fault, isPowerCut }) => {
+  const { a, b, failHub, follows, night, run } = await openChain();
   failHub(fault);
-  let count = 0;
-  for (; follows() === originOf(a) && count <= runsMax; count += 1) {
-    await night({ isPowerCut });
-    await run(runMs);
+  await night();
+  await run(80_000);
+  await night({ isPowerCut });
+  await run(30_000);
+  expect(follows()).toBe(originOf(a));
+  await run(50_000);
+  expect(follows()).toBe(originOf(b));
+});
+
+test.for([
+  { hub: "refuses connections", fault: refused, runMs: 4_000, isPowerCut: false },
+  { hub: "refuses connections", fault: refused, runMs: 4_000, isPowerCut: true },
+  { hub: "is frozen", fault: frozen, runMs: 4_000, isPowerCut: false },
+  { hub: "is frozen", fault: frozen, runMs: 4_000, isPowerCut: true },
+  { hub: "is frozen", fault: frozen, runMs: 30_000, isPowerCut: false },
+])(
+  "a daily job of $runMs ms switches in its third run if its hub $hub (power cuts: $isPowerCut)",
+  async ({ fault, isPowerCut, runMs }) => {
+    const { a, b, failHub, follows, night, run } = await openChain();
+    failHub(fault);
+    const hubs = [];
+    for (let day = 0; day < 3; day += 1) {
+      await night({ isPowerCut });
+      await run(runMs);
+      hubs.push(follows());
+    }
+    expect(hubs).toEqual([a, a, b].map(originOf));
+  },
+);
+
+test("a job leaves a frozen hub even if its first run is longer than switchAfterMs", async () => {
+  const { b, failHub, follows, night, run, site } = await openChain();
+  failHub(frozen);
+  for (let day = 0; day < 3; day += 1) {
+    await night();
+    site.replica.adjust({ switchAfterMs: 1_000 });
+    await run(4_000);
   }
-  expect(count).toBeGreaterThanOrEqual(runsMin);
-  expect(count).toBeLessThanOrEqual(runsMax);
+  expect(follows()).toBe(originOf(b));
+});
+
+test("a shop keeps its hub although it lost the hub in the evening, and restarts often in the morning", async () => {
+  const { a, failHub, follows, night, run } = await openChain();
+  failHub(refused);
+  await run(10_000);
+  await night();
+  for (let restarts = 0; restarts < 4; restarts += 1) {
+    await run(10_000);
+    await night({ ms: 10_000 });
+  }
+  await run(10_000);
+  expect(follows()).toBe(originOf(a));
+});
+
+test("a response of the hub ends a series of missed runs, even after a power cut", async () => {
+  const { a, failHub, follows, night, run, untilInSync } = await openChain();
+  for (let morning = 0; morning < 4; morning += 1) {
+    failHub(refused);
+    await night({ isPowerCut: true });
+    await run(20_000);
+    expect(follows()).toBe(originOf(a));
+    failHub(undefined);
+    await untilInSync();
+  }
+});
+
+test("a shop that has been offline for days still waits for a hub that is slow to accept it", async () => {
+  const { a, failHub, follows, night, run, site } = await openChain();
+  failHub(refused);
+  for (let day = 0; day < 2; day += 1) {
+    await night();
+    await run(40_000);
+  }
+  failHub((signal) => site.clock.sleep(6_000, signal).then(() => dial(site, a)));
+  await night();
+  await run(30_000);
+  expect([follows(), linkState(site, a)]).toEqual([originOf(a), "in-sync"]);
+});
+
+test("a site continues from the time that version 1.4.0 has stored", async () => {
+  const { a, b, failHub, follows, night, run, site } = await openChain();
+  const { site: copy, store } = internalsOf(site.replica).queries.database;
+  const note = `${copy?.follows} ${copy?.copiedAtMicros}\n${SWITCH_AFTER_MS - 20_000}`;
+  await store.commit({ operations: localNoteOperations(new Map([["x.concordat/hub-silence", note]])) });
+  failHub(refused);
+  await night({ isPowerCut: true });
+  await run(10_000);
+  expect(follows()).toBe(originOf(a));
+  await run(40_000);
+  expect(follows()).toBe(originOf(b));
 });
 
 test("a site looks for another hub from its start if its own hub has been silent for long enough", async () => {

@@ -70,7 +70,7 @@ const CASES: Record<string, (node: TestNode, round: number, job: BackgroundJob) 
     node.replica.adjust({ switchAfterMs: 24 * HOUR_MS });
     const rights = { attribute: "area", reads: ["s2"], writes: ["s2"] };
     Object.assign(databaseOf(node), { site: { follows: "repl://hub", copiedAtMicros: 1, rights } });
-    (job as HubSilence).observe(true);
+    (job as HubSilence).observe("silent");
   },
   retention: ({ replica }) => setRetention(replica, { order: { by: "at", keepMs: HOUR_MS } }),
 };
