@@ -1,5 +1,5 @@
 import type { Uuid } from "@concordat/crdt";
-import { type Attributes, openReplica, type Replica } from "@concordat/replica";
+import { type AttributeChanges, type Attributes, openReplica, type Replica } from "@concordat/replica";
 import { memoryStorage } from "@concordat/storage";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import type { EntryOperation } from "./entry-operation.js";
@@ -10,7 +10,8 @@ const MIB = 2 ** 20;
 const HEAP_BYTES = 2 * MIB;
 
 const times = <T>(length: number, make: (at: number) => T): T[] => Array.from({ length }, (_, at) => make(at));
-const columns = (count: number, prefix = "c") => Object.fromEntries(times(count, (at) => [`${prefix}${at}`, at]));
+const columns = (count: number, prefix = "c", offset = 0) =>
+  Object.fromEntries(times(count, (at) => [`${prefix}${at}`, offset + at]));
 const creations = (count: number, row: (at: number) => Attributes): EntryOperation[] =>
   times(count, (at) => ({ op: "create", uuid: undefined, attributes: row(at) }));
 
@@ -19,7 +20,12 @@ beforeAll(async () => {
   const indexed = Object.fromEntries(times(30, (at) => [`indexed${at}`, { index: true }]));
   replica = await openReplica({
     storage: memoryStorage(),
-    attributes: { tags: { merge: "set" }, prices: { merge: "map" }, ...indexed },
+    attributes: {
+      tags: { merge: "set" },
+      prices: { merge: "map" },
+      members: { merge: "set", index: true },
+      ...indexed,
+    },
   });
 });
 afterAll(() => replica.close());
@@ -35,7 +41,8 @@ const verdictOn = (operations: readonly EntryOperation[], heapBytes = HEAP_BYTES
 it.for<[string, (at: number) => Attributes, string]>([
   ["30 attributes", () => columns(30), "fits"],
   ["60 attributes", () => columns(60), "body_too_large"],
-  ["30 indexed attributes", () => columns(30, "indexed"), "body_too_large"],
+  ["30 indexed attributes", (at) => columns(30, "indexed", at), "body_too_large"],
+  ["30 indexed attributes with the same values", () => columns(30, "indexed"), "fits"],
   ["30 attributes with names of their own", (at) => columns(30, `row${at}-`), "body_too_large"],
   ["100 values in a JSON document", () => ({ document: columns(100) }), "fits"],
   ["100 keys in a map", () => ({ prices: columns(100) }), "body_too_large"],
@@ -51,14 +58,43 @@ it("counts the current values of the entries, unless the request writes only one
   expect(await verdictOn(deletions.slice(1))).toBe("fits");
 });
 
-it.for([
-  { letter: "x", length: MIB / 2, expected: "body_too_large" },
-  { letter: "x", length: MIB, expected: "fits" },
-  { letter: "é", length: MIB, expected: "body_too_large" },
-])("counts a stored string unless it is kept outside the heap: $length × $letter", async (given) => {
-  const uuids = await Promise.all(times(3, () => replica.create({ text: given.letter.repeat(given.length) })));
-  const deletions = uuids.map((uuid): EntryOperation => ({ op: "delete", uuid, precondition: undefined }));
-  expect(await verdictOn(deletions)).toBe(given.expected);
+const OPERATIONS = {
+  flag: (uuid: Uuid) => modification(uuid, { flag: true }),
+  add: (uuid: Uuid) => modification(uuid, { members: { add: ["newcomer"] } }),
+  clear: (uuid: Uuid) => modification(uuid, { members: undefined }),
+  delete: (uuid: Uuid): EntryOperation => ({ op: "delete", uuid, precondition: undefined }),
+};
+
+const modification = (uuid: Uuid, changes: AttributeChanges): EntryOperation => ({
+  op: "modify",
+  ...{ uuid, changes, seen: undefined, precondition: undefined },
+});
+
+const long = (at: number, length: number, letter = "x"): string => `${at}`.padEnd(length, letter);
+const ownMembers = (entry: number) => ({ members: times(1_000, (at) => `${entry}-${at}`) });
+
+it.for<[keyof typeof OPERATIONS, string, (entry: number) => Attributes, string]>([
+  ["flag", "a long string", () => ({ text: long(0, MIB / 2) }), "fits"],
+  ["delete", "a long string that is not ASCII", () => ({ text: long(0, MIB, "é") }), "fits"],
+  ["delete", "a JSON document", () => ({ lines: times(5_000, (at) => ({ at })) }), "fits"],
+  ["flag", "long values in a map", () => ({ prices: { a: long(0, MIB / 2) } }), "fits"],
+  ["flag", "indexed members", ownMembers, "fits"],
+  ["add", "indexed members", ownMembers, "fits"],
+  ["clear", "indexed members", ownMembers, "body_too_large"],
+  ["delete", "indexed members", ownMembers, "body_too_large"],
+  ["delete", "the same indexed members", () => ({ members: times(700, (at) => at) }), "fits"],
+  ["flag", "long strings in a set", () => ({ tags: times(300, (at) => long(at, 1_000)) }), "body_too_large"],
+  ["flag", "wide strings in a set", () => ({ tags: times(300, (at) => long(at, 333, "語")) }), "body_too_large"],
+  ["flag", "objects in a set", () => ({ tags: times(300, (at) => ({ text: long(at, 1_000) })) }), "body_too_large"],
+  ["flag", "long keys in a map", () => ({ prices: columns(600, long(0, 240)) }), "body_too_large"],
+])("weighs the operation %s on four stored entries with %s", async ([name, , row, expected]) => {
+  const uuids = await Promise.all(times(4, (entry) => replica.create(row(entry))));
+  expect(await verdictOn(uuids.map(OPERATIONS[name]))).toBe(expected);
+});
+
+it("counts the index rows of an entry that an earlier operation has only edited", async () => {
+  const uuids = await Promise.all(times(4, (entry) => replica.create(ownMembers(entry))));
+  expect(await verdictOn([...uuids.map(OPERATIONS.add), ...uuids.map(OPERATIONS.delete)])).toBe("body_too_large");
 });
 
 it("rejects nothing with a heap of 1 GiB", async () => {

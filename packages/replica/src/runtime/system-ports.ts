@@ -3,7 +3,7 @@ import { performance } from "node:perf_hooks";
 import process from "node:process";
 import zlib from "node:zlib";
 import type { Clock, Crc32, CreateHash, Log, Random } from "../api/ports.js";
-import { oldSpaceBytes } from "./old-space.js";
+import { type HeapFacts, oldSpaceBytes } from "./old-space.js";
 import { onAbort } from "./on-abort.js";
 
 /** Prints warnings for an application that has no log. */
@@ -72,11 +72,18 @@ let knownHeapBytes: number | undefined;
  */
 export const heapLimitBytes = (): number => {
   // Bun's heap has no limit, and the number that Bun reports depends on the memory that it has used so far.
-  knownHeapBytes ??= process.versions.bun
-    ? Number.POSITIVE_INFINITY
-    : oldSpaceBytes(process.getBuiltinModule("node:v8").getHeapStatistics().heap_size_limit, [
-        process.env.NODE_OPTIONS ?? "",
-        ...process.execArgv,
-      ]);
+  knownHeapBytes ??= process.versions.bun ? Number.POSITIVE_INFINITY : oldSpaceBytes(readHeapFacts());
   return knownHeapBytes;
 };
+
+const readHeapFacts = (): HeapFacts => ({
+  reportedBytes: process.getBuiltinModule("node:v8").getHeapStatistics().heap_size_limit,
+  options: [process.env.NODE_OPTIONS ?? "", ...process.execArgv],
+  get memoryBytes() {
+    // Deno asks for a permission to read the size of the memory, so it is read only if an option needs it.
+    const totalBytes = process.getBuiltinModule("node:os").totalmem();
+    return Math.min(totalBytes, process.constrainedMemory() || totalBytes);
+  },
+  workerYoungMib: process.getBuiltinModule("node:worker_threads").resourceLimits?.maxYoungGenerationSizeMb,
+  v8Major: Number.parseInt(process.versions.v8, 10),
+});
