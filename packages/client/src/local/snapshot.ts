@@ -31,15 +31,15 @@ export class Snapshot implements IndexedEntries {
   }
 
   get received(): IndexedEntries {
-    return this.#read().received;
+    return (this.#entries ?? this.#rebuild()).received;
   }
 
   get(uuid: Uuid): Entry | undefined {
-    return this.#read().get(uuid);
+    return (this.#entries ?? this.#rebuild()).get(uuid);
   }
 
   find(...[kind, search, accept]: Parameters<IndexedEntries["find"]>): void {
-    this.#read().find(kind, search, accept);
+    (this.#entries ?? this.#rebuild()).find(kind, search, accept);
   }
 
   /** Returns the unconfirmed writes that the snapshot includes. */
@@ -54,17 +54,13 @@ export class Snapshot implements IndexedEntries {
     if (this.#entries === this.live) this.#entries = undefined;
   }
 
-  #read(): Prediction {
-    this.#entries ??= this.#rebuild();
-    return this.#entries;
-  }
-
   #rebuild(): Prediction {
     const bucket = (key: string): Bucket => this.#replaced.get(key) ?? this.state.bucket(key);
     const keys = (prefix: string): string[] => [...new Set([...this.state.keys(prefix), ...this.#replaced.keys()])];
     const cached = new CachedEntries({ bucket, head: this.#head, keys }, this.kinds);
     const entries = new Prediction(cached, this.kinds, cached.areaAttribute);
     for (const made of this.predicted()) for (const operation of made.operations) entries.apply(operation, made);
+    this.#entries = entries;
     return entries;
   }
 }
