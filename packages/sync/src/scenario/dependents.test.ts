@@ -24,6 +24,33 @@ test("an increment of zero reverses nothing", async () => {
   expect(itemSizesOf(db)).toEqual([2]);
 });
 
+describe.for(["lose-request", "lose-response", "delay"] as const)("after the fault %s", (fault) => {
+  test.for(["a reference", "a plain string", "a set element", "an edit"] as const)(
+    "a transaction that uses a rejected new entry in %s is rejected with it",
+    async (use) => {
+      const { db, device, id, onServer, task, world } = await strictServer();
+      world.grant("ann", ["north"], { allows: ({ after }) => Object(after?.attributes).title !== "Wrong" });
+      const uuid = await task.create({ area: "north", title: "Wrong" });
+      await db.transact(async ({ kinds }) => {
+        await kinds.task.modify(id, { votes: { increment: 1 } });
+        if (use === "a reference") await kinds.comment.create({ task: uuid });
+        else if (use === "an edit") await kinds.task.modify(uuid, { status: "done" });
+        else await kinds.task.modify(id, use === "a plain string" ? { code: uuid } : { tags: { add: [uuid] } });
+      });
+      device.failNextWrite(fault);
+      await expect(db.sync()).rejects.toMatchObject({ code: "offline" });
+      await db.sync();
+      await world.deliverDelayed();
+      expect([itemSizesOf(db), (await onServer())?.votes]).toEqual([[3], 40]);
+      expect(world.rejections.filter(({ code }) => code !== "not_allowed")).toEqual([]);
+
+      await db.retry(db.status().rejected[0]?.id ?? "", ({ kinds }) => kinds.task.modify(uuid, { title: "Right" }));
+      await db.sync();
+      expect([itemSizesOf(db), (await onServer())?.votes]).toEqual([[], 41]);
+    },
+  );
+});
+
 describe("a correction", () => {
   test.for([55, 40])("to %i ignores a seen number that was rejected, and replaces the item", async (votes) => {
     const { db, id, onServer, rejectNext, task } = await strictServer();

@@ -1,0 +1,125 @@
+// Tests that a transaction reads the state in which it began, whatever a sync or another tab changes during its callback.
+import type { ClientTransaction, Uuid } from "@concordat/client";
+import { describe, expect, test } from "vitest";
+import { strictServer } from "../testing/strict-server.js";
+import type { Board } from "../testing/sync-world.js";
+
+type Transaction = Pick<ClientTransaction<Board>, "kinds">;
+type Work = (tx: Transaction) => Promise<unknown>;
+
+const SOURCES = ["a sync", "another tab", "another tab that syncs"] as const;
+const CALLS = ["transact", "retry"] as const;
+
+/** `run` calls a callback in `call`, and `interfere` returns once a write from `source` is visible outside the callback. */
+const setUp = async (source: (typeof SOURCES)[number], call: (typeof CALLS)[number]) => {
+  const all = await strictServer();
+  const { db, device, id, node, rejectNext, world } = all;
+  await node.db.kinds.task.modify(id, { title: "Tea", notes: { set: { size: "small" } } });
+  const comment = await node.db.kinds.comment.create({ task: id, text: "first" });
+  await db.sync();
+  const tab = await device.openTab();
+  const interfere = async (work: Work): Promise<void> => {
+    if (source === "a sync") await node.db.transact((tx) => work(tx as unknown as Transaction));
+    else await tab.transact(work);
+    if (source !== "another tab") await tab.sync();
+    const expected = await readAll(tab);
+    await expect.poll(() => readAll(db), { interval: 1 }).toEqual(expected);
+  };
+  const run = async (work: Work): Promise<void> => {
+    if (call === "transact") return void (await db.transact(work));
+    rejectNext();
+    await db.kinds.project.create({ area: "north" });
+    await db.sync();
+    world.grant("ann", ["north", "south"]);
+    await db.sync();
+    await db.retry(db.status().rejected[0]?.id ?? "", work);
+  };
+  const syncAndListCodes = (): Promise<string[]> => db.sync().then(() => db.status().rejected.map(({ code }) => code));
+  return { ...all, comment, interfere, run, syncAndListCodes };
+};
+
+const readAll = async ({ kinds: { comment, task } }: Transaction) => [
+  (await task.query({})).entries,
+  (await task.query({ where: { area: "south" } })).entries,
+  (await comment.query({ include: { task: true } })).entries,
+  await task.sum("votes"),
+];
+
+describe.for(SOURCES.flatMap((source) => CALLS.map((call) => [source, call] as const)))(
+  "if %s changes the entries during the callback of %s",
+  ([source, call]) => {
+    const CHANGES: Record<string, (tx: Transaction, task: Uuid, comment: Uuid) => Promise<unknown>> = {
+      "an edit": ({ kinds }, task) => kinds.task.modify(task, { title: "Mate", votes: { increment: 1 } }),
+      "a new entry": ({ kinds }) => kinds.task.create({ area: "south", title: "Mate" }),
+      "a move": ({ kinds }, task) => kinds.task.modify(task, { area: "south" }),
+      "a deleted child": ({ kinds }, _, comment) => kinds.comment.delete(comment),
+      "a deleted parent": ({ kinds }, task) => kinds.task.delete(task),
+    };
+
+    test.for(Object.entries(CHANGES))("no read sees %s", async ([, change]) => {
+      const { comment, db, id, interfere, run } = await setUp(source, call);
+      await run(async (tx) => {
+        const before = await readAll(db);
+        await interfere((other) => change(other, id, comment));
+        expect(await readAll(db)).not.toEqual(before);
+        expect(await readAll(tx)).toEqual(before);
+        await interfere(({ kinds }) => kinds.task.create({ area: "north", title: "Later" }));
+        expect(await readAll(tx)).toEqual(before);
+      });
+    });
+
+    test.for([
+      ["a register", { title: "Tea, hot" }, { title: "Tea, iced" }],
+      ["a map key", { notes: { set: { size: "large" } } }, { notes: { set: { size: "tiny" } } }],
+    ] as const)("a write to %s does not replace the new value", async ([, theirs, mine]) => {
+      const { db, id, interfere, run, syncAndListCodes } = await setUp(source, call);
+      await run(async (tx) => {
+        await interfere(({ kinds }) => kinds.task.modify(id, theirs));
+        await tx.kinds.task.modify(id, mine);
+      });
+      expect(await syncAndListCodes()).toEqual(["version_mismatch"]);
+      expect(db.status().rejected[0]?.mismatches).toHaveLength(1);
+    });
+
+    test("an assignment to a counter keeps the new increment", async () => {
+      const { id, interfere, onServer, run, syncAndListCodes } = await setUp(source, call);
+      await run(async (tx) => {
+        await interfere(({ kinds }) => kinds.task.modify(id, { votes: { increment: 1 } }));
+        await tx.kinds.task.modify(id, { votes: 50 });
+      });
+      expect([await syncAndListCodes(), (await onServer())?.votes]).toEqual([[], 51]);
+    });
+
+    test("a deletion does not remove a new child", async () => {
+      const { id, interfere, node, run, syncAndListCodes } = await setUp(source, call);
+      await run(async (tx) => {
+        await interfere(({ kinds }) => kinds.comment.create({ task: id }));
+        await tx.kinds.task.delete(id);
+      });
+      expect([await syncAndListCodes(), await node.db.kinds.comment.count()]).toEqual([["version_mismatch"], 2]);
+    });
+
+    test("deleteAll spares a new match", async () => {
+      const { id, interfere, node, run, syncAndListCodes } = await setUp(source, call);
+      await run(async (tx) => {
+        await interfere(({ kinds }) => kinds.comment.create({ task: id, text: "second" }));
+        expect(await tx.kinds.comment.deleteAll({ task: id })).toBe(1);
+      });
+      expect(await syncAndListCodes()).toEqual([]);
+      expect((await node.db.kinds.comment.query({})).entries).toMatchObject([{ attributes: { text: "second" } }]);
+    });
+  },
+);
+
+test("a callback counts an unsent increment once, although a sync confirms it meanwhile", async () => {
+  const { db, id, interfere, onServer, task } = await setUp("a sync", "transact");
+  await task.modify(id, { votes: { increment: 1 } });
+  await db.transact(async (tx) => {
+    await interfere(({ kinds }) => kinds.task.modify(id, { votes: { increment: 100 } }));
+    expect(await tx.kinds.task.sum("votes")).toBe(41);
+    await tx.kinds.task.modify(id, { votes: 50 });
+    expect(await tx.kinds.task.sum("votes")).toBe(50);
+  });
+  await db.sync();
+  expect((await onServer())?.votes).toBe(150);
+});
