@@ -142,8 +142,8 @@ const faults = [
     name: "a retry splits a transaction that counts",
     history: 11,
     file: `${OUTBOX}/retry.ts`,
-    find: "if (pinned.size === pinnedBefore) return slots;",
-    replace: "return slots;",
+    find: "if (pinned.size === pinnedBefore) return { slots, moves };",
+    replace: "return { slots, moves };",
   },
   {
     name: "a correction leaves the rejected assignment listed",
