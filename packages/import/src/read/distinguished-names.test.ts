@@ -194,3 +194,44 @@ it("accepts two spellings of a dn in a CSV file if another part of the key diffe
   const text = `dn;o;cents\n${ANN};a;1\n${RESPELLED};b;2\n`;
   expect(await load(text, { kind: "thing", key: ["dn", "o"] })).toMatchObject({ created: 2 });
 });
+
+describe("a key with several values", () => {
+  const key = "mail";
+  const person = (uid: string, ...mails: string[]): string =>
+    `dn: uid=${uid}\nuid: ${uid}\n${mails.map((mail) => `mail: ${mail}\n`).join("")}\n`;
+  const edition = (...mails: string[]): string => person("ann", "ann") + person("bob", ...mails);
+
+  it.each([[[key]], [[key, "uid"]], [[key, "uid", "room"]]])(
+    "can gain, change and lose a value in %j",
+    async (columns) => {
+      const { load, uuids, values } = await openDirectory();
+      const withRoom = (...mails: string[]): string => `${edition(...mails)}dn: uid=cy\nuid: cy\nmail: cy\nroom: 1\n`;
+      await load(withRoom("bob"), { key: columns });
+      const before = await uuids();
+      for (const mails of [["bob", "rob"], ["bob", "bert"], ["bert"]]) {
+        await load(withRoom(...mails), { key: columns });
+        expect([await uuids(), await values("uid", key)]).toEqual([before, ["ann ann", `bob ${mails}`, "cy cy"]]);
+      }
+    },
+  );
+
+  it("still matches a person whose key was changed in the database", async () => {
+    const { load, replica, values } = await openDirectory();
+    await load(edition("bob"), { key });
+    const ann = (await replica.query({ where: { uid: "ann" } })).entries[0]?.uuid as Uuid;
+    await replica.modify(ann, { mail: "anna" });
+    for (const mails of [["bob", "rob"], ["bob"]]) {
+      await load(edition(...mails), { key });
+      expect(await values("uid", key)).toEqual(["ann anna", `bob ${mails}`]);
+    }
+  });
+
+  it("stops at a namesake who has only other values", async () => {
+    const { load } = await openDirectory();
+    await load(edition("bob"), { key });
+    await expect(load(edition("b1", "b2"), { key })).rejects.toMatchObject({
+      message: expect.stringMatching(/"uid=bob" has the mail "b1", "b2", but .* the mail "bob"/),
+      remedy: expect.stringContaining("different person"),
+    });
+  });
+});

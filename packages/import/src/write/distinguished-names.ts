@@ -33,7 +33,7 @@ export const DUPLICATES_MAX = 10;
 /** Returns the error for a row that has the `dn` of an entry, but not that entry's key. */
 export const otherKeyProblem = (key: RowKey, row: ImportRow, entry: Entry): Problem => {
   const dn = textOf(row.attributes[dnColumnOf(row) ?? "dn"]);
-  const [own, other] = [key.textInRow(row), key.textIn(entry)].map(textOf);
+  const [own, other] = [row, entry].map((one) => key.listValues(one).flat().map(textOf).join(", "));
   return new Problem(
     "invalid_body",
     `${dn} has the ${key.column} ${own}, but entry ${entry.uuid} has the same dn and the ${key.column} ${other}.`,
