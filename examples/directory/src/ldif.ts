@@ -28,6 +28,9 @@ export class LdapEntry {
   }
 }
 
+/** Matches the replication state of 389 Directory Server, which includes deleted people and hides account locks. */
+const REPLICATION_STATE = /^[^:;]*;(?:[^:]*;)?(?:vu|vd|md|ad)csn-|^nsTombstoneCSN:|^objectClass: *nsTombstone\s*$/i;
+
 /** Parses the output of `slapcat` (RFC 2849). Throws for anything but entries, such as change records or URLs. */
 export const parseLdif = (text: string): LdapEntry[] => {
   const entries: LdapEntry[] = [];
@@ -42,6 +45,8 @@ export const parseLdif = (text: string): LdapEntry[] => {
     const entry = entries.at(-1);
     if (!entry || /^(?:|changetype|result)$/i.test(name))
       throw new Error(`The line ${JSON.stringify(line.slice(0, 40))} is not part of a complete export. Use slapcat.`);
+    if (REPLICATION_STATE.test(line))
+      throw new Error(`The attribute ${name} has replication state. Export the directory without replication data.`);
     entry.add(name, isBase64 ? Buffer.from(value, "base64").toString() : value.trimEnd());
   }
   return entries;

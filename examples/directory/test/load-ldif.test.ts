@@ -108,6 +108,8 @@ test.each([
   ["no people", "", "no entry with a uid"],
   ["a change record", person("ann", "changetype: delete"), "changetype"],
   ["an incomplete search", `${person("ann")}search: 2\nresult: 4 Size limit exceeded\n`, "Size limit"],
+  ["a lock with a change number", person("ann", "nsAccountLock;vucsn-67f7b4aa000000030000: true"), "replication"],
+  ["a tombstone", person("ann") + person("bob", "objectclass: nsTombstone"), "replication"],
   ["a value from a URL", person("ann", "userPassword:< file:///password"), "userPassword"],
 ])("a file with %s loads nothing", async (_, ldif, message) => {
   const { admin, db } = await openMemoryNode();

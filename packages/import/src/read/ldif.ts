@@ -1,7 +1,7 @@
 import { isUtf8 } from "node:buffer";
 import { TextError } from "@concordat/config";
 import type { Json } from "@concordat/json";
-import { textLines } from "@concordat/system";
+import { formatCount, textLines } from "@concordat/system";
 import { type Schema, UnclearFile } from "./import-options.js";
 import { ENTRY_BYTES_MAX, inLine, type Row, typedUuid } from "./row.js";
 
@@ -24,7 +24,7 @@ export const planLdif = (start: string, schema: Schema): LdifPlan | undefined =>
   const head = hasBareReturns ? withLineFeeds(start) : start;
   if (!/^\s*(?:[# ][^\n]*\n|\r?\n|(?:version|ref):[^\n]*\n)*dn::?\s/i.test(head)) return undefined;
   const lists = new Set(Object.keys(schema).filter((name) => schema[name]?.merge === "set"));
-  addLists(lists, [...head.split(/\r?\n/), ""].flatMap(recordReader()));
+  survey(lists, [...head.split(/\r?\n/), ""].flatMap(recordReader()));
   return { kind: "ldif", lists: [...lists], ...(hasBareReturns && { hasBareReturns }) };
 };
 
@@ -44,8 +44,8 @@ export const planWholeLdif = async (text: AsyncIterable<string>, plan: LdifPlan)
   const lists = new Set(plan.lists);
   const read = recordReader();
   try {
-    for await (const lines of linesOf(text, plan)) addLists(lists, lines.flatMap(read));
-    addLists(lists, read(""));
+    for await (const lines of linesOf(text, plan)) survey(lists, lines.flatMap(read));
+    survey(lists, read(""));
   } catch (error) {
     // Ignore a malformed record here. The error is reported later, when the import reaches that record.
     if (!(error instanceof TextError)) throw error;
@@ -53,11 +53,23 @@ export const planWholeLdif = async (text: AsyncIterable<string>, plan: LdifPlan)
   return { ...plan, lists: [...lists] };
 };
 
-const addLists = (lists: Set<string>, records: readonly LdifRecord[]): void => {
-  for (const { fields } of records) {
+/**
+ * Matches the replication state of 389 Directory Server. Such an export has deleted entries and deleted values, and
+ * adds change numbers to the names of attributes.
+ */
+const REPLICATION_STATE = /^[^:;]*;(?:[^:]*;)?(?:vu|vd|md|ad)csn-|^nsTombstoneCSN:|^objectClass: *nsTombstone\s*$/i;
+
+/** Adds the attributes that have several values to `lists`. Throws `UnclearFile` for replication state. */
+const survey = (lists: Set<string>, records: readonly LdifRecord[]): void => {
+  for (const { line, fields } of records) {
     const seen = new Set<string>();
     for (const field of fields) {
-      const name = field.split(":", 1)[0] ?? "";
+      const name = field.slice(0, field.indexOf(":"));
+      if (REPLICATION_STATE.test(field))
+        throw new UnclearFile(
+          `line ${formatCount(line)} starts an entry with the replication state of 389 Directory Server (${name})`,
+          "Export the directory again without replication data, because such a file includes deleted entries and values.",
+        );
       (seen.has(name) ? lists : seen).add(name);
     }
   }
