@@ -154,7 +154,9 @@ describe("import previews and safeguards", () => {
     const planned = await node.run("import", "--dry-run", "--key", "number", "list.csv");
     expect(planned.stderr).toMatch(/line 2: phone 555 → 557.*1 created, 1 updated, 1 unchanged/s);
     await writeFile(join(node.directory, "cut.csv"), 'number,name\n7,Eve\n8,"Fay\n');
-    expect((await node.run("import", "--dry-run", "cut.csv")).stderr).toMatch(/would stop because line 3 /);
+    expect((await node.run("import", "--dry-run", "cut.csv")).stderr).toMatch(
+      /line 3 starts a quoted value.*Nothing was imported/,
+    );
     expect(await entries()).toBe(2);
     expect((await node.run("import", "--key", "number", "list.csv")).exitCode).toBe(0);
     expect((await node.run("export")).stdout).toMatch(/"name":"Zoë","number":1,"phone":557/);

@@ -24,3 +24,18 @@ export const remedyOf = ({ remedy, readings }: TextError): string => {
   );
   return ways.length === 0 ? remedy : `Specify the encoding: ${ways.join(", ")}.`;
 };
+
+/**
+ * Reads all rows of a file without importing them.
+ *
+ * @throws CommandError at the first row that cannot be read
+ * @internal
+ */
+export const expectReadable = async (file: string, rows: AsyncIterable<unknown>): Promise<void> => {
+  try {
+    for await (const _ of rows);
+  } catch (error) {
+    // An error at line 0 only means that the piped input was too long to be read twice.
+    if (!(error instanceof TextError && error.line === 0)) throw fileRefusal(file, error);
+  }
+};
