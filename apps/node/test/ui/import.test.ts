@@ -1,6 +1,7 @@
 import { memoryStorage, openReplica } from "@concordat/concordat";
 import type { Page } from "playwright-core";
 import { describe, expect, it, onTestFinished } from "vitest";
+import { z } from "zod";
 import { barriersOnAnyScreen } from "../testing/barriers.js";
 import { hasChromium } from "../testing/chromium.js";
 import { pageOpener, tabAndEnter } from "../testing/data-pages.js";
@@ -60,6 +61,58 @@ describe.runIf(hasChromium)("importing a file in the web UI", () => {
     await page.getByLabel("Key column 2").selectOption("sku");
     await page.getByRole("button", { name: "Create 3 entries" }).click();
     await page.getByText(/created 3 entries/).waitFor();
+  });
+
+  it("keeps the strings that validators declare", async () => {
+    const product = {
+      code: { type: z.string().regex(/^\d+$/) },
+      title: { type: z.coerce.string() },
+      address: { type: z.object({ zip: z.string() }) },
+    };
+    const replica = await openReplica({ storage: memoryStorage(), kinds: { product } });
+    onTestFinished(() => replica.close());
+    const page = await open(replica, "/import?kind=product");
+    await choose(page, "a.csv", 'code,title,address.zip\n40063,1.10,80331\n01234,"""Why?""",01067\n5,NULL,NULL\n');
+    await page.getByRole("button", { name: "Create 3 entries" }).click();
+    await page.getByText(/created 3 entries/).waitFor();
+    expect((await replica.kinds.product.query()).entries.map(({ attributes }) => attributes)).toEqual(
+      expect.arrayContaining([
+        { code: "40063", title: "1.10", address: { zip: "80331" } },
+        { code: "01234", title: '"Why?"', address: { zip: "01067" } },
+        { code: "5" },
+      ]),
+    );
+  });
+
+  it("offers no import of a faulty file, and changes the kind of an entry only on request", async () => {
+    const replica = await openReplica({ storage: memoryStorage() });
+    onTestFinished(() => replica.close());
+    const uuid = await replica.create({ kind: "user", name: "Ann" });
+    const page = await open(replica, "/import?kind=profile");
+    const rows = Array.from({ length: 600 }, (_, at) => `${at},40000,${"x".repeat(500)}\n`).join("");
+    await choose(page, "late.csv", `id,zip,note\n${rows}600,05408,\n`);
+    await page.getByText(/line 602 has "05408"/).waitFor();
+    await choose(page, "state.ldif", "dn: uid=ann\nnsAccountLock;vucsn-67f7: true\n");
+    await page.getByText(/replication state/).waitFor();
+    expect(await page.getByRole("button", { name: /^Create/ }).count()).toBe(0);
+    await choose(page, "profiles.csv", `uuid,name\n${uuid},annie\n`);
+    await page.getByRole("button", { name: "Change the kind of the existing entries" }).click();
+    await page.getByRole("button", { name: "Replace values in 1 entry" }).click();
+    await page.getByText(/^Imported profiles.csv/).waitFor();
+    expect((await replica.get(uuid))?.attributes).toEqual({ kind: "profile", name: "annie" });
+  });
+
+  it("accepts a second value of an LDIF file's key", async () => {
+    const replica = await openReplica({ storage: memoryStorage() });
+    onTestFinished(() => replica.close());
+    const uuid = await replica.create({ dn: "uid=bob", mail: "bob" });
+    const page = await open(replica, "/import");
+    await choose(page, "people.ldif", "dn: uid=bob\nmail: bob\nmail: rob\n");
+    await page.getByLabel("Match rows to entries by").fill("mail");
+    await page.getByText("concordat import people.ldif --key mail").waitFor();
+    await page.getByRole("button", { name: "Replace values in 1 entry" }).click();
+    await page.getByText(/^Imported people.ldif/).waitFor();
+    expect((await replica.get(uuid))?.attributes.mail).toEqual(["bob", "rob"]);
   });
 
   it("warns about a column that the kind does not declare", async () => {

@@ -1,4 +1,4 @@
-import { type Cell, type CellRules, type CellType, quoted, readCell, truthOf } from "../cell/cell.js";
+import { type Cell, type CellRules, type CellType, isAtRisk, quoted, readCell, truthOf } from "../cell/cell.js";
 import { parsePrice } from "../cell/currency.js";
 import { BARE_NUMBER_REMEDY, isBareNumber } from "../cell/date-cell.js";
 import { acceptsText } from "../cell/declared-type.js";
@@ -17,7 +17,7 @@ export interface Column extends CellRules {
   readonly name: string;
   /** Whether the attribute is a set. A cell then holds either one element or a JSON array. */
   readonly isSet: boolean;
-  /** The column's type, which is the type of its first value. */
+  /** The column's type. Unless the column is known to hold strings, it is the type of the first value. */
   type?: CellType | undefined;
   /** The type that the schema declares for the kinds of the rows. */
   readonly declaredType?: string | undefined;
@@ -32,7 +32,23 @@ export interface Column extends CellRules {
    * this column has a decimal comma of its own.
    */
   borrowedDecimal?: DecimalEvidence | undefined;
+  /** Whether quotation marks around a cell belong to its value, unless an export would have added them. */
+  readonly keepsQuotes?: boolean | undefined;
+  /** Whether a cell such as `[1]` is a string, because the schema accepts no array or object. */
+  readonly keepsBrackets?: boolean | undefined;
 }
+
+/** Returns the value that a parsed cell has in its column. A column of strings keeps its cells as they are written. */
+export const inColumn = (column: Column, written: string, cell: Cell): Cell => {
+  const { type, json } = cell;
+  const isString =
+    type !== "json"
+      ? column.type === "text" && (type === "number" || type === "boolean" || type === "ambiguous")
+      : typeof json === "string"
+        ? column.keepsQuotes && (column.type ?? "text") === "text" && !isAtRisk(json)
+        : column.keepsBrackets;
+  return isString ? { type: "text", json: written } : cell;
+};
 
 /** Removes the currency from a cell of a declared number. A second currency stays, and `cellFault` rejects it. */
 export const withoutCurrency = (column: Pick<Column, "currency" | "declaredType" | "isText">, cell: string): string => {
@@ -94,7 +110,7 @@ const cellRemedy = (column: Column, cell: string): string => {
 };
 
 /**
- * Infers a column's type from its first value.
+ * Infers a column's type from its first value, unless the type is already known.
  *
  * @throws UnclearFile if another value does not fit that type, in which case the user has to specify how to read the
  * column
@@ -103,14 +119,15 @@ export const typeOf = (column: Column, cells: readonly string[]): CellType | und
   const unclear = (message: string, remedy: string): UnclearFile =>
     new UnclearFile(`column ${quoted(column.name)} ${message}`, remedy);
   const plain: Record<CellType, string[]> = { text: [], number: [], boolean: [] };
+  const isKnown = column.isText || column.type !== undefined;
   for (const cell of cells) {
     const read = readCell(cell, column);
-    const fault = cellFault(column, cell, read);
+    const fault = cellFault(column, cell, isKnown ? inColumn(column, cell, read) : read);
     if (fault) throw unclear(...fault);
     plain[read.type as CellType]?.push(cell);
   }
   const [odd] = plain.text;
-  if (column.isText || odd === undefined) return column.type;
+  if (isKnown || odd === undefined) return column.type;
   if (plain.text.every((cell) => truthOf(cell) !== undefined))
     throw unclear(
       `has only ${quoted(odd)}, which could be a string or a spreadsheet's word for true or false`,

@@ -40,6 +40,9 @@ export type Schema = Readonly<
       readonly name?: string | undefined;
       readonly unique?: boolean | undefined;
       readonly type?: unknown;
+      readonly validate?: unknown;
+      /** The type that a validator accepts, if the validator runs in another process. */
+      readonly inputType?: string | undefined;
       readonly format?: unknown;
       readonly required?: boolean | undefined;
       /** The attribute's settings in each kind. The empty name has the settings that apply to all kinds. */

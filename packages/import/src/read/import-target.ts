@@ -58,10 +58,11 @@ export const replicaTarget = (replica: Replica): ImportTarget => ({
 const schemaOf = (replica: Replica): Schema => {
   const { byName } = nameScopeOfReplica(replica).kinds;
   const convert = (schema: Replica["schema"], kind?: EntryKind): Schema =>
-    mapMembers(schema, ({ type, format, required }, name) => ({
+    mapMembers(schema, ({ type, validate, format, required }, name) => ({
       merge: String(mergeKindOf(schema, name)),
       name: kind?.byStored.get(name)?.name,
       type,
+      validate,
       format,
       required,
     }));

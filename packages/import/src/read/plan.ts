@@ -16,9 +16,16 @@ export type ImportPlan = JsonPlan | LdifPlan | TablePlan;
  *
  * @param head the beginning of the text
  * @param isWhole whether `head` is the entire text
+ * @param storedTexts the CSV columns whose values in the database are strings
  * @throws UnclearFile if the format is unsupported or ambiguous
  */
-export const planImport = (head: string, isWhole: boolean, options: ImportOptions, schema: Schema): ImportPlan => {
+export const planImport = (
+  head: string,
+  isWhole: boolean,
+  options: ImportOptions,
+  schema: Schema,
+  storedTexts: readonly string[] = [],
+): ImportPlan => {
   const isTable = options.separator !== undefined || options.columns !== undefined;
   if (options.rows !== undefined || (!isTable && /^\s*(?:\[\s*[[{\]]|\{|$)/.test(head)))
     return planJson(head, isWhole, options);
@@ -32,12 +39,13 @@ export const planImport = (head: string, isWhole: boolean, options: ImportOption
   }
   // Drop the last line, which may be truncated.
   const wholeLines = isWhole ? head : head.slice(0, head.lastIndexOf("\n") + 1 || head.lastIndexOf("\r") + 1);
-  const table = planTable(wholeLines, options, schema);
+  const table = planTable(wholeLines, options, schema, storedTexts);
   if (table) return table;
   expectNoOtherText(head);
   expectNoYaml(head);
   if (!head.trimEnd().includes("\n")) return lines;
-  const column = isSingleColumn(wholeLines, options) && planTable(wholeLines, { ...options, separator: "," }, schema);
+  const column =
+    isSingleColumn(wholeLines, options) && planTable(wholeLines, { ...options, separator: "," }, schema, storedTexts);
   if (column) return column;
   throw new UnclearFile(
     "no columns separated by commas, semicolons, tabs or vertical bars were found",
