@@ -98,7 +98,7 @@ describe.runIf(hasChromium)("importing a file in the web UI", () => {
     await choose(page, "profiles.csv", `uuid,name\n${uuid},annie\n`);
     await page.getByRole("button", { name: "Change the kind of the existing entries" }).click();
     await page.getByRole("button", { name: "Replace values in 1 entry" }).click();
-    await page.getByText(/^Imported profiles.csv/).waitFor();
+    await page.getByText(/^Imported profiles.csv:/).waitFor();
     expect((await replica.get(uuid))?.attributes).toEqual({ kind: "profile", name: "annie" });
   });
 
@@ -108,10 +108,10 @@ describe.runIf(hasChromium)("importing a file in the web UI", () => {
     const uuid = await replica.create({ dn: "uid=bob", mail: "bob" });
     const page = await open(replica, "/import");
     await choose(page, "people.ldif", "dn: uid=bob\nmail: bob\nmail: rob\n");
-    await page.getByLabel("Match rows to entries by").fill("mail");
+    await page.getByRole("textbox", { name: "Match rows to entries by" }).fill("mail");
     await page.getByText("concordat import people.ldif --key mail").waitFor();
     await page.getByRole("button", { name: "Replace values in 1 entry" }).click();
-    await page.getByText(/^Imported people.ldif/).waitFor();
+    await page.getByText(/^Imported people.ldif:/).waitFor();
     expect((await replica.get(uuid))?.attributes.mail).toEqual(["bob", "rob"]);
   });
 

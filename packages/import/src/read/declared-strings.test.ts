@@ -58,7 +58,7 @@ describe("a column that is declared as a string", () => {
     ["late", firstRows("item;1.5")],
   ])("is a number in the rows of another kind, which come %s", async (_, before) => {
     const { content, load } = await openImporting(KINDS);
-    await load(`id;kind;code;note\n${before}a;item;1.10;\nb;meter;2,5;\nc;item;007;\n`, { key: "id" });
+    await load(`id;kind;code;note\n${before}a;item;1.10;\nb;meter;2.50;\nc;item;007;\n`, { key: "id" });
     expect((await content()).filter(({ note }) => !note).map(({ code }) => code)).toEqual(
       expect.arrayContaining(["1.10", 2.5, "007"]),
     );

@@ -218,7 +218,7 @@ describe("a key with several values", () => {
   it("still matches a person whose key was changed in the database", async () => {
     const { load, replica, values } = await openDirectory();
     await load(edition("bob"), { key });
-    const ann = (await replica.query({ where: { uid: "ann" } })).entries[0]?.uuid as Uuid;
+    const ann = (await replica.list()).entries.find(({ attributes }) => attributes.uid === "ann")?.uuid as Uuid;
     await replica.modify(ann, { mail: "anna" });
     for (const mails of [["bob", "rob"], ["bob"]]) {
       await load(edition(...mails), { key });
