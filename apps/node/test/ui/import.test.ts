@@ -109,7 +109,7 @@ describe.runIf(hasChromium)("importing a file in the web UI", () => {
     const page = await open(replica, "/import");
     await choose(page, "people.ldif", "dn: uid=bob\nmail: bob\nmail: rob\n");
     await page.getByRole("textbox", { name: "Match rows to entries by" }).fill("mail");
-    await page.getByText("concordat import people.ldif --key mail").waitFor();
+    await page.getByText("Rows are matched to entries by mail.").waitFor();
     await page.getByRole("button", { name: "Replace values in 1 entry" }).click();
     await page.getByText(/^Imported people.ldif:/).waitFor();
     expect((await replica.get(uuid))?.attributes.mail).toEqual(["bob", "rob"]);
