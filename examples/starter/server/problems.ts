@@ -108,11 +108,12 @@ const findMissingReceipts: Finder = ({ cashUps, rejections }, day, till, arrived
 };
 
 const findRejectedReceipts: Finder = ({ rejections }, day, till) => {
+  const remedy =
+    'Tap "Review" at the till, and follow its advice. If it offers "Try again", do not enter the receipt a second time, which could count it twice. After a restore, switch every till on first. Write the receipt off only if the till cannot send it.';
   const problems = new Map<string, Problem>();
   for (const { receipts, subject, reason } of rejections.filter((one) => one.till === till))
     for (const { id } of receipts.filter((receipt) => receipt.day === day && !receipt.hasArrived)) {
       const key = rejectionKeyOf(till, id);
-      const remedy = 'Tap "Review" at the till, and try again. If that is impossible, write it off.';
       if (!problems.has(key)) problems.set(key, { key, text: `${subject} was rejected. ${reason}`, remedy });
     }
   return [...problems.values()];

@@ -23,21 +23,26 @@ const Changes = v.object({
  */
 export const describeWrites = (writes: readonly RejectedWrite[], orderCents?: number): string => {
   const ofKind = (kind: string) =>
-    writes.filter((write) => write.kind === kind).map(({ op, changes }) => ({ op, ...v.parse(Changes, changes) }));
+    writes
+      .filter((write) => write.kind === kind)
+      .map(({ op, uuid, changes }) => ({ op, uuid, ...v.parse(Changes, changes) }));
 
-  if (ofKind("cashUp").length > 0 && ofKind("line").length === 0) return "A cash-up";
-
-  // Sales that depend on each other are rejected together.
+  // Transactions that depend on each other are rejected together, such as a payment and its refund.
   const orders = ofKind("order");
-  const sales = orders.filter(({ op }) => op === "create").map(({ cents }) => formatMoney(cents));
-  if (sales.length > 0) return `A sale of ${sales.join(" + ")} (${formatLines(ofKind("line"))})`;
-  const [order] = orders;
-  const cents = order?.paidCents || order?.refundedCents || orderCents;
-  const amount = cents ? ` of ${formatMoney(cents)}` : "";
-  if (order?.op === "delete") return `A cancellation${amount}`;
-  if (order?.status === "paid") return `A ${order.method} payment${amount}`;
-  if (order?.status === "refunded") return `A refund${amount}`;
-  const [transfer] = ofKind("transfer");
-  if (transfer) return `A transfer to ${transfer.to}`;
-  return ofKind("stock").length > 0 ? "A change of stock" : "A change";
+  const sales = orders.filter(({ op }) => op === "create");
+  const sold = new Set(sales.map(({ uuid }) => uuid));
+  const totals = sales.map(({ cents }) => formatMoney(cents)).join(" + ");
+  const parts = sales.length > 0 ? [`sale of ${totals} (${formatLines(ofKind("line"))})`] : [];
+  for (const { op, uuid, status, method, paidCents, refundedCents } of orders) {
+    const cents = paidCents || refundedCents || orderCents;
+    const amount = cents ? ` of ${formatMoney(cents)}` : "";
+    if (op === "delete") parts.push(`cancellation${amount}`);
+    else if (status === "paid" && !sold.has(uuid)) parts.push(`${method} payment${amount}`);
+    else if (status === "refunded") parts.push(`refund${amount}`);
+  }
+  for (const { to } of ofKind("transfer")) parts.push(`transfer to ${to}`);
+  if (ofKind("cashUp").length > 0) parts.push("cash-up");
+
+  const [first = ofKind("stock").length > 0 ? "change of stock" : "change", ...later] = parts;
+  return later.length > 0 ? `A ${first} followed by a ${later.join(" and a ")}` : `A ${first}`;
 };

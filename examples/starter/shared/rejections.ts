@@ -10,7 +10,8 @@ const REASONS: Partial<Record<RejectionCode, string>> = {
   version_mismatch: "The order had changed on the shop's computer, usually because another till had dealt with it.",
   invalid_change: "The till and the shop's computer ran different releases.",
   entry_invalid: "The shop's computer did not accept one of the values.",
-  entry_not_found: "A product or its stock was missing on the shop's computer.",
+  entry_not_found:
+    "A product or its stock was missing on the shop's computer. After a restore, it can return from headquarters or from another till.",
   outcome_unknown: "The till could not safely send this again, usually because the shop's computer was restored.",
   write_lost: "The till could not read this, or an earlier change, from its own storage.",
   check_failed: "The shop's computer failed while checking it.",
@@ -19,7 +20,7 @@ const REASONS: Partial<Record<RejectionCode, string>> = {
 
 /** The node gives the same code for a deleted order and for an order that it has lost. */
 const MISSING_ORDER =
-  "The shop's computer did not have the order. Either it was cancelled, or the computer was restored while the till that had saved the order was offline.";
+  "The shop's computer did not have the order. Either it was cancelled, or the computer was restored and had not received the order again yet.";
 
 type Rejection = Pick<RejectedTransaction, "code" | "reason" | "writes"> & { readonly entry?: Uuid | undefined };
 

@@ -1,4 +1,4 @@
-import { memoryStorage, openReplica } from "concordat";
+import { type DiscardedEntry, memoryStorage, openReplica } from "concordat";
 import { memoryClientStorage, openClient, type Uuid } from "concordat/client";
 import { expect, onTestFinished } from "vitest";
 import type { Database } from "../server/node.ts";
@@ -16,7 +16,11 @@ export const TEA = { sku: "0042", name: "Tea", cents: 300 };
 
 /** Opens a real node in memory, with ten teas in stock and two tills. A till is offline outside `db.sync()`. */
 export const openTestShop = async () => {
-  const node = await openReplica({ storage: memoryStorage(), kinds, area: "area", strict: true });
+  const discarded: DiscardedEntry[] = [];
+  const onDiscard = async (entries: AsyncIterable<DiscardedEntry>): Promise<void> => {
+    for await (const entry of entries) discarded.push(entry);
+  };
+  const node = await openReplica({ storage: memoryStorage(), kinds, area: "area", strict: true, onDiscard });
   onTestFinished(() => node.close());
   const tea = await node.kinds.product.create({ ...TEA, category: "Drinks" });
   await node.kinds.stock.create({ area: "north", product: tea, quantity: 10 });
@@ -75,7 +79,7 @@ export const openTestShop = async () => {
     for (const { db } of [ann, bob]) await db.sync();
   };
   const stockIn = async (area: string) => (await node.kinds.stock.totals({ of: "quantity", where: { area } }))[0]?.sum;
-  return { node, tea, ann, bob, openTill, syncTills, stockIn, owner: openOwnerPage(node) };
+  return { node, discarded, tea, ann, bob, openTill, syncTills, stockIn, owner: openOwnerPage(node) };
 };
 
 /** Sends the requests of the owner's page to a node. */

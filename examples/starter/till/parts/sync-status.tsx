@@ -41,7 +41,7 @@ export const Notices = () => {
         </Notice>
       )}
       {isRecovering && (
-        <Notice text="The shop's computer is recovering its sales from the tills. Keep selling, and switch every till on." />
+        <Notice text="The shop's computer is recovering its sales from the tills. Keep selling, and switch every till on. If it cannot reach headquarters, it may reject some sales. Keep those notices until headquarters is back." />
       )}
       {problem && !needsSignIn && !isRecovering && problem.code !== "offline" && <Notice text={problem.message} />}
       {rejected.map((transaction) => (
@@ -54,8 +54,9 @@ export const Notices = () => {
 const Rejection = ({ transaction }: { transaction: RejectedTransaction }) => {
   const { db, cashier } = useSession();
   const [isOpen, setIsOpen] = useState(false);
-  const { title, advice, canRetry } = describeRejection(transaction);
-  const [order] = rejectedWrites(db, "order", transaction);
+  const [write] = rejectedWrites(db, "order", transaction);
+  const stored = useStoredOrder(write?.uuid);
+  const { title, advice, canRetry, isRecorded } = describeRejection(transaction, stored?.order);
   const discard = async (): Promise<void> => {
     await reportRejections(db, cashier);
     await db.discard(transaction.id);
@@ -68,9 +69,9 @@ const Rejection = ({ transaction }: { transaction: RejectedTransaction }) => {
       {isOpen && (
         <Dialog title={title} onClose={() => setIsOpen(false)}>
           <small>{formatTime(transaction.madeAt)}</small>
-          {order && <StoredReceipt uuid={order.uuid} />}
+          {stored && <Receipt lines={stored.lines} cents={stored.order.cents} />}
           <p>{advice}</p>
-          {order && <small>If you discard a payment or a refund, the owner has to write it off.</small>}
+          {write && !isRecorded && <small>If you discard a payment or a refund, the owner has to write it off.</small>}
           <Actions>
             {canRetry && <Action work={() => db.retry(transaction.id)}>Try again</Action>}
             <Action look="danger" work={discard}>
@@ -83,13 +84,13 @@ const Rejection = ({ transaction }: { transaction: RejectedTransaction }) => {
   );
 };
 
-/** Shows the order that a rejected payment or refund was for. A rejected sale has left no order behind. */
-const StoredReceipt = ({ uuid }: { uuid: Uuid }) => {
+/** Follows the order that a rejected payment or refund was for. A rejected sale has left no order behind. */
+const useStoredOrder = (uuid: Uuid | undefined) => {
   const { db } = useSession();
-  const follow = () => db.kinds.line.live({ where: { order: uuid }, include: { order: true } });
+  const follow = () => db.kinds.line.live({ where: { order: { in: uuid ? [uuid] : [] } }, include: { order: true } });
   const lines = useLiveQuery(follow, [db, uuid])?.entries ?? [];
-  const order = lines[0]?.included.order;
-  return order && <Receipt lines={lines.map((line) => line.attributes)} cents={order.attributes.cents} />;
+  const order = lines[0]?.included.order?.attributes;
+  return order && { order, lines: lines.map((line) => line.attributes) };
 };
 
 const Notice = ({ text, children }: { text: string; children?: ReactNode }) => (

@@ -1,0 +1,121 @@
+// The shop is restored while Ann's till is off, so the node rejects the work of Bob's till that depends on Ann's.
+import { Readable } from "node:stream";
+import { buffer } from "node:stream/consumers";
+import { recoverDiscarded } from "concordat";
+import type { Uuid } from "concordat/client";
+import { beforeEach, expect, test, vi } from "vitest";
+import { describeRejection } from "../till/describe-rejection.ts";
+import { openTestShop } from "./test-shop.ts";
+
+type TestShop = Awaited<ReturnType<typeof openTestShop>>;
+
+const DAY = "2026-03-02";
+
+beforeEach(() => {
+  vi.useFakeTimers({ toFake: ["Date"], shouldAdvanceTime: true, now: new Date(`${DAY}T09:00Z`) });
+  return () => vi.useRealTimers();
+});
+
+/** Restores a backup, and lets Bob's till sync until the node has stopped waiting for Ann's till. */
+const restoreWithoutAnn = async ({ node, bob }: TestShop, backup: Buffer): Promise<void> => {
+  await node.restore({ backup: Readable.from(backup), discardLocalChanges: true });
+  await expect(bob.db.sync()).rejects.toMatchObject({ code: "server_busy" });
+  vi.advanceTimersByTime(6 * 60_000);
+  await bob.db.sync();
+};
+
+/** Returns what Bob's till says about its only rejected item. */
+const review = async ({ bob }: TestShop, order: Uuid) => {
+  const [item = expect.unreachable(), ...others] = bob.db.status().rejected;
+  expect(others).toEqual([]);
+  return { id: item.id, ...describeRejection(item, (await bob.db.kinds.order.get(order))?.attributes) };
+};
+
+/** Ann saves an order after the backup, and Bob takes its payment. */
+const openAfterPayment = async () => {
+  const shop = await openTestShop();
+  const backup = await buffer(shop.node.backup());
+  const order = await shop.ann.orderTwoTeas("open");
+  await shop.syncTills();
+  await shop.bob.pay(order, "card");
+  await shop.bob.db.sync();
+  return { ...shop, backup, order };
+};
+
+/** Imports the entries that the restore has discarded, which has the same effect as their return from headquarters. */
+const returnOriginals = async ({ node, discarded, syncTills }: TestShop): Promise<void> => {
+  await node.transact(async (tx) => {
+    for (const { state } of discarded) await recoverDiscarded(tx, state);
+  });
+  await syncTills();
+};
+
+test("a retried payment takes its goods once, even if its original returns, and the owner sees it once", async () => {
+  const shop = await openAfterPayment();
+  const { bob, order, owner } = shop;
+  await restoreWithoutAnn(shop, shop.backup);
+  const first = await review(shop, order);
+  expect(first).toMatchObject({ canRetry: true, advice: expect.stringContaining("until headquarters is reachable") });
+  await bob.db.retry(first.id);
+  await bob.db.sync();
+  expect((await owner.read(DAY)).rejections).toMatchObject([{ state: "open" }]);
+
+  await shop.syncTills();
+  await bob.db.retry((await review(shop, order)).id);
+  await bob.db.sync();
+  await returnOriginals(shop);
+  expect(await shop.stockIn("north")).toBe(8);
+  expect(await owner.read(DAY)).toMatchObject({ cents: 600, rejections: [{ state: "retried" }] });
+});
+
+test("the till says that a kept payment was recorded, once its original has returned", async () => {
+  const shop = await openAfterPayment();
+  await restoreWithoutAnn(shop, shop.backup);
+  await returnOriginals(shop);
+  expect(await review(shop, shop.order)).toMatchObject({ isRecorded: true, canRetry: false });
+  expect(await shop.stockIn("north")).toBe(8);
+});
+
+test("the till and the owner's page name a refund that was rejected with its payment", async () => {
+  const shop = await openAfterPayment();
+  await shop.bob.refund(shop.order);
+  await restoreWithoutAnn(shop, shop.backup);
+  expect((await review(shop, shop.order)).title).toContain("A card payment of €6.00 followed by a refund of €6.00");
+  expect((await shop.owner.read(DAY)).rejections).toMatchObject([
+    { subject: "A card payment of €6.00", reason: expect.stringContaining("did not have the order") },
+    { subject: "A refund of €6.00", reason: expect.stringContaining("depended on an earlier") },
+  ]);
+
+  // The refund never reached a node, so the payment's return does not settle the item.
+  await returnOriginals(shop);
+  expect((await review(shop, shop.order)).isRecorded).toBeUndefined();
+});
+
+test("a refund can be retried once the payment that a restore has lost is back", async () => {
+  const shop = await openTestShop();
+  const { node, ann, bob, syncTills } = shop;
+  const order = await ann.orderTwoTeas("open");
+  await syncTills();
+  const backup = await buffer(node.backup());
+  await ann.pay(order, "cash");
+  await syncTills();
+  await bob.refund(order);
+  await restoreWithoutAnn(shop, backup);
+  expect(bob.rejectionCodes()).toEqual(["version_mismatch"]);
+  expect((await review(shop, order)).canRetry).toBe(true);
+
+  await syncTills();
+  await bob.db.retry((await review(shop, order)).id);
+  await syncTills();
+  expect(await node.kinds.order.count({ status: "refunded" })).toBe(1);
+  expect(await shop.stockIn("north")).toBe(10);
+});
+
+test("the till offers no retry for an order that another till has refunded", async () => {
+  const shop = await openTestShop();
+  const order = await shop.ann.orderTwoTeas("paid");
+  await shop.syncTills();
+  for (const till of [shop.ann, shop.bob]) await till.refund(order);
+  await shop.syncTills();
+  expect(await review(shop, order)).toMatchObject({ canRetry: false, title: expect.stringContaining("was not") });
+});
