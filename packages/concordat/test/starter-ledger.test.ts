@@ -14,6 +14,9 @@ const SITUATIONS = [
   "the deletion of a closed shop",
   "a restore of headquarters",
   "a correction",
+  "a lost request",
+  "a lost response",
+  "a retry of a rejection in doubt",
 ];
 
 it("each complete day equals the ledger and its CSV file, and the remedies complete every day", () => {

@@ -96,14 +96,20 @@ export class Chain {
       strict: true,
       ports: { clock, random: this.random },
       fetch: (url, init) =>
-        tablet.till.shop.route(new Request(url, { ...init, headers: { ...init.headers, "x-till": tablet.till.code } })),
+        deliver(tablet, new Request(url, { ...init, headers: { ...init.headers, "x-till": tablet.till.code } })),
     });
   }
 
-  /** Returns whether the sync has succeeded. */
-  sync({ db }) {
-    const tolerate = (error) => (TEMPORARY_PROBLEMS.includes(error.code) ? false : Promise.reject(error));
-    return db.sync().then(() => true, tolerate);
+  /**
+   * Returns whether the sync has succeeded.
+   *
+   * @param losses Says for each of the sync's first exchanges whether its "request" or its "response" is lost.
+   */
+  sync(tablet, losses = []) {
+    const problems = losses.length > 0 ? [...TEMPORARY_PROBLEMS, "offline"] : TEMPORARY_PROBLEMS;
+    const tolerate = (error) => (problems.includes(error.code) ? false : Promise.reject(error));
+    tablet.losses = [...losses];
+    return tablet.db.sync().then(() => true, tolerate);
   }
 
   async close() {
@@ -137,6 +143,15 @@ export class Chain {
     assert.equal((await shop.db.refresh({ from: origin }).finally(remove)).kind, "refreshed");
   }
 }
+
+const deliver = async (tablet, request) => {
+  const loss = tablet.losses.shift();
+  if (loss === "request") throw new Error("The request was lost.");
+  const response = await tablet.till.shop.route(request);
+  if (loss !== "response") return response;
+  await response.text();
+  throw new Error("The response was lost.");
+};
 
 const dial = (consumer, supplier) => {
   const [near, far] = channelPair({ partners: [supplier.origin, consumer.origin] });

@@ -1,6 +1,7 @@
-// Two shops trade for about two weeks, a third shop opens, and one closes. Meanwhile links fail, tablets are cleared,
-// lost or have wrong clocks, a release is rolled back, and computers are replaced. After every step, each complete day
-// must equal the ledger and its CSV file. In the end, the printed remedies must complete every day.
+// Two shops trade for about two weeks, a third shop opens, and one closes. Meanwhile links fail, messages are lost,
+// tablets are cleared, lost or have wrong clocks, a release is rolled back, and computers are replaced. After every step,
+// each complete day must equal the ledger and its CSV file. In the end, the printed remedies must complete every day,
+// and each shop's stock must agree with its orders.
 import assert from "node:assert/strict";
 import { Chance } from "../../../apps/whole-application/src/world/chance.ts";
 import { DAY_MS, HOUR_MS, MINUTE_MS } from "../../../apps/whole-application/src/world/test-clock.ts";
@@ -257,6 +258,7 @@ const applyRemedies = async (trading) => {
     assert(!hasArrived || day > trading.today, `The receipt ${id} has arrived, but counts on no day.`);
     assert(isWrittenOff, `The receipt ${id} of ${day} is neither counted nor written off.`);
   }
+  await trading.checkStock();
   // The owner's own routes say the same.
   const { day } = trading.chance.pick(reports);
   const page = (await (await chain.api.request(`/report/${day}`)).json()).at(-1);

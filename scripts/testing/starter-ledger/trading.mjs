@@ -77,7 +77,13 @@ export class Trading {
   }
 
   async sync(tablet) {
-    if (tablet.isOnline) await this.chain.sync(tablet);
+    if (!tablet.isOnline) return;
+    if (this.chance.is(0.3)) {
+      const delivered = Array(this.chance.below(2)).fill("nothing");
+      const loss = this.chance.pick(["request", "response"]);
+      if (!(await this.chain.sync(tablet, [...delivered, loss]))) this.log(`a lost ${loss}`, tablet.till.code);
+    }
+    await this.chain.sync(tablet);
   }
 
   async sell(tablet, { note, isPaid = true } = {}) {
@@ -93,11 +99,14 @@ export class Trading {
     if (order && isPaid) await this.#record(tablet, "sale", order, cents * quantity, method);
   }
 
-  /** Takes the payment for an open order, or refunds a paid order. Another till may do the same meanwhile. */
-  async settle(tablet, status) {
+  /**
+   * Takes the payment for an open order, or refunds a paid order. Another till may do the same meanwhile. Without
+   * `order`, the cashier chooses the newest order.
+   */
+  async settle(tablet, status, order) {
     const { entries } = await tablet.db.kinds.order.query({ where: { status }, orderBy: "changedAt" });
-    if (entries.length === 0 || tablet.isReleased) return;
-    const { uuid, attributes } = entries.at(-1);
+    const { uuid, attributes } = entries.findLast((entry) => entry.uuid === (order ?? entry.uuid)) ?? {};
+    if (!uuid || tablet.isReleased) return;
     const isDone = await this.#transact(tablet, async (tx) => {
       if (status === "open") await orders.payOrder(tx, tablet.cashier, uuid, "card");
       else await orders.refundOrder(tx, tablet.cashier, uuid);
@@ -132,18 +141,38 @@ export class Trading {
     const { db, cashier } = tablet;
     if (tablet.isReleased) return;
     for (const rejected of db.status().rejected) {
-      if (describeRejection(rejected).canRetry) {
+      const [write] = rejected.writes.filter(({ kind }) => kind === "order");
+      const order = write && (await db.kinds.order.get(write.uuid))?.attributes;
+      const { advice, canRetry, isRecorded } = describeRejection(rejected, order);
+      if (canRetry) {
         this.log("a retry", tablet.till.code, rejected.code, rejected.message);
+        if (rejected.mayHaveBeenApplied) this.log("a retry of a rejection in doubt");
         await db.retry(rejected.id);
         continue;
       }
-      this.log("a discarded rejection", tablet.till.code, rejected.code);
+      this.log(
+        isRecorded ? "a rejection that was recorded after all" : "a discarded rejection",
+        tablet.till.code,
+        rejected.code,
+      );
       await reportRejections(db, cashier);
       await db.discard(rejected.id);
-      for (const receipt of this.ledger.receipts)
-        if (receipt.tablet === tablet && rejected.writes.some(({ uuid }) => uuid === receipt.order))
-          receipt.mayBeDiscarded = true;
+      if (isRecorded) continue;
+      const receipts = this.ledger.receipts.filter(
+        (receipt) => receipt.tablet === tablet && rejected.writes.some(({ uuid }) => uuid === receipt.order),
+      );
+      for (const receipt of receipts) receipt.mayBeDiscarded = true;
+      if (advice.includes("enter it again")) for (const receipt of receipts) await this.#enterAgain(receipt);
     }
+  }
+
+  /** Asks headquarters for a receipt, and enters the receipt again if it is missing there. */
+  async #enterAgain(receipt) {
+    const { tablet, type, order, takenAtMs } = receipt;
+    if ((await this.takenAtMs(this.chain.headquarters.db, receipt)) === takenAtMs) return;
+    this.log("a receipt that is entered again", tablet.till.code, receipt.id);
+    if (await tablet.db.kinds.order.get(order)) await this.settle(tablet, type === "sale" ? "open" : "paid", order);
+    else if (type === "sale") await this.sell(tablet);
   }
 
   async #transact(tablet, work) {
@@ -205,6 +234,17 @@ export class Trading {
       this.ledger.check(report, files[at]);
     }
     return reports;
+  }
+
+  /** Checks that each shop's stock at headquarters has fallen by exactly the goods of the shop's paid orders. */
+  async checkStock() {
+    for (const { code: area } of this.chain.shops) {
+      let sold = 0;
+      for (const { uuid } of (await this.kinds.order.query({ where: { area, status: "paid" } })).entries)
+        sold += await this.kinds.line.sum("quantity", { where: { order: uuid } });
+      const stock = await this.kinds.stock.sum("quantity", { where: { area } });
+      assert(stock + sold === 0, `The shop ${area} has sold ${sold} loaves, but its stock has changed by ${stock}.`);
+    }
   }
 
   /** Returns the tablet that an entry stands for. A tablet that began with version 1.0.0 may never have registered. */
