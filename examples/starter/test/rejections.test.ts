@@ -56,6 +56,7 @@ test("a retried payment takes its goods once, even if its original returns, and 
   await restoreWithoutAnn(shop, shop.backup);
   const first = await review(shop, order);
   expect(first).toMatchObject({ canRetry: true, advice: expect.stringContaining("until headquarters is reachable") });
+  expect(first.warning).toContain("Do not enter");
   await bob.db.retry(first.id);
   await bob.db.sync();
   expect((await owner.read(DAY)).rejections).toMatchObject([{ state: "open" }]);

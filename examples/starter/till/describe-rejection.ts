@@ -6,8 +6,8 @@ import { explainRejection } from "../shared/rejections.ts";
 
 const KEEP =
   "If the shop's computer was restored, keep this notice until headquarters is reachable and every till is on.";
-const RETRY =
-  "Try again once the cause has been fixed. Do not enter it a second time, because it could then count twice.";
+const RETRY = "Try again once the cause has been fixed.";
+const WARNING = "Do not enter it a second time, because it could then count twice.";
 
 /**
  * Explains a rejected transaction to the cashier, and decides whether to offer a retry. After a restore, the original
@@ -43,6 +43,7 @@ export const describeRejection = (rejected: RejectedTransaction, order?: Attribu
       return {
         title,
         advice: `The shop's computer did not have the order's payment. ${KEEP} ${RETRY}`,
+        warning: WARNING,
         canRetry: true,
       };
     // Any other retry would fail in the same way, because it keeps the condition from `expect`.
@@ -54,7 +55,12 @@ export const describeRejection = (rejected: RejectedTransaction, order?: Attribu
     };
   }
   const mayAwaitData = mayHaveBeenApplied || code === "entry_not_found";
-  return { title, advice: `${explainRejection(rejected)} ${mayAwaitData ? `${KEEP} ` : ""}${RETRY}`, canRetry: true };
+  return {
+    title,
+    advice: `${explainRejection(rejected)} ${mayAwaitData ? `${KEEP} ` : ""}${RETRY}`,
+    warning: WARNING,
+    canRetry: true,
+  };
 };
 
 /** Returns whether a transaction has only paid or refunded this order, and the order has those very receipts. */

@@ -41,7 +41,7 @@ export const Notices = () => {
         </Notice>
       )}
       {isRecovering && (
-        <Notice text="The shop's computer is recovering its sales from the tills. Keep selling, and switch every till on. If it cannot reach headquarters, it may reject some sales. Keep those notices until headquarters is back." />
+        <Notice text="The shop's computer is recovering its sales from the tills. Keep selling, and switch every till on. If headquarters is unreachable, some sales may be rejected. Keep those notices until headquarters is back." />
       )}
       {problem && !needsSignIn && !isRecovering && problem.code !== "offline" && <Notice text={problem.message} />}
       {rejected.map((transaction) => (
@@ -56,7 +56,7 @@ const Rejection = ({ transaction }: { transaction: RejectedTransaction }) => {
   const [isOpen, setIsOpen] = useState(false);
   const [write] = rejectedWrites(db, "order", transaction);
   const stored = useStoredOrder(write?.uuid);
-  const { title, advice, canRetry, isRecorded } = describeRejection(transaction, stored?.order);
+  const { title, advice, warning, canRetry, isRecorded } = describeRejection(transaction, stored?.order);
   const discard = async (): Promise<void> => {
     await reportRejections(db, cashier);
     await db.discard(transaction.id);
@@ -71,6 +71,7 @@ const Rejection = ({ transaction }: { transaction: RejectedTransaction }) => {
           <small>{formatTime(transaction.madeAt)}</small>
           {stored && <Receipt lines={stored.lines} cents={stored.order.cents} />}
           <p>{advice}</p>
+          {warning && <b>{warning}</b>}
           {write && !isRecorded && <small>If you discard a payment or a refund, the owner has to write it off.</small>}
           <Actions>
             {canRetry && <Action work={() => db.retry(transaction.id)}>Try again</Action>}
