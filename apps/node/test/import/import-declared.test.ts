@@ -78,3 +78,10 @@ describe.for(Object.entries(INTERFACES))("an import through %s", ([, connect]) =
     expect((await desk.content()).map(({ mail }) => [mail].flat())).toEqual([["ann"], ["bob", "rob"]]);
   });
 });
+
+it("a dry run reports an unreadable line even if the node is not running", async () => {
+  const desk = await ImportingNode.start();
+  await desk.node.stop();
+  const { exitCode, stderr } = await desk.tryImport('id,name\n1,Ann\n2,"Bob\n', "--dry-run");
+  expect([exitCode, stderr]).toEqual([1, expect.stringContaining("line 3 starts a quoted value")]);
+});
