@@ -56,8 +56,7 @@ describe.for(Object.entries(INTERFACES))("an import through %s", ([, connect]) =
     const load = await connect(desk);
     const rows = Array.from({ length: 600 }, (_, at) => `${at},40000,${"x".repeat(500)}\n`).join("");
     const late = `id,zip,note\n${rows}600,05408,\n`;
-    for (const options of [{}, { kind: "customer" }])
-      expect(await load(late, options)).toMatch(/line 602 has "05408"/);
+    for (const options of [{}, { kind: "customer" }]) expect(await load(late, options)).toMatch(/line 602 has "05408"/);
     expect(await load("dn: uid=ann\nnsAccountLock;vucsn-67f7: true\n", {})).toContain("replication state");
     expect(await load(`uuid,name\n${UUID},Ann\n`, { kind: "user" })).toBeUndefined();
     expect(await load(`uuid,name\n${UUID},annie\n`, { kind: "profile" })).toContain('its kind is "user"');
