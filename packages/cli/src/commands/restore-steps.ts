@@ -38,6 +38,11 @@ const recoverySteps = ({ hasPartners, importArguments, servesDevices }: Restored
   const mayReceiveWrites = steps.length > 0;
   if (importArguments)
     steps.push(`If you want the discarded changes back, run: ${shellCommand("concordat", ...importArguments)}`);
+  if (servesDevices !== "no")
+    steps.push(
+      "Let the users retry their rejected items. An item that is entered again instead could count twice.",
+      "Read each overwrite conflict in `concordat conflicts list`, because a resent write can have replaced a later write.",
+    );
   if (mayReceiveWrites)
     steps.push(
       "Only then count stock, or enter missing writes again. A write that returns later would count twice.",
