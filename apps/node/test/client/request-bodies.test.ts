@@ -88,7 +88,7 @@ describe.each([10, 100_000])("a paused request with %i bytes", (length) => {
     const id = await client.kinds.note.create({ area: "north" });
     await client.kinds.note.putFile(id, "file", new File(["x".repeat(length)], "note.txt"));
     await client.sync();
-    await expect.poll(async () => (await db.kinds.note.get(id))?.attributes.file?.bytes.length).toBe(length);
+    await expect.poll(async () => (await db.kinds.note.get(id))?.attributes.file?.bytes?.length).toBe(length);
   });
 
   it("creates an entry through the HTTP API", async () => {
