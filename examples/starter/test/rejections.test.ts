@@ -82,7 +82,9 @@ test("the till and the owner's page name a refund that was rejected with its pay
   await shop.bob.refund(shop.order);
   await restoreWithoutAnn(shop, shop.backup);
   expect((await review(shop, shop.order)).title).toContain("A card payment of €6.00 followed by a refund of €6.00");
-  expect((await shop.owner.read(DAY)).rejections).toMatchObject([
+  // Both reports can have the same time, so their order is not fixed.
+  const { rejections } = await shop.owner.read(DAY);
+  expect(rejections.toSorted((a, b) => a.subject.localeCompare(b.subject))).toMatchObject([
     { subject: "A card payment of €6.00", reason: expect.stringContaining("did not have the order") },
     { subject: "A refund of €6.00", reason: expect.stringContaining("depended on an earlier") },
   ]);
