@@ -4,6 +4,7 @@ import { changedValue, elementsOf, type Prediction, type Stamp } from "../change
 import { storedValueOf, valueChangeOf } from "../change/value-change.js";
 import { rebaseChange } from "./converted-parts.js";
 import { writesOf } from "./dependencies.js";
+import type { NewEntries } from "./retry.js";
 import type { Item, Rejection } from "./rows.js";
 
 /** A write that has a converted part whose input is unknown, so that a retry would convert that part again. */
@@ -63,24 +64,32 @@ export const expectAmended = (lostInputs: readonly LostInput[], amendments: read
 };
 
 /**
- * A node skips the creation of an entry that it has, so a retry cannot correct the initial values of such an entry. An
- * amendment may still correct the item's later edits, or delete the entry.
+ * A node skips the creation of an entry that it has, so a retry cannot correct the initial values of such an entry. It
+ * cannot delete the entry either, because a node that lacks the entry would keep no tombstone of a creation that is
+ * undone in the same transaction. An amendment may still correct the item's later edits.
  *
- * @throws ReplicaError `version_mismatch` if an amendment changes an initial value of one of the `saved` entries.
+ * @throws ReplicaError `version_mismatch` if the amendments delete a saved entry, or change one of its initial values.
  */
-export const expectCorrectable = (item: Item, amendments: readonly Operation[], saved: ReadonlySet<Uuid>): void => {
+export const expectCorrectable = (
+  item: Item,
+  amendments: readonly Operation[],
+  { abandoned, saved }: NewEntries,
+): void => {
   const editsOf = (one: Pick<Rejection, "operations">): Operation[] =>
-    writesOf(one).filter(({ op, uuid }) => op === "modify" && saved.has(uuid));
+    writesOf(one).filter(({ op }) => op === "modify");
   const edited = new Set(
     item.flatMap(editsOf).flatMap(({ changes, uuid }) => Object.keys(changes).map((name) => uuid + name)),
   );
-  for (const { changes, kind, uuid } of editsOf({ operations: amendments }))
-    if (Object.keys(changes).some((name) => !edited.has(uuid + name)))
-      throw new ReplicaError(
-        "version_mismatch",
-        `Cannot correct the new ${kind} ${uuid}, because it has been saved after all. Retry the item without this correction, and then edit the entry.`,
-        { entry: uuid },
-      );
+  const corrected = editsOf({ operations: amendments }).flatMap(({ changes, uuid }) =>
+    Object.keys(changes).some((name) => !edited.has(uuid + name)) ? uuid : [],
+  );
+  const entry = [...corrected, ...abandoned].find((uuid) => saved.has(uuid));
+  if (entry === undefined) return;
+  throw new ReplicaError(
+    "version_mismatch",
+    `Cannot correct the new entry ${entry}, because it has been saved after all. Retry the item without this correction, and then edit or delete the entry.`,
+    { entry },
+  );
 };
 
 /** Returns a change with the same result in the attribute's merge type, or `change` itself if there is none. */

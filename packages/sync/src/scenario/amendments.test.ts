@@ -2,6 +2,7 @@
 import type { Client, ClientTransaction, Uuid } from "@concordat/client";
 import { PROTOCOL_LIMITS } from "@concordat/client/protocol";
 import { describe, expect, test } from "vitest";
+import { KINDS } from "../testing/board-kinds.js";
 import { jpeg, photoWorld } from "../testing/photo-world.js";
 import { itemSizesOf, retryAll, strictServer } from "../testing/strict-server.js";
 import type { Board, SyncWorld } from "../testing/sync-world.js";
@@ -244,13 +245,17 @@ describe("if the original of a rejected new entry returns from another node", ()
     },
   );
 
-  test.for(["before", "during"])("a deletion is applied if it has returned %s the retry", async (when) => {
+  test.for(["before", "during"])("a deletion throws if it has returned %s the retry", async (when) => {
     const { bringBack, db, onServer, order } = await setUp();
     if (when === "before") await bringBack();
-    await db.retry(firstId(db), async ({ kinds }) => {
+    const retried = db.retry(firstId(db), async ({ kinds }) => {
       if (when === "during") await bringBack();
       await kinds.task.delete(order);
     });
+    await expect(retried).rejects.toMatchObject({ code: "version_mismatch", entry: order });
+
+    await db.retry(firstId(db));
+    await db.kinds.task.delete(order);
     await db.sync();
     expect([itemSizesOf(db), await onServer(order)]).toEqual([[], undefined]);
   });
@@ -266,15 +271,16 @@ describe("if the original of a rejected new entry returns from another node", ()
   test("a plain retry applies the user's own correction of the value that was rejected", async () => {
     const { db, device, node, onServer, task, world } = await strictServer();
     const other = await world.addNode();
-    await other.db.kinds.task.create({ area: "north", title: "Mate", code: "T1" });
+    await other.restart({ ...KINDS, task: { ...KINDS.task, code: { type: "integer" } } });
     const order = await task.create({ area: "north", title: "Tea", code: "T1" });
     device.failNextWrite("lose-response");
     await expect(db.sync()).rejects.toMatchObject({ code: "offline" });
     await task.modify(order, { code: "T2" });
     device.node = other;
     await db.sync();
-    expect(db.status().rejected).toMatchObject([{ code: "unique_violation", attribute: "code" }]);
+    expect(db.status().rejected).toMatchObject([{ code: "entry_invalid", attribute: "code" }]);
 
+    await other.restart();
     await world.meet();
     device.node = node;
     await db.sync();
