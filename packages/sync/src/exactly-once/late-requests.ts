@@ -6,7 +6,7 @@ import { hashedUuid } from "../write/hashed-uuid.js";
 import type { Receipts } from "./receipts/receipts.js";
 
 /** No proxy holds a request for this long. The limit frees a faulty client that never returns its latest token. */
-const REMEMBERED_MS = 3_600_000;
+export const REMEMBERED_MS = 3_600_000;
 
 /** A transaction that the node has rejected, or has told its client to send under a new ID. */
 export interface Refusal {

@@ -1,4 +1,5 @@
 // A handwritten device makes false claims about its retries, in the members of its requests and in its tokens.
+import { setImmediate as nextTurn } from "node:timers/promises";
 import type { SyncResponse } from "@concordat/client/protocol";
 import type { Uuid } from "@concordat/replica";
 import { describe, expect, test } from "vitest";
@@ -194,6 +195,15 @@ describe("many repeats", () => {
     const commits = node.commits;
     expect(await send(manyRepeats(id, 10))).toMatchObject({ last: 10 });
     expect(node.commits - commits).toBeGreaterThanOrEqual(10);
+  });
+
+  test("the event loop keeps running during the request, even with a synchronous storage", async () => {
+    const { id, node, send } = await setUp();
+    const request = send(manyRepeats(id, 30));
+    const seen = new Set<number | undefined>();
+    for (let turn = 0; turn < 100; turn += 1) seen.add(await nextTurn().then(() => votesOn(node, id)));
+    await request;
+    expect(seen.size).toBeGreaterThan(10);
   });
 
   test("the operator learns once which user has slowed down which counter", async () => {

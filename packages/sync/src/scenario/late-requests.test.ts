@@ -3,6 +3,7 @@
 import type { SyncRequest } from "@concordat/client/protocol";
 import { describe, expect, test } from "vitest";
 import { oneDevice, syncWithin } from "../testing/one-device.js";
+import { photoWorld } from "../testing/photo-world.js";
 import { ask, type Members, voteFor, votesOn } from "../testing/plain-client.js";
 
 const setUp = async () => {
@@ -30,7 +31,8 @@ const setUp = async () => {
     },
     /** Delivers every request that the node has answered once more. */
     duplicateAll: async (): Promise<void> => {
-      for (const body of device.sent.slice(0, device.heard.length)) await (await node.post("ann", JSON.parse(body))).text();
+      for (const body of device.sent.slice(0, device.heard.length))
+        await (await node.post("ann", JSON.parse(body))).text();
     },
     retryAll: async (): Promise<void> => {
       await syncWithin(db, 3);
@@ -161,6 +163,37 @@ describe("a transaction that needs a new client ID", () => {
     const { token } = await ask(node, retry);
     expect(await ask(node, { ...retry, token })).toMatchObject({ last: 2 });
     expect(await votes()).toBe(10);
+  });
+});
+
+describe("a rejected upload", () => {
+  const setUpUpload = async () => {
+    const steps = await photoWorld();
+    const { id, node, world } = steps;
+    const put = async (query: string): Promise<number> => {
+      const url = `http://localhost/sync?entry=${id}&file=image&${query}`;
+      const body = query.includes("check") ? null : "photo";
+      return (await node.handle(new Request(url, { method: "PUT", headers: { "x-session": "ann" }, body }))).status;
+    };
+    world.grant("ann", ["north"], { allows: () => false });
+    expect(await put("nonce=1")).toBe(403);
+    world.grant("ann", ["north"]);
+    return { ...steps, put };
+  };
+
+  test("is not stored by a late request", async () => {
+    const { onNode, put } = await setUpUpload();
+    expect([await put("nonce=1"), await put("nonce=1"), await onNode()]).toEqual([403, 403, undefined]);
+  });
+
+  test("is stored by a retry, which has a new nonce", async () => {
+    const { onNode, put } = await setUpUpload();
+    expect([await put("nonce=2"), await onNode()]).toEqual([200, "photo"]);
+  });
+
+  test("is judged again if the client has lost the rejection, and therefore checks first", async () => {
+    const { onNode, put } = await setUpUpload();
+    expect([await put("nonce=1&check="), await put("nonce=1"), await onNode()]).toEqual([200, 200, "photo"]);
   });
 });
 
