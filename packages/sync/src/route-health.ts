@@ -1,4 +1,4 @@
-import type { Clock, Replica } from "@concordat/replica";
+import type { Clock, LinkState, Replica } from "@concordat/replica";
 import { awaitsSiteCopy, type RouteFault, type RouteReports, routeReportsOf } from "@concordat/replica/internal";
 import { siteAreasOf } from "@concordat/replica/sync";
 import { shellCommand } from "@concordat/storage/operating-system";
@@ -16,6 +16,8 @@ const CAUSES_MAX = 32;
 
 /** A connected device advances sooner than this, even if it first has to wait for replication. */
 const HOLDUP_WARNING_MICROS = 45_000_000;
+
+const SUPPLYING_STATES: readonly LinkState[] = ["in-sync", "catching-up", "refreshing"];
 
 const ACCESSES = ["reads", "writes"] as const;
 
@@ -113,15 +115,22 @@ export class RouteHealth {
     const holdup = this.findHoldup();
     const isLasting = holdup !== undefined && holdup.lastedMicros >= HOLDUP_WARNING_MICROS;
     if (isLasting && !this.#hasWarnedOfHoldup) {
-      const { message, remedy } = describeHoldup(holdup);
+      const { message, remedy } = this.#describe(holdup);
       this.onWarning(`createSync: ${message} To end the wait, ${remedy}.`);
     }
     this.#hasWarnedOfHoldup = isLasting;
     if (holdup === undefined) return;
     this.#reports.faultsByCause.set("holdup", () => {
       const current = this.findHoldup();
-      return current && describeHoldup(current);
+      return current && this.#describe(current);
     });
+  }
+
+  #describe(holdup: Holdup): RouteFault {
+    const suppliers = this.replica.status().partners.filter(({ site, state }) => !site && state !== "supply-only");
+    const isCutOff = suppliers.length > 0 && suppliers.every(({ state }) => !SUPPLYING_STATES.includes(state));
+    if (!holdup.awaitsAbsent || !isCutOff) return describeHoldup(holdup);
+    return describeMissingSupplier(holdup, siteAreasOf(this.replica) ? "its hub" : "its partners");
   }
 
   #findLacking(rights: UserRights): { readonly access: string; readonly area: string } | undefined {
@@ -172,6 +181,18 @@ const describeHoldup = ({ awaitsAbsent, user }: Holdup): RouteFault => {
       : `keep the devices of the user ${name} online`,
   };
 };
+
+/** The node cannot know who has the missing data. An entry that was created elsewhere can come only by replication. */
+const describeMissingSupplier = ({ user }: Holdup, supplier: string): RouteFault => ({
+  code: "devices-waiting",
+  severity: "note",
+  message:
+    `Devices are resending writes that this node has lost. A write of the user ${JSON.stringify(user)} needs data that ` +
+    `this node lacks, and this node cannot pull from ${supplier}. The data may be there, or on a device that has not reconnected.`,
+  remedy:
+    `reconnect this node to ${supplier}, and bring all devices online. If a write is rejected meanwhile, its user ` +
+    "should keep the item, and retry it once this node has caught up",
+});
 
 const formatWarning = ({ message, remedy }: Description): string =>
   typeof remedy === "string"

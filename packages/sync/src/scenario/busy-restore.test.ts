@@ -62,6 +62,16 @@ test.for([0, 0.5])("the wait for an absent device ends soon after it returns (ph
   await expectNoLoss();
 });
 
+test("the operator learns that the missing data may be on a partner which the node cannot reach", async () => {
+  const { clock, node, warnings } = await restore({ deviceCount: 8, writeCount: 120 }, 1);
+  const connect = () => Promise.reject(new Error("The host is unreachable."));
+  node.addPartner({ origin: "repl://headquarters", type: "mutual-pull", automaticRefresh: false, connect });
+  await clock.pass(2 * MINUTE_MS, () => warnings.length > 0);
+  const message = expect.stringContaining("this node cannot pull from its partners");
+  const remedy = expect.stringContaining("keep the item");
+  expect([listRouteFaults(node), warnings]).toMatchObject([[{ code: "devices-waiting", message, remedy }], [message]]);
+});
+
 test("the operator learns which user the others wait for, and the devices do not", async () => {
   const { clock, devices, node, online, warnings } = await restore({ deviceCount: 3, writeCount: 30 });
   for (const device of devices.slice(0, 1)) device.losesRequest = ({ body }) => String(body).includes('"operations"');
