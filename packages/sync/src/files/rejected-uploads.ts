@@ -30,5 +30,5 @@ export class RejectedUploads {
 }
 
 /** A client that corrects the file, or the file that it has seen, makes another write even if it keeps the nonce. */
-const keyOf = (user: string, { entry, nonce = "", seenSha256 = "", stored, written }: FileRequest): string =>
-  hashedUuid("rejected upload", user, entry, stored, nonce, seenSha256, JSON.stringify(written ?? null));
+const keyOf = (user: string, { entry, nonce, seenSha256 = "", stored, written }: FileRequest): string =>
+  hashedUuid("rejected upload", user, entry, stored, nonce ?? "", seenSha256, JSON.stringify(written ?? null));
