@@ -186,9 +186,9 @@ describe("a rejected upload", () => {
     expect([await put("nonce=1"), await put("nonce=1"), await onNode()]).toEqual([403, 403, undefined]);
   });
 
-  test("is stored by a retry, which has a new nonce", async () => {
+  test.each(["nonce=2", "nonce=1&name=corrected.jpg"])("is stored by a retry with %s", async (query) => {
     const { onNode, put } = await setUpUpload();
-    expect([await put("nonce=2"), await onNode()]).toEqual([200, "photo"]);
+    expect([await put(query), await onNode()]).toEqual([200, "photo"]);
   });
 
   test("is judged again if the client has lost the rejection, and therefore checks first", async () => {
