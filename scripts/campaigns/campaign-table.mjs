@@ -108,6 +108,16 @@ export const CAMPAIGNS = {
     tests: ["@concordat/sync", "outbox-model.property"],
     env: ({ first, count }) => ({ FC_SEED: first, CONCORDAT_PROPERTY_RUNS: count }),
   },
+  "ordinary-devices": {
+    about: "Histories of the outbox with amended retries, late requests, two tabs and roaming, but without restores",
+    count: 2_000,
+    ...fromSources("packages/sync/test/ordinary-cli.ts"),
+  },
+  "hostile-devices": {
+    about: "Histories in which a hostile device forges requests next to an honest one",
+    count: 2_000,
+    ...fromSources("packages/sync/test/hostile-cli.ts"),
+  },
   revocations: {
     about: "Grants and revocations on three to five full nodes, through long outages, against a ledger",
     count: 1_000,

@@ -12,15 +12,16 @@
 import fc from "fast-check";
 import { test } from "vitest";
 import { campaignTimeoutMs } from "../../../../vitest.defaults.js";
-import { THEMES, type Theme } from "../testing/outbox/actions.js";
-import { checkHistory, histories, type Versions } from "../testing/outbox/history.js";
+import { THEMES, type ThemeName } from "../testing/outbox/actions.js";
+import { checkHistory, histories } from "../testing/outbox/history.js";
+import type { Versions } from "../testing/outbox/stage.js";
 import { loadReleasedLibrary } from "../testing/released-library.js";
 
-const themes = Object.keys(THEMES) as Theme[];
+const themes = Object.keys(THEMES) as ThemeName[];
 
 const timeoutMs = campaignTimeoutMs(process.env.CONCORDAT_PROPERTY_RUNS);
 
-const check = (chosen: readonly Theme[], share: number, versions?: Versions): Promise<void> =>
+const check = (chosen: readonly ThemeName[], share: number, versions?: Versions): Promise<void> =>
   fc.assert(
     fc.asyncProperty(histories(chosen), (history) => checkHistory(history, versions)),
     // The error lists the steps of a history. Shrinking would replay hundreds of histories.

@@ -1,5 +1,5 @@
 import type { Uuid } from "@concordat/replica";
-import { type Call, type Fixture, type Fixtures, PRICE, type Values } from "./cafe.js";
+import { type BulkCall, type CafeEntry, type Call, type Fixture, type Fixtures, PRICE, type Values } from "./cafe.js";
 
 /*
  * The things that the staff of a café do, each with its meaning and with the earlier actions that it builds on. Nothing
@@ -14,18 +14,44 @@ export interface Plan {
   readonly name: string;
   /** What the action is about, such as one order or one guest. */
   readonly subject: string;
+  /** The effect that the user intends. */
   readonly calls: readonly Call[];
+  /** The calls that the application makes, if their effect depends on what is visible. The default is `calls`. */
+  readonly code?: readonly (Call | BulkCall)[];
+  /** The values that the action replaces. It must not replace any others. */
+  readonly saw?: Call | undefined;
   /** Selects the bases among the tablet's earlier actions that are queued or applied. */
   readonly basesAmong: (earlier: readonly Action[]) => readonly Action[];
   /** The attribute to which the action assigns a number. */
   readonly assigns?: string;
   readonly isUpload?: boolean;
+  /** Whether the action keeps its meaning if another tab writes while its callback waits. */
+  readonly toleratesOtherTabs?: boolean;
+  /** Whether the user discards the action after a rejection, because a retry would have another meaning. */
+  readonly isNeverRetried?: boolean;
 }
 
 export interface Action extends Plan {
   readonly id: string;
   fate: "queued" | "applied" | "listed" | "discarded" | "replaced";
+  /** An amendment adds its calls. */
+  calls: readonly Call[];
+  /** How many of `calls` a node has committed. */
+  callsCommitted: number;
+  saw?: Call | undefined;
   bases: readonly Action[];
+  /** The actions that would be bases, if another tab had not queued them while the action's callback was waiting. */
+  unseenBases: readonly Action[];
+  /** The actions that an amendment may have joined with this one. They share its fate. */
+  readonly partners: Set<Action>;
+  /** Whether a base was rejected while the action's callback was waiting. Another tab may have retried that base. */
+  hasLostBase: boolean;
+  /** Whether the action has been listed with `mayHaveBeenApplied`. */
+  wasInDoubt: boolean;
+  /** Whether a request with the action has met a network fault. */
+  hasMetFault: boolean;
+  /** The methods and options that have handled the action, by their names in `ordinary/api-list.ts`. */
+  readonly uses: Set<string>;
   /** Whether the server has rejected the action since it was last queued. */
   wasRefused: boolean;
   /** Whether a later assignment has replaced the number, so that only the action's mark is left. */
@@ -43,12 +69,36 @@ export interface Situation {
   readonly history: readonly Action[];
   isCounter(name: string): boolean;
   read(entry: Target): Promise<Values | undefined>;
+  query(kind: string, where: Values): Promise<readonly CafeEntry[]>;
   newUuid(): Uuid;
 }
 
 type Target = Pick<Call, "kind" | "uuid">;
 
-type Planner = (situation: Situation) => Promise<Plan | undefined>;
+export type Planner = (situation: Situation) => Promise<Plan | undefined>;
+
+export const createAction = (id: string, plan: Plan): Action => ({
+  ...plan,
+  id,
+  fate: "queued",
+  callsCommitted: 0,
+  bases: [],
+  unseenBases: [],
+  partners: new Set(),
+  hasLostBase: false,
+  wasInDoubt: false,
+  hasMetFault: false,
+  uses: new Set(),
+  wasRefused: false,
+  isTrimmed: false,
+  timesQueued: 0,
+  timesListed: 0,
+});
+
+/** Returns whether the application makes an action in a callback of its own. */
+export const hasCallback = ({ assigns, isUpload }: Plan): boolean => !isUpload && assigns !== "crates";
+
+export const describeAction = ({ id, name }: Action): string => `${name} ${id}`;
 
 export const isVisible = ({ fate }: Action): boolean => fate === "queued" || fate === "applied";
 
@@ -56,17 +106,17 @@ export const isVisible = ({ fate }: Action): boolean => fate === "queued" || fat
 export const actionIdsIn = ({ marks, note, photo }: Values): string[] =>
   [...Object.keys(Object(marks).set ?? {}), note, Object(photo).name].filter((id) => typeof id === "string");
 
-const call = (op: Call["op"], { kind, uuid }: Target, values: Values = {}): Call => ({ op, kind, uuid, values });
+export const call = (op: Call["op"], { kind, uuid }: Target, values: Values = {}): Call => ({ op, kind, uuid, values });
 
-const mark = ({ id }: Situation, target: Target, values: Values = {}): Call =>
+export const mark = ({ id }: Situation, target: Target, values: Values = {}): Call =>
   call("modify", target, { ...values, marks: { set: { [id]: true } } });
 
-const create = ({ id, newUuid }: Situation, kind: string, values: Values = {}): Call =>
+export const create = ({ id, newUuid }: Pick<Situation, "id" | "newUuid">, kind: string, values: Values = {}): Call =>
   call("create", { kind, uuid: newUuid() }, { area: "north", ...values, marks: { [id]: true } });
 
-const none = (): Action[] => [];
+export const none = (): Action[] => [];
 
-const all =
+export const all =
   (subject: string, ...names: string[]) =>
   (earlier: readonly Action[]): Action[] =>
     earlier.filter((one) => one.subject === subject && names.includes(one.name));
@@ -76,7 +126,7 @@ const latest =
   (earlier: readonly Action[]): Action[] =>
     earlier.filter((one) => one.subject === subject && !one.isTrimmed).slice(-1);
 
-const isListed = ({ history }: Situation, subject: string): boolean =>
+export const isListed = ({ history }: Situation, subject: string): boolean =>
   history.some((one) => one.subject === subject && one.fate === "listed");
 
 const payOrReverse =
@@ -129,7 +179,7 @@ const editNote: Planner = async ({ fixtures, id }) => ({
   basesAmong: latest("note"),
 });
 
-const sell: Planner = async (now) => {
+export const sell: Planner = async (now) => {
   const cents = 1 + (now.pick % 50);
   const sale = create(now, "sale", { cents });
   const calls = [sale, call("modify", now.fixtures.till, { cents: { increment: cents } })];
@@ -137,12 +187,12 @@ const sell: Planner = async (now) => {
 };
 
 /** Returns the entry that the last visible action with this name has created, if that entry is still visible. */
-const lastCreated = async (now: Situation, name: string): Promise<Call | undefined> => {
+export const lastCreated = async (now: Situation, name: string): Promise<Call | undefined> => {
   const entry = now.history.findLast((one) => one.name === name && isVisible(one))?.calls[0];
   return entry && (await now.read(entry)) && entry;
 };
 
-const addLine: Planner = async (now) => {
+export const addLine: Planner = async (now) => {
   const sale = await lastCreated(now, "sell");
   if (!sale || isListed(now, sale.uuid)) return sell(now);
   const calls = [
@@ -152,11 +202,13 @@ const addLine: Planner = async (now) => {
   return { name: "add line", subject: sale.uuid, calls, basesAmong: all(sale.uuid, "sell") };
 };
 
-const planVoid = (now: Situation, sale: Call): Plan => {
-  const lines = all(sale.uuid, "add line")(now.history.filter(isVisible));
-  const increment = -Number(sale.values.cents) - 5 * lines.length;
+export const sumCents = (entries: readonly CafeEntry[]): number =>
+  entries.reduce((sum, { attributes }) => sum + Number(attributes.cents), 0);
+
+const planVoid = async (now: Situation, sale: Call): Promise<Plan> => {
+  const increment = -Number((await now.read(sale))?.cents) - sumCents(await now.query("line", { sale: sale.uuid }));
   const calls = [mark(now, now.fixtures.till, { cents: { increment } }), call("delete", sale)];
-  return { name: "void", subject: sale.uuid, calls, basesAmong: all(sale.uuid, "sell", "add line") };
+  return { name: "void", subject: sale.uuid, calls, basesAmong: all(sale.uuid, "sell", "add line", "tip") };
 };
 
 const voidSale: Planner = async (now) => {
@@ -217,6 +269,11 @@ const reviewShift: Planner = async (now) => ({
   basesAmong: all(now.fixtures.report.uuid, "photo"),
 });
 
+export interface Theme {
+  readonly needs: readonly Fixture[];
+  readonly planners: readonly Planner[];
+}
+
 /** A history concentrates on one or two themes, so that its actions often meet. Crates are entered in a form. */
 export const THEMES = {
   payments: { needs: ["card", "order"], planners: [payOrReverse("order")] },
@@ -230,6 +287,6 @@ export const THEMES = {
     needs: ["till", "shift", "folder", "report"],
     planners: [takePhoto, takePhoto, signOrCiteReport, reviewShift],
   },
-} as const satisfies Record<string, { needs: readonly Fixture[]; planners: readonly Planner[] }>;
+} as const satisfies Record<string, Theme>;
 
-export type Theme = keyof typeof THEMES;
+export type ThemeName = keyof typeof THEMES;

@@ -20,6 +20,11 @@ const FIRST = defineKinds({
   },
   sale: { ...shared, cents: { type: "integer" } },
   line: { ...shared, cents: { type: "integer" }, sale: { reference: "sale", belongs: "cascade" } },
+  // A tip names its sale in a plain string, so the server cannot tell whether that sale exists.
+  tip: { ...shared, cents: { type: "integer" }, receipt: text },
+  pantry: { ...shared, cups: counter },
+  move: { ...shared, cups: { type: "integer" } },
+  board: { ...shared, text },
   product: {
     ...shared,
     stock: counter,
@@ -58,20 +63,58 @@ export interface Call {
   readonly kind: string;
   readonly uuid: Uuid;
   readonly values: Values;
+  /** The option `seen` of a `modify`. */
+  readonly seen?: Values;
+}
+
+/** A call that writes every matching entry. */
+export interface BulkCall {
+  readonly op: "modifyAll" | "deleteAll";
+  readonly kind: string;
+  readonly where: Values;
+  readonly values: Values;
+}
+
+export interface CafeEntry {
+  readonly uuid: Uuid;
+  readonly attributes: Values;
 }
 
 /** The calls of a replica, a client or a transaction, without the types of one particular release. */
 export interface KindCalls {
   create(values: Values, options?: { readonly uuid: Uuid }): Promise<Uuid>;
-  modify(uuid: Uuid, values: Values): Promise<void>;
+  modify(uuid: Uuid, values: Values, options?: { readonly seen: Values }): Promise<void>;
+  modifyAll(where: Values, values: Values): Promise<number>;
+  deleteAll(where: Values): Promise<number>;
   expect(uuid: Uuid, values: Values): Promise<void>;
   delete(uuid: Uuid): Promise<void>;
-  get(uuid: Uuid): Promise<{ readonly uuid: Uuid; readonly attributes: Values } | undefined>;
-  query(): Promise<{ readonly entries: readonly { readonly uuid: Uuid; readonly attributes: Values }[] }>;
+  get(uuid: Uuid): Promise<CafeEntry | undefined>;
+  query(options?: { readonly where: Values }): Promise<{ readonly entries: readonly CafeEntry[] }>;
   putFile(uuid: Uuid, name: string, file: File): Promise<void>;
 }
 
 export const callsOf = (owner: object, kind: string): KindCalls => Object(owner).kinds[kind];
+
+/** Makes one call in a transaction of a client or of a replica. */
+export const makeCall = (transaction: object, call: Call | BulkCall, release: 0 | 1): Promise<unknown> => {
+  const calls = callsOf(transaction, call.kind);
+  const { stock, ...others } = call.values;
+  const values = release === 1 && stock ? { ...others, left: stock } : call.values;
+  switch (call.op) {
+    case "create":
+      return calls.create(values, { uuid: call.uuid });
+    case "modify":
+      return calls.modify(call.uuid, values, call.seen && { seen: call.seen });
+    case "expect":
+      return calls.expect(call.uuid, values);
+    case "delete":
+      return calls.delete(call.uuid);
+    case "modifyAll":
+      return calls.modifyAll(call.where, values);
+    case "deleteAll":
+      return calls.deleteAll(call.where);
+  }
+};
 
 /** The entries that exist at the start. Those that are not shared belong to one tablet. */
 const FIXTURES = {
@@ -80,6 +123,9 @@ const FIXTURES = {
   sharedOrder: { kind: "order", isShared: true, values: { status: "open" } },
   sharedSale: { kind: "sale", isShared: true, values: { cents: 11 } },
   shift: { kind: "shift", isShared: true, values: { status: "open" } },
+  bill: { kind: "sale", isShared: true, values: {} },
+  pantry: { kind: "pantry", isShared: true, values: { cups: 4 } },
+  board: { kind: "board", isShared: true, values: { text: "Welcome" } },
   order: { kind: "order", isShared: false, values: { status: "open" } },
   table: { kind: "table", isShared: false, values: { status: "free", seats: 4 } },
   product: { kind: "product", isShared: false, values: { stock: 40, crates: 40, shelf: 40 } },

@@ -12,6 +12,8 @@ export class Ledger {
       for (const [key, entry] of this.entries) if (key === uuid || entry.sale === uuid) this.entries.delete(key);
       return;
     }
+    // An amendment that deletes a new entry also cancels the later writes to that entry.
+    if (op === "modify" && !this.entries.has(uuid)) return;
     const before: Values = this.entries.get(uuid) ?? { kind };
     const changed = Object.entries(values).map(([name, change]) => [name, applyChange(before[name], change)]);
     this.entries.set(uuid, withoutEmpty({ ...before, ...Object.fromEntries(changed) }));
@@ -19,13 +21,14 @@ export class Ledger {
 
   /**
    * Returns the totals that no transaction may change. Money moves between the card and the paid orders, the till holds
-   * the prices of all sales and lines, and each guest takes one seat.
+   * the prices of all sales, lines and tips, each guest takes one seat, and each move records a change of the pantry.
    */
-  totals(): { readonly cents: number; readonly seats: number } {
-    const totals = { cents: 0, seats: 0 };
-    for (const { cents = 0, guests = [], kind, seats = 0, status } of this.entries.values()) {
+  totals(): { readonly cents: number; readonly seats: number; readonly cups: number } {
+    const totals = { cents: 0, seats: 0, cups: 0 };
+    for (const { cents = 0, cups = 0, guests = [], kind, seats = 0, status } of this.entries.values()) {
       totals.cents += (kind === "account" ? 1 : -1) * Number(cents) + (status === "paid" ? PRICE : 0);
       totals.seats += Number(seats) + (guests as unknown[]).length;
+      totals.cups += (kind === "pantry" ? 1 : -1) * Number(cups);
     }
     return totals;
   }

@@ -1,60 +1,89 @@
 import { deepStrictEqual, ok } from "node:assert/strict";
 import { setImmediate } from "node:timers/promises";
 import { type Client, type EntryDraft, subscribeDraft } from "@concordat/client";
-import type { SyncRequest } from "@concordat/client/protocol";
 import type { Kinds } from "@concordat/replica";
-import type { Device, Library, TestNode } from "../sync-world.js";
-import { type Action, actionIdsIn, isVisible, type Plan, type Situation } from "./actions.js";
-import { callsOf, type Fixtures, RELEASES, type Values } from "./cafe.js";
-import { describeAction, type Referee } from "./referee.js";
+import type { Library } from "../sync-world.js";
+import {
+  type Action,
+  actionIdsIn,
+  createAction,
+  describeAction,
+  isVisible,
+  type Plan,
+  type Situation,
+} from "./actions.js";
+import { callsOf, type Fixtures, makeCall, RELEASES, type Values } from "./cafe.js";
+import type { Connection, Incident } from "./connection.js";
+import type { Referee } from "./referee.js";
 
-/** Loses one request that carries writes, or its response, after letting `after` such requests pass. */
-export interface Loss {
-  readonly of: "request" | "response";
-  readonly after: number;
+export interface TabletOptions {
+  readonly library?: Library | undefined;
+  readonly tabCount: number;
+  readonly strict: boolean;
 }
 
-/** A real client, together with the record of what its user has done. */
+/** An item of `status().rejected`, with the actions that it contains. */
+export interface Item {
+  readonly id: string;
+  readonly actions: readonly Action[];
+  readonly mayHaveBeenApplied: boolean;
+}
+
+/** Runs inside the callback of a transaction or of a retry. */
+export type Callback = (transaction: object) => Promise<void>;
+
+/** The tabs of a real client, together with the record of what their user has done. */
 export class Tablet {
-  db!: Client<Kinds>;
+  readonly tabs: Client<Kinds>[] = [];
+  /** The index of the tab that the user is using. */
+  tab = 0;
   release: 0 | 1 = 0;
-  /** The first violation that the referee has found during a request. It is thrown after the sync. */
-  #violation: unknown;
-  #loss: Loss | undefined;
   /** The actions in the order in which they were last queued. */
-  readonly #history = new Set<Action>();
+  readonly history = new Set<Action>();
   #form: EntryDraft<Values> | undefined;
+  #formTab = 0;
   #closeForm: (() => void) | undefined;
 
   constructor(
-    private readonly device: Device,
-    private readonly fixtures: Fixtures,
+    readonly connection: Connection,
+    readonly fixtures: Fixtures,
     private readonly referee: Referee,
-    private readonly library: Library | undefined,
+    private readonly options: TabletOptions,
   ) {}
 
+  get db(): Client<Kinds> {
+    return this.tabs[this.tab] as Client<Kinds>;
+  }
+
+  /** Closes and opens all tabs. */
   async reload(): Promise<void> {
+    const [{ device, fetch }, { library, strict, tabCount }] = [this.connection, this.options];
     this.#closeForm?.();
     this.#form = undefined;
-    await this.db?.close();
-    this.db = await this.device.openTab({ kinds: RELEASES[this.release], fetch: this.#fetch }, this.library);
+    for (const tab of this.tabs.splice(0)) await tab.close();
+    while (this.tabs.length < tabCount)
+      this.tabs.push(await device.openTab({ kinds: RELEASES[this.release], fetch, strict }, library));
   }
 
   situation(id: string, pick: number): Situation {
+    const { db } = this;
     return {
       id,
       pick,
       fixtures: this.fixtures,
-      history: [...this.#history],
+      history: [...this.history],
       isCounter: (name) => this.#isCounter(name),
-      read: async ({ kind, uuid }) => (await callsOf(this.db, kind).get(uuid))?.attributes,
-      newUuid: () => this.db.newUuid(),
+      read: async ({ kind, uuid }) => (await callsOf(db, kind).get(uuid))?.attributes,
+      query: async (kind, where) => (await callsOf(db, kind).query({ where })).entries,
+      newUuid: () => db.newUuid(),
     };
   }
 
-  /** Enters an assignment in the product's form without saving it, and opens the form if necessary. */
+  /** Enters an assignment in the product's form without saving it, and opens the form in the current tab if necessary. */
   async type({ calls }: Plan): Promise<void> {
-    if (!this.#form) {
+    if (!this.#form || this.#formTab !== this.tab) {
+      this.#closeForm?.();
+      this.#formTab = this.tab;
       const entry = await callsOf(this.db, "product").get(this.fixtures.product.uuid);
       this.#closeForm = subscribeDraft(this.db, "product", entry as never, (draft) => {
         this.#form = draft as EntryDraft<Values>;
@@ -65,106 +94,125 @@ export class Tablet {
     this.#form?.set({ crates, marks: { ...Object(this.#form.values.marks), ...marks.set } });
   }
 
-  /** @param syncsMeanwhile whether the server's responses arrive while the transaction's callback is running. */
-  async perform(id: string, plan: Plan, syncsMeanwhile: boolean): Promise<void> {
-    const action: Action = {
-      ...plan,
-      id,
-      fate: "queued",
-      bases: [],
-      wasRefused: false,
-      isTrimmed: false,
-      timesQueued: 0,
-      timesListed: 0,
-    };
-    this.#queue(action);
+  /** @param wait runs in the transaction's callback, after the user has read the values and before the writes. */
+  async perform(id: string, plan: Plan, wait?: Callback): Promise<Action> {
+    const action = createAction(id, plan);
+    const queue = this.#prepare([action]);
     if (plan.assigns && this.#isCounter(plan.assigns))
-      for (const one of this.#history) one.isTrimmed ||= one.assigns === plan.assigns && one.fate === "listed";
+      for (const one of this.history) one.isTrimmed ||= one.assigns === plan.assigns && one.fate === "listed";
     if (plan.isUpload) {
       for (const { kind, uuid } of plan.calls) await callsOf(this.db, kind).putFile(uuid, "photo", new File([id], id));
     } else if (plan.assigns === "crates") {
       await setImmediate();
       await this.#form?.save();
-    } else await this.#transact(action, syncsMeanwhile ? this.db.sync() : undefined);
-    this.#observeItems();
+    } else
+      await this.db.transact(async (transaction) => {
+        await wait?.(transaction);
+        for (const call of plan.code ?? plan.calls) await makeCall(transaction, call, this.release);
+      });
+    queue();
+    await this.observeItems();
+    return action;
   }
 
-  /** Syncs, and returns whether the loss has occurred. */
-  async sync(loss?: Loss): Promise<boolean> {
-    this.#loss = loss;
-    let isLost = false;
-    await this.db.sync().catch((error: unknown) => {
-      isLost = loss !== undefined && this.#loss === undefined;
-      if (!isLost) throw this.#violation ?? error;
+  /** Syncs the current tab or the given tabs, and returns whether the sync has failed for an expected reason. */
+  async sync(script: readonly Incident[] = [], tabs = [this.db]): Promise<boolean> {
+    const { connection } = this;
+    const { failureCount, script: interrupted } = connection;
+    connection.script = [...script];
+    const results = await Promise.allSettled(tabs.map((tab) => tab.sync()));
+    connection.script = interrupted;
+    const failure = results.find((one) => one.status === "rejected");
+    // A node that lacks an entry lets a resent transaction wait for it.
+    const isWaiting = this.referee.circumstances.roams && failure?.reason.code === "server_busy";
+    if (!failure) connection.observeSuccess();
+    else if (connection.failureCount === failureCount && !isWaiting) throw connection.violation ?? failure.reason;
+    await this.observeItems();
+    return failure !== undefined;
+  }
+
+  /**
+   * Starts a sync whose requests wait until the returned function is called. A callback needs this to sync its own tab,
+   * because a sync that starts later would wait for that callback.
+   */
+  holdSync(script: readonly Incident[] = []): () => Promise<void> {
+    let open: () => void;
+    this.connection.gate = new Promise((resolve) => {
+      open = resolve;
     });
-    this.#loss = undefined;
-    this.#observeItems();
-    return isLost;
+    const syncing = this.sync(script);
+    return async () => {
+      open();
+      await syncing;
+    };
   }
 
-  /** Returns the actions of each item that the client lists. */
-  items(): { readonly id: string; readonly actions: Action[] }[] {
-    return this.db.status().rejected.map(({ id, writes }) => {
+  items(): Item[] {
+    return this.db.status().rejected.map(({ id, mayHaveBeenApplied, writes }) => {
       const ids = writes.flatMap(({ changes }) => actionIdsIn(changes));
-      return { id, actions: [...this.#history].filter((one) => ids.includes(one.id)) };
+      return { id, mayHaveBeenApplied, actions: [...this.history].filter((one) => ids.includes(one.id)) };
     });
   }
 
+  /** Retries or discards one of the items, if there are any. */
   async resolve(choice: "retry" | "discard", pick: number): Promise<void> {
     const items = this.items();
     const item = items[pick % items.length];
     if (item === undefined) return;
-    for (const action of item.actions) {
-      if (choice === "discard") action.fate = "discarded";
-      // A retry skips the values that the user has typed over.
-      else if (action.name === "edit" && action !== item.actions.at(-1)) action.fate = "replaced";
-      else this.#queue(action);
+    if (choice === "retry" && !item.actions.some(({ isNeverRetried }) => isNeverRetried)) {
+      await this.retry(item);
+      return;
     }
-    await this.db[choice](item.id);
-    this.#observeItems();
+    for (const action of item.actions) Object.assign(action, { fate: "discarded" }).uses.add("client.discard");
+    await this.db.discard(item.id);
+    await this.observeItems();
   }
 
-  #queue(action: Action): void {
-    this.#history.delete(action);
-    const bases = action.isTrimmed ? [] : action.basesAmong([...this.#history].filter(isVisible));
-    this.#history.add(Object.assign(action, { bases, fate: "queued", wasRefused: false }));
-    action.timesQueued += 1;
-    this.referee.actionsById.delete(action.id);
-    this.referee.actionsById.set(action.id, action);
-  }
+  /** Retries an item. Returns false if another tab has retried or discarded the item while `amend` was running. */
+  async retry({ actions, id }: Item, amend?: Callback): Promise<boolean> {
+    // A retry skips the values that the user has typed over.
+    const replaced = actions.filter((one) => one.name === "edit" && one !== actions.at(-1));
+    const retried = actions.filter((one) => !replaced.includes(one));
+    const [queue, timesQueued] = [this.#prepare(retried), retried.map((one) => one.timesQueued)];
+    // A retry overwrites the values that are visible when it begins.
+    const first = retried.find(({ saw }) => saw);
+    const visible = first?.saw && (await callsOf(this.db, first.saw.kind).get(first.saw.uuid))?.attributes;
+    await (amend ? this.db.retry(id, amend) : this.db.retry(id));
 
-  async #transact(action: Action, syncing: Promise<void> | undefined): Promise<void> {
-    try {
-      await this.db.transact(async (transaction) => {
-        await syncing;
-        for (const { kind, op, uuid, values } of action.calls) {
-          const calls = callsOf(transaction, kind);
-          const { stock, ...others } = values;
-          const named = this.release === 1 && stock ? { ...others, left: stock } : values;
-          if (op === "create") await calls.create(named, { uuid });
-          else await (op === "delete" ? calls.delete(uuid) : calls[op](uuid, named));
-        }
-      });
-    } catch (error) {
-      // The other tablet's payment or void has arrived during the callback, so the user gets an error at once.
-      const isShared = action.calls.some(({ uuid }) =>
-        [this.fixtures.sharedOrder?.uuid, this.fixtures.sharedSale?.uuid].includes(uuid),
-      );
-      if (!syncing || !isShared || Object(error).name !== "ReplicaError") throw this.#violation ?? error;
-      action.fate = "discarded";
+    const isOwn = retried.every((one, at) => one.fate === "listed" && one.timesQueued === timesQueued[at]);
+    if (isOwn) {
+      for (const action of replaced) action.fate = "replaced";
+      for (const action of retried) {
+        const names = action === first ? Object.keys(action.saw?.values ?? {}) : [];
+        action.saw &&= { ...action.saw, values: Object.fromEntries(names.map((name) => [name, visible?.[name]])) };
+        action.uses.add("client.retry");
+        for (const partner of amend ? retried : []) action.partners.add(partner);
+      }
+      queue();
     }
+    await this.observeItems();
+    return isOwn;
   }
 
-  #observeItems(): void {
-    if (this.#violation) throw this.#violation;
-    const items = this.items().map(({ actions }) => actions);
-    for (const action of this.#history) {
-      const [label, holders] = [describeAction(action), items.filter((item) => item.includes(action))];
-      if (action.fate === "queued" && holders.length > 0) {
-        const hasRejectedBase = action.bases.some((base) => !isVisible(base) || items.flat().includes(base));
-        ok(action.wasRefused || hasRejectedBase, `No bystander: ${label} is listed without a cause.`);
+  /** Compares the client's list of rejections with the fates of the actions, and records the new rejections. */
+  async observeItems(): Promise<void> {
+    // A tab learns of another tab's writes asynchronously.
+    if (this.tabs.length > 1) await setImmediate();
+    if (this.connection.violation) throw this.connection.violation;
+    const items = this.items();
+    const listed = items.flatMap(({ actions }) => actions);
+    const hasCause = ({ bases, hasLostBase, unseenBases, wasRefused }: Action): boolean =>
+      wasRefused || hasLostBase || [...bases, ...unseenBases].some((one) => !isVisible(one) || listed.includes(one));
+    for (const action of this.history) {
+      const [label, holders] = [describeAction(action), items.filter(({ actions }) => actions.includes(action))];
+      const isInDoubt = holders.some(({ mayHaveBeenApplied }) => mayHaveBeenApplied);
+      const isElsewhere = action.fate === "applied" && isInDoubt && this.referee.circumstances.roams;
+      action.wasInDoubt ||= isInDoubt;
+      if ((action.fate === "queued" || isElsewhere) && holders.length > 0) {
+        const partners = [...action.partners].filter((one) => holders[0]?.actions.includes(one));
+        ok([action, ...partners].some(hasCause), `No bystander: ${label} is listed without a cause.`);
         const isSeparated = action.bases.some((base) =>
-          items.some((item) => item.includes(base) && item !== holders[0]),
+          items.some((item) => item.actions.includes(base) && item !== holders[0]),
         );
         ok(action.isTrimmed || !isSeparated, `No orphan: ${label} could be retried without its base.`);
         action.fate = "listed";
@@ -178,32 +226,28 @@ export class Tablet {
     }
   }
 
-  #isCounter(name: string): boolean {
-    return name !== "shelf" || this.release === 1;
+  /** Finds the bases of actions among those that are visible now. The returned function records the actions as queued. */
+  #prepare(actions: readonly Action[]): () => void {
+    const findBases = (action: Action, at: number): readonly Action[] =>
+      action.isTrimmed ? [] : action.basesAmong([...[...this.history].filter(isVisible), ...actions.slice(0, at)]);
+    const prepared = actions.map((action, at) => {
+      const bases = findBases(action, at);
+      return { action, bases, timesListed: bases.map((base) => base.timesListed) };
+    });
+    return () => {
+      for (const { action, bases, timesListed } of prepared) {
+        const unseenBases = findBases(action, 0).filter((base) => !bases.includes(base));
+        const hasLostBase = bases.some((base, at) => base.timesListed !== timesListed[at]);
+        this.history.delete(action);
+        this.history.add(Object.assign(action, { bases, unseenBases, hasLostBase, fate: "queued", wasRefused: false }));
+        action.timesQueued += 1;
+        this.referee.actionsById.delete(action.id);
+        this.referee.actionsById.set(action.id, action);
+      }
+    };
   }
 
-  readonly #fetch: Device["fetch"] = async (url, { signal: _, ...init }) => {
-    const request: SyncRequest | undefined = init.method === "POST" ? JSON.parse(init.body) : undefined;
-    const lost = !request || request.writes.some(({ operations }) => operations) ? this.#takeLoss() : undefined;
-    if (lost === "request") throw new TypeError("The request was lost.");
-    const headers = { ...init.headers, "x-session": this.device.session };
-    const response = await (this.device.node as TestNode).handle(new Request(url, { ...init, headers }));
-    const text = await response.text();
-    try {
-      const answer = JSON.parse(text);
-      const upload = [...this.#history].findLast(({ isUpload, subject }) => isUpload && url.includes(subject));
-      if (request) this.referee.observeExchange(request, answer);
-      else if (upload && (answer.token || answer.rejected)) this.referee.observeUpload(upload, !answer.rejected);
-    } catch (error) {
-      this.#violation ??= error;
-    }
-    if (lost === "response") throw new TypeError("The response was lost.");
-    return new Response(text, response);
-  };
-
-  #takeLoss(): Loss["of"] | undefined {
-    const loss = this.#loss;
-    this.#loss = loss?.after ? { ...loss, after: loss.after - 1 } : undefined;
-    return this.#loss ? undefined : loss?.of;
+  #isCounter(name: string): boolean {
+    return name !== "shelf" || this.release === 1;
   }
 }

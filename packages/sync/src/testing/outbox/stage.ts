@@ -1,0 +1,161 @@
+import { deepStrictEqual, ok } from "node:assert/strict";
+import { SILENT_LOG } from "@concordat/replica";
+import { Device, type Library, SyncWorld, type TestNode } from "../sync-world.js";
+import { describeAction, type Theme } from "./actions.js";
+import { callsOf, createFixtures, type Fixtures, RELEASES, type Values } from "./cafe.js";
+import { Connection } from "./connection.js";
+import { withoutEmpty } from "./ledger.js";
+import { type Circumstances, Referee } from "./referee.js";
+import { Tablet } from "./tablet.js";
+
+export interface Versions {
+  readonly client?: Library;
+  readonly server?: Library;
+}
+
+export interface Setting extends Circumstances {
+  readonly themes: readonly Theme[];
+  readonly tabletCount: number;
+  readonly tabCount?: number;
+  readonly strict?: boolean;
+  readonly hasCompactCounters?: boolean;
+  readonly versions?: Versions;
+}
+
+/** The verdicts of `allows`. The first accepts everything. */
+const VERDICTS: readonly ((write: { readonly kind: string; readonly values: Values | undefined }) => boolean)[] = [
+  () => true,
+  () => false,
+  ({ kind, values }) =>
+    kind !== "line" && values?.status !== "paid" && !values?.photo && values?.seats !== 3 && values?.cups !== -1,
+  ({ values }) => values !== undefined && values.status !== "open" && values.status !== "taken",
+  ({ kind, values = {} }) =>
+    kind !== "sale" &&
+    !values.photo &&
+    ["stock", "left", "crates", "shelf"].every((name) => !(Number(values[name]) > 100)),
+];
+
+/** The nodes, the tablets and the referee of one history. Everything is real, and runs in memory. */
+export class Stage {
+  /**
+   * An upgrade changes a default on purpose. Without a log of its own, the replica would print a warning about that.
+   */
+  readonly world = new SyncWorld({ replica: { kinds: RELEASES[0], log: { ...SILENT_LOG } } });
+  readonly tablets: Tablet[] = [];
+  readonly log: string[] = [];
+  referee!: Referee;
+
+  constructor(private readonly setting: Setting) {}
+
+  /** Opens the café, runs `takeSteps`, and checks the final state. The error of a failed check lists the steps. */
+  async play(takeSteps: () => Promise<void>): Promise<void> {
+    try {
+      await this.#start();
+      await takeSteps();
+      await this.#finish();
+    } catch (cause) {
+      throw new Error([Object(cause).message, ...this.log].join("\n  "), { cause });
+    } finally {
+      await this.world.close();
+    }
+  }
+
+  /** Chooses the verdict of `allows`. Under every verdict, no write may take more cups than the pantry has. */
+  setVerdict(die: number): void {
+    this.world.grant("ann", ["north"], {
+      kinds: Object.keys(RELEASES[0]) as never,
+      allows: ({ after, before, kind }) => {
+        const [values, former]: (Values | undefined)[] = [after?.attributes, before?.attributes];
+        const isOversold = Number(values?.cups) < Math.min(0, Number(former?.cups)) && String(kind) === "pantry";
+        return !isOversold && choose(VERDICTS, die)({ kind, values });
+      },
+    });
+  }
+
+  /** Deploys the second release. No request outlives the restart of its node. */
+  async upgrade(): Promise<void> {
+    if (this.tablets[0]?.release === 1) return;
+    for (const node of this.world.nodes) await node.restart(RELEASES[1]);
+    for (const tablet of this.tablets) {
+      tablet.connection.lateRequests.length = 0;
+      await Object.assign(tablet, { release: 1 }).reload();
+    }
+  }
+
+  async pull(to: TestNode): Promise<void> {
+    for (const from of this.world.nodes.filter((node) => node !== to)) {
+      await this.world.pull(to, from);
+      this.referee.observePull(to, from);
+    }
+  }
+
+  /** Lets each node pull the other node's changes. */
+  async meet(): Promise<void> {
+    for (const node of this.world.nodes) await this.pull(node);
+  }
+
+  logItems(tablet: Tablet): void {
+    const items = tablet.items().map(({ actions }) => actions.map(({ id }) => id).join("+"));
+    if (items.length > 0) this.log.push(`  listed: ${items.join(", ")}`);
+  }
+
+  async #start(): Promise<void> {
+    const { hasCompactCounters, roams, strict = false, tabCount = 1, tabletCount, themes, versions } = this.setting;
+    const { db } = await this.world.addNode({ library: versions?.server });
+    if (hasCompactCounters) await db.enableCompactCounters();
+    const [needed, fixtures] = [themes.flatMap(({ needs }) => needs), [] as Fixtures[]];
+    await db.transact(async (transaction) => {
+      while (fixtures.length < tabletCount) fixtures.push(await createFixtures(transaction, needed, fixtures[0]));
+    });
+    if (roams) await this.world.addNode();
+    this.referee = new Referee(fixtures.flatMap(Object.values), this.setting);
+    this.setVerdict(0);
+    for (const own of fixtures) {
+      const connection = new Connection(new Device(this.world, "ann"), this.referee, (line) => this.log.push(line));
+      const tablet = new Tablet(connection, own, this.referee, { library: versions?.client, strict, tabCount });
+      this.tablets.push(tablet);
+      await tablet.reload();
+      await tablet.sync();
+    }
+  }
+
+  /** Settles the queues under the last verdict, retries one item of each tablet, and checks the final state. */
+  async #finish(): Promise<void> {
+    const { referee, tablets, world } = this;
+    this.log.push("finish");
+    for (const tablet of tablets) await tablet.sync();
+    await this.meet();
+    this.setVerdict(0);
+    for (const tablet of tablets) await tablet.resolve("retry", 0);
+    for (const tablet of tablets) await tablet.sync();
+    await this.meet();
+    for (const tablet of this.setting.roams ? tablets : tablets.slice(0, -1)) await tablet.sync();
+
+    for (const action of referee.actionsById.values())
+      ok(action.fate !== "queued", `One fate: ${describeAction(action)} has vanished.`);
+    for (const { db } of world.nodes)
+      deepStrictEqual(
+        valuesByUuid(await db.query()),
+        referee.committed.entries,
+        "One fate: the server's data differs from its confirmed commits.",
+      );
+    if (!this.setting.versions?.server) referee.checkReports(world.rejections);
+    for (const kind of new Set(
+      [...referee.actionsById.values()].flatMap(({ calls }) => calls.map((one) => one.kind)),
+    )) {
+      const expected = valuesByUuid(await callsOf((world.nodes[0] as TestNode).db, kind).query());
+      for (const tab of tablets.flatMap(({ tabs }) => tabs))
+        deepStrictEqual(
+          [tab.status().unsent, valuesByUuid(await callsOf(tab, kind).query())],
+          [0, expected],
+          "Progress: a tablet differs from the server.",
+        );
+    }
+  }
+}
+
+export const choose = <const T>(choices: readonly T[], die: number): T => choices[die % choices.length] as T;
+
+const valuesByUuid = (page: {
+  readonly entries: readonly { uuid: string; attributes: Values }[];
+}): Map<string, Values> => new Map(page.entries.map(({ attributes, uuid }) => [uuid, withoutEmpty(attributes)]));
