@@ -40,7 +40,7 @@ export interface Action extends Plan {
   callsCommitted: number;
   saw?: Call | undefined;
   bases: readonly Action[];
-  /** The actions that would be bases, if another tab had not queued them while the action's callback was waiting. */
+  /** The actions of the same kind as its bases that another tab has queued or retried while the callback was waiting. */
   unseenBases: readonly Action[];
   /** The actions that an amendment may have joined with this one. They share its fate. */
   readonly partners: Set<Action>;
@@ -56,6 +56,8 @@ export interface Action extends Plan {
   wasRefused: boolean;
   /** Whether a later assignment has replaced the number, so that only the action's mark is left. */
   isTrimmed: boolean;
+  /** The action's place in the order of a retry. A new action takes its place when its callback begins. */
+  place: number;
   timesQueued: number;
   timesListed: number;
 }
@@ -91,6 +93,7 @@ export const createAction = (id: string, plan: Plan): Action => ({
   uses: new Set(),
   wasRefused: false,
   isTrimmed: false,
+  place: 0,
   timesQueued: 0,
   timesListed: 0,
 });

@@ -1,7 +1,7 @@
 import type { SyncRequest, SyncResponse } from "@concordat/client/protocol";
 import type { Device, TestNode } from "../sync-world.js";
 import { type Action, describeAction } from "./actions.js";
-import type { Referee } from "./referee.js";
+import { operationsOf, type Referee } from "./referee.js";
 
 /**
  * What the network does to a request. A delayed request fails on the client, but arrives later. A duplicated request
@@ -70,7 +70,7 @@ export class Connection {
     const request: SyncRequest | undefined = init.method === "POST" ? JSON.parse(init.body) : undefined;
     const all = [...this.referee.actionsById.values()];
     const actions = request
-      ? this.referee.actionsIn(request.writes.flatMap(({ operations = [] }) => operations))
+      ? this.referee.actionsIn(request.writes.flatMap(operationsOf))
       : all.filter(({ isUpload, subject }) => isUpload && url.includes(subject)).slice(-1);
     const headers = { ...init.headers, "x-session": this.device.session };
     return { node: this.device.node as TestNode, url, init: { ...init, headers }, request, actions };

@@ -1,5 +1,5 @@
 import { deepStrictEqual, ok } from "node:assert/strict";
-import type { Operation, SyncRequest, SyncResponse } from "@concordat/client/protocol";
+import type { Operation, SyncRequest, SyncResponse, Write } from "@concordat/client/protocol";
 import type { SyncRejection } from "../../index.js";
 import type { TestNode } from "../sync-world.js";
 import { type Action, actionIdsIn, describeAction } from "./actions.js";
@@ -42,12 +42,14 @@ export class Referee {
   }
 
   observeRequest(node: TestNode, { writes }: SyncRequest): void {
-    for (const { nonce, operations } of writes) if (operations?.length === 0) this.#placeholdersOn(node).add(nonce);
+    for (const write of writes)
+      if (write.operations && operationsOf(write).length === 0) this.#placeholdersOn(node).add(write.nonce);
   }
 
   /** @param isLate whether the client has stopped waiting for this response, and may have retried the actions since. */
   observeResponse(node: TestNode, { writes }: SyncRequest, { last, rejected }: SyncResponse, isLate: boolean): void {
-    for (const { nonce, number, operations = [] } of writes) {
+    for (const write of writes) {
+      const [{ nonce, number }, operations] = [write, operationsOf(write)];
       if (operations.length === 0 || this.#placeholdersOn(node).has(nonce)) continue;
       const actions = this.actionsIn(operations);
       if (number <= last && !this.#committedNonces.has(nonce)) {
@@ -137,6 +139,10 @@ export class Referee {
     return nonces;
   }
 }
+
+/** Returns the operations that a write asks the node to apply. A probe and a placeholder have none. */
+export const operationsOf = ({ carried, operations = [] }: Write): readonly Operation[] =>
+  carried?.operations ?? operations;
 
 export const isCommitted = ({ callsCommitted }: Action): boolean => callsCommitted > 0;
 

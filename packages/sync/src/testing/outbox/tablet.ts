@@ -42,6 +42,7 @@ export class Tablet {
   readonly history = new Set<Action>();
   #form: EntryDraft<Values> | undefined;
   #formTab = 0;
+  #lastPlace = 0;
   #closeForm: (() => void) | undefined;
 
   constructor(
@@ -96,7 +97,7 @@ export class Tablet {
 
   /** @param wait runs in the transaction's callback, after the user has read the values and before the writes. */
   async perform(id: string, plan: Plan, wait?: Callback): Promise<Action> {
-    const action = createAction(id, plan);
+    const action = { ...createAction(id, plan), place: this.#takePlace() };
     const queue = this.#prepare([action]);
     if (plan.assigns && this.#isCounter(plan.assigns))
       for (const one of this.history) one.isTrimmed ||= one.assigns === plan.assigns && one.fate === "listed";
@@ -150,7 +151,8 @@ export class Tablet {
   items(): Item[] {
     return this.db.status().rejected.map(({ id, mayHaveBeenApplied, writes }) => {
       const ids = writes.flatMap(({ changes }) => actionIdsIn(changes));
-      return { id, mayHaveBeenApplied, actions: [...this.history].filter((one) => ids.includes(one.id)) };
+      const actions = [...this.history].filter((one) => ids.includes(one.id));
+      return { id, mayHaveBeenApplied, actions: actions.sort((one, other) => one.place - other.place) };
     });
   }
 
@@ -185,6 +187,7 @@ export class Tablet {
       for (const action of retried) {
         const names = action === first ? Object.keys(action.saw?.values ?? {}) : [];
         action.saw &&= { ...action.saw, values: Object.fromEntries(names.map((name) => [name, visible?.[name]])) };
+        action.place = this.#takePlace();
         action.uses.add("client.retry");
         for (const partner of amend ? retried : []) action.partners.add(partner);
       }
@@ -211,9 +214,10 @@ export class Tablet {
       if ((action.fate === "queued" || isElsewhere) && holders.length > 0) {
         const partners = [...action.partners].filter((one) => holders[0]?.actions.includes(one));
         ok([action, ...partners].some(hasCause), `No bystander: ${label} is listed without a cause.`);
-        const isSeparated = action.bases.some((base) =>
-          items.some((item) => item.actions.includes(base) && item !== holders[0]),
-        );
+        // A base that another tab has retried during the callback is no longer an earlier transaction.
+        const isSeparated = action.bases
+          .filter((base) => !action.unseenBases.includes(base))
+          .some((base) => items.some((item) => item.actions.includes(base) && item !== holders[0]));
         ok(action.isTrimmed || !isSeparated, `No orphan: ${label} could be retried without its base.`);
         action.fate = "listed";
         action.timesListed += 1;
@@ -232,12 +236,12 @@ export class Tablet {
       action.isTrimmed ? [] : action.basesAmong([...[...this.history].filter(isVisible), ...actions.slice(0, at)]);
     const prepared = actions.map((action, at) => {
       const bases = findBases(action, at);
-      return { action, bases, timesListed: bases.map((base) => base.timesListed) };
+      return { action, bases, before: new Map(bases.map((base) => [base, { ...base }])) };
     });
     return () => {
-      for (const { action, bases, timesListed } of prepared) {
-        const unseenBases = findBases(action, 0).filter((base) => !bases.includes(base));
-        const hasLostBase = bases.some((base, at) => base.timesListed !== timesListed[at]);
+      for (const { action, bases, before } of prepared) {
+        const unseenBases = findBases(action, 0).filter((base) => base.timesQueued !== before.get(base)?.timesQueued);
+        const hasLostBase = bases.some((base) => base.timesListed !== before.get(base)?.timesListed);
         this.history.delete(action);
         this.history.add(Object.assign(action, { bases, unseenBases, hasLostBase, fate: "queued", wasRefused: false }));
         action.timesQueued += 1;
@@ -245,6 +249,11 @@ export class Tablet {
         this.referee.actionsById.set(action.id, action);
       }
     };
+  }
+
+  #takePlace(): number {
+    this.#lastPlace += 1;
+    return this.#lastPlace;
   }
 
   #isCounter(name: string): boolean {

@@ -133,6 +133,7 @@ export class OrdinaryRun {
     try {
       if (!(await tablet.retry(item, amend))) return;
       action.calls = [...action.calls, ...(amendment?.calls ?? [])];
+      for (const one of item.actions) one.bases = one.bases.filter((base) => one.basesAmong([base]).length > 0);
       for (const name of uses) action.uses.add(name);
     } catch (error) {
       // A retry may refuse to correct an entry that another node, or another tab's retry, has saved after all.
@@ -154,7 +155,7 @@ export class OrdinaryRun {
         if (finishOwnSync) await finishOwnSync();
         else if (!dice.oneIn(4)) await tablet.sync(script);
         if (!isOtherTab || !toleratesOtherTabs) return;
-        await this.#useTablet(tablet);
+        for (let left = dice.pick([1, 1, 2]); left > 0; left -= 1) await this.#useTablet(tablet);
         if (dice.oneIn(2)) await tablet.sync();
       });
     // A callback that reads nothing before its wait must see the same state as one that does.

@@ -34,12 +34,15 @@ const addToBill = (now: Author, cents: number): Call[] => [
   call("modify", now.fixtures.till, { cents: { increment: cents } }),
 ];
 
-/** Selects the actions that have created one of the entries. */
+/** Selects the actions that have created one of the entries, unless an amendment has deleted that entry. */
 const creatorsOf =
   (entries: readonly CafeEntry[]) =>
   (earlier: readonly Action[]): Action[] =>
     earlier.filter(({ calls }) =>
-      calls.some(({ op, uuid }) => op === "create" && entries.some((one) => one.uuid === uuid)),
+      entries.some(({ uuid }) => {
+        const own = calls.filter((one) => one.uuid === uuid);
+        return own[0]?.op === "create" && own.at(-1)?.op !== "delete";
+      }),
     );
 
 /** The amounts repeat, so that a node cannot tell two transactions apart by their increments. */

@@ -1,0 +1,70 @@
+/**
+ * The mutants of the rules for ordinary devices, in the format of `promises.mjs`. Each removes one rule, or one clause of
+ * the rule for late requests. The ordinary profile of the outbox's model must detect them all. `seed` is the first seed
+ * that detects a mutant. If the profile changes, the test continues with the other seeds up to 2,000.
+ */
+
+const CLIENT = "packages/client/src";
+const EXACTLY_ONCE = "packages/sync/src/exactly-once";
+
+const faults = [
+  {
+    name: "a callback sees what arrives while it waits",
+    seed: 1,
+    file: `${CLIENT}/local/snapshot.ts`,
+    find: "if (this.#entries === this.live) this.#entries = undefined;",
+    replace: "",
+  },
+  {
+    name: "an amendment is spread over several transactions",
+    seed: 1,
+    file: `${CLIENT}/outbox/retry-steps.ts`,
+    find: "(amended.has(at) ? at : [])",
+    replace: "[]",
+  },
+  {
+    name: "an unanswered write outlives the rejected creation that it uses",
+    seed: 1,
+    file: `${CLIENT}/outbox/dependencies.ts`,
+    find: '"confirmed" in one && one.confirmed ? []',
+    replace: '"attempts" in one && one.attempts > 0 ? []',
+  },
+  {
+    name: "a late request applies a rejected transaction",
+    seed: 1,
+    file: `${EXACTLY_ONCE}/push.ts`,
+    find: "(attempt.reason.rejected ?? attempt.reason.fork) !== undefined",
+    replace: "attempt.reason.fork !== undefined",
+  },
+  {
+    name: "a late request applies a transaction under the former client ID",
+    seed: 1,
+    file: `${EXACTLY_ONCE}/push.ts`,
+    find: "(attempt.reason.rejected ?? attempt.reason.fork) !== undefined",
+    replace: "attempt.reason.rejected !== undefined",
+  },
+  {
+    name: "a late request writes a true total under a closed client ID",
+    seed: 1,
+    file: `${EXACTLY_ONCE}/receipts/receipts.ts`,
+    find: "?.isClosed === true",
+    replace: "?.isClosed === false",
+  },
+  {
+    name: "a retry folds a correction into the creation of a saved entry",
+    seed: 1,
+    file: `${CLIENT}/write/local-writer.ts`,
+    find: "view.entries.get(uuid) || visible.get(uuid)",
+    replace: "false",
+  },
+];
+
+const FALLBACK_SEEDS = Array.from({ length: 2_000 }, (_, at) => at + 1);
+
+export const mutants = faults.map(({ seed, ...fault }) => ({
+  ...fault,
+  promise: "ordinary devices store no wrong data",
+  suite: "packages/sync/src/scenario/ordinary-devices.test.ts",
+  test: "the ordinary profile passes its seeds",
+  env: { CONCORDAT_ORDINARY_SEEDS: [...new Set([seed, ...FALLBACK_SEEDS])].join() },
+}));
