@@ -1,11 +1,11 @@
 /**
- * The mutants of the rules for ordinary devices, in the format of `promises.mjs`. Each removes one rule, or one clause of
- * the rule for late requests. The ordinary profile of the outbox's model must detect them all. `seed` is the first seed
- * that detects a mutant. If the profile changes, the test continues with the other seeds up to 2,000.
+ * The mutants of the rules for ordinary devices, in the format of `promises.mjs`. Each removes one rule, and the
+ * ordinary profile of the outbox's model must detect them all. `seed` is a seed that detects the mutant.
+ * If the profile changes, the test continues with the other seeds up to 2,000.
  */
 
 const CLIENT = "packages/client/src";
-const EXACTLY_ONCE = "packages/sync/src/exactly-once";
+const SYNC = "packages/sync/src";
 
 const faults = [
   {
@@ -31,24 +31,17 @@ const faults = [
   },
   {
     name: "a late request applies a rejected transaction",
-    seed: 1,
-    file: `${EXACTLY_ONCE}/push.ts`,
-    find: "(attempt.reason.rejected ?? attempt.reason.fork) !== undefined",
-    replace: "attempt.reason.fork !== undefined",
+    seed: 35,
+    file: `${SYNC}/exactly-once/transaction-executor.ts`,
+    find: "lateRequests.findOvertaking(this.receipts, this.request)",
+    replace: "undefined",
   },
   {
-    name: "a late request applies a transaction under the former client ID",
-    seed: 1,
-    file: `${EXACTLY_ONCE}/push.ts`,
-    find: "(attempt.reason.rejected ?? attempt.reason.fork) !== undefined",
-    replace: "attempt.reason.rejected !== undefined",
-  },
-  {
-    name: "a late request writes a true total under a closed client ID",
-    seed: 1,
-    file: `${EXACTLY_ONCE}/receipts/receipts.ts`,
-    find: "?.isClosed === true",
-    replace: "?.isClosed === false",
+    name: "a late request applies a rejected upload",
+    seed: 219,
+    file: `${SYNC}/files/write-file.ts`,
+    find: "if (earlier) throw earlier;",
+    replace: "",
   },
   {
     name: "a retry folds a correction into the creation of a saved entry",

@@ -76,7 +76,12 @@ export class Referee {
     }));
     for (const action of [...this.actionsById.values()].filter(({ isUpload }) => !isUpload)) {
       const { size } = new Set(reported.flatMap(({ actions, id }) => (actions.includes(action) ? id : [])));
-      ok(size >= action.timesListed, `Reports: the server has missed a rejection of ${describeAction(action)}.`);
+      // A node that receives the original from its partner has no use for the placeholder, which carries the report.
+      const mayBeElsewhere = this.circumstances.roams && action.wasInDoubt && isCommitted(action);
+      ok(
+        size >= action.timesListed || mayBeElsewhere,
+        `Reports: the server has missed a rejection of ${describeAction(action)}.`,
+      );
       ok(size <= action.timesQueued, `Reports: a rejection of ${describeAction(action)} has several IDs.`);
     }
     for (const action of [...this.actionsById.values()].filter(({ isUpload, wasRefused }) => isUpload && wasRefused))

@@ -205,7 +205,10 @@ export class OrdinaryRun {
     await tablet.observeItems();
     tablet.tab = (busy + 1) % tablet.tabs.length;
     this.#isInterrupting = true;
+    // The client orders its rejections by time, so the two tabs must not write in the same microsecond.
+    this.#stage.world.nowMs += 1;
     await work(tablet.tab !== busy);
+    this.#stage.world.nowMs += 1;
     this.#isInterrupting = false;
     tablet.tab = busy;
     this.#stage.log.push("  (end)");
