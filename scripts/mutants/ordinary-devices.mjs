@@ -10,21 +10,21 @@ const SYNC = "packages/sync/src";
 const faults = [
   {
     name: "a callback sees what arrives while it waits",
-    seed: 1,
+    seed: 2,
     file: `${CLIENT}/local/snapshot.ts`,
     find: "if (this.#entries === this.live) this.#entries = undefined;",
     replace: "",
   },
   {
     name: "an amendment is spread over several transactions",
-    seed: 1,
+    seed: 10,
     file: `${CLIENT}/outbox/retry-steps.ts`,
     find: "(amended.has(at) ? at : [])",
     replace: "[]",
   },
   {
     name: "an unanswered write outlives the rejected creation that it uses",
-    seed: 1,
+    seed: 112,
     file: `${CLIENT}/outbox/dependencies.ts`,
     find: '"confirmed" in one && one.confirmed ? []',
     replace: '"attempts" in one && one.attempts > 0 ? []',
@@ -45,7 +45,7 @@ const faults = [
   },
   {
     name: "a retry folds a correction into the creation of a saved entry",
-    seed: 1,
+    seed: 141,
     file: `${CLIENT}/write/local-writer.ts`,
     find: "view.entries.get(uuid) || visible.get(uuid)",
     replace: "false",

@@ -240,7 +240,9 @@ export class Tablet {
     });
     return () => {
       for (const { action, bases, before } of prepared) {
-        const unseenBases = findBases(action, 0).filter((base) => base.timesQueued !== before.get(base)?.timesQueued);
+        const unseenBases = [...bases, ...findBases(action, 0)].filter(
+          (base) => base.timesQueued !== before.get(base)?.timesQueued,
+        );
         const hasLostBase = bases.some((base) => base.timesListed !== before.get(base)?.timesListed);
         this.history.delete(action);
         this.history.add(Object.assign(action, { bases, unseenBases, hasLostBase, fate: "queued", wasRefused: false }));
