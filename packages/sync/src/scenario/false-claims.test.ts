@@ -199,9 +199,12 @@ describe("many repeats", () => {
 
   test("the event loop keeps running during the request, even with a synchronous storage", async () => {
     const { id, node, send } = await setUp();
-    const request = send(manyRepeats(id, 30));
+    let isOpen = true;
+    const request = send(manyRepeats(id, 30)).finally(() => {
+      isOpen = false;
+    });
     const seen = new Set<number | undefined>();
-    for (let turn = 0; turn < 100; turn += 1) seen.add(await nextTurn().then(() => votesOn(node, id)));
+    while (isOpen) seen.add(await nextTurn().then(() => votesOn(node, id)));
     await request;
     expect(seen.size).toBeGreaterThan(10);
   });
