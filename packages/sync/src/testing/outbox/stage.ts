@@ -22,6 +22,10 @@ export interface Setting extends Circumstances {
   readonly versions?: Versions;
 }
 
+/** A node waits for other devices for five minutes. */
+const WAIT_MS = 360_000;
+const WAITS_MAX = 3;
+
 /** The verdicts of `allows`. The first accepts everything. */
 const VERDICTS: readonly ((write: { readonly kind: string; readonly values: Values | undefined }) => boolean)[] = [
   () => true,
@@ -119,6 +123,16 @@ export class Stage {
     }
   }
 
+  /** Syncs, and skips the time for which a node lets a failing resend wait for the writes of other devices. */
+  async #syncPatiently(tablet: Tablet): Promise<void> {
+    const { clock } = this.world;
+    for (let left = WAITS_MAX; (await tablet.sync()) && left > 0; left -= 1) {
+      const { monotonicMs } = clock;
+      Object.assign(clock, { monotonicMs: () => monotonicMs() + WAIT_MS });
+      this.world.nowMs += WAIT_MS;
+    }
+  }
+
   /** Settles the queues under the last verdict, retries one item of each tablet, and checks the final state. */
   async #finish(): Promise<void> {
     const { referee, tablets, world } = this;
@@ -127,7 +141,7 @@ export class Stage {
     await this.meet();
     this.setVerdict(0);
     for (const tablet of tablets) await tablet.resolve("retry", 0);
-    for (const tablet of tablets) await tablet.sync();
+    for (const tablet of tablets) await this.#syncPatiently(tablet);
     await this.meet();
     for (const tablet of this.setting.roams ? tablets : tablets.slice(0, -1)) await tablet.sync();
 
