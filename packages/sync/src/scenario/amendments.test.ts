@@ -1,7 +1,7 @@
 // Tests that the writes of a retry's callback take effect together or not at all, and that none is dropped silently.
 import type { Client, ClientTransaction, Uuid } from "@concordat/client";
 import { PROTOCOL_LIMITS } from "@concordat/client/protocol";
-import { describe, expect, test } from "vitest";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { KINDS } from "../testing/board-kinds.js";
 import { jpeg, photoWorld } from "../testing/photo-world.js";
 import { itemSizesOf, retryAll, strictServer } from "../testing/strict-server.js";
@@ -197,6 +197,39 @@ describe("an upload between two amended transactions", () => {
     await db.sync();
     expect([itemSizesOf(db), photosAtCheck]).toEqual([[], ["valve"]]);
     expect((await node.db.kinds.task.get(task))?.attributes.status).toBe("checked");
+  });
+});
+
+describe.for(["retry", "discard"] as const)("if another tab is first to %s an item", (call) => {
+  const setUp = async () => {
+    const all = await strictServer();
+    const { db, device, rejectNext, task } = all;
+    rejectNext();
+    const order = await task.create({ area: "north", title: "Tea" });
+    await db.sync();
+    const tab = await device.openTab();
+    const warn = vi.spyOn(console, "warn").mockImplementation(() => {});
+    onTestFinished(() => warn.mockRestore());
+    return { ...all, item: firstId(db), order, tab, warn };
+  };
+
+  test.for(["before", "during"])("%s a correction, retry resolves, writes nothing and warns", async (when) => {
+    const { db, item, onServer, order, tab, warn } = await setUp();
+    if (when === "before") await tab[call](item);
+    await db.retry(item, async ({ kinds }) => {
+      await tab[call](item);
+      await kinds.task.modify(order, { title: "Coffee" });
+    });
+    await db.sync();
+    expect([itemSizesOf(db), (await onServer(order))?.title]).toEqual([[], call === "retry" ? "Tea" : undefined]);
+    expect(warn.mock.calls.join()).toContain("retry() has not applied the correction");
+  });
+
+  test("a retry without a correction does not warn", async () => {
+    const { db, item, tab, warn } = await setUp();
+    await db.retry(item, () => tab[call](item));
+    await db.retry(item);
+    expect(warn).not.toHaveBeenCalled();
   });
 });
 

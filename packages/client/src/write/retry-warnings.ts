@@ -18,3 +18,12 @@ export const warnOfAbsentRetry = (item: Item, visible: IndexedEntries, mistakes:
     mistakes.warn({ name: "absent_retry", kind, message });
   }
 };
+
+/**
+ * Warns that a retry's correction has no effect, because its item has left the list. An error would stop an application
+ * in which every tab corrects the same items automatically.
+ */
+export const warnOfLateCorrection = (id: string, mistakes: Mistakes): void => {
+  const message = `retry() has not applied the correction in its callback, because the item ${JSON.stringify(id)} is not in the rejected list. Another tab or an earlier call may have retried or discarded the item. Check the entries, and edit them if they still need the correction.`;
+  mistakes.warn({ name: "late_correction", message });
+};
