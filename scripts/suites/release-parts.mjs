@@ -14,6 +14,8 @@ export const RELEASE_PARTS = {
   "strict-seeds": ["campaign.mjs", "strict", "--count", "30"],
   "moves-seeds": ["campaign.mjs", "moves", "--count", "30"],
   "moves-without-sites-seeds": ["campaign.mjs", "moves-without-sites", "--count", "30"],
+  "ordinary-devices-seeds": ["campaign.mjs", "ordinary-devices", "--count", "500"],
+  "hostile-devices-seeds": ["campaign.mjs", "hostile-devices", "--count", "500"],
   "same-call-seeds": ["campaign.mjs", "same-call", "--count", "200"],
   "operator-seeds": ["campaign.mjs", "operator", "--count", "200"],
   "starter-seeds": ["campaign.mjs", "starter", "--count", "100"],

@@ -17,6 +17,7 @@ export const SUITE_RULES = [
       "packages/replica/src/scenario/rollback",
       "packages/simulator/src/first-seeds",
       "packages/sync/src/scenario/failover",
+      "packages/sync/src/scenario/ordinary-devices",
       "packages/sync/src/scenario/outbox-sample",
       // These files need no server.
       "packages/storage-postgres/src/{connection-parameters,libpq-environment,medium-error,server-address}",
