@@ -2,11 +2,16 @@ import { hash } from "node:crypto";
 import type { Clock, Replica, ServerUuid } from "@concordat/replica";
 import { FairMap } from "../request/fair-map.js";
 import type { ReceivedRequest, ReceivedWrite } from "../request/received-request.js";
-import { hashedUuid } from "../write/hashed-uuid.js";
 import type { Receipts } from "./receipts/receipts.js";
+import { formatMark } from "./tokens/token-marks.js";
 
 /** No proxy holds a request for this long. The limit frees a faulty client that never returns its latest token. */
 export const REMEMBERED_MS = 3_600_000;
+
+/** A mark with this prefix has a hash that identifies one refusal. */
+const PREFIX = "ffffffe";
+
+export const isRefusalMark = (mark: string): boolean => mark.startsWith(PREFIX);
 
 /** A transaction that the node has rejected, or has told its client to send under a new ID. */
 export interface Refusal {
@@ -47,7 +52,8 @@ export class LateRequests {
   observeRefusal({ by, user }: Sender, write: ReceivedWrite): void {
     const { clock, replica } = this;
     const previous = this.#refusals.get(by)?.mark ?? by;
-    const mark = hashedUuid("refusal", replica.serverUuid, clock.wallMicros(), previous) as string as ServerUuid;
+    const digits = hash("sha256", JSON.stringify([replica.serverUuid, clock.wallMicros(), previous]), "hex");
+    const mark = formatMark((PREFIX + digits).slice(0, 32));
     const untilMs = clock.monotonicMs() + REMEMBERED_MS;
     this.#refusals.delete(user, by);
     this.#refusals.set(user, by, { number: write.number, nonce: write.nonce, digest: digestOf(write), mark, untilMs });

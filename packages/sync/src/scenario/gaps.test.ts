@@ -266,3 +266,20 @@ test("a node of version 0.10 counts and relays a provisional total, and agrees a
   await world.meet();
   expect(await Promise.all([node, partner, relay].map(read))).toEqual([1_111, 1_111, 1_111]);
 });
+
+test("a token does not grow with the rejections during a gap", async () => {
+  const { world, node, db, device } = await oneDevice(1);
+  const restore = await node.backUp();
+  await db.kinds.task.create(TASK);
+  await db.sync();
+  world.nowMs += OVER_SIX_DAYS_MS;
+  for (let count = 0; count < 20; count += 1) await db.kinds.task.create(TASK);
+  await db.sync();
+  await restore();
+  world.grant("ann", ["north"], { allows: () => false });
+  await syncWithin(db, 2);
+
+  expect([gapsOf(node).length, db.status().rejected.length]).toEqual([1, 20]);
+  const lengths = device.sent.map((body): number => JSON.parse(body).token?.length ?? 0);
+  expect(Math.max(...lengths.slice(-10))).toBeLessThanOrEqual(Math.max(...lengths.slice(0, -10)));
+});

@@ -4,7 +4,7 @@ import type { TokenRow } from "@concordat/replica/internal";
 import { decodeToken, kindsInForce } from "@concordat/replica/sync";
 import { type ClientToken, encodeContent } from "../../request/client-token.js";
 import type { ReceivedRequest } from "../../request/received-request.js";
-import type { LateRequests } from "../late-requests.js";
+import { isRefusalMark, type LateRequests } from "../late-requests.js";
 import type { PushOutcome } from "../push-outcome.js";
 import type { Receipts } from "../receipts/receipts.js";
 import { RejectedIncrements } from "../rejections/rejected-increments.js";
@@ -155,14 +155,14 @@ export class ClientPosition {
     if (token && standing.state === "passing")
       return encodeContent({ rows: token.rows, marks: [...token.marks, markOf("passed", replica)] });
     const kept = hasGap(standing) && fork !== "certain" ? token : undefined;
-    const isRenewed = (mark: string): boolean => isNeededMark(mark) || isRejectionMark(mark);
+    const isRenewed = (mark: string): boolean => isNeededMark(mark) || isRejectionMark(mark) || isRefusalMark(mark);
     const keptMarks = kept ? [...kept.marks.filter((mark) => !isRenewed(mark)), markOf("waited", replica)] : [];
     // A request lists all unanswered transactions, unless it is full.
     const mayResend = writes.length >= PROTOCOL_LIMITS.writesMax || writes.some(({ number }) => number > last);
     const unanswered = token && mayResend ? readUnanswered(token, replica.serverUuid) : undefined;
     const marks = this.#visits.recordIn(withUnanswered(keptMarks, unanswered), client, this.declined);
     marks.push(...this.rejections.marksAfter(outcome, hasGap(standing)));
-    marks.push(...this.context.lateRequests.marksAfter(this.receipts, last).filter((mark) => !marks.includes(mark)));
+    marks.push(...this.context.lateRequests.marksAfter(this.receipts, last));
     if (this.#isForkDeferred) marks.push(timeMarkOf(this.context.clock.wallMicros()));
     const owed = Math.max(this.owed, this.request.last);
     // A rejection stays settled until its placeholder arrives.
