@@ -226,6 +226,29 @@ describe("a key with several values", () => {
     }
   });
 
+  it.each([[[key]], [[key, "uid"]]])("finds a moved entry when its only value in %j changes form", async (columns) => {
+    const { load, uuids } = await openDirectory();
+    await load(edition("bob"), { key: columns });
+    const before = await uuids();
+    for (const [at, mails] of [["bob", "rob"], ["bob"]].entries()) {
+      await load(edition(...mails).replace("dn: uid=ann", `dn: uid=ann,ou=${at}`), { key: columns });
+      expect(await uuids()).toEqual(before);
+    }
+  });
+
+  it.each([
+    [["bob"], ["bob", "rob"]],
+    [["bob", "rob"], ["bob"]],
+  ])("does not bring back a deleted person when another key changes from %j to %j", async (before, after) => {
+    const { load, replica, values } = await openDirectory();
+    await load(edition(...before), { key });
+    await replica.delete(
+      (await replica.list()).entries.find(({ attributes }) => attributes.uid === "ann")?.uuid as Uuid,
+    );
+    await load(edition(...after), { key });
+    expect(await values("uid")).toEqual(["bob"]);
+  });
+
   it("stops at a namesake who has only other values", async () => {
     const { load } = await openDirectory();
     await load(edition("bob"), { key });
