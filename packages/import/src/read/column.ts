@@ -1,3 +1,4 @@
+import type { Json } from "@concordat/json";
 import { type Cell, type CellRules, type CellType, isAtRisk, quoted, readCell, truthOf } from "../cell/cell.js";
 import { parsePrice } from "../cell/currency.js";
 import { BARE_NUMBER_REMEDY, isBareNumber } from "../cell/date-cell.js";
@@ -34,8 +35,8 @@ export interface Column extends CellRules {
   borrowedDecimal?: DecimalEvidence | undefined;
   /** Whether quotation marks around a cell belong to its value, unless an export would have added them. */
   readonly keepsQuotes?: boolean | undefined;
-  /** Whether a cell such as `[1]` is a string, because the schema accepts no array or object. */
-  readonly keepsBrackets?: boolean | undefined;
+  /** Returns whether a cell such as `[1]` is a string, because the schema does not accept the parsed value. */
+  readonly keepsBrackets?: ((json: Json) => boolean) | undefined;
 }
 
 /** Returns the value that a parsed cell has in its column. A column of strings keeps its cells as they are written. */
@@ -46,7 +47,7 @@ export const inColumn = (column: Column, written: string, cell: Cell): Cell => {
       ? column.type === "text" && (type === "number" || type === "boolean" || type === "ambiguous")
       : typeof json === "string"
         ? column.keepsQuotes && (column.type ?? "text") === "text" && !isAtRisk(json)
-        : column.keepsBrackets;
+        : column.keepsBrackets?.(json);
   return isString ? { type: "text", json: written } : cell;
 };
 

@@ -1,6 +1,7 @@
+import type { Json } from "@concordat/json";
 import type { StandardSchema } from "@concordat/replica";
 import { declaredTypeOf } from "../cell/declared-type.js";
-import { takesOnlyStrings } from "../cell/string-validator.js";
+import { takesOnlyStrings, takesStructure } from "../cell/string-validator.js";
 import type { Column } from "./column.js";
 import type { Schema } from "./import-options.js";
 
@@ -28,6 +29,8 @@ export interface DeclaredStrings {
   readonly isUnanimous: boolean;
   /** Whether any of the kinds declares a set, whose cells may be JSON arrays. */
   readonly hasSets: boolean;
+  /** Returns whether all of the kinds need a string instead of the given array or object. */
+  readonly rejectsStructure: (json: Json) => boolean;
 }
 
 /**
@@ -40,12 +43,11 @@ export const findDeclaredStrings = (
   [name = "", ...members]: readonly string[],
   cells: readonly string[],
 ): DeclaredStrings => {
+  const membersWithin = (rules: Rules): readonly string[] => members.slice(Number(rules.merge === "map"));
   const holdsStrings = (rules: Rules): boolean => {
-    const isMap = rules.merge === "map";
-    if (isMap && members.length === 0) return false;
-    const within = members.slice(Number(isMap));
-    const validator = rules.type ?? (rules.merge === "register" ? rules.validate : undefined);
-    if (Object(validator)["~standard"]) return takesOnlyStrings(validator as StandardSchema, within, cells);
+    if (rules.merge === "map" && members.length === 0) return false;
+    const [validator, within] = [validatorOf(rules), membersWithin(rules)];
+    if (validator) return takesOnlyStrings(validator, within, cells);
     return within.length === 0 && (declaredTypeOf(rules) ?? rules.inputType) === "string";
   };
   const merged = schema[name];
@@ -57,5 +59,15 @@ export const findDeclaredStrings = (
     kinds: strings.map(({ kind }) => kind),
     isUnanimous: strings.length > 0 && strings.length === typed.length,
     hasSets: strings.some(({ rules }) => rules.merge === "set"),
+    rejectsStructure: (json) =>
+      strings.every(({ rules }) => {
+        const validator = validatorOf(rules);
+        return !validator || !takesStructure(validator, membersWithin(rules), json);
+      }),
   };
+};
+
+const validatorOf = (rules: Rules): StandardSchema | undefined => {
+  const validator = rules.type ?? (rules.merge === "register" ? rules.validate : undefined);
+  return Object(validator)["~standard"] ? (validator as StandardSchema) : undefined;
 };

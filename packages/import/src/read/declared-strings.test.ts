@@ -1,4 +1,5 @@
 import type { Kinds } from "@concordat/replica";
+import * as v from "valibot";
 import { describe, expect, it } from "vitest";
 import { openImporting, transforming } from "./testing/importing-replica.js";
 
@@ -86,6 +87,26 @@ describe("a column that is declared as a string", () => {
     const { content, load } = await openImporting({ item: { code: { type: transforming(validate) } } } as Kinds);
     await load(`code\n${codes.toReversed().join("\n")}\n`, { kind: "item" });
     expect((await content()).map(({ code }) => code)).toEqual(codes);
+  });
+
+  it.each([
+    ["an enum", v.picklist(["07", "10"]), "10", "10"],
+    ["a union of literals", v.union([v.literal("1.10"), v.literal("1.20")]), "1.10", "1.10"],
+    ["a word or a number", v.union([v.literal("none"), v.literal(25)]), "25", 25],
+    ["a string or an array", v.union([v.string(), v.array(v.number())]), "[1]", [1]],
+    ["a string or an array of other elements", v.union([v.string(), v.array(v.boolean())]), "[1]", "[1]"],
+    ["a string or an object", v.union([v.string(), v.object({ a: v.number() })]), '"{""a"":1}"', { a: 1 }],
+  ])("follows the validator of %s if the first value comes late", async (_, type, cell, code) => {
+    const { content, load } = await openImporting({ item: { code: { type } } } as Kinds);
+    await load(`id;code;note\n${firstRows()}a;${cell};\n`, ITEMS);
+    expect((await content()).find(({ id }) => id === "a")?.code).toEqual(code);
+  });
+
+  it("follows the validator of each property of an object", async () => {
+    const type = v.object({ eu: v.picklist(["38", "40"]), cm: v.number(), other: v.unknown() });
+    const { content, load } = await openImporting({ item: { size: { type } } } as Kinds);
+    await load("size.eu;size.cm;size.other\n38;24;7\n", { kind: "item" });
+    expect(await content()).toEqual([{ kind: "item", size: { eu: "38", cm: 24, other: 7 } }]);
   });
 });
 
