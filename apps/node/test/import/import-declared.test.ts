@@ -84,3 +84,11 @@ it("a dry run reports an unreadable line even if the node is not running", async
   const { exitCode, stderr } = await desk.tryImport('id,name\n1,Ann\n2,"Bob\n', "--dry-run");
   expect([exitCode, stderr]).toEqual([1, expect.stringContaining("line 3 starts a quoted value")]);
 });
+
+it("a dry run's JSON sets isText for declared strings that look like numbers", async () => {
+  const desk = await ImportingNode.start("code type=string", "name type=string");
+  const { stdout } = await desk.tryImport("code,name,price\nNULL,Ink,1\n12,Tea,2\n", "--dry-run", "--json");
+  const { columns } = JSON.parse(stdout) as { columns: Record<string, unknown>[] };
+  expect(columns.map(({ isText, type }) => `${type} ${isText}`)).toEqual(["text true", "text false", "number false"]);
+  expect(stdout).not.toMatch(/keeps|looksTyped/);
+});
