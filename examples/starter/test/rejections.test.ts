@@ -4,12 +4,18 @@ import { buffer } from "node:stream/consumers";
 import { recoverDiscarded } from "concordat";
 import type { Uuid } from "concordat/client";
 import { beforeEach, expect, test, vi } from "vitest";
+import { adjustStock } from "../shared/stock.ts";
 import { describeRejection } from "../till/describe-rejection.ts";
-import { openTestShop } from "./test-shop.ts";
+import { openTestShop, TEA } from "./test-shop.ts";
 
 type TestShop = Awaited<ReturnType<typeof openTestShop>>;
 
 const DAY = "2026-03-02";
+const PARTLY_RECORDED = {
+  title: expect.stringContaining("only in part"),
+  advice: expect.stringContaining("enter it again only if it is missing"),
+  canRetry: false,
+};
 
 beforeEach(() => {
   vi.useFakeTimers({ toFake: ["Date"], shouldAdvanceTime: true, now: new Date(`${DAY}T09:00Z`) });
@@ -88,10 +94,75 @@ test("the till and the owner's page name a refund that was rejected with its pay
     { subject: "A card payment of €6.00", reason: expect.stringContaining("did not have the order") },
     { subject: "A refund of €6.00", reason: expect.stringContaining("depended on an earlier") },
   ]);
+});
 
-  // The refund never reached a node, so the payment's return does not settle the item.
+test("a refund that cannot be retried behind its returned payment is entered again", async () => {
+  const shop = await openAfterPayment();
+  const { bob, order, owner } = shop;
+  await bob.refund(order);
+  await restoreWithoutAnn(shop, shop.backup);
   await returnOriginals(shop);
-  expect((await review(shop, shop.order)).isRecorded).toBeUndefined();
+  const { id, ...dialog } = await review(shop, order);
+  expect(dialog).toMatchObject(PARTLY_RECORDED);
+
+  await bob.db.discard(id);
+  await bob.refund(order);
+  await shop.syncTills();
+  expect(await shop.stockIn("north")).toBe(10);
+  expect(await owner.read(DAY)).toMatchObject({ cents: 0, rejections: [{ state: "retried" }, { state: "retried" }] });
+});
+
+/** Bob makes the shop's first sale of a product that is newer than the backup. That sale creates the stock entry. */
+const openAfterNewProduct = async () => {
+  const shop = await openTestShop();
+  const backup = await buffer(shop.node.backup());
+  const product = await shop.node.kinds.product.create({ ...TEA, sku: "0043", category: "Drinks" });
+  await shop.syncTills();
+  const order = await shop.bob.orderTwoTeas("paid", product);
+  await shop.syncTills();
+  return { ...shop, backup, order, product };
+};
+
+test.for([
+  { work: "sale", stock: 6, cents: 1_200 },
+  { work: "refund", stock: 10, cents: 0 },
+  { work: "delivery", stock: 28, cents: 600 },
+])("a retry saves the $work behind a sale whose original has returned", async ({ work, stock, cents }) => {
+  const shop = await openAfterNewProduct();
+  const { bob, order, product } = shop;
+  if (work === "sale") await bob.orderTwoTeas("paid", product);
+  if (work === "refund") await bob.refund(order);
+  if (work === "delivery") await bob.db.transact((tx) => adjustStock(tx, "north", product, 20));
+  await restoreWithoutAnn(shop, shop.backup);
+  await returnOriginals(shop);
+  const { id, canRetry } = await review(shop, order);
+  expect(canRetry).toBe(true);
+
+  await bob.db.retry(id);
+  await shop.syncTills();
+  expect(bob.rejectionCodes()).toEqual([]);
+  expect([await shop.stockIn("north"), (await shop.owner.read(DAY)).cents]).toEqual([stock, cents]);
+});
+
+test("the till says that the first sale of a new product was recorded, once its original has returned", async () => {
+  const shop = await openAfterNewProduct();
+  await restoreWithoutAnn(shop, shop.backup);
+  await returnOriginals(shop);
+  expect(await review(shop, shop.order)).toMatchObject({ isRecorded: true });
+});
+
+test("a retry does not undo another till's refund of a returned sale, and is not offered again", async () => {
+  const shop = await openAfterNewProduct();
+  const { ann, bob, order, product } = shop;
+  await bob.orderTwoTeas("paid", product);
+  await restoreWithoutAnn(shop, shop.backup);
+  await returnOriginals(shop);
+  await ann.refund(order);
+  await shop.syncTills();
+  await bob.db.retry((await review(shop, order)).id);
+  await shop.syncTills();
+  expect(await review(shop, order)).toMatchObject(PARTLY_RECORDED);
+  expect([await shop.node.kinds.order.count({ status: "refunded" }), await shop.stockIn("north")]).toEqual([1, 10]);
 });
 
 test("a refund can be retried once the payment that a restore has lost is back", async () => {

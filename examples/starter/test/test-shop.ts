@@ -7,7 +7,7 @@ import type { DayReport } from "../server/report.ts";
 import { ownerRights, tillRights } from "../server/rights.ts";
 import { createTillRoute } from "../server/shop.ts";
 import { kinds } from "../shared/kinds.ts";
-import { type PaymentMethod, payOrder, placeOrder, refundOrder } from "../shared/orders.ts";
+import { type PaymentMethod, payOrder, placeOrder, recordPayment, refundOrder } from "../shared/orders.ts";
 import { registerTablet } from "../shared/tablets.ts";
 import { cashUp, sumBy } from "../shared/takings.ts";
 
@@ -26,7 +26,6 @@ export const openTestShop = async () => {
   await node.kinds.stock.create({ area: "north", product: tea, quantity: 10 });
   await node.kinds.shop.create(NORTH);
   await node.kinds.shop.create({ ...NORTH, code: "south", name: "South Quay" });
-  const twoTeas = [{ ...TEA, product: tea, quantity: 2 }];
 
   /** Signs a tablet with an empty storage in. */
   const openTill = async (name: string, till: string) => {
@@ -51,10 +50,10 @@ export const openTestShop = async () => {
     await db.transact((tx) => registerTablet(tx, cashier));
     await db.sync();
 
-    const orderTwoTeas = async (status: "open" | "paid") => {
+    const orderTwoTeas = async (status: "open" | "paid", product = tea) => {
       const { result } = await db.transact(async (tx) => {
-        const order = await placeOrder(tx, cashier, twoTeas);
-        if (status === "paid") await payOrder(tx, cashier, order, "cash");
+        const order = await placeOrder(tx, cashier, [{ ...TEA, product, quantity: 2 }]);
+        if (status === "paid") await recordPayment(tx, cashier, order, "cash");
         return order;
       });
       return result;

@@ -87,13 +87,13 @@ export class Trading {
   }
 
   async sell(tablet, { note, isPaid = true } = {}) {
-    const { placeOrder, payOrder } = tablet.isReleased ? releasedOrders : orders;
+    const { placeOrder, payOrder, recordPayment = payOrder } = tablet.isReleased ? releasedOrders : orders;
     const [cents, quantity] = [10 * (1 + this.chance.below(90)), 1 + this.chance.below(3)];
     const line = { ...PRODUCT, product: this.product, cents, quantity, ...(note && { note }) };
     const method = this.chance.pick(["cash", "card"]);
     const order = await this.#transact(tablet, async (tx) => {
       const uuid = await placeOrder(tx, tablet.cashier, [line]);
-      if (isPaid) await payOrder(tx, tablet.cashier, uuid, method);
+      if (isPaid) await recordPayment(tx, tablet.cashier, uuid, method);
       return uuid;
     });
     if (order && isPaid) await this.#record(tablet, "sale", order, cents * quantity, method);
