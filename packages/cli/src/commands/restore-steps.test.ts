@@ -33,3 +33,9 @@ it.for<[string, Partial<RestoredNode>, string[]]>([
     subjects,
   );
 });
+
+it("tells the users to keep their rejected items only if a partner can return the missing data", () => {
+  const advisesKeeping = (facts: Partial<RestoredNode>): boolean =>
+    restoreSteps({ ...ALONE, servesDevices: "yes", ...facts }).some((step) => step.includes("keep their rejected"));
+  expect([advisesKeeping({ hasPartners: true }), advisesKeeping({})]).toEqual([true, false]);
+});

@@ -40,7 +40,7 @@ const recoverySteps = ({ hasPartners, importArguments, servesDevices }: Restored
     steps.push(`If you want the discarded changes back, run: ${shellCommand("concordat", ...importArguments)}`);
   if (servesDevices !== "no")
     steps.push(
-      "Let the users retry their rejected items. An item that is entered again instead could count twice.",
+      `Let the users ${hasPartners ? "keep their rejected items until the partners are back, and then retry them" : "retry their rejected items"}. An item that is entered again instead could count twice.`,
       "Read each overwrite conflict in `concordat conflicts list`, because a resent write can have replaced a later write.",
     );
   if (mayReceiveWrites)
