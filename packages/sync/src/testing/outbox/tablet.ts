@@ -214,9 +214,11 @@ export class Tablet {
       if ((action.fate === "queued" || isElsewhere) && holders.length > 0) {
         const partners = [...action.partners].filter((one) => holders[0]?.actions.includes(one));
         ok([action, ...partners].some(hasCause), `No bystander: ${label} is listed without a cause.`);
-        // A base that another tab has retried during the callback is no longer an earlier transaction.
+        // A base is no longer an earlier transaction if it was retried during the callback, or after a roaming tablet
+        // had resent it.
         const isSeparated = action.bases
           .filter((base) => !action.unseenBases.includes(base))
+          .filter((base) => !(this.referee.circumstances.roams && base.place > action.place))
           .some((base) => items.some((item) => item.actions.includes(base) && item !== holders[0]));
         ok(action.isTrimmed || !isSeparated, `No orphan: ${label} could be retried without its base.`);
         action.fate = "listed";
