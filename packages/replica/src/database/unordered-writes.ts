@@ -1,7 +1,7 @@
 import type { Loss } from "../api/replica-status.js";
 import { chooseUnlisted, type StoredLoss, withLoss } from "./losses.js";
 
-/** One loss lists this many attributes. Further attributes are only counted and logged. */
+/** One loss lists this many attributes. Further attributes are only counted. */
 const LISTED_MAX = 100;
 
 /** A site's report truncates long messages. */
@@ -19,7 +19,7 @@ export const withUnorderedWrite = (
   write: UnorderedWrite,
   createLoss: () => Loss,
 ): readonly StoredLoss[] => {
-  const open = losses.find(({ isAcknowledged, unorderedWrites }) => unorderedWrites && !isAcknowledged);
+  const open = findOpen(losses);
   const isSame = ({ attribute, user, uuid }: UnorderedWrite): boolean =>
     uuid === write.uuid && attribute === write.attribute && user === write.user;
   if (open?.unorderedWrites?.some(isSame)) return losses;
@@ -36,6 +36,17 @@ export const withUnorderedWrite = (
   return open ? losses.map((one) => (one === open ? loss : one)) : withLoss(losses, loss);
 };
 
+/** Counts further writes in the loss that `withUnorderedWrite` has opened, without listing them. */
+export const withUnlistedWrites = (losses: readonly StoredLoss[], count: number): readonly StoredLoss[] => {
+  const open = findOpen(losses);
+  const unlistedWrites = (open?.unlistedWrites ?? 0) + count;
+  const message = describeUnorderedWrites(open?.unorderedWrites ?? [], unlistedWrites);
+  return losses.map((one) => (one === open ? { ...one, message, unlistedWrites } : one));
+};
+
+const findOpen = (losses: readonly StoredLoss[]): StoredLoss | undefined =>
+  losses.find(({ isAcknowledged, unorderedWrites }) => unorderedWrites && !isAcknowledged);
+
 export const describeUnorderedWrites = (writes: readonly UnorderedWrite[], unlistedCount = 0): string => {
   const named = writes
     .slice(0, NAMED_MAX)
@@ -45,7 +56,7 @@ export const describeUnorderedWrites = (writes: readonly UnorderedWrite[], unlis
     `A resent write may be out of order in ${named.join(", ")}${moreCount > 0 ? ` and ${moreCount} more` : ""}. ` +
     "Read the entry, ask the user which value is right, and correct the value if necessary." +
     (moreCount > 0
-      ? ` The log names every attribute, and the status lists up to ${LISTED_MAX} in "unorderedWrites".`
+      ? ` The log names further attributes, and the status lists up to ${LISTED_MAX} in "unorderedWrites".`
       : "")
   );
 };

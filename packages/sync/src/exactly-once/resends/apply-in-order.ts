@@ -16,9 +16,6 @@ import { hashFields } from "./order-marks.js";
 import type { Resend } from "./order-rules.js";
 import { needsOrder, type PlanContext, ResendPlan } from "./resend-plan.js";
 
-/** Limits the work under the write lock. A transaction has at most this many operations. */
-const FINDINGS_MAX = 1_000;
-
 export interface ApplyContext extends WriteContext {
   /** The counters that may count the transaction twice, because it retries a rejected transaction. */
   readonly doubts: readonly Counter[];
@@ -71,11 +68,17 @@ export const applyInOrder = async (context: OrderContext, write: UnpackedWrite):
   return { kind: "applied", repeatsHash: hashFields(unchanged.repeated), warnings: reportDoubts(context, doubts) };
 };
 
-/** Stores a finding for each field, and returns the distinct warnings for the log. */
+/** Stores a finding for each attribute, and returns the warnings for the log. A set or a map has many fields. */
 export const reportDoubts = (
-  { rights, transaction }: Pick<WriteContext, "rights" | "transaction">,
+  { rights: { user }, transaction }: Pick<WriteContext, "rights" | "transaction">,
   fields: readonly Pick<FieldName, "attribute" | "uuid">[],
-): string[] => [...new Set(fields.slice(0, FINDINGS_MAX).map((field) => reportDoubt(transaction, rights.user, field)))];
+): string[] => {
+  if (fields.length === 0) return [];
+  const distinct = new Map(fields.map(({ attribute, uuid }) => [uuid + attribute, { uuid, attribute, user }]));
+  const writes = [...distinct.values()];
+  reportUnordered(transaction, writes);
+  return writes.map((write) => `createSync: ${describeUnorderedWrites([write])}`);
+};
 
 /** Stores the finding that a user's resent write may be out of order, and returns the warning for the log. */
 export const reportDoubt = (
@@ -84,6 +87,6 @@ export const reportDoubt = (
   { attribute, uuid }: Pick<FieldName, "attribute" | "uuid">,
 ): string => {
   const write = { uuid, attribute, user };
-  reportUnordered(transaction, write);
+  reportUnordered(transaction, [write]);
   return `createSync: ${describeUnorderedWrites([write])}`;
 };
