@@ -1,5 +1,5 @@
 import { setImmediate } from "node:timers/promises";
-import type { SyncResponse } from "@concordat/client/protocol";
+import { PROTOCOL_LIMITS, type SyncResponse } from "@concordat/client/protocol";
 import { defineKinds, openReplica, type Uuid } from "@concordat/replica";
 import { memoryStorage } from "@concordat/storage";
 import { createSync } from "@concordat/sync";
@@ -12,7 +12,23 @@ const REPEATS_PER_COUNTER = 25;
 
 const COUNTER_COUNT = 100;
 
-type Shape = (uuids: readonly Uuid[]) => (readonly object[])[];
+const { operationsMax: OPERATIONS_MAX } = PROTOCOL_LIMITS;
+
+/** The operations of each transaction of a request. */
+type Transactions = readonly (readonly object[])[];
+
+interface Shape {
+  /** Returns a request that the node applies before the measurement. */
+  readonly before?: (uuids: readonly Uuid[]) => Transactions;
+  readonly measured: (uuids: readonly Uuid[]) => Transactions;
+}
+
+const saleOf = (uuid: Uuid | undefined): object => ({
+  op: "modify",
+  kind: "stock",
+  uuid,
+  changes: { left: { merge: "counter", increment: -1 } },
+});
 
 const retryOf = (uuid: Uuid | undefined, at: number): object => {
   const first = at * REPEATS_PER_COUNTER + 1;
@@ -25,24 +41,39 @@ const retryOf = (uuid: Uuid | undefined, at: number): object => {
   return { op: "modify", kind: "stock", uuid, changes: { left } };
 };
 
-/** Each shape returns the operations of each transaction. */
+const retriesOnOneCounter = (uuids: readonly Uuid[]): Transactions => uuids.map((_, at) => [retryOf(uuids[0], at)]);
+
+const manyIncrements = ([uuid]: readonly Uuid[]): object[] => Array(OPERATIONS_MAX).fill(saleOf(uuid));
+
 const SHAPES: Readonly<Record<string, Shape>> = {
-  "100 transactions on one counter": (uuids) => uuids.map((_, at) => [retryOf(uuids[0], at)]),
-  "One transaction on 100 counters": (uuids) => [uuids.map(retryOf)],
+  "2,500 repeats in 100 transactions on one counter": { measured: retriesOnOneCounter },
+  "2,500 repeats in one transaction on 100 counters": { measured: (uuids) => [uuids.map(retryOf)] },
+  "1,000 increments of a counter with 2,500 provisional increments": {
+    before: retriesOnOneCounter,
+    measured: (uuids) => [manyIncrements(uuids)],
+  },
+  // After 1,000 increments of one counter, the client's next increment of that counter needs a new client ID.
+  "Ten transactions with 999 such increments": {
+    before: retriesOnOneCounter,
+    measured: (uuids) => Array(10).fill(manyIncrements(uuids).slice(1)),
+  },
 };
 
 /**
- * Measures how long the sales of one user wait while the node handles another user's request with 2,500 `repeats`.
- * The times are CPU times of the process, so they do not depend on other programs.
+ * Measures how long the sales of one user wait while the node handles a costly request of another user. The times are
+ * CPU times of the process, so they do not depend on other programs.
  */
 export const measureRepeats = async (): Promise<string> => {
   const rows: string[][] = [];
-  for (const [name, shape] of Object.entries(SHAPES)) rows.push([name, ...(await measureShape(shape))]);
-  return markdownTable(["Request with 2,500 repeats", "The request", "Sales meanwhile", "Slowest sale"], rows);
+  for (const [name, shape] of Object.entries(SHAPES))
+    for (const isCompact of [false, true])
+      rows.push([name, isCompact ? "yes" : "no", ...(await measureShape(shape, isCompact))]);
+  return markdownTable(["Request", "Compact counters", "The request", "Sales meanwhile", "Slowest sale"], rows);
 };
 
-const measureShape = async (shape: Shape): Promise<string[]> => {
+const measureShape = async ({ before, measured }: Shape, isCompact: boolean): Promise<string[]> => {
   const db = await openReplica({ storage: memoryStorage(), kinds });
+  if (isCompact) await db.enableCompactCounters();
   const uuids: Uuid[] = [];
   while (uuids.length < COUNTER_COUNT) uuids.push(await db.kinds.stock.create({ area: "north", left: 1_000_000 }));
   const route = createSync(db, {
@@ -65,13 +96,14 @@ const measureShape = async (shape: Shape): Promise<string[]> => {
     return { last, token };
   };
   const { token } = await send("eve", "former", { last: 0 }, [{ operations: [], mayHaveCounted: true }]);
-  const retries = shape(uuids).map((operations) => ({ operations }));
-  const changes = { left: { merge: "counter", increment: -1 } };
-  const sale = { operations: [{ op: "modify", kind: "stock", uuid: uuids[0], changes }] };
+  const writesOf = (transactions: Transactions): object[] => transactions.map((operations) => ({ operations }));
+  const start = { last: 0, token };
+  const from = before ? await send("eve", "present", start, writesOf(before(uuids))) : start;
+  const [writes, sale] = [writesOf(measured(uuids)), { operations: [saleOf(uuids[0])] }];
 
   const startMs = readCpuMs();
   let isOpen = true;
-  const request = send("eve", "present", { last: 0, token }, retries).finally(() => {
+  const request = send("eve", "present", from, writes).finally(() => {
     isOpen = false;
   });
   const salesMs: number[] = [];

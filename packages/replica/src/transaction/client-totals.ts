@@ -81,12 +81,12 @@ export const includesStep = async (
   return countProvisionalParts(state, [by]) === 0 || !skipsStep(countedRowsOf(state), by, step);
 };
 
-/** Returns how many rows a counter stores for the provisional increments of these clients. */
+/** Returns how many rows a counter stores for the provisional increments of these clients, or of all clients. */
 export const countProvisionalRows = async (
   transaction: Transaction,
   uuid: Uuid,
   attribute: string,
-  clients: readonly string[],
+  clients?: readonly string[],
 ): Promise<number> => countProvisionalParts((await readCounter(transaction, uuid, attribute))[0], clients);
 
 /**

@@ -1,4 +1,4 @@
-import type { Operation } from "@concordat/client/protocol";
+import { type Operation, PROTOCOL_LIMITS } from "@concordat/client/protocol";
 import { actingAs, type ChangeId, type Transaction } from "@concordat/replica";
 import { countProvisionalRows } from "@concordat/replica/internal";
 import { kindsInForce, wasRolledBack } from "@concordat/replica/sync";
@@ -65,6 +65,7 @@ export class TransactionExecutor {
   readonly repeatsHashes = new Map<number, number>();
   readonly findings: FindingLog;
   #unanswered: Unanswered | undefined;
+  #operationCount = 0;
 
   constructor(
     private readonly context: ExecutorContext,
@@ -163,7 +164,10 @@ export class TransactionExecutor {
     if (replacements) await writeFieldReceipts(transaction, replacements);
     this.repeatsHashes.set(received.nonce, outcome.repeatsHash);
     await receipts.record(transaction, write, context, repeated);
-    if (hasGap || hasRejected || repeated.size > 0) await this.#checkProvisionalRows(transaction, operations);
+    this.#operationCount += operations.length;
+    // Plain increments add no provisional rows, but a long request may spend its time on those of earlier requests.
+    if (hasGap || hasRejected || repeated.size > 0 || this.#operationCount >= PROTOCOL_LIMITS.operationsMax)
+      await this.#checkProvisionalRows(transaction, operations);
     if (operations.length > 0) failingChecks.observeSuccess(rights.user, receipts.by);
     return outcome;
   }
@@ -208,7 +212,7 @@ export class TransactionExecutor {
       const rowCount = await countProvisionalRows(transaction, counter.uuid, counter.attribute, identities);
       if (rowCount >= PROVISIONAL_ROWS_WARNING)
         this.context.warnings.reportProvisionalRows(this.receipts.user, counter, rowCount);
-      total += rowCount;
+      total += await countProvisionalRows(transaction, counter.uuid, counter.attribute);
     }
     this.isCostly ||= total >= PROVISIONAL_ROWS_COSTLY;
   }

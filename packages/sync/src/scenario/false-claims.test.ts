@@ -7,6 +7,7 @@ import { closedMarkOf, originalMarksOf } from "../exactly-once/rejections/reject
 import { encodeContent } from "../request/client-token.js";
 import { oneDevice, syncWithin } from "../testing/one-device.js";
 import { type Members, voteFor, votesOn } from "../testing/plain-client.js";
+import { loadReleasedLibrary } from "../testing/released-library.js";
 import type { TestNode } from "../testing/sync-world.js";
 import { deviceIdOf, entryUuidOf, hashedUuid } from "../write/hashed-uuid.js";
 
@@ -93,6 +94,20 @@ describe("findings", () => {
     expect(loggedBytes()).toBeLessThan(64_000);
     expect(world.logged.at(-1)).toMatch(/at least \d+ more attributes/);
     expect(node.db.status().losses).toMatchObject([{ unlistedWrites: 900 }]);
+  });
+
+  test("the loss and the log count every finding of a request, and each attribute only once", async () => {
+    const { node, world } = await setUp();
+    const uuids = Array.from({ length: 1_500 }, (_, at) => hashedUuid("missing", at));
+    const writes = [uuids.slice(0, 750), uuids.slice(0, 750), uuids.slice(750)].map((some) => ({
+      operations: [],
+      withdrawn: { code: "not_allowed", operations: some.flatMap((uuid) => voteFor(uuid, 1)) },
+      isRetry: true,
+    }));
+    await askAsEve(node, { token: EMPTY_TOKEN, writes: numbered(writes) });
+    expect(node.db.status().losses).toMatchObject([{ unlistedWrites: 1_400 }]);
+    const namedCount = world.logged.filter((line) => String(line).includes("of entry")).length;
+    expect(world.logged.at(-1)).toContain(`at least ${1_500 - namedCount} more attributes`);
   });
 
   test("a backlog with many findings arrives in several requests, and the log names them all", async () => {
@@ -209,6 +224,20 @@ describe("many repeats", () => {
     expect(seen.size).toBeGreaterThan(10);
   });
 
+  test("the event loop also keeps running during another user's long request with plain increments", async () => {
+    const { id, node, send } = await setUp();
+    await send(manyRepeats(id, 12));
+    const operations = Array(500).fill(voteFor(id, 1)).flat();
+    let isOpen = true;
+    const request = node.post("ann", { writes: numbered(Array(6).fill({ operations })) }).finally(() => {
+      isOpen = false;
+    });
+    const seen = new Set<number | undefined>();
+    while (isOpen) seen.add(await nextTurn().then(() => votesOn(node, id)));
+    await request;
+    expect([...seen]).toEqual(expect.arrayContaining([1_800, 2_300, 2_800]));
+  });
+
   test("the operator learns once which user has slowed down which counter", async () => {
     const { id, node, send, world } = await setUp();
     await send(manyRepeats(id, 45));
@@ -218,22 +247,38 @@ describe("many repeats", () => {
       expect.stringContaining(warning),
     ]);
   });
+});
 
-  test("the largest retry that a client can make arrives, and counts once", async () => {
-    const { db, device, findings, ids, node, world } = await setUp(1_000);
+// A transaction has at most 1,000 operations and 500 KB. Each correction that is rejected in doubt adds one original.
+describe.for([
+  ["this version", undefined],
+  ["version 1.4.0", "2f61733"],
+] as const)("the largest retry of a client of %s", ([, release]) => {
+  test.for([
+    { counterCount: 1_000, originalCount: 5 },
+    { counterCount: 280, originalCount: 25 },
+  ])("arrives with $counterCount counters and $originalCount originals", async ({ counterCount, originalCount }) => {
+    const { device, findings, ids, node, world } = await setUp(counterCount);
+    const db = await device.openTab({}, release && (await loadReleasedLibrary(release)));
     await db.sync();
     const addToAll = async ({ kinds }: Parameters<Parameters<typeof db.transact>[0]>[0]): Promise<void> => {
       for (const uuid of ids) await kinds.task.modify(uuid, { votes: { increment: 1 } });
     };
-    await db.transact(addToAll);
-    world.grant("ann", ["north"], { writes: [] });
-    device.failNextWrite("lose-request");
-    await syncWithin(db, 2);
+    const rejectedId = (): string => db.status().rejected[0]?.id ?? "";
+    for (let count = 0; count < originalCount; count += 1) {
+      await (count === 0 ? db.transact(addToAll) : db.retry(rejectedId(), addToAll));
+      world.grant("ann", ["north"], { allows: () => false });
+      device.failNextWrite("lose-request");
+      await syncWithin(db, 2);
+    }
     world.grant("ann", ["north"], { allows: () => true });
-    await db.retry(db.status().rejected[0]?.id ?? "");
+    await db.retry(rejectedId());
     await db.sync();
 
-    expect(device.sent.some((body) => body.split('"repeats"').length > 1_000)).toBe(true);
-    expect([db.status().rejected, findings(), await node.db.kinds.task.count({ votes: 1 })]).toEqual([[], [], 1_000]);
+    const retry = device.sent.findLast((body) => body.includes('"repeats"')) ?? "";
+    expect(retry.split('"increment":1}').length - 1).toBe(counterCount * originalCount);
+    expect(retry.length).toBeGreaterThan(440_000);
+    const rightCount = await node.db.kinds.task.count({ votes: originalCount });
+    expect([db.status().rejected, findings(), rightCount]).toEqual([[], [], counterCount]);
   });
 });
