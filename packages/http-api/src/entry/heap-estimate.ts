@@ -12,11 +12,11 @@ const BYTES = {
   mapKey: 280,
   setElement: 140,
   storedSetElement: 110,
-  /** A stored element of a set that is edited, or replaced as a whole, needs this much more. */
+  /** A stored element of a set that is edited, or that loses the element in a replacement, needs this much more. */
   editedSetElement: 30,
-  replacedSetElement: 90,
-  /** The additional cost of a stored attribute or map key that is overwritten or removed. */
-  replacedValue: 120,
+  removedSetElement: 90,
+  /** The additional cost of a stored attribute or map key that is removed, with no given value in its place. */
+  removedValue: 120,
   /** The entries with the same value share most of the cost of updating an index. */
   indexRow: 60,
   indexedValue: 490,
@@ -29,7 +29,7 @@ const BYTES = {
 const INLINE_BYTES_MAX = 64;
 
 /** What an operation does to a stored value. An edit adds or removes some elements of a set or keys of a map. */
-export type Effect = "edited" | "replaced" | "deleted";
+export type Effect = { readonly how: "edited" | "deleted" } | { readonly how: "replaced"; readonly by?: unknown };
 
 /** Estimates the heap memory of the parts of one transaction. Each method returns the additional bytes. */
 export class HeapEstimate {
@@ -59,13 +59,12 @@ export class HeapEstimate {
   }
 
   /** Estimates what a change adds to the cost of a stored value. An edit leaves the value's index rows in place. */
-  changed(value: unknown, rules: AttributeSchema, how: Effect): number {
+  changed(value: unknown, rules: AttributeSchema, effect: Effect): number {
     if (rules.merge === "counter") return 0;
-    if (rules.merge === "map") return how === "replaced" ? countKeys(value) * BYTES.replacedValue : 0;
+    const copyBytes = effect.how === "replaced" ? replacementSizeOf(value, effect.by, rules) : 0;
+    if (rules.merge === "map") return copyBytes;
     const values = valuesOf(value, rules);
-    const elements = rules.merge === "set" ? values.length : 0;
-    if (how === "edited") return elements * BYTES.editedSetElement;
-    const copyBytes = how === "replaced" ? BYTES.replacedValue + elements * BYTES.replacedSetElement : 0;
+    if (effect.how === "edited") return values.length * BYTES.editedSetElement;
     const uniqueBytes = rules.unique || rules.uniqueWith ? values.length * BYTES.releasedUniqueValue : 0;
     return copyBytes + uniqueBytes + this.#indexRows(values, rules);
   }
@@ -99,6 +98,16 @@ const valuesOf = (value: unknown, rules: AttributeSchema): readonly unknown[] =>
   if (rules.merge !== "set") return [value];
   if (Array.isArray(value)) return value;
   return isRecord(value) ? Object.values(value).flatMap((part) => valuesOf(part, rules)) : [];
+};
+
+/** Returns the cost of replacing a stored value. The estimate of each given part already covers one stored part. */
+const replacementSizeOf = (stored: unknown, given: unknown, rules: AttributeSchema): number => {
+  if (rules.merge === "map") return Math.max(0, countKeys(stored) - countKeys(given)) * BYTES.removedValue;
+  const bytes = given === undefined ? BYTES.removedValue : 0;
+  if (rules.merge !== "set") return bytes;
+  const count = valuesOf(stored, rules).length;
+  const covered = Math.min(count, valuesOf(given, rules).length);
+  return bytes + covered * BYTES.editedSetElement + (count - covered) * BYTES.removedSetElement;
 };
 
 /** Counts the keys of a map, or of a change such as `{ set: { a: 1 } }`. */

@@ -24,6 +24,7 @@ beforeAll(async () => {
       tags: { merge: "set" },
       prices: { merge: "map" },
       members: { merge: "set", index: true },
+      codes: { merge: "set", unique: true },
       ...indexed,
     },
   });
@@ -90,6 +91,23 @@ it.for<[keyof typeof OPERATIONS, string, (entry: number) => Attributes, string]>
 ])("weighs the operation %s on four stored entries with %s", async ([name, , row, expected]) => {
   const uuids = await Promise.all(times(4, (entry) => replica.create(row(entry))));
   expect(await verdictOn(uuids.map(OPERATIONS[name]))).toBe(expected);
+});
+
+const ownCodes = (entry: number, prefix: string) => ({ codes: times(8, (at) => `${prefix}-${entry}-${at}`) });
+
+it.for<[string, (entry: number) => Attributes, (entry: number) => Attributes, string]>([
+  ["overwrites attributes", () => columns(19), () => columns(19, "c", 1), "fits"],
+  ["overwrites a map", () => ({ prices: columns(16) }), () => ({ prices: columns(16, "c", 1) }), "fits"],
+  ["overwrites a set", () => ({ tags: times(32, (at) => at) }), () => ({ tags: times(32, (at) => at + 1) }), "fits"],
+  ["keeps unique values", (at) => ownCodes(at, "kept"), (at) => ({ ...ownCodes(at, "kept"), flag: true }), "fits"],
+  ["changes unique values", (at) => ownCodes(at, "old"), (at) => ownCodes(at, "new"), "body_too_large"],
+  ["removes attributes", () => columns(32), () => ({ flag: true }), "body_too_large"],
+])("weighs a put that %s in 100 entries", async ([, before, after, expected]) => {
+  const uuids = await Promise.all(times(100, (entry) => replica.create(before(entry))));
+  const puts = uuids.map(
+    (uuid, entry): EntryOperation => ({ op: "put", uuid, attributes: after(entry), precondition: undefined }),
+  );
+  expect(await verdictOn(puts)).toBe(expected);
 });
 
 it("counts the index rows of an entry that an earlier operation has only edited", async () => {

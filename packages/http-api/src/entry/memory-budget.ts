@@ -1,8 +1,8 @@
 import type { Uuid } from "@concordat/crdt";
 import { Problem } from "@concordat/json";
-import type { AttributeSchema, Transaction } from "@concordat/replica";
+import type { AttributeSchema, Attributes, Transaction } from "@concordat/replica";
 import { entryToWrite, nameScopeOf } from "@concordat/replica/internal";
-import { isRecord, KIND, kindNamed } from "@concordat/replica/portable";
+import { isRecord, isSameGiven, KIND, kindNamed } from "@concordat/replica/portable";
 import type { EntryOperation } from "./entry-operation.js";
 import { type Effect, HeapEstimate } from "./heap-estimate.js";
 
@@ -36,7 +36,8 @@ export const expectFitsInHeap = async (
     const uuid = operation.op === "create" ? undefined : operation.uuid;
     const current = (uuid && (await entryToWrite(transaction, uuid))?.attributes) || {};
     const given = givenValues(operation);
-    const rulesOf = lookUpRules(transaction, operation.op === "save" ? operation.kind : (given[KIND] ?? current[KIND]));
+    const names = namesOf(transaction, operation.op === "save" ? operation.kind : (given[KIND] ?? current[KIND]));
+    const { rulesOf } = names;
     let givenBytes = 0;
     for (const name of Object.keys(given)) givenBytes += estimate.given(name, given[name], rulesOf(name));
     totalBytes += givenBytes;
@@ -44,16 +45,16 @@ export const expectFitsInHeap = async (
     largestBytes = Math.max(largestBytes, givenBytes);
     // A request for a single entry cannot be split, and even the largest entry must remain writable.
     if (uuid && operations.length > 1) {
-      const [counted, effectOn] = [replacedByUuid.get(uuid), effectsOf(operation, current, rulesOf)];
+      const [counted, effectOn] = [replacedByUuid.get(uuid), effectsOf(operation, current, names)];
       const replaced = counted ?? new Set<string>();
       replacedByUuid.set(uuid, replaced);
       for (const [name, value] of Object.entries(current)) {
         const [rules, effect] = [rulesOf(name), effectOn(name)];
         if (counted === undefined) totalBytes += estimate.stored(name, value, rules);
         // A further edit of the same value reuses the memory of the first one.
-        if (effect === undefined || replaced.has(name) || (effect === "edited" && counted)) continue;
+        if (effect === undefined || replaced.has(name) || (effect.how === "edited" && counted)) continue;
         totalBytes += estimate.changed(value, rules, effect);
-        if (effect !== "edited") replaced.add(name);
+        if (effect.how !== "edited") replaced.add(name);
       }
     }
     if (totalBytes + largestBytes > budgetBytes) throw tooManyValues(heapBytes, index, operations.length);
@@ -63,22 +64,26 @@ export const expectFitsInHeap = async (
 /** Returns a function that tells what an operation does to a stored attribute, or `undefined` if it does nothing. */
 const effectsOf = (
   operation: EntryOperation,
-  current: Named,
-  rulesOf: RulesOf,
+  current: Attributes,
+  { rulesOf, storedNameOf }: Names,
 ): ((name: string) => Effect | undefined) => {
-  if (operation.op === "delete") return () => "deleted";
-  const given = givenValues(operation);
-  const keepsKind = !Object.hasOwn(given, KIND) || given[KIND] === current[KIND];
-  if (!(operation.op === "modify" || operation.op === "patch") || !keepsKind) return () => "replaced";
-  // The rules identify an attribute, because a request may use its declared name instead of its stored name.
-  const effects = new Map<AttributeSchema, Effect>();
-  for (const [name, change] of Object.entries(given)) {
-    const rules = rulesOf(name);
-    const editsKeys = isRecord(change) && (operation.op === "patch" || "set" in change || "remove" in change);
-    const isEdit = rules.merge === "map" ? editsKeys : rules.merge === "set" && isRecord(change);
-    effects.set(rules, isEdit ? "edited" : "replaced");
-  }
-  return (name) => effects.get(rulesOf(name));
+  if (operation.op === "delete") return () => ({ how: "deleted" });
+  const values = givenValues(operation);
+  const given = new Map(Object.keys(values).map((name) => [storedNameOf(name), values[name]]));
+  const isPartial = operation.op === "modify" || operation.op === "patch";
+  const keepsKind = (isPartial && !given.has(KIND)) || given.get(KIND) === current[KIND];
+  return (name) => {
+    const change = given.get(name);
+    const replaced = { how: "replaced", by: change } as const;
+    if (!keepsKind) return replaced;
+    // A put writes only the attributes that differ from the stored ones.
+    if (!isPartial) return isSameGiven(current[name], change) ? undefined : replaced;
+    if (!given.has(name)) return undefined;
+    if (!isRecord(change)) return replaced;
+    const { merge } = rulesOf(name);
+    const editsKeys = operation.op === "patch" || "set" in change || "remove" in change;
+    return merge === "set" || (merge === "map" && editsKeys) ? { how: "edited" } : replaced;
+  };
 };
 
 const givenValues = (operation: EntryOperation): Named => {
@@ -86,13 +91,20 @@ const givenValues = (operation: EntryOperation): Named => {
   return "attributes" in operation ? operation.attributes : {};
 };
 
-type RulesOf = (name: string) => AttributeSchema;
+/** Looks up an attribute by its declared or its stored name. */
+interface Names {
+  readonly rulesOf: (name: string) => AttributeSchema;
+  readonly storedNameOf: (name: string) => string;
+}
 
-/** Returns a function that finds an attribute's rules by its declared or its stored name. */
-const lookUpRules = (transaction: Transaction, kindName: unknown): RulesOf => {
+const namesOf = (transaction: Transaction, kindName: unknown): Names => {
   const scope = nameScopeOf(transaction);
   const kind = scope && kindNamed(scope.kinds, kindName);
-  return (name) => (kind?.attributes.get(name) ?? kind?.byStored.get(name))?.rules ?? scope?.schema[name] ?? {};
+  const declared = (name: string) => kind?.attributes.get(name) ?? kind?.byStored.get(name);
+  return {
+    rulesOf: (name) => declared(name)?.rules ?? scope?.schema[name] ?? {},
+    storedNameOf: (name) => declared(name)?.stored ?? name,
+  };
 };
 
 const tooManyValues = (heapBytes: number, fitting: number, total: number): Problem => {
