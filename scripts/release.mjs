@@ -70,6 +70,12 @@ const tagRelease = (release) => {
   if (git("tag", "--list", release) === "") git("tag", "--annotate", "--message", release, release);
 };
 
+/** Moves a release's tag to the last commit, unless the origin has that tag. `--no-publish` tags an earlier commit. */
+const moveUnpushedTag = (release) => {
+  if (git("tag", "--list", release) !== "" && git("ls-remote", "origin", `refs/tags/${release}`) === "")
+    git("tag", "--force", "--annotate", "--message", release, release);
+};
+
 /** Pushes a branch or a tag, and returns whether the origin has accepted it. */
 const push = (ref) =>
   spawnSync("git", ["push", "--quiet", "origin", ref], { cwd: root, stdio: "inherit" }).status === 0;
@@ -126,6 +132,7 @@ const publish = ({ path, manifest: { name, version } }) => {
   const release = `${name}@${version}`;
   if (isPublished(release)) process.stdout.write(`${release} is already published.\n`);
   else {
+    moveUnpushedTag(release);
     // npm asks for a second factor only if its input and its output are the terminal.
     const stdio = ["inherit", "inherit", "pipe"];
     const { status, stderr } = npm(["publish", path, "--access=public", "--ignore-scripts", "--loglevel=warn"], stdio);
@@ -137,6 +144,12 @@ const publish = ({ path, manifest: { name, version } }) => {
     fail(`Pushing the tag ${release} failed. Fix the error above, and run this command again.`);
 };
 
+// npm keeps the options that precede `--`, and passes them on only as environment variables.
+const { npm_config_publish: keptPublish, npm_config_dry_run: keptDryRun } = process.env;
+if (!options["no-publish"] && (keptPublish === "" || keptDryRun === "true"))
+  fail(
+    "npm has kept --no-publish or --dry-run for itself, so this command would still push a release. To commit the versions without publishing them, run: npm run release -- --no-publish",
+  );
 if (git("status", "--porcelain") !== "")
   fail("The working tree has uncommitted changes. Commit or discard them, and run npm run release again.");
 // Changesets looks for the commit that added each changeset, and never stops fetching if the origin is shallow too.

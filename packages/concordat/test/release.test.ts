@@ -114,6 +114,14 @@ describe("the first release", { timeout: 600_000 }, () => {
     expect((await run(12, project, "npm", "publish", "--registry", elsewhere.url)).stderr).toContain("ENEEDAUTH");
   });
 
+  it.each(["--no-publish", "--dry-run"])("changes nothing if npm has kept the option %s (npm 11)", async (option) => {
+    const head = await git("rev-parse", "HEAD");
+    const args = ["run", "release", option, "--", "--built", "--registry", registry.url];
+    const { hasFailed, stderr } = await run(11, clone, "npm", ...args);
+    expect([hasFailed, registry.published.size, await git("rev-parse", "HEAD")], stderr).toEqual([true, 0, head]);
+    expect(stderr).toContain("npm run release -- --no-publish");
+  });
+
   it("changes nothing if a page would keep instructions for an unpublished package (npm 12)", async () => {
     const head = await git("rev-parse", "HEAD");
     fs.appendFileSync(join(clone, "docs/guides/queries.md"), "\nFirst run `npm run pack:concordat`.\n");
@@ -159,11 +167,15 @@ describe("the first release", { timeout: 600_000 }, () => {
   });
 
   it("stops when the registry reports a failure (npm 10)", async () => {
-    // The former name of --repository must keep working.
+    await expectSuccess(release(10, "--no-publish"));
+    expect([registry.published.size, await git("tag")]).toEqual([0, `concordat@${version}`]);
     registry.failsAt = 2;
+    // The former name of --repository must keep working.
     const { hasFailed, stderr } = await release(10, "--trust", "owner/repository");
     expect([hasFailed, registry.published.size], stderr).toEqual([true, 2]);
-    expect(await git("-C", origin, "rev-parse", "main")).toBe(await git("rev-parse", "HEAD"));
+    // The tag has moved to the published commit, which has the rewritten pages.
+    for (const ref of ["main", `concordat@${version}^{commit}`])
+      expect(await git("-C", origin, "rev-parse", ref), ref).toBe(await git("rev-parse", "HEAD"));
   });
 
   it("says to wait while the registry hides an uploaded version (npm 11)", async () => {
