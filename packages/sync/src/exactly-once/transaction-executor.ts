@@ -138,7 +138,8 @@ export class TransactionExecutor {
     const refusal = lateRequests.findOvertaking(this.receipts, this.request);
     if (refusal && refusal.nonce !== received.nonce) throw new LateRequest();
     if (decision.kind === "malformed") throw malformedRejection(received);
-    if (await receipts.notesOther(transaction, received)) warnings.reportReusedNumber(this.request, received.number);
+    const record = await receipts.readRecord(transaction, received);
+    if (record.hasOther) warnings.reportReusedNumber(this.request, received.number);
     if (decision.kind === "rolled-back") throw new Rejection("rolled_back");
     if (decision.kind === "fork") throw new SuspectedFork("gap");
 
@@ -151,8 +152,7 @@ export class TransactionExecutor {
       : named;
     const doubts = keepDeclared(found.doubts, operations, rights.layout.kinds);
     const write = { ...received, operations, isRetry: past !== "new", repeated };
-    const hasRejected =
-      rejections.isClosedAt(received.number) || (receipts === this.receipts && (await receipts.isClosed(transaction)));
+    const hasRejected = rejections.isClosedAt(received.number) || (receipts === this.receipts && record.isClosed);
     const context = { transaction, rights, by: receipts.by, hasGap, hasRejected, acceptsDeleted, doubts };
     const resend = past === "new" ? undefined : await this.#findResend(transaction, received, finding, past);
     const outcome = resend

@@ -20,6 +20,13 @@ interface LastWrite extends Receipt {
   readonly isClosed?: true;
 }
 
+interface LocalRecord {
+  /** Whether the node has applied another transaction under the same number. */
+  readonly hasOther: boolean;
+  /** Whether the client's ID is closed. A late request cannot know that. */
+  readonly isClosed: boolean;
+}
+
 type WriteId = Pick<Write, "number" | "nonce">;
 
 /** The status of one transaction on this node. */
@@ -113,15 +120,10 @@ export class Receipts {
     return last.number;
   }
 
-  /** Returns whether the local record has another transaction under this number. It outlasts the purge of receipts. */
-  async notesOther(transaction: Transaction, { number, nonce }: WriteId): Promise<boolean> {
+  /** Returns what the local record says about a transaction and its client. It outlasts the purge of receipts. */
+  async readRecord(transaction: Transaction, { number, nonce }: WriteId): Promise<LocalRecord> {
     const last = await this.#lastWrite(transaction);
-    return last?.number === number && last.nonce !== nonce;
-  }
-
-  /** Returns whether the local record says that the client's ID is closed. A late request cannot know that. */
-  async isClosed(transaction: Transaction): Promise<boolean> {
-    return (await this.#lastWrite(transaction))?.isClosed === true;
+    return { hasOther: last?.number === number && last.nonce !== nonce, isClosed: last?.isClosed === true };
   }
 
   /** Returns the receipt with this sequence number, if this node has all writes from its transaction. */
@@ -187,7 +189,7 @@ export class Receipts {
         `This user has written from ${clientsMax} other clients within a day. The writes will be sent later.`,
       );
     const receipt = { nonce, changeId, ...(isAfterGap && { isAfterGap }) };
-    const isClosed = hasRejected || (await this.isClosed(transaction));
+    const isClosed = hasRejected || all.some((one) => one.by === by && one.isClosed);
     const own: LastWrite = { by, number, ...receipt, ...(isClosed && { isClosed }) };
     const latest = [own, ...others].slice(0, clientsMax);
     notesIn(transaction).write(this.#noteName, JSON.stringify(latest));
