@@ -1,6 +1,7 @@
 // Tests that a transaction reads the state in which it began, whatever a sync or another tab changes during its callback.
 import type { ClientTransaction, Uuid } from "@concordat/client";
 import { describe, expect, test } from "vitest";
+import { jpeg, photoWorld } from "../testing/photo-world.js";
 import { strictServer } from "../testing/strict-server.js";
 import type { Board } from "../testing/sync-world.js";
 
@@ -122,4 +123,19 @@ test("a callback counts an unsent increment once, although a sync confirms it me
   });
   await db.sync();
   expect((await onServer())?.votes).toBe(150);
+});
+
+test("a transaction still waits for an upload, although another tab's callback began before both", async () => {
+  const { db, device, id, node, onNode, task, world } = await photoWorld();
+  const tab = await device.open();
+  const photosAtCheck: unknown[] = [];
+  const allows = async ({ kind }: { kind: string }) => kind !== "task" || photosAtCheck.push(await onNode()) > 0;
+  world.grant("ann", ["north"], { allows });
+  await db.transact(async (tx) => {
+    await tab.kinds.comment.putFile(id, "photo", jpeg("valve"));
+    await tab.kinds.task.modify(task, { status: "done" });
+    await tx.kinds.project.create({ area: "north" });
+  });
+  await db.sync();
+  expect([photosAtCheck, await node.db.kinds.project.count()]).toEqual([["valve"], 1]);
 });

@@ -56,7 +56,7 @@ export interface Action extends Plan {
   wasRefused: boolean;
   /** Whether a later assignment has replaced the number, so that only the action's mark is left. */
   isTrimmed: boolean;
-  /** The action's place in the order of a retry. A new action takes its place when its callback begins. */
+  /** The action's place in the order of a retry. An action takes its place when it is queued. */
   place: number;
   timesQueued: number;
   timesListed: number;

@@ -97,7 +97,7 @@ export class Tablet {
 
   /** @param wait runs in the transaction's callback, after the user has read the values and before the writes. */
   async perform(id: string, plan: Plan, wait?: Callback): Promise<Action> {
-    const action = { ...createAction(id, plan), place: this.#takePlace() };
+    const action = createAction(id, plan);
     const queue = this.#prepare([action]);
     if (plan.assigns && this.#isCounter(plan.assigns))
       for (const one of this.history) one.isTrimmed ||= one.assigns === plan.assigns && one.fate === "listed";
@@ -187,7 +187,6 @@ export class Tablet {
       for (const action of retried) {
         const names = action === first ? Object.keys(action.saw?.values ?? {}) : [];
         action.saw &&= { ...action.saw, values: Object.fromEntries(names.map((name) => [name, visible?.[name]])) };
-        action.place = this.#takePlace();
         action.uses.add("client.retry");
         for (const partner of amend ? retried : []) action.partners.add(partner);
       }
@@ -249,6 +248,7 @@ export class Tablet {
         this.history.delete(action);
         this.history.add(Object.assign(action, { bases, unseenBases, hasLostBase, fate: "queued", wasRefused: false }));
         action.timesQueued += 1;
+        action.place = this.#takePlace();
         this.referee.actionsById.delete(action.id);
         this.referee.actionsById.set(action.id, action);
       }
