@@ -163,7 +163,8 @@ export class TransactionExecutor {
 
     if (replacements) await writeFieldReceipts(transaction, replacements);
     this.repeatsHashes.set(received.nonce, outcome.repeatsHash);
-    await receipts.record(transaction, write, context, repeated);
+    const isClosed = hasRejected || (resend !== undefined && rejections.isClosedAt(received.number));
+    await receipts.record(transaction, write, { hasGap, hasRejected: isClosed }, repeated);
     this.#operationCount += operations.length;
     // Plain increments add no provisional rows, but a long request may spend its time on those of earlier requests.
     if (hasGap || hasRejected || repeated.size > 0 || this.#operationCount >= PROTOCOL_LIMITS.operationsMax)
@@ -238,7 +239,12 @@ export class TransactionExecutor {
     const wasAccepted = resend.kind === "confirmed";
     const isOwnChange = (change: ChangeId) => receipts.isEarlierChange(transaction, change, write.number);
     const awaitsOthers = () => this.context.resendWaits.awaitsAbsent(this.receipts, write.token);
-    return applyInOrder({ ...context, held, wasAccepted, resend, isOwnChange, awaitsOthers }, write);
+    const onSkippedIncrement = (): void => {
+      if (receipts === this.receipts && (wasAccepted || resend.isFromElsewhere))
+        this.position.rejections.observeSkippedIncrement(write.number);
+    };
+    const callbacks = { isOwnChange, awaitsOthers, onSkippedIncrement };
+    return applyInOrder({ ...context, ...callbacks, held, wasAccepted, resend }, write);
   }
 
   /** Executes a transaction under the client's former ID, under which a node has confirmed it. */

@@ -1,8 +1,9 @@
 // Tests transactions that delete, or count on, an entry that somebody else has deleted in the meantime.
 import type { ClientTransaction } from "@concordat/client";
 import type { Uuid } from "@concordat/replica";
-import { expect, test } from "vitest";
-import { oneDevice } from "../testing/one-device.js";
+import { describe, expect, test } from "vitest";
+import { oneDevice, syncWithin } from "../testing/one-device.js";
+import { votesOn } from "../testing/plain-client.js";
 import { loadReleasedLibrary } from "../testing/released-library.js";
 import { type Board, Device, type Library } from "../testing/sync-world.js";
 
@@ -71,4 +72,56 @@ test.for([
   await db.sync();
   expect((await node.db.kinds.task.query()).entries.map(({ attributes }) => attributes.title)).toEqual(kept);
   expect((await node.db.conflicts()).conflicts).toHaveLength(kept.length);
+});
+
+describe("a sale whose increment is skipped, because its product is deleted", () => {
+  const setUp = async (release?: string) => {
+    const all = await oneDevice(1, { replica: { history: true }, sync: { deletedReferences: "accept" } });
+    const { device, id, node, world } = all;
+    const db = release ? await device.openTab({}, await loadReleasedLibrary(release)) : all.db;
+    const partner = await world.addNode();
+    await db.sync();
+    const sell = (increment: number) =>
+      db.transact(async ({ kinds }) => {
+        await kinds.task.modify(id, { votes: { increment } });
+        await kinds.task.create({ area: "north", title: "Sale", blockedBy: id });
+      });
+    /** Deletes the product, lets `resend` run, reverts the deletion, and makes another sale. */
+    const sellAfterRevert = async (resend: () => Promise<unknown>): Promise<void> => {
+      const { transactionId } = await node.db.transact((tx) => tx.delete(id));
+      await resend();
+      await node.db.revert({ transactions: [transactionId as Uuid] });
+      await syncWithin(db, 3);
+      await sell(10);
+      await syncWithin(db, 3);
+      await world.meet();
+    };
+    return { ...all, db, partner, sell, sellAfterRevert };
+  };
+
+  test.for([
+    ["a confirmed sale", undefined, undefined],
+    ["an unanswered sale", "lose-response", undefined],
+    ["a confirmed sale of a client of version 1.3", undefined, "861bdba"],
+  ] as const)("does not hide the original of %s after a restore and a revert", async ([, fault, release]) => {
+    const { db, device, id, node, partner, sell, sellAfterRevert, world } = await setUp(release);
+    const restore = await node.backUp();
+    await sell(1);
+    if (fault) device.failNextWrite(fault);
+    await db.sync().catch(() => undefined);
+    await world.meet();
+    await restore();
+    await sellAfterRevert(() => syncWithin(db, 3));
+    expect([await votesOn(node, id), await votesOn(partner, id), db.status().rejected]).toEqual([11, 11, []]);
+  });
+
+  test("keeps the client's ID if only a request was lost", async () => {
+    const { db, device, id, node, sell, sellAfterRevert } = await setUp();
+    await sell(1);
+    device.failNextWrite("lose-request");
+    await expect(db.sync()).rejects.toMatchObject({ code: "offline" });
+    await sellAfterRevert(() => db.sync());
+    const clients = new Set(device.sent.map((body) => JSON.parse(body).client));
+    expect([await votesOn(node, id), clients.size]).toEqual([10, 1]);
+  });
 });

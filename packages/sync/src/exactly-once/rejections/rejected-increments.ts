@@ -102,6 +102,15 @@ export class RejectedIncrements {
     return number >= this.#closedFrom;
   }
 
+  /**
+   * Closes the client's ID, because the transaction `number` has skipped an increment that another database may have
+   * applied. The operator can revert the deletion of the counter's entry, and a later total would then hide the original.
+   */
+  observeSkippedIncrement(number: number): void {
+    // With a doubt, the ID must stay open, and the node reports the client's first increment of each counter.
+    if (readDoubt(this.#marks, this.receipts.by) === 0) this.#closedFrom = Math.min(this.#closedFrom, number);
+  }
+
   /** Finds the increments of the transaction `number` that name the rejected transactions which they repeat. */
   findRepeats(number: number, operations: readonly Operation[]): Repeats {
     const repeated = new Map<string, RepeatedIncrement[]>();
