@@ -200,24 +200,38 @@ describe("an upload between two amended transactions", () => {
   });
 });
 
-test("a correction replaces the value in a creation, even if the item begins with an upload to the new entry", async () => {
-  const { comment, db, device, onNode, task, world } = await photoWorld();
-  forbid(world, "Wrong", "again");
-  const line = await comment.create({ task, text: "Wrong" });
-  await comment.putFile(line, "photo", jpeg("valve"));
-  // The sync ends between the rejection and the upload's turn.
-  device.faultOf = () => (db.status().rejected.length > 0 ? "lose-response" : undefined);
-  await expect(db.sync()).rejects.toMatchObject({ code: "offline" });
-  device.faultOf = () => undefined;
-  await db.retry(firstId(db), ({ kinds }) => kinds.comment.modify(line, { text: "again" }));
-  await comment.putFile(line, "photo", jpeg("pump"));
-  await db.sync();
-  expect(db.status().rejected[0]?.writes.map(({ op }) => op)).toEqual(["modify", "create", "modify"]);
+describe("an item that begins with an upload to its own new entry", () => {
+  /** Queues a second faulty creation behind an older upload. */
+  const setUp = async () => {
+    const all = await photoWorld();
+    const { comment, db, device, task, world } = all;
+    forbid(world, "Wrong", "again");
+    const line = await comment.create({ task, text: "Wrong" });
+    await comment.putFile(line, "photo", jpeg("valve"));
+    // The sync ends between the rejection and the upload's turn.
+    device.faultOf = () => (db.status().rejected.length > 0 ? "lose-response" : undefined);
+    await expect(db.sync()).rejects.toMatchObject({ code: "offline" });
+    device.faultOf = () => undefined;
+    await db.retry(firstId(db), ({ kinds }) => kinds.comment.modify(line, { text: "again" }));
+    await comment.putFile(line, "photo", jpeg("pump"));
+    await db.sync();
+    expect(db.status().rejected[0]?.writes.map(({ op }) => op)).toEqual(["modify", "create", "modify"]);
+    return { ...all, line };
+  };
 
-  await db.retry(firstId(db), ({ kinds }) => kinds.comment.modify(line, { text: "better" }));
-  await db.sync();
-  expect([itemSizesOf(db), await onNode(line)]).toEqual([[], "pump"]);
-  expect((await comment.get(line))?.attributes.text).toBe("better");
+  test("keeps a correction in the creation", async () => {
+    const { comment, db, line, onNode } = await setUp();
+    await db.retry(firstId(db), ({ kinds }) => kinds.comment.modify(line, { text: "better" }));
+    await db.sync();
+    expect([itemSizesOf(db), await onNode(line)]).toEqual([[], "pump"]);
+    expect((await comment.get(line))?.attributes.text).toBe("better");
+  });
+
+  test("shows why the creation fails after a plain retry", async () => {
+    const { db } = await setUp();
+    await retryAll(db);
+    expect(db.status().rejected.map(({ code }) => code)).toContain("not_allowed");
+  });
 });
 
 describe.for(["retry", "discard"] as const)("if another tab is first to %s an item", (call) => {
