@@ -1,8 +1,8 @@
 // Tests that a transaction reads the state in which it began, whatever a sync or another tab changes during its callback.
-import type { ClientTransaction, Uuid } from "@concordat/client";
+import type { ClientStorage, ClientTransaction, Uuid } from "@concordat/client";
 import { describe, expect, test } from "vitest";
 import { jpeg, photoWorld } from "../testing/photo-world.js";
-import { strictServer } from "../testing/strict-server.js";
+import { retryAll, strictServer } from "../testing/strict-server.js";
 import type { Board } from "../testing/sync-world.js";
 
 type Transaction = Pick<ClientTransaction<Board>, "kinds">;
@@ -138,4 +138,35 @@ test("a transaction still waits for an upload, although another tab's callback b
   });
   await db.sync();
   expect([photosAtCheck, await node.db.kinds.project.count()]).toEqual([["valve"], 1]);
+});
+
+test("a retry follows the writes that another tab stores first", async () => {
+  const { db: tab, device, id, onServer, rejectNext, world } = await strictServer();
+  let beforeWrite: (() => Promise<void>) | undefined;
+  const open: ClientStorage["open"] = async (name) => {
+    const store = await device.storage.open(name);
+    const write: typeof store.write = async (...all) => {
+      const interfere = beforeWrite;
+      beforeWrite = undefined;
+      await interfere?.();
+      return store.write(...all);
+    };
+    return { ...store, write };
+  };
+  const db = await device.openTab({ storage: { open } });
+  rejectNext();
+  await db.kinds.task.modify(id, { status: "retried" });
+  await db.sync();
+  beforeWrite = async () => {
+    world.nowMs += 1_000;
+    await tab.kinds.task.modify(id, { status: "earlier" });
+  };
+  await db.retry(db.status().rejected[0]?.id ?? "");
+  expect((await db.kinds.task.get(id))?.attributes.status).toBe("retried");
+
+  world.grant("ann", ["north"], { allows: () => false });
+  await db.sync();
+  world.grant("ann", ["north"]);
+  await retryAll(db);
+  expect((await onServer())?.status).toBe("retried");
 });
