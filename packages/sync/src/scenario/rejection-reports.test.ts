@@ -20,6 +20,21 @@ test("a rejected transaction is reported with its writes, under one ID on every 
   ]);
 });
 
+test("a dependent is reported, however often a recovering node has held its request back", async () => {
+  const { world, device, db } = await oneDevice(0);
+  const other = await world.addNode();
+  const task = await db.kinds.task.create({ area: "north", title: "Sale" });
+  await db.kinds.comment.create({ task, text: "confirmed" });
+  await db.sync();
+  const uuid = await db.kinds.comment.create({ task, text: "unsent" });
+  device.node = other;
+  world.grant("ann", ["north"], { allows: ({ kind }) => kind !== "task" });
+  for (let left = 5; left > 0; left -= 1) await expect(db.sync()).rejects.toMatchObject({ code: "server_busy" });
+  await world.meet();
+  await db.sync();
+  expect(world.rejections.map(({ writes }) => writes[0]?.uuid)).toEqual([task, uuid]);
+});
+
 test("a rejected upload is reported with its reason, and a failed download is not", async () => {
   const { comment, db, id, node, world } = await photoWorld();
   world.grant("ann", ["north"], { allows: () => ({ reason: "No photos." }) });
