@@ -1,5 +1,5 @@
 import { type Operation, PROTOCOL_LIMITS } from "@concordat/client/protocol";
-import { actingAs, type ChangeId, type Transaction } from "@concordat/replica";
+import { actingAs, type ChangeId, type Transaction, type Uuid } from "@concordat/replica";
 import { countProvisionalRows } from "@concordat/replica/internal";
 import { kindsInForce, wasRolledBack } from "@concordat/replica/sync";
 import {
@@ -22,6 +22,7 @@ import { LateRequest } from "./late-requests.js";
 import { findConfirmed } from "./receipts/change-token.js";
 import { heldOperationsOf } from "./receipts/held-operations.js";
 import type { Finding, Receipts } from "./receipts/receipts.js";
+import { incrementsRevertedEntry, withSkipped } from "./rejections/skipped-increments.js";
 import { type ApplyContext, applyInOrder, type OrderOutcome } from "./resends/apply-in-order.js";
 import { readUnanswered } from "./resends/order-marks.js";
 import type { Resend, Unanswered } from "./resends/order-rules.js";
@@ -152,19 +153,25 @@ export class TransactionExecutor {
       : named;
     const doubts = keepDeclared(found.doubts, operations, rights.layout.kinds);
     const write = { ...received, operations, isRetry: past !== "new", repeated };
-    const hasRejected = rejections.isClosedAt(received.number) || (receipts === this.receipts && record.isClosed);
+    let { skipped } = record;
+    const isOwn = receipts === this.receipts;
+    if (skipped && isOwn && (await incrementsRevertedEntry({ rights, transaction }, skipped, operations)))
+      rejections.closeBefore(received.number);
+    const hasRejected = rejections.isClosedAt(received.number) || (isOwn && record.isClosed);
     const context = { transaction, rights, by: receipts.by, hasGap, hasRejected, acceptsDeleted, doubts };
     const resend = past === "new" ? undefined : await this.#findResend(transaction, received, finding, past);
+    const onSkippedIncrement = (uuid: Uuid): void => {
+      skipped = withSkipped(skipped, uuid);
+    };
     const outcome = resend
-      ? await this.#applyAgain(context, write, { finding, receipts, resend })
+      ? await this.#applyAgain({ ...context, onSkippedIncrement }, write, { finding, receipts, resend })
       : await applyNew(context, write);
     if (outcome.kind === "held") return outcome;
     if (refusal) throw new LateRequest();
 
     if (replacements) await writeFieldReceipts(transaction, replacements);
     this.repeatsHashes.set(received.nonce, outcome.repeatsHash);
-    const isClosed = hasRejected || (resend !== undefined && rejections.isClosedAt(received.number));
-    await receipts.record(transaction, write, { hasGap, hasRejected: isClosed }, repeated);
+    await receipts.record(transaction, write, context, repeated, skipped);
     this.#operationCount += operations.length;
     // Plain increments add no provisional rows, but a long request may spend its time on those of earlier requests.
     if (hasGap || hasRejected || repeated.size > 0 || this.#operationCount >= PROTOCOL_LIMITS.operationsMax)
@@ -239,12 +246,7 @@ export class TransactionExecutor {
     const wasAccepted = resend.kind === "confirmed";
     const isOwnChange = (change: ChangeId) => receipts.isEarlierChange(transaction, change, write.number);
     const awaitsOthers = () => this.context.resendWaits.awaitsAbsent(this.receipts, write.token);
-    const onSkippedIncrement = (): void => {
-      if (receipts === this.receipts && (wasAccepted || resend.isFromElsewhere))
-        this.position.rejections.observeSkippedIncrement(write.number);
-    };
-    const callbacks = { isOwnChange, awaitsOthers, onSkippedIncrement };
-    return applyInOrder({ ...context, ...callbacks, held, wasAccepted, resend }, write);
+    return applyInOrder({ ...context, held, wasAccepted, resend, isOwnChange, awaitsOthers }, write);
   }
 
   /** Executes a transaction under the client's former ID, under which a node has confirmed it. */

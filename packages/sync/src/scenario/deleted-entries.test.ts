@@ -115,13 +115,31 @@ describe("a sale whose increment is skipped, because its product is deleted", ()
     expect([await votesOn(node, id), await votesOn(partner, id), db.status().rejected]).toEqual([11, 11, []]);
   });
 
-  test("keeps the client's ID if only a request was lost", async () => {
-    const { db, device, id, node, sell, sellAfterRevert } = await setUp();
+  test("does not hide the original on a node that the client has left after a lost response", async () => {
+    const { db, device, id, node, partner, sell, sellAfterRevert, world } = await setUp();
+    await world.meet();
+    await db.sync();
+    device.node = partner;
     await sell(1);
-    device.failNextWrite("lose-request");
+    device.failNextWrite("lose-response");
     await expect(db.sync()).rejects.toMatchObject({ code: "offline" });
-    await sellAfterRevert(() => db.sync());
+    device.node = node;
+    await sellAfterRevert(() => syncWithin(db, 3));
+    expect([await votesOn(node, id), await votesOn(partner, id), db.status().rejected]).toEqual([11, 11, []]);
+  });
+
+  test("keeps the client's ID while the product stays deleted", async () => {
+    const { db, device, id, node, sell } = await setUp();
+    const other = await node.db.kinds.task.create({ area: "north", title: "Tea" });
+    const restore = await node.backUp();
+    for (const increment of [1, 1]) await sell(increment);
+    await db.sync();
+    await restore();
+    await node.db.kinds.task.delete(id);
+    await syncWithin(db, 3);
+    await db.kinds.task.modify(other, { votes: { increment: 5 } });
+    await db.sync();
     const clients = new Set(device.sent.map((body) => JSON.parse(body).client));
-    expect([await votesOn(node, id), clients.size]).toEqual([10, 1]);
+    expect([await votesOn(node, other), clients.size]).toEqual([5, 1]);
   });
 });

@@ -18,6 +18,8 @@ interface LastWrite extends Receipt {
   readonly number: number;
   /** Whether a rejection has closed the client's ID. */
   readonly isClosed?: true;
+  /** The deleted entries whose increments the client's resends have skipped. */
+  readonly skipped?: readonly Uuid[];
 }
 
 interface LocalRecord {
@@ -25,6 +27,7 @@ interface LocalRecord {
   readonly hasOther: boolean;
   /** Whether the client's ID is closed. A late request cannot know that. */
   readonly isClosed: boolean;
+  readonly skipped: readonly Uuid[] | undefined;
 }
 
 type WriteId = Pick<Write, "number" | "nonce">;
@@ -123,7 +126,8 @@ export class Receipts {
   /** Returns what the local record says about a transaction and its client. It outlasts the purge of receipts. */
   async readRecord(transaction: Transaction, { number, nonce }: WriteId): Promise<LocalRecord> {
     const last = await this.#lastWrite(transaction);
-    return { hasOther: last?.number === number && last.nonce !== nonce, isClosed: last?.isClosed === true };
+    const hasOther = last?.number === number && last.nonce !== nonce;
+    return { hasOther, isClosed: last?.isClosed === true, skipped: last?.skipped };
   }
 
   /** Returns the receipt with this sequence number, if this node has all writes from its transaction. */
@@ -173,6 +177,7 @@ export class Receipts {
     { number, nonce }: WriteId,
     { hasGap: isAfterGap, hasRejected }: Unknowns,
     repeated: RepeatedIncrements,
+    skipped: readonly Uuid[] | undefined,
   ): Promise<void> {
     const { by, clientsMax } = this;
     const { changeId } = transaction;
@@ -190,7 +195,7 @@ export class Receipts {
       );
     const receipt = { nonce, changeId, ...(isAfterGap && { isAfterGap }) };
     const isClosed = hasRejected || all.some((one) => one.by === by && one.isClosed);
-    const own: LastWrite = { by, number, ...receipt, ...(isClosed && { isClosed }) };
+    const own: LastWrite = { by, number, ...receipt, ...(isClosed ? { isClosed } : skipped && { skipped }) };
     const latest = [own, ...others].slice(0, clientsMax);
     notesIn(transaction).write(this.#noteName, JSON.stringify(latest));
     await writeReceipt(transaction, this.#uuidOf(number), receipt);

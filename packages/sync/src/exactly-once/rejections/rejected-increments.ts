@@ -103,12 +103,11 @@ export class RejectedIncrements {
   }
 
   /**
-   * Closes the client's ID, because the transaction `number` has skipped an increment that another database may have
-   * applied. The operator can revert the deletion of the counter's entry, and a later total would then hide the original.
+   * Closes the client's ID before the transaction `number`. An ID with a doubt stays open, because the node reports its
+   * first increment of each counter instead.
    */
-  observeSkippedIncrement(number: number): void {
-    // With a doubt, the ID must stay open, and the node reports the client's first increment of each counter.
-    if (readDoubt(this.#marks, this.receipts.by) === 0) this.#closedFrom = Math.min(this.#closedFrom, number);
+  closeBefore(number: number): void {
+    if (readDoubt(this.#marks, this.receipts.by) === 0) this.#closedFrom = Math.min(this.#closedFrom, number - 1);
   }
 
   /** Finds the increments of the transaction `number` that name the rejected transactions which they repeat. */
