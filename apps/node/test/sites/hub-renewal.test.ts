@@ -16,5 +16,10 @@ it("a hub switches to its new certificate without the other hub's site, which ca
   await shop.start();
   const order = await shop.put({ title: "order" });
   await eventually(() => other.has(order), Boolean, 60_000);
-  expect((await shop.status()).site?.follows).toBe(other.origin);
+  // The site sends its order while it is still copying from its new hub.
+  const status = await eventually(
+    () => shop.status(),
+    ({ site }) => site?.follows !== hub.origin,
+  );
+  expect(status.site?.follows).toBe(other.origin);
 });
