@@ -158,7 +158,7 @@ export const CLUSTER_STEPS: readonly Step[] = [
       await (await createCaller("chur")).json("join", token);
       await page
         .getByRole("table", { name: "invitations" })
-        .getByText(/^chur /)
+        .getByRole("rowheader", { name: /^chur /, includeHidden: true })
         .waitFor({ state: "detached" });
       await expectWrites(() => click("Revoke"), "chur has already joined with this invitation");
       await click("Cancel");
