@@ -155,8 +155,11 @@ export class TransactionExecutor {
     const write = { ...received, operations, isRetry: past !== "new", repeated };
     let { skipped } = record;
     const isOwn = receipts === this.receipts;
-    if (skipped && isOwn && (await incrementsRevertedEntry({ rights, transaction }, skipped, operations)))
-      rejections.closeBefore(received.number);
+    if (skipped && isOwn) {
+      // The client may have lost the response that had the mark of its closed ID.
+      const isClosed = record.isClosed || (await incrementsRevertedEntry({ rights, transaction }, skipped, operations));
+      if (isClosed) rejections.closeBefore(received.number);
+    }
     const hasRejected = rejections.isClosedAt(received.number) || (isOwn && record.isClosed);
     const context = { transaction, rights, by: receipts.by, hasGap, hasRejected, acceptsDeleted, doubts };
     const resend = past === "new" ? undefined : await this.#findResend(transaction, received, finding, past);

@@ -5,7 +5,7 @@ import { describe, expect, test } from "vitest";
 import { oneDevice, syncWithin } from "../testing/one-device.js";
 import { votesOn } from "../testing/plain-client.js";
 import { loadReleasedLibrary } from "../testing/released-library.js";
-import { type Board, Device, type Library } from "../testing/sync-world.js";
+import { type Board, Device, type Fault, type Library } from "../testing/sync-world.js";
 
 type Companion = (transaction: ClientTransaction<Board>, account: Uuid) => Promise<unknown>;
 
@@ -126,6 +126,33 @@ describe("a sale whose increment is skipped, because its product is deleted", ()
     device.node = node;
     await sellAfterRevert(() => syncWithin(db, 3));
     expect([await votesOn(node, id), await votesOn(partner, id), db.status().rejected]).toEqual([11, 11, []]);
+  });
+
+  test("causes no warning on another node, although the response that closed the ID was lost", async () => {
+    const { db, device, id, node, partner, sell, world } = await setUp();
+    const other = await node.db.kinds.task.create({ area: "north", title: "Tea" });
+    const fail = async (fault: Fault): Promise<void> => {
+      device.failNextWrite(fault);
+      await expect(db.sync()).rejects.toMatchObject({ code: "offline" });
+    };
+    await sell(1);
+    await fail("lose-request");
+    const { transactionId } = await node.db.transact((tx) => tx.delete(id));
+    await db.sync();
+    await node.db.revert({ transactions: [transactionId as Uuid] });
+    await world.meet();
+    await db.sync();
+    await sell(10);
+    await fail("lose-request");
+    await fail("lose-response");
+    await db.sync();
+    await db.kinds.task.modify(other, { votes: { increment: 5 } });
+    await db.sync();
+
+    world.logged.length = 0;
+    device.node = partner;
+    await syncWithin(db, 3);
+    expect([await votesOn(partner, id), await votesOn(partner, other), world.logged]).toEqual([10, 5, []]);
   });
 
   test("keeps the client's ID while the product stays deleted", async () => {

@@ -195,7 +195,7 @@ export class Receipts {
       );
     const receipt = { nonce, changeId, ...(isAfterGap && { isAfterGap }) };
     const isClosed = hasRejected || all.some((one) => one.by === by && one.isClosed);
-    const own: LastWrite = { by, number, ...receipt, ...(isClosed ? { isClosed } : skipped && { skipped }) };
+    const own: LastWrite = { by, number, ...receipt, ...(isClosed && { isClosed }), ...(skipped && { skipped }) };
     const latest = [own, ...others].slice(0, clientsMax);
     notesIn(transaction).write(this.#noteName, JSON.stringify(latest));
     await writeReceipt(transaction, this.#uuidOf(number), receipt);
