@@ -74,8 +74,9 @@ const parseLabels = (text: string, wrong: (what: string) => Error): Record<strin
 };
 
 const parseValue = (text: string, wrong: (what: string) => Error): number => {
-  const value =
-    { "+Inf": Number.POSITIVE_INFINITY, "-Inf": Number.NEGATIVE_INFINITY, Nan: Number.NaN }[text] ?? Number(text);
+  // The mean lag of the event loop has no value if two scrapes follow each other before the next sample.
+  if (text === "Nan") return Number.NaN;
+  const value = { "+Inf": Number.POSITIVE_INFINITY, "-Inf": Number.NEGATIVE_INFINITY }[text] ?? Number(text);
   if (text === "" || Number.isNaN(value)) throw wrong("Value is not a number");
   return value;
 };
