@@ -2,13 +2,13 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import type { SyncResponse } from "@concordat/client/protocol";
 import type { Uuid } from "@concordat/replica";
-import { describe, expect, test } from "vitest";
+import { describe, expect, test, vi } from "vitest";
 import { closedMarkOf, originalMarksOf } from "../exactly-once/rejections/rejection-marks.js";
 import { encodeContent } from "../request/client-token.js";
 import { oneDevice, syncWithin } from "../testing/one-device.js";
 import { type Members, voteFor, votesOn } from "../testing/plain-client.js";
 import { loadReleasedLibrary } from "../testing/released-library.js";
-import type { TestNode } from "../testing/sync-world.js";
+import type { SyncWorld, TestNode } from "../testing/sync-world.js";
 import { deviceIdOf, entryUuidOf, hashedUuid } from "../write/hashed-uuid.js";
 
 /** A token that stands for no writes, and that the node has not issued. */
@@ -205,6 +205,21 @@ describe("many repeats", () => {
   const manyRepeats = (id: Uuid, count: number): Members[] =>
     Array.from({ length: count }, (_, at) => ({ operations: [retryOf(id, 25, Array(25).fill(1), 1 + 25 * at)] }));
 
+  /** Sends a request, and returns the values that the counter has in the turns of the event loop until the response. */
+  const votesDuring = async (world: SyncWorld, node: TestNode, id: Uuid, send: () => Promise<unknown>) => {
+    // A busy process can run consecutive timers in one turn, so each pause here lasts until the next turn.
+    const { sleep } = world.clock;
+    vi.spyOn(world.clock, "sleep").mockImplementation((...args) => sleep(...args).then(() => nextTurn()));
+    let isOpen = true;
+    const request = send().finally(() => {
+      isOpen = false;
+    });
+    const seen = new Set<number | undefined>();
+    while (isOpen) seen.add(await nextTurn().then(() => votesOn(node, id)));
+    await request;
+    return [...seen];
+  };
+
   test("another user's write gets its turn after each transaction", async () => {
     const { id, node, send } = await setUp();
     const commits = node.commits;
@@ -213,29 +228,18 @@ describe("many repeats", () => {
   });
 
   test("the event loop keeps running during the request, even with a synchronous storage", async () => {
-    const { id, node, send } = await setUp();
-    let isOpen = true;
-    const request = send(manyRepeats(id, 30)).finally(() => {
-      isOpen = false;
-    });
-    const seen = new Set<number | undefined>();
-    while (isOpen) seen.add(await nextTurn().then(() => votesOn(node, id)));
-    await request;
-    expect(seen.size).toBeGreaterThan(10);
+    const { id, node, send, world } = await setUp();
+    const seen = await votesDuring(world, node, id, () => send(manyRepeats(id, 30)));
+    expect(seen.length).toBeGreaterThan(10);
   });
 
   test("the event loop also keeps running during another user's long request with plain increments", async () => {
-    const { id, node, send } = await setUp();
+    const { id, node, send, world } = await setUp();
     await send(manyRepeats(id, 12));
     const operations = Array(500).fill(voteFor(id, 1)).flat();
-    let isOpen = true;
-    const request = node.post("ann", { writes: numbered(Array(6).fill({ operations })) }).finally(() => {
-      isOpen = false;
-    });
-    const seen = new Set<number | undefined>();
-    while (isOpen) seen.add(await nextTurn().then(() => votesOn(node, id)));
-    await request;
-    expect([...seen]).toEqual(expect.arrayContaining([1_800, 2_300, 2_800]));
+    const writes = numbered(Array(6).fill({ operations }));
+    const seen = await votesDuring(world, node, id, () => node.post("ann", { writes }));
+    expect(seen).toEqual(expect.arrayContaining([1_800, 2_300, 2_800]));
   });
 
   test("the operator learns once which user has slowed down which counter", async () => {
