@@ -10,15 +10,8 @@ const exportsOf = (text: string, source = /./): string[] =>
     .flatMap(([, names = ""]) => names.match(/\w+(?=\s*(?:,|$))/g) ?? []);
 
 it("concordat exports every name that the replica declares in its api folder", () => {
-  const exported = exportsOf(read("../src/replica-api.ts") + read("../src/compat/deprecated.ts"));
+  const exported = exportsOf(read("../src/replica-api.ts"));
   const declared = exportsOf(read("../../replica/src/index.ts"), /^\.\/api\//);
   expect(declared).toContain("Replica");
   expect(declared.filter((name) => !exported.includes(name))).toEqual([]);
-});
-
-it("the published declarations mark unintentionally exported names as deprecated", () => {
-  const declarations = read("../dist/types/concordat/src/compat/deprecated.d.ts");
-  const names = exportsOf(declarations);
-  expect(names).toContain("notesIn");
-  for (const name of names) expect(declarations).toMatch(new RegExp(`@deprecated[^/]*/\\s*(type )?${name}\\b`));
 });

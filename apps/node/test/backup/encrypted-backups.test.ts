@@ -91,7 +91,6 @@ it("scheduled backups are encrypted and rotated, and can rebuild the node", asyn
 
 it("encrypted backups are rotated even if the version vector is too large for their headers", async () => {
   const { at, key, node } = await startNode();
-  await node.json("raise-server-limit");
   const { servers } = await node.status();
   await node.stop();
   await addFormerWriters(lmdbStorage(at("data")), servers, 100_001);

@@ -35,7 +35,7 @@ it("three sites behind NAT retain their data and lose no writes despite reboots,
   const wholeNodes = await createPair();
   const [a, b] = wholeNodes;
   await a.start(QUICK);
-  await a.json("rules", "set", "hits", "merge=counter");
+  await a.json("schema", "set", "hits", "merge=counter");
   expect(await b.run("join", (await a.json<{ token: string }>("invite")).token)).toMatchObject({ exitCode: 0 });
   await b.start(QUICK);
   const sites: Caller[] = [];

@@ -1,12 +1,9 @@
-import { rm, writeFile } from "node:fs/promises";
+import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { EARLY_RELEASES } from "../released/releases.js";
-import { CLI } from "../testing/command.js";
 import { eventually } from "../testing/eventually.js";
 import { converge, type TestNode } from "../testing/node.js";
 import { createNode, createPair } from "../testing/nodes.js";
-import { commandLineOf, unpackProgram } from "../testing/released-program.js";
 
 const refusesAnn = async (node: TestNode): Promise<void> => {
   const { stderr } = await eventually(
@@ -27,48 +24,7 @@ test("schema rules in one node's configuration replicate to the other node, incl
   await a.editConfig((text) => `${text}\n[attributes.name]\nunique = true\n`);
   await a.reload();
   await refusesAnn(b);
-  expect(await b.run("take-rules", a.origin)).toMatchObject({ exitCode: 0 });
 });
-
-test.each(EARLY_RELEASES)(
-  "schema rules replicate through a node upgraded from release %s, and both versions can open its data",
-  async (release) => {
-    const directory = await unpackProgram(release);
-    const [a, middle] = await createPair();
-    const c = await createNode();
-    // A directory keeps the format of the version that created it.
-    c.program = commandLineOf(directory);
-    await c.start();
-    await c.stop();
-    c.program = CLI;
-    middle.program = commandLineOf(directory);
-    await a.addPartner(middle);
-    await middle.addPartner(a, { automaticRefresh: true });
-    await middle.addPartner(c);
-    await c.addPartner(middle, { automaticRefresh: true });
-    await a.editConfig((text) => `${text}\n[attributes.name]\nunique = true\n`);
-    await Promise.all([a.start(), middle.start(), c.start()]);
-    await c.linkIs(middle, "in-sync");
-    await a.put({ name: "ann" });
-    await converge(a, middle, c);
-    expect((await middle.run("status")).stdout).not.toContain("rules differ");
-    await middle.stop();
-    middle.program = CLI;
-    await middle.start();
-    await refusesAnn(c);
-
-    await c.stop();
-    c.program = commandLineOf(directory);
-    await c.start();
-    await c.put({ name: "bob" });
-    await c.stop();
-    c.program = CLI;
-    await c.start();
-    await refusesAnn(c);
-    await converge(a, middle, c);
-    await rm(directory, { recursive: true });
-  },
-);
 
 test("an operator can set a schema rule, see which entries violate it, and remove it again", async () => {
   const [a, b] = await createPair();
@@ -76,22 +32,22 @@ test("an operator can set a schema rule, see which entries violate it, and remov
   await b.addPartner(a, { automaticRefresh: true });
   await Promise.all([a.start(), b.start()]);
   await b.linkIs(a, "in-sync");
-  expect(await b.run("rules")).toMatchObject({ exitCode: 0, stderr: expect.stringContaining("schema is empty") });
+  expect(await b.run("schema")).toMatchObject({ exitCode: 0, stderr: expect.stringContaining("schema is empty") });
   await a.put({ kind: "product", price: "12" });
   await converge(a, b);
-  const set = (...words: string[]) => b.run("rules", "set", "product.price", "type=number", "required", ...words);
+  const set = (...words: string[]) => b.run("schema", "set", "product.price", "type=number", "required", ...words);
   expect((await set("--dry-run")).stderr).toContain("1 entry violates");
-  expect((await b.run("rules", "--json")).stdout).toBe("");
+  expect((await b.run("schema", "--json")).stdout).toBe("");
   expect(await set()).toMatchObject({ exitCode: 0, stderr: expect.stringContaining("product.price: type=number") });
   await b.restart();
   await eventually(
-    () => a.run("rules"),
+    () => a.run("schema"),
     ({ stdout }) => new RegExp(`product.price +required type=number .*${b.origin}`).test(stdout),
   );
   const put = () => a.run("entry", "put", '{"kind":"product","price":"13"}');
   expect((await put()).stderr).toContain("price");
-  expect((await a.run("rules", "set", "product.price", "kind=odd")).stderr).toContain('Unknown rule "kind"');
-  expect(await a.run("rules", "unset", "product.price")).toMatchObject({ exitCode: 0 });
+  expect((await a.run("schema", "set", "product.price", "kind=odd")).stderr).toContain('Unknown rule "kind"');
+  expect(await a.run("schema", "unset", "product.price")).toMatchObject({ exitCode: 0 });
   expect(await put()).toMatchObject({ exitCode: 0 });
 });
 
@@ -101,7 +57,7 @@ test("a rule that would make the schema too large is rejected with an error that
   const rule = `default=${"Terms and conditions. ".repeat(4_500)}`;
   for (let number = 0; number < 10; number += 1)
     await node.ask("POST", "/v1/admin/rules", { name: `contract.terms${number}`, rules: [rule] });
-  expect((await node.run("rules", "set", "contract.more", rule)).stderr).toMatch(/1,?048,?576|1 MiB/);
+  expect((await node.run("schema", "set", "contract.more", rule)).stderr).toMatch(/1,?048,?576|1 MiB/);
 });
 
 test("import uses the schema's types and merge types, even for a kind that has no entries yet", async () => {
@@ -111,7 +67,7 @@ test("import uses the schema's types and merge types, even for a kind that has n
     ["article.code", "type=string"],
     ["article.tags", "merge=set"],
   ] as const)
-    await node.run("rules", "set", attribute, rule);
+    await node.run("schema", "set", attribute, rule);
   await writeFile(join(node.directory, "articles.csv"), "kind,code,tags,size\narticle,4711,red,12\n");
   expect(await node.run("import", "articles.csv", "--yes")).toMatchObject({ exitCode: 0 });
   const [line = ""] = (await node.run("entry", "list", "--json")).stdout.split("\n");

@@ -245,7 +245,7 @@ describe("importing a file again", () => {
   it("updates an attribute that was changed to a counter after the previous import", async () => {
     const desk = await ImportingNode.start("name unique");
     await desk.import("name,stock\ntea,10\n");
-    await desk.node.run("rules", "set", "stock", "merge=counter");
+    await desk.node.run("schema", "set", "stock", "merge=counter");
     await desk.import("name,stock\ntea,12\n");
     expect(await desk.content()).toEqual([{ name: "tea", stock: 12 }]);
   });

@@ -139,7 +139,7 @@ describe.runIf(server !== undefined)("a node on PostgreSQL", () => {
     await other.put({ title: "replicated" });
     await converge(other, node);
     expect(await titles()).toEqual(["of another domain", "replicated"]);
-    await other.run("rules", "set", "order.state", "default=open");
+    await other.run("schema", "set", "order.state", "default=open");
     await other.put({ title: "with a default", kind: "order" });
     await converge(other, node);
     const shown = `SELECT shown->>'state' AS state FROM ${schema}.entries WHERE shown->>'kind' = 'order'`;

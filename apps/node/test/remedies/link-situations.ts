@@ -226,7 +226,7 @@ const withWithdrawnChanges = async (): Promise<Situation> => {
   return { node: c, others: [a, b], precious };
 };
 
-type Reported = Exclude<keyof typeof REPORTED_KINDS, "rules-differ">;
+type Reported = keyof typeof REPORTED_KINDS;
 
 type LinkCode = (Trouble & Reported) | "partner-database-replaced";
 

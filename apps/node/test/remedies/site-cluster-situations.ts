@@ -1,10 +1,7 @@
-import { rm } from "node:fs/promises";
 import type { Step } from "@concordat/http-api/json";
-import { expect, onTestFinished } from "vitest";
-import { CLI } from "../testing/command.js";
+import { expect } from "vitest";
 import { eventually } from "../testing/eventually.js";
 import type { TestNode } from "../testing/node.js";
-import { commandLineOf, unpackProgram } from "../testing/released-program.js";
 import { advanceChainClock, type Chain, type SitePlant, type SiteSituation, startChain } from "./site-situation.js";
 
 /** Adds the remedy step that schedules backups on the hub. Only a full node can back up the cluster. */
@@ -29,29 +26,8 @@ const withNewAdministrator = async (): Promise<SiteSituation> => {
   return { shop, hub: headquarters, headquarters };
 };
 
-/** Starts a chain in which `command` turns on a feature that the release of the shop's hub lacks. */
-const withOlderHub = async (commit: Parameters<typeof unpackProgram>[0], ...command: string[]) => {
-  const released = await unpackProgram(commit);
-  onTestFinished(() => rm(released, { recursive: true }));
-  const beforeHub = async (hub: TestNode): Promise<void> => {
-    hub.program = commandLineOf(released);
-  };
-  const chain = await startChain({ hasTwoHubs: true, beforeHub });
-  const { headquarters, hub, shop } = chain;
-  // Pause this link, because the shop would otherwise switch to the full node that runs the newer version.
-  await headquarters.pause(shop);
-  await headquarters.json(...command);
-  const upgrade = (): Promise<void> => {
-    hub.program = CLI;
-    return hub.restart();
-  };
-  return { ...chain, acts: { "replace-program": upgrade } };
-};
-
 /** The conditions that a shop reports but that are caused by the full nodes. */
 export const SITE_CLUSTER_SITUATIONS = {
-  "history-unsupported": () => withOlderHub("700e82c", "history", "on"),
-  "fixed-areas-unsupported": () => withOlderHub("7339533", "schema", "set", "order.area", "fixed"),
   "fixed-area-removed": async () => {
     const chain = await startChain();
     const { hub, shop } = chain;

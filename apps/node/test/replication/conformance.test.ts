@@ -75,7 +75,9 @@ describe("concordat conformance", () => {
     await hq.start();
     for (const area of ["all", "shop-9"]) await hq.put({ title: "tea", area });
     await hq.patch(await hq.put({ title: "salaries", area: "shop-7" }), { area: "office" });
-    expect(await hq.run("rules", "set", "folder.parent", "reference=folder", "belongs")).toMatchObject({ exitCode: 0 });
+    expect(await hq.run("schema", "set", "folder.parent", "reference=folder", "belongs")).toMatchObject({
+      exitCode: 0,
+    });
     const shop = await joinShop(hq, "shop-7");
     expect(await hq.run("members", "areas", "shop-7", "--gives", "shop-*")).toMatchObject({ exitCode: 0 });
     const before = await hq.export();

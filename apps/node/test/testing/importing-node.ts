@@ -10,11 +10,12 @@ import { createNode } from "./nodes.js";
 export class ImportingNode {
   constructor(readonly node: TestNode) {}
 
-  /** Starts a node with the given schema rules, each in the syntax of `concordat rules set`. */
+  /** Starts a node with the given schema rules, each in the syntax of `concordat schema set`. */
   static async start(...rules: readonly string[]): Promise<ImportingNode> {
     const node = await createNode();
     await node.start();
-    for (const rule of rules) expect(await node.run("rules", "set", ...rule.split(" "))).toMatchObject({ exitCode: 0 });
+    for (const rule of rules)
+      expect(await node.run("schema", "set", ...rule.split(" "))).toMatchObject({ exitCode: 0 });
     return new ImportingNode(node);
   }
 

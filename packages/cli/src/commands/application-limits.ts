@@ -12,7 +12,6 @@ const DAEMON_COMMANDS: Readonly<Record<string, string>> = {
   stop: USE_PROCESS_MANAGER,
   configtest: USE_OPTIONS,
   reload: USE_OPTIONS,
-  "take-rules": USE_OPTIONS,
   token: "An application authenticates its own users, and has no access tokens.",
   join: "In the application, call members.join(token) on the result of serve().",
   conformance: "Pass the configuration file of a scratch node to --config.",

@@ -13,7 +13,6 @@ const QUOTABLE: ReadonlySet<string> = new Set([
   "changes_restamped",
   "clock_skew",
   "config_caution",
-  "counter_grows",
   "discarded_exported",
   "domain_mismatch",
   "fork_healed",

@@ -246,17 +246,10 @@ describe("the messages about a shop", () => {
     });
   });
 
-  it("a full node that approaches the server limit needs attention, but its sites do not repeat that", () => {
+  it("a full node reports that it approaches the server limit, but its sites do not repeat that", () => {
     const serverLimit = { servers: 60_004, serversMax: 100_000, isReached: false, message: "", remedy: "" };
     const hub = { ...status([heard(B, "in-sync", 1)]), serverLimit };
-    expect(reportedOf(hub)).toEqual([["server-limit-near", "degraded", "concordat raise-server-limit"]]);
+    expect(reportedOf(hub)).toEqual([["server-limit-near", "note", expect.stringContaining("restart")]]);
     expect(reportedOf({ ...hub, site })).toEqual([]);
-  });
-
-  it("a hub that lacks its sites' compact counters names the command", () => {
-    const hub = { ...status([heard(B, "in-sync", 1)]), sitesAwaitingCompactCounters: ["shop-1"] };
-    expect(reportedOf(hub)).toEqual([
-      ["compact-counters-missing", "degraded", "concordat enable-compact-counters --force"],
-    ]);
   });
 });

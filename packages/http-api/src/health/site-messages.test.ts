@@ -75,17 +75,6 @@ describe("on a full node", () => {
     expect(found).toMatchObject([{ code: "writes-waiting", remedy: expect.stringMatching(/^to accept/) }]);
   });
 
-  it("reports a site whose version does not support history, even if the site follows another hub", () => {
-    const history = { enabled: true, bytesMax: 1, excludedKinds: [], records: 0, bytes: 0 };
-    const sites = [
-      site("old", { version: "0.4.0" }),
-      ...["0.10.0", "1.0.0", "10.0.0"].map((version) => site(version, { version })),
-    ];
-    expect(reported(status([], { history }), { sites })).toMatchObject([
-      { code: "history-unsupported", message: expect.stringMatching(/^old /) },
-    ]);
-  });
-
   it("reports up to three sites with problems separately, and combines more than three into one condition", () => {
     const sites = [
       reporting("quiet", "clock-drift", "note"),

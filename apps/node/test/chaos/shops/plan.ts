@@ -53,7 +53,6 @@ export const createPlan = (seed: number, { faults = "all", isSoak, procedures }:
   const random = new Random(seed);
   // The mutants rely on the choices of their seed, so the later procedures have generators of their own.
   const ownGenerators: Partial<Record<ProcedureName, Random>> = {
-    counters: Random.ofCase(seed, 101),
     "running-hub": Random.ofCase(seed, 102),
     "running-shop": Random.ofCase(seed, 103),
   };
