@@ -5,7 +5,7 @@
 // The script audits the dependencies and pushes its commits to `main` before it publishes anything. It pushes each tag
 // after its publication.
 // With `--no-publish`, the script ends once it has committed and tagged the new versions, and pushes nothing.
-// With `--repository`, the packages name that GitHub repository as their source. `--trust` is the option's former name.
+// With `--repository`, the packages name that GitHub repository as their source.
 // With `--built`, the script publishes the existing build, and skips installing and building.
 // The script is safe to rerun after a failure, because it publishes only the versions that the registry lacks.
 import { execFileSync, spawnSync } from "node:child_process";
@@ -35,12 +35,11 @@ const { values: options } = parseArgs({
   options: {
     registry: { type: "string" },
     repository: { type: "string" },
-    trust: { type: "string" },
     "no-publish": { type: "boolean" },
     built: { type: "boolean" },
   },
 });
-const { built: isBuilt, registry, repository = options.trust } = options;
+const { built: isBuilt, registry, repository } = options;
 
 const git = (...args) => execFileSync("git", args, { cwd: root, encoding: "utf8" }).trim();
 const build = (...args) => pnpm("exec", "turbo", "run", "build", "--output-logs=errors-only", ...args);

@@ -25,9 +25,8 @@ if (values.node !== undefined) {
     exitWithUsage(`Node.js "${values.node}" is not available. Use a version from scripts/node-versions/package.json.`);
   process.env.PATH = dirname(binary) + delimiter + process.env.PATH;
 }
-// A missing program must fail its part instead of skipping tests, and no release may be left out.
+// A missing program must fail its part instead of skipping tests.
 process.env.CI = "true";
-delete process.env.CONCORDAT_TEST_RELEASES;
 
 const { exitCode, summary } = runParts(
   (names.length > 0 ? names : all).map((name) => {

@@ -33,7 +33,7 @@ class LongFirst extends BaseSequencer {
 }
 
 /** These tests start no node, so they need no set-up. */
-const WITHOUT_NODES = ["test/{fuzz,repository,surface}/*.test.ts", "test/ui/packed.test.ts"];
+const WITHOUT_NODES = ["test/{fuzz,repository}/*.test.ts", "test/ui/packed.test.ts"];
 
 export default defineConfig({
   test: {

@@ -24,7 +24,7 @@ export const SUITE_RULES = [
     ],
   ],
   ["repository", ["apps/node/test/repository/**", "apps/bench/src/**"]],
-  ["compatibility", ["apps/node/test/{compatibility,surface}/**"]],
+  ["compatibility", ["apps/node/test/compatibility/**"]],
   ["server", ["apps/node/test/{commands,daemon,data,deployment,fuzz,manual,monitoring,remedies,security}/**"]],
   ["shops", ["apps/node/test/chaos/shops/**", "apps/whole-application/src/**", "packages/concordat/test/starter*"]],
   ["cluster", ["apps/node/test/{chaos,membership,replication,sites,sizes}/**"]],

@@ -170,8 +170,7 @@ describe("the first release", { timeout: 600_000 }, () => {
     await expectSuccess(release(10, "--no-publish"));
     expect([registry.published.size, await git("tag")]).toEqual([0, `concordat@${version}`]);
     registry.failsAt = 2;
-    // The former name of --repository must keep working.
-    const { hasFailed, stderr } = await release(10, "--trust", "owner/repository");
+    const { hasFailed, stderr } = await release(10, "--repository", "owner/repository");
     expect([hasFailed, registry.published.size], stderr).toEqual([true, 2]);
     // The tag has moved to the published commit, which has the rewritten pages.
     for (const ref of ["main", `concordat@${version}^{commit}`])

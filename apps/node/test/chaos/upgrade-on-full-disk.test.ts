@@ -1,14 +1,10 @@
 import { appendFile, rm, statfs } from "node:fs/promises";
 import { join } from "node:path";
-import { afterEach, expect, it, onTestFinished } from "vitest";
-import { CLI } from "../testing/command.js";
+import { afterEach, expect, it } from "vitest";
 import { eventually } from "../testing/eventually.js";
-import { type TestNode, useProcesses } from "../testing/node.js";
-import { createNode } from "../testing/nodes.js";
-import { commandLineOf, unpackProgram } from "../testing/released-program.js";
+import type { TestNode } from "../testing/node.js";
+import { useReleasedNode } from "../testing/released-node.js";
 import { type SmallDisk, smallDisk } from "./small-disk.js";
-
-useProcesses();
 
 const disks: SmallDisk[] = [];
 // This hook is registered here so that it runs before the nodes' directories are removed.
@@ -20,25 +16,13 @@ const MIB = 2 ** 20;
 const ENTRIES = 5_000;
 const NAMES = ["name", "mail", "street", "town"];
 
-const rows = Array.from({ length: ENTRIES }, (_, index) =>
-  JSON.stringify({
-    attributes: Object.fromEntries(NAMES.map((name) => [name, `${name} ${index} ${"x".repeat(150)}`])),
-  }),
-).join("\n");
-
 /** Creates a stopped node with data from the first release, on a 40 MiB disk that has `freeMib` MiB free. */
 const releasedNode = async (freeMib: number): Promise<TestNode | undefined> => {
-  const node = await createNode();
+  const node = await useReleasedNode("06b3216", "large-node");
   const data = join(node.directory, "data");
   const disk = await smallDisk(data, 40);
   if (disk.launcher.length > 0) return undefined;
   disks.push(disk);
-  const program = await unpackProgram("06b3216");
-  onTestFinished(() => rm(program, { recursive: true }));
-  node.program = commandLineOf(program);
-  await node.start();
-  expect(await node.runWith(rows, "import", "-")).toMatchObject({ exitCode: 0 });
-  await node.stop();
   const free = async () => {
     const { bavail, bsize } = await statfs(data);
     return bavail * bsize;
@@ -55,9 +39,6 @@ it.for([8, 2])(
   async (free, { skip }) => {
     const node = await releasedNode(free);
     if (node === undefined) return skip("This user is not allowed to mount a file system.");
-    const former = node.program;
-    const before = await node.config();
-    node.program = CLI;
     await node.editConfig(withIndexes);
     await node.start();
     const { conditions = [], totals } = await node.status();
@@ -76,10 +57,5 @@ it.for([8, 2])(
       );
     }
     expect((await node.verify()).problems).toEqual([]);
-    await node.stop();
-
-    await node.writeConfig(before);
-    node.program = former;
-    await node.start();
   },
 );

@@ -1,4 +1,4 @@
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import type { EntryJson } from "@concordat/http-api/json";
@@ -7,6 +7,7 @@ import { CLUSTER_RELEASES } from "../released/releases.js";
 import { HQ_PORT, type ShownCluster, shownMember } from "../released/shown-cluster.js";
 import { parsedLines } from "../released/shown-node.js";
 import { advanceClock } from "../testing/clock-shift.js";
+import { dataOf } from "../testing/damaged-files.js";
 import { eventually } from "../testing/eventually.js";
 import { isFree } from "../testing/free-port.js";
 import { converge, TestNode } from "../testing/node.js";
@@ -56,6 +57,14 @@ describe.each(CLUSTER_RELEASES)("a cluster stored by version %s", (release) => {
       expect((await node.verify()).problems).toEqual([]);
     },
   );
+
+  it("protects the full node against a lost data directory from its first start", async () => {
+    await hq.start();
+    expect(existsSync(`${hq.configFile}.member`)).toBe(true);
+    await hq.stop();
+    await rm(dataOf(hq), { recursive: true });
+    await expect(hq.start()).rejects.toMatchObject({ code: "data_missing" });
+  });
 
   it("delivers the offline writes, and restricts the site to its areas", async () => {
     const { salaries, order, transferred, offlineOrder, offlineNote } = shown.uuids;

@@ -8,12 +8,9 @@ import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { joinedEntries } from "../released/one-entry.js";
 import { SCHEMA } from "../released/released-schema.js";
 import { RELEASES } from "../released/releases.js";
-import { shownCommands } from "../released/shown-commands.js";
 import { shownContent } from "../released/shown-content.js";
 import { parsedLines, shownFiles, shownNode } from "../released/shown-node.js";
-import { missingIn } from "../surface/program-surface.js";
 import { advanceClock } from "../testing/clock-shift.js";
-import { runCommand } from "../testing/command.js";
 import { fetchOnce } from "../testing/http.js";
 import { converge, type TestNode } from "../testing/node.js";
 import { createNode } from "../testing/nodes.js";
@@ -109,20 +106,6 @@ describe.each(RELEASES)("data stored by release %s", (release) => {
     await writeFile(file, (await readFile(file, "utf8")).replace("not yet", '{"attributes":{"class":"imported"}}'));
     expect(await node.run("import", file)).toMatchObject({ exitCode: 0 });
     expect(entriesIn(await node.export())).toHaveLength(shown.node.entries.length + 1);
-  });
-
-  it("commands print the same JSON fields and return the same exit codes as in the older release", async () => {
-    ({ node } = await openReleasedNode(release, "stopped-node"));
-    await node.start();
-    const released = JSON.parse(
-      await readFile(new URL(`../released/${release}/commands.json`, import.meta.url), "utf8"),
-    );
-    const missing = missingIn(await shownCommands((...args) => runCommand(args, { cwd: node.directory })), released);
-    // Two differences are intentional. Import now restores a deleted entry that the older release rejected, and
-    // creating the same UUID on two nodes no longer produces a conflict.
-    const explained = ["import --restart export.ndjson", "conflicts show creation.", "conflicts resolve creation."];
-    const unexplained = missing.filter((one) => !explained.some((part) => one.includes(part)));
-    expect(unexplained, unexplained.join("; ")).toEqual([]);
   });
 
   it("a new node can import the older release's exports and discarded entries, and restore its backup", async () => {

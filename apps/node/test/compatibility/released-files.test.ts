@@ -1,11 +1,12 @@
 import { readFileSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
-import { memoryClientStorage, openClient } from "@concordat/client";
+import { openClient } from "@concordat/client";
 import { connect, openReplica } from "@concordat/replica";
 import { lmdbStorage } from "@concordat/storage-lmdb";
 import { createSync } from "@concordat/sync";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { loadClientStorage } from "../released/client-stores.js";
 import { FILE_RELEASES } from "../released/releases.js";
 import {
   FILE_CLIENT_OPTIONS,
@@ -37,14 +38,7 @@ describe.each(FILE_RELEASES)("files and holes stored by release %s", (release) =
   it("keeps the uploaded file, and sends the queued upload", async () => {
     const db = await openNode("intact");
     const handle = createSync(db, FILE_SYNC_OPTIONS);
-    const storage = memoryClientStorage();
-    for (const [name, store] of Object.entries(stored.stores)) {
-      const rows = Object.entries(store).map(
-        ([key, row]) =>
-          [key, typeof row === "string" ? row : new Uint8Array(Buffer.from(row.base64, "base64"))] as const,
-      );
-      await (await storage.open(name)).write(new Map(rows) as Map<string, string>, { key: "", value: undefined });
-    }
+    const storage = await loadClientStorage(stored.stores);
     const page = await openClient({
       ...FILE_CLIENT_OPTIONS,
       storage,

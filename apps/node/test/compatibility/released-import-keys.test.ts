@@ -1,43 +1,22 @@
-import { rm } from "node:fs/promises";
-import { expect, it, onTestFinished } from "vitest";
-import { CLI } from "../testing/command.js";
+import { expect, it } from "vitest";
 import { ImportingNode } from "../testing/importing-node.js";
-import { createNode } from "../testing/nodes.js";
-import { commandLineOf, unpackProgram } from "../testing/released-program.js";
+import { useReleasedNode } from "../testing/released-node.js";
 
-it("a 0.7.0 node rejects a composite key, and its records of a single key apply after the upgrade", async () => {
-  const released = await unpackProgram("bc1cb67");
-  onTestFinished(() => rm(released, { recursive: true }));
-  const node = await createNode();
-  node.program = commandLineOf(released);
+it("the key and the deleted row that 0.7.0 recorded for an import still apply", async () => {
+  const node = await useReleasedNode("bc1cb67", "keyed-import-node");
   await node.start();
   const importing = new ImportingNode(node);
   const file = "sku,name,price\nT1,Tea,480\nC1,Coffee,650\n";
-  await importing.import(file, "--kind", "product", "--key", "sku");
-  await node.json("entry", "delete", await importing.uuidOf("Coffee"));
-
-  node.program = CLI;
-  expect(await importing.refusal(file, "--key", "sku", "--key", "name")).toContain("older version");
-  await node.stop();
-  await node.start();
   await importing.import(file.replace("480", "495"), "--kind", "product");
   expect(await importing.content()).toEqual([{ kind: "product", sku: "T1", name: "Tea", price: 495 }]);
 });
 
 it("the rows that 0.10.0 imported without a key are recognized after a declaration or a flag changes", async () => {
-  const released = await unpackProgram("7339533");
-  onTestFinished(() => rm(released, { recursive: true }));
-  const node = await createNode();
-  node.program = commandLineOf(released);
+  const node = await useReleasedNode("7339533", "keyless-import-node");
   await node.start();
   const importing = new ImportingNode(node);
   const file = "name,price\nTea,$4.80\nTea,$4.80\n";
   const marked = ["--kind", "refund", "--null", "Tea"];
-  await importing.import(file, "--kind", "line");
-  await importing.import(file, ...marked);
-  await node.stop();
-  node.program = CLI;
-  await node.start();
 
   // The import cannot guess a marker that is no longer passed, but an unchanged import records it.
   await importing.import(file, ...marked);

@@ -1,15 +1,7 @@
 // Version 0.8.0 stores a full note for each imported entry. Later versions store short notes.
-import { rm } from "node:fs/promises";
-import { afterAll, beforeAll, expect, it } from "vitest";
-import { CLI } from "../testing/command.js";
+import { expect, it } from "vitest";
 import { ImportingNode } from "../testing/importing-node.js";
-import { commandLineOf, unpackProgram } from "../testing/released-program.js";
-
-let released: string;
-beforeAll(async () => {
-  released = await unpackProgram("d8bd058");
-});
-afterAll(() => rm(released, { recursive: true }));
+import { useReleasedNode } from "../testing/released-node.js";
 
 const ROWS = 520;
 const KEYED = ["--kind", "product", "--key", "sku"];
@@ -20,23 +12,19 @@ const fileWith = (edit: (at: number) => object = () => ({})): string =>
     return `${JSON.stringify({ attributes })}\n`;
   }).join("");
 
-const start = () => ImportingNode.start("product.name unique", "product.stock merge=counter", "product.tags merge=set");
-
-const switchTo = async ({ node }: ImportingNode, version: "old" | "new"): Promise<void> => {
-  await node.stop();
-  node.program = version === "old" ? commandLineOf(released) : CLI;
-  await node.start();
-};
-
-/** Interrupts, resumes, repeats and undoes an import, and returns the entries after each step. */
-const importWith = async (first: "old" | "new", then: "old" | "new"): Promise<unknown[]> => {
-  const importing = await start();
-  const states: unknown[] = [];
-  if (first === "old") await switchTo(importing, first);
+/** Starts a node whose import has stopped after 500 rows, as in the fixture. */
+const startInterrupted = async (): Promise<ImportingNode> => {
+  const rules = ["product.name unique", "product.stock merge=counter", "product.tags merge=set"];
+  const importing = await ImportingNode.start(...rules);
   const duplicate = fileWith((at) => (at === ROWS - 1 ? { name: "Tea 0" } : {}));
   expect((await importing.tryImport(duplicate, ...KEYED)).exitCode).not.toBe(0);
+  return importing;
+};
+
+/** Resumes, repeats and undoes an interrupted import, and returns the entries after each step. */
+const continueImport = async (importing: ImportingNode): Promise<unknown[]> => {
+  const states: unknown[] = [];
   expect(await importing.content()).toHaveLength(500);
-  if (then !== first) await switchTo(importing, then);
   await importing.import(fileWith(), ...KEYED);
   for (const name of ["Tea 1", "Tea 501"]) await importing.node.json("entry", "delete", await importing.uuidOf(name));
   const edited = fileWith((at) => (at % 2 === 0 ? { price: 7, stock: 9, tags: ["cold drink"] } : {}));
@@ -47,28 +35,10 @@ const importWith = async (first: "old" | "new", then: "old" | "new"): Promise<un
   return states;
 };
 
-it("an import has the same effect with full notes, short notes and a mix of both", { timeout: 180_000 }, async () => {
-  const [old, ...others] = await Promise.all([
-    importWith("old", "old"),
-    importWith("new", "new"),
-    importWith("old", "new"),
-  ]);
-  expect(old).toMatchObject([{ length: ROWS - 2 }, { length: ROWS - 2 }, []]);
-  expect(others).toEqual([old, old]);
-});
-
-it("after a downgrade, 0.8.0 rejects an import or an undo that needs short notes", { timeout: 120_000 }, async () => {
-  const importing = await start();
-  await importing.import(fileWith(), ...KEYED);
-  const before = await importing.content();
-  await switchTo(importing, "old");
-  const edited = fileWith(() => ({ stock: 9 }));
-  await importing.refusal(edited, ...KEYED);
-  expect((await importing.node.run("import", "--undo")).exitCode).not.toBe(0);
-  expect(await importing.content()).toEqual(before);
-  await importing.import("code,city\nS1,Oslo\n", "--kind", "shop", "--key", "code");
-  await importing.undo();
-  await switchTo(importing, "new");
-  await importing.undo();
-  expect(await importing.content()).toEqual([]);
+it("an import that 0.8.0 began with full notes has the same effect as a new one", { timeout: 120_000 }, async () => {
+  const node = await useReleasedNode("d8bd058", "interrupted-import-node");
+  await node.start();
+  const states = await continueImport(new ImportingNode(node));
+  expect(states).toMatchObject([{ length: ROWS - 2 }, { length: ROWS - 2 }, []]);
+  expect(states).toEqual(await continueImport(await startInterrupted()));
 });

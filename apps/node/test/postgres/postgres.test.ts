@@ -3,15 +3,12 @@ import { readFile, rm } from "node:fs/promises";
 import { postgresStorage } from "@concordat/storage-postgres";
 import { type PostgresServer, startPostgres } from "@concordat/storage-postgres/testing";
 import { afterAll, afterEach, describe, expect, it } from "vitest";
-import { RELEASES } from "../released/releases.js";
-import { CLI } from "../testing/command.js";
 import { dataOf } from "../testing/damaged-files.js";
 import { eventually } from "../testing/eventually.js";
 import { expectFilesToSurvive } from "../testing/file-life-cycle.js";
 import { fetchOnce } from "../testing/http.js";
 import { converge, TestNode } from "../testing/node.js";
 import { POSTGRES_PROGRAMS, psql } from "../testing/psql.js";
-import { commandLineOf, unpackProgram } from "../testing/released-program.js";
 import { startShop } from "../testing/sites.js";
 
 const server = await startPostgres();
@@ -77,29 +74,6 @@ describe.runIf(server !== undefined)("a node on PostgreSQL", () => {
     await hub.json("restore", "hub.backup");
     await hub.start();
     expect(await hub.has(product)).toBe(true);
-  });
-
-  it.each(RELEASES)("opens PostgreSQL data from release %s, and exposes it to SQL", async (release) => {
-    const schema = newSchema();
-    const node = await createNode(`${onPostgres(running, schema)}sql_entries = true\n`);
-    const program = await unpackProgram(release);
-    node.program = commandLineOf(program);
-    await node.start();
-    const changed = await node.put({ title: "changed" });
-    const deleted = await node.put({ title: "deleted" });
-    await node.patch(changed, { title: "by the released version" });
-    await node.remove(deleted);
-    const digest = await node.digest();
-    await node.stop("SIGKILL");
-
-    node.program = CLI;
-    await node.start();
-    expect(await node.digest()).toBe(digest);
-    expect((await node.verify()).problems).toEqual([]);
-    await node.put({ title: "by this version" });
-    const rows = await running.query(`SELECT attributes->>'title' AS title FROM ${schema}.entries ORDER BY 1`);
-    expect(rows.map(({ title }) => title)).toEqual(["by the released version", "by this version"]);
-    await rm(program, { recursive: true });
   });
 
   it("keeps the SQL table of entries up to date, and drops it when the option is turned off", async () => {

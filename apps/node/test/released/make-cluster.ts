@@ -14,9 +14,9 @@ export const makeCluster = async (directory: string): Promise<ShownCluster> => {
   for (const node of [hq, laptop, shop]) await mkdir(node, { recursive: true });
   await concordat(hq, ["init", "--origin", `repl://localhost:${HQ_PORT}`]);
   const hqServer = await startServer(hq);
-  await concordat(hq, ["rules", "set", "product.price", "type=number", "required"]);
-  await concordat(hq, ["rules", "set", "product.sku", "unique"]);
-  await concordat(hq, ["rules", "set", "sold", "merge=counter"]);
+  await concordat(hq, ["schema", "set", "product.price", "type=number", "required"]);
+  await concordat(hq, ["schema", "set", "product.sku", "unique"]);
+  await concordat(hq, ["schema", "set", "sold", "merge=counter"]);
 
   await joinWith(laptop, hq, ["--name", "laptop"]);
   await joinWith(shop, hq, ["--name", "shop", "--reads", "all,shop", "--writes", "shop"]);

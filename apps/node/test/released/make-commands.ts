@@ -1,10 +1,15 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
-import type { EndedCommand } from "./shown-commands.js";
 
 const CLI = `${process.argv[2]}/dist/cli.mjs`;
 
-export const runConcordat = async (directory: string, args: readonly string[]): Promise<EndedCommand> => {
+interface EndedCommand {
+  readonly exitCode: number | null;
+  readonly stdout: string;
+  readonly stderr: string;
+}
+
+const runConcordat = async (directory: string, args: readonly string[]): Promise<EndedCommand> => {
   const child = spawn(process.execPath, [CLI, ...args], { cwd: directory, stdio: ["ignore", "pipe", "pipe"] });
   let stdout = "";
   let stderr = "";

@@ -7,13 +7,12 @@ import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { openReplica } from "@concordat/replica";
 import { lmdbStorage } from "@concordat/storage-lmdb";
-import { readPackages, writePackages } from "../surface/package-declarations.js";
 import { packFolder } from "./folder-archive.js";
 import { makeArchive } from "./make-archive.js";
 import { makeBridge, makeStampedBridge } from "./make-bridge.js";
 import { makeClosedClientId } from "./make-closed.js";
 import { makeCluster } from "./make-cluster.js";
-import { concordat, runConcordat, startServer, stopServer } from "./make-commands.js";
+import { concordat, startServer, stopServer } from "./make-commands.js";
 import type { MadeDatabase } from "./make-database.js";
 import { makeErasedTombstone } from "./make-erased.js";
 import { makeExpiredSale } from "./make-expired.js";
@@ -24,10 +23,11 @@ import { makeKeptSales } from "./make-kept.js";
 import { makeMovedEntry } from "./make-moved.js";
 import { makeNodeFiles } from "./make-node-files.js";
 import { makeOutbox } from "./make-outbox.js";
+import { makePostgresNode } from "./make-postgres.js";
 import { makeRevocation } from "./make-revoked.js";
+import { makeShop } from "./make-shop.js";
 import { makeSync } from "./make-sync.js";
 import { SCHEMA } from "./released-schema.js";
-import { shownCommands } from "./shown-commands.js";
 import { shownContent } from "./shown-content.js";
 import { shownFiles, shownNode } from "./shown-node.js";
 
@@ -44,9 +44,6 @@ const archive = (name: string): void => writeFileSync(join(target, `${name}.br`)
 
 const write = (name: string, value: unknown): void =>
   writeFileSync(join(target, name), `${JSON.stringify(value, undefined, 2)}\n`);
-
-writePackages(readPackages(packages), folder("declarations"), "1.0.0");
-archive("declarations");
 
 /** Runs a script that kills itself at the end, and returns its parsed output. */
 const runKilled = async <T>(name: string, directory: string): Promise<T> => {
@@ -77,6 +74,12 @@ const showNode = async (directory: string, deleted: readonly string[]): Promise<
     await stopServer(server);
   }
 };
+
+write("shop.json", await makeShop(folder("shop-nodes")));
+archive("shop-nodes");
+
+await makePostgresNode(folder("postgres-node"));
+archive("postgres-node");
 
 write("closed.json", await makeClosedClientId(folder("closed-nodes")));
 archive("closed-nodes");
@@ -147,12 +150,6 @@ const shownByCommands = await shownFiles((...args) => concordat(stopped, args));
 await concordat(stopped, ["backup", "node.concordat"]);
 writeFileSync(join(stopped, "export.ndjson"), await concordat(stopped, ["export"]));
 archive("stopped-node");
-
-const scripted = folder("scripted-node");
-cpSync(stopped, scripted, { recursive: true });
-const server = await startServer(scripted);
-write("commands.json", await shownCommands((...args) => runConcordat(scripted, args)));
-await stopServer(server);
 
 // Use the library, because it can read the custom merge types that the daemon does not support.
 const replica = await openReplica({ storage: lmdbStorage(join(stopped, "data")), attributes: SCHEMA });

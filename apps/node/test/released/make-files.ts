@@ -1,10 +1,11 @@
 import { rejects } from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { memoryClientStorage, openClient } from "@concordat/client";
+import { openClient } from "@concordat/client";
 import { connect, openReplica } from "@concordat/replica";
 import { lmdbStorage } from "@concordat/storage-lmdb";
 import { createSync } from "@concordat/sync";
+import { createRecordedStorage } from "./client-stores.js";
 import { FILE_CLIENT_OPTIONS, FILE_KINDS, FILE_SYNC_OPTIONS, IMAGES, type StoredFiles } from "./shown-files.js";
 
 const LOST_TITLE = "Destroyed by the disk";
@@ -19,17 +20,11 @@ export const makeFiles = async (directory: string): Promise<StoredFiles> => {
   const lost = await intact.kinds.photo.create({ area: "team", title: LOST_TITLE });
 
   const handle = createSync(intact, FILE_SYNC_OPTIONS);
-  const memory = memoryClientStorage();
-  const storeNames = new Set<string>();
+  const { storage, readStores } = createRecordedStorage();
   let isOffline = false;
   const client = await openClient({
     ...FILE_CLIENT_OPTIONS,
-    storage: {
-      open: (name) => {
-        storeNames.add(name);
-        return memory.open(name);
-      },
-    },
+    storage,
     fetch: (url, init) => (isOffline ? Promise.reject(new Error("Offline.")) : handle(new Request(url, init))),
   });
   const attach = async (title: keyof typeof IMAGES) => {
@@ -53,17 +48,7 @@ export const makeFiles = async (directory: string): Promise<StoredFiles> => {
   await rejects(reopened.get(lost), { code: "database_corrupt" });
   await reopened.close();
 
-  const stores: Record<string, StoredFiles["stores"][string]> = {};
-  for (const name of storeNames) {
-    const rows: ReadonlyMap<string, string | Uint8Array> = await (await memory.open(name)).read();
-    stores[name] = Object.fromEntries(
-      [...rows].map(([key, row]) => [
-        key,
-        typeof row === "string" ? row : { base64: Buffer.from(row).toString("base64") },
-      ]),
-    );
-  }
-  return { shownAt: new Date().toISOString(), uuids: { uploaded, unsent, lost }, stores };
+  return { shownAt: new Date().toISOString(), uuids: { uploaded, unsent, lost }, stores: await readStores() };
 };
 
 /** Flips one bit in every row of a closed database that contains `text`. */

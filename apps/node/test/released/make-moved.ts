@@ -8,7 +8,7 @@ import { linkSite } from "./shown-fixed-areas.js";
 import { MOVED_KINDS, MOVED_UUIDS, type StoredMove, soldBy } from "./shown-moved.js";
 
 /**
- * Creates the full node `hub` and its site `shop` in `directory`, with compact counters. Two tills have sold 3 and 2
+ * Creates the full node `hub` and its site `shop` in `directory`. Two tills have sold 3 and 2
  * of 100 items, in several boots of the site, and the last sale is unsent. The hub has moved an order out of the
  * site's area. `hub.backup` lacks that order.
  *
@@ -20,7 +20,6 @@ export const makeMovedEntry = async (directory: string, isDelivered: boolean): P
   const { stock, order } = MOVED_UUIDS;
   const hub = await open("hub");
   let shop = await open("shop");
-  await hub.enableCompactCounters();
   await hub.kinds.stock.create({ area: "north", quantity: 100 }, { uuid: stock });
   const unlink = linkSite(hub, shop);
   await until("the site has the stock", () => shop.get(stock).catch(() => undefined));

@@ -71,7 +71,7 @@ const bundle = (entryPoints, outdir, options) =>
     external: ["lmdb", "pg", "readline/promises"],
     banner: { js: 'import{createRequire as $require}from"node:module";const require=$require(import.meta.url);' },
     plugins: [releasedPackages],
-    logLevel: "warning",
+    logLevel: "error",
     ...options,
   });
 
@@ -81,7 +81,8 @@ const exported = ["client", "crdt", "protocol", "replica", "storage", "storage-l
 const entryPoints = {
   ...Object.fromEntries(exported.map((name) => [name.replace("storage-", ""), `@concordat/${name}`])),
   http: "@concordat/http-api",
-  // The application does not depend on this package directly.
+  // The application does not depend on these packages directly.
+  cluster: join(tree, "packages/cluster/dist/index.js"),
   imports: join(tree, "packages/import/dist/index.js"),
   importFile: join(tree, "packages/import/dist/file.js"),
 };
@@ -116,17 +117,4 @@ execFileSync(process.execPath, [join(scripts, "make-data.mjs"), program, target,
     NODE_OPTIONS: `--import=data:text/javascript,${encodeURIComponent(SHIFTED_CLOCK)}`,
   },
 });
-
-// Run the test that describes the public interface in the released version's own source tree.
-const surface = join(tree, "apps/node/test/surface");
-writeFileSync(
-  join(surface, "written.test.ts"),
-  `import { writeFileSync } from "node:fs";
-import { it } from "vitest";
-import { programSurface } from "./program-surface.js";
-it("is written", async () => {
-  writeFileSync(${JSON.stringify(join(target, "surface.json"))}, JSON.stringify(await programSurface(), undefined, 1) + "\\n");
-});`,
-);
-run(join(tree, "apps/node"), process.execPath, join(tree, "node_modules/vitest/vitest.mjs"), "run", "written.test.ts");
 rmSync(work, { recursive: true });

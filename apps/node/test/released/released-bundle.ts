@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { unpackFolder } from "./folder-archive.js";
+import { PREVIOUS_RELEASE } from "./releases.js";
 
 /** A bundle that contains this module must be as deep in the repository as this file. */
 const ROOT = fileURLToPath(new URL("../../../../", import.meta.url));
@@ -12,7 +13,7 @@ const ROOT = fileURLToPath(new URL("../../../../", import.meta.url));
 const INSTALLED = { lmdb: "storage-lmdb", pg: "storage-postgres" };
 
 /** Unpacks the command and the libraries of a release into a temporary directory, which the caller must remove. */
-export const unpackProgram = async (release: string): Promise<string> => {
+export const unpackProgram = async (release: string = PREVIOUS_RELEASE): Promise<string> => {
   const directory = await mkdtemp(join(tmpdir(), "concordat-test-"));
   unpackFolder(join(ROOT, "apps/node/test/released", release, "program.br"), directory);
   await mkdir(join(directory, "node_modules"));
@@ -32,7 +33,7 @@ export const importLibraries = <Libraries>(program: string): Promise<Libraries> 
 const programsByRelease = new Map<string, Promise<string>>();
 
 /** Loads the libraries of a release, once for each process. */
-export const loadRelease = async <Libraries>(release: string): Promise<Libraries> => {
+export const loadRelease = async <Libraries>(release: string = PREVIOUS_RELEASE): Promise<Libraries> => {
   const program = programsByRelease.get(release) ?? unpackUntilExit(release);
   programsByRelease.set(release, program);
   return importLibraries(await program);

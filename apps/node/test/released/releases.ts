@@ -15,7 +15,11 @@ export const RELEASES = [
   "5936d38",
   "861bdba",
   "2f61733",
+  "bbf25d1",
 ] as const;
+
+/** Version 1.5.0, the only release whose program is recorded. */
+export const PREVIOUS_RELEASE = "bbf25d1";
 
 /**
  * The releases that support sites, outbound-only nodes and a shared schema. Each of these releases has a cluster
@@ -59,11 +63,5 @@ export const CLOSED_ID_RELEASES = RELEASES.slice(RELEASES.indexOf("2f61733"));
 /** The releases from before sites, outbound-only nodes and the shared schema. */
 export const EARLY_RELEASES = RELEASES.slice(0, RELEASES.indexOf("700e82c"));
 
-/**
- * Returns the releases for a test that runs whole clusters of daemons. With `CONCORDAT_TEST_RELEASES=sample`, these are
- * only the oldest and the newest, so that the time of a run does not grow with each release.
- */
-export const sampleOf = <Release>(releases: readonly Release[]): readonly Release[] =>
-  process.env.CONCORDAT_TEST_RELEASES === "sample"
-    ? releases.filter((_, index) => index === 0 || index === releases.length - 1)
-    : releases;
+/** The releases with a fixture of a shop: two full nodes, a site and a device in the middle of their work. */
+export const SHOP_RELEASES = RELEASES.slice(RELEASES.indexOf("bbf25d1"));

@@ -1,6 +1,7 @@
 import type { Uuid } from "@concordat/crdt";
 import { defineKinds } from "@concordat/replica";
 import type { SyncOptions } from "@concordat/sync";
+import type { ClientStores } from "./client-stores.js";
 
 export const FILE_KINDS = defineKinds({
   photo: { area: { type: "string", index: true }, title: { type: "string" }, image: { type: "file" } },
@@ -20,6 +21,5 @@ export interface StoredFiles {
   /** The time of the last write. Tests set their clock to it. */
   readonly shownAt: string;
   readonly uuids: Readonly<Record<"uploaded" | "unsent" | "lost", Uuid>>;
-  /** The rows of each of the client's stores. */
-  readonly stores: Readonly<Record<string, Readonly<Record<string, string | { readonly base64: string }>>>>;
+  readonly stores: ClientStores;
 }

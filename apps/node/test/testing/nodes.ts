@@ -47,12 +47,14 @@ export const createNodes = async (count: number): Promise<TestNode[]> => {
 
 export const createNode = async (): Promise<TestNode> => (await createNodes(1))[0] as TestNode;
 
-/** Creates an empty directory for an outbound-only node that is about to join under the given name. */
-export const createCaller = async (name: string): Promise<TestNode> => {
-  const node = await TestNode.caller(name);
+/** Makes sure that a node which was created elsewhere is destroyed like the others. */
+export const adoptNode = (node: TestNode): TestNode => {
   created.push(node);
   return node;
 };
+
+/** Creates an empty directory for an outbound-only node that is about to join under the given name. */
+export const createCaller = async (name: string): Promise<TestNode> => adoptNode(await TestNode.caller(name));
 
 export const createPair = async (): Promise<[TestNode, TestNode]> => (await createNodes(2)) as [TestNode, TestNode];
 

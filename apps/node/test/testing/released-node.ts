@@ -1,14 +1,17 @@
 import { readFileSync } from "node:fs";
-import { mkdtemp } from "node:fs/promises";
+import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { EntryJson } from "@concordat/http-api/json";
+import { onTestFinished } from "vitest";
 import { unpackFolder } from "../released/folder-archive.js";
 import type { MadeDatabase } from "../released/make-database.js";
 import { type ShownConflict, type ShownEntry, withOneEntryPerUuid } from "../released/one-entry.js";
 import { withoutMessage } from "../released/shown-node.js";
+import { advanceClock } from "./clock-shift.js";
 import { freePort } from "./free-port.js";
 import { TestNode } from "./node.js";
+import { adoptNode } from "./nodes.js";
 
 const folderOf = (release: string): URL => new URL(`../released/${release}/`, import.meta.url);
 
@@ -46,6 +49,23 @@ export const unpackReleased = async (release: string, name: string): Promise<str
   const directory = await mkdtemp(join(tmpdir(), "concordat-test-"));
   unpackFolder(new URL(`${name}.br`, folderOf(release)), directory);
   return directory;
+};
+
+/** A time shortly after the last write to each fixture that records no time of its own. */
+const SOON_AFTER_RECORDING = "2026-01-01T01:00:00Z";
+
+/** Unpacks a fixture that records no time of its own, and sets the clock to match. Both last until the test ends. */
+export const useReleasedFolder = async (release: string, name: string): Promise<string> => {
+  advanceClock(Date.parse(SOON_AFTER_RECORDING) - Date.now());
+  const directory = await unpackReleased(release, name);
+  onTestFinished(() => rm(directory, { recursive: true, force: true }));
+  return directory;
+};
+
+/** Like `useReleasedFolder`, but for the directory of a daemon. The node is not started. */
+export const useReleasedNode = async (release: string, name: string): Promise<TestNode> => {
+  advanceClock(Date.parse(SOON_AFTER_RECORDING) - Date.now());
+  return adoptNode((await openReleasedNode(release, name)).node);
 };
 
 /** The ports in the stored configurations, for replication and the data API. */
