@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
 import { allSteps, runSeed } from "./run-seed.js";
 
-it("a seed gives the same history every time, with LMDB, crashes, autoSync and version 0.8.0", async () => {
-  const overrides = { lmdb: true, crash: true, autoSync: true, released: true };
+it("a seed gives the same history every time, with LMDB, crashes and autoSync", async () => {
+  const overrides = { lmdb: true, crash: true, autoSync: true };
   const historyOf = async (): Promise<string[]> => {
     const lines: string[] = [];
     const { failure } = await runSeed(3, {

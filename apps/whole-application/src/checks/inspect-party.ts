@@ -21,7 +21,7 @@ export const inspectParty = async (run: RunContext, party: Party): Promise<void>
   const rows = declaredRows(party, await party.rows());
   for (const row of rows) checkIncrements(run, row, party);
   if (party instanceof Tablet) {
-    await checkTabletFiles(run, party, rows);
+    await checkTabletFiles(party, rows);
     await checkRejectedFiles(party);
     await checkForeignFiles(party);
   } else {
@@ -48,7 +48,7 @@ const checkNodeFiles = async ({ kinds, name }: Party, rows: Rows): Promise<void>
 /**
  * A file that is not on the device comes from the server, which may have a newer file, or none that the user may read.
  */
-const checkTabletFiles = async ({ exemptions }: RunContext, tablet: Tablet, rows: Rows): Promise<void> => {
+const checkTabletFiles = async (tablet: Tablet, rows: Rows): Promise<void> => {
   const { kinds, name, rights, server } = tablet;
   const isBehind = tablet.isUpToDate && !(await server.covers(tablet.serverToken));
   for (const { fields, uuid } of rows.filter(({ kind }) => kind === "photo")) {
@@ -57,9 +57,6 @@ const checkTabletFiles = async ({ exemptions }: RunContext, tablet: Tablet, rows
     const file = await kinds.photo.getFile(uuid, "image").catch((error: { code?: string }) => {
       // A node that has fallen behind asks the client to try again after its next sync.
       isServed &&= !(isBehind && error.code === "server_busy");
-      // Version 0.8.0 serves no files to a client whose earlier writes it lacks.
-      const isWithheld = server.library.isReleased && tablet.hasChangedServer && error.code === "server_busy";
-      isServed &&= !exemptions.cover({ "old-server-withholds-file": isWithheld });
       if (isServed) throw error;
     });
     const bytes = file && new Uint8Array(await file.arrayBuffer());
@@ -69,8 +66,8 @@ const checkTabletFiles = async ({ exemptions }: RunContext, tablet: Tablet, rows
   }
 };
 
-const checkRejectedFiles = async ({ db, library, name }: Tablet): Promise<void> => {
-  const items = library.isReleased ? [] : db.status().rejected.filter(({ mayHaveBeenApplied }) => !mayHaveBeenApplied);
+const checkRejectedFiles = async ({ db, name }: Tablet): Promise<void> => {
+  const items = db.status().rejected.filter(({ mayHaveBeenApplied }) => !mayHaveBeenApplied);
   for (const { changes } of items.flatMap(({ code, writes }) => (code === "file_lost" ? [] : writes))) {
     const image = changes.image as { readonly name: string; readonly sha256: string } | undefined;
     if (image === undefined) continue;

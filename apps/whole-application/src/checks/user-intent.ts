@@ -21,7 +21,7 @@ export const checkIntent = (run: RunContext, tablet: Tablet, rows: Rows, writes:
     );
 
     const fact = ledger.factsOf(write).find(({ field }) => field !== "points" && field !== "image");
-    if (!row || !fact || tablet.hasRunReleased) continue;
+    if (!row || !fact) continue;
     const isOvertaken = (upload: Fact): boolean =>
       upload.field === "image" &&
       upload.author === tablet.name &&

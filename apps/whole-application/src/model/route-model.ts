@@ -15,8 +15,6 @@ export interface RouteSetting {
   readonly site: Rights | undefined;
   /** Whether the node's schema declares the attribute `channel`. */
   readonly knowsChannel: boolean;
-  /** Whether the node runs version 0.8.0, which has no reader for `allows` and does not check deletions. */
-  readonly isReleased: boolean;
   /** Whether the route enforces `breaksEntryRule` and `breaksPaymentRule`. */
   readonly hasRules: boolean;
   /** A note that the node rejects for the moment. */
@@ -80,7 +78,7 @@ export const inOrderOfEffect = (rows: Rows, writes: readonly Write[]): readonly 
 /** Predicts the route's answer to a transaction that the node has not applied before. */
 export const judgeTransaction = (before: Rows, writes: readonly Write[], setting: RouteSetting): Verdict => {
   const verdict = judgeWrites(before, writes, setting);
-  if (setting.isReleased || !isSecondVoid(before, writes)) return verdict;
+  if (!isSecondVoid(before, writes)) return verdict;
   const causes = new Set([...verdict.causes, "entry_not_found"]);
   return { ...verdict, causes, mustReject: verdict.mustReject || !setting.wasConfirmed };
 };
@@ -98,7 +96,7 @@ const judgeInOrder = (before: Rows, writes: readonly Write[], setting: RouteSett
   const causes = new Set<string>();
   let rows = before;
   let hasForbiddenCascade = false;
-  const isGuarded = !setting.isReleased && writes.some((write) => write.isGuarded);
+  const isGuarded = writes.some((write) => write.isGuarded);
   /** Returns whether the user had seen each of the rows that are missing from `after`. */
   const sightingsBefore = (after: Rows): (boolean | undefined)[] =>
     isGuarded ? before.filter(({ uuid }) => !findRow(after, uuid)).map(setting.hasSeen) : [];
@@ -168,8 +166,7 @@ function* causesOf(before: Rows, after: Rows, write: Write, setting: RouteSettin
   const { rights } = setting;
   const [old, written] = [findRow(before, write.uuid), findRow(after, write.uuid)];
   if (write.op !== "create" && !mayRead(rights, old)) return yield "entry_not_found";
-  const needsWriteAccess = !write.isCondition || setting.isReleased;
-  if (needsWriteAccess && old && !mayWrite(rights, old)) return yield "area_not_writable";
+  if (!write.isCondition && old && !mayWrite(rights, old)) return yield "area_not_writable";
   if ("channel" in write.fields && !setting.knowsChannel) yield "invalid_change";
   const [seen, wanted] = [withDefaults(write.kind, write.seen ?? {}), withDefaults(write.kind, write.fields)];
   for (const [name, value] of Object.entries(write.fields)) {
@@ -182,7 +179,7 @@ function* causesOf(before: Rows, after: Rows, write: Write, setting: RouteSettin
   if (write.isCondition) return;
   if (setting.objection && setting.objection.note === write.fields.note) yield setting.objection.code;
   const order = findRow(after, written?.fields.order);
-  if (setting.hasRules && !setting.isReleased && breaksPaymentRule(old, written, order)) yield "not_allowed";
+  if (setting.hasRules && breaksPaymentRule(old, written, order)) yield "not_allowed";
   if (written && !mayWrite(rights, written)) yield "area_not_writable";
   if (setting.hasRules && breaksEntryRule(old, written)) yield "not_allowed";
 }

@@ -7,11 +7,9 @@ import { HUB_RIGHTS, type World } from "../world/world.js";
 import { syncTablet } from "./sync-tablet.js";
 import { writeTransaction } from "./write-transaction.js";
 
-/** Lets a tablet sell at a node whose writes will be lost. Version 0.8.0 would not resend its uploads afterwards. */
-const sellAtDeadEnd = async (run: RunContext, tablet: Tablet, node: TestNode, successor: TestNode): Promise<void> => {
+/** Lets a tablet sell at a node whose writes will be lost. */
+const sellAtDeadEnd = async (run: RunContext, tablet: Tablet, node: TestNode): Promise<void> => {
   node.isDeadEnd = true;
-  const hasOldVersion = [tablet, node, successor].some(({ library }) => library.isReleased);
-  if (hasOldVersion && tablet.db.status().unsent > 0) return;
   tablet.roamTo(node);
   for (let count = run.chance.below(3); count > 0; count -= 1) await writeTransaction(run, tablet);
   run.log(() => `${tablet.name} syncs with ${node.name}, whose writes will be lost`);
@@ -24,7 +22,7 @@ export const replaceSite = async (world: World): Promise<void> => {
   const position = run.chance.below(sites.length);
   const [site, tablet] = [sites[position] as TestNode, tablets[position] as Tablet];
   const hub = site.hub ?? hubs[0];
-  const hasBackup = run.chance.is(0.5) && !site.library.isReleased;
+  const hasBackup = run.chance.is(0.5);
   run.log(() => `${site.name} sends its writes, and will be replaced from ${hasBackup ? "a backup" : hub.name}`);
   await pull({ consumer: hub, supplier: site });
   // A waiting write would need the site's own copy.
@@ -32,7 +30,7 @@ export const replaceSite = async (world: World): Promise<void> => {
   const backup = hasBackup ? await site.backUp() : undefined;
 
   const spare = world.createSpare(site);
-  await sellAtDeadEnd(run, tablet, site, spare);
+  await sellAtDeadEnd(run, tablet, site);
   await site.close();
   await spare.open();
   world.replace(site, spare);
@@ -50,7 +48,7 @@ export const visitOtherCluster = async (world: World): Promise<void> => {
   const other = world.createNode("other-cluster", "hub", HUB_RIGHTS);
   other.isForeign = true;
   await other.open();
-  await sellAtDeadEnd(run, tablet, other, home);
+  await sellAtDeadEnd(run, tablet, other);
   tablet.roamTo(home);
   await other.close();
   run.log(() => `${tablet.name} returns to ${home.name}`);

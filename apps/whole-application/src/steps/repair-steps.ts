@@ -18,10 +18,6 @@ import type { TestNode } from "../world/test-node.js";
 import type { World } from "../world/world.js";
 import { codeOf, writeTransaction } from "./write-transaction.js";
 
-/** The reverts and resolutions of version 0.8.0 have faults that later versions have corrected. */
-const pickOperatorNode = ({ nodes, run }: World): TestNode =>
-  run.chance.pick(nodes.filter(({ library }) => !library.isReleased));
-
 const revert = async (run: RunContext, node: TestNode, transactionId: string): Promise<RevertOutcome> => {
   const before = await node.rows();
   const outcome = await node.db.revert({ transactions: [transactionId] });
@@ -59,7 +55,7 @@ const withoutBytes = (key: string, value: unknown): unknown => (key === "bytes" 
 /** Reverts one of the latest transactions, whoever has made it. */
 export const revertEarlier = async (world: World): Promise<void> => {
   const { run } = world;
-  const node = pickOperatorNode(world);
+  const node = world.run.chance.pick(world.nodes);
   const { transactions } = await node.db.history({ limit: 6 });
   if (transactions.length === 0) return;
   const { by, entries, id } = run.chance.pick(transactions);
@@ -86,7 +82,7 @@ export const revertEarlier = async (world: World): Promise<void> => {
 /** Makes a transaction and reverts it at once, which must restore the earlier rows exactly. */
 export const revertAtOnce = async (world: World): Promise<void> => {
   const { run } = world;
-  const node = pickOperatorNode(world);
+  const node = world.run.chance.pick(world.nodes);
   const [before, conflicts] = [await node.rows(), await node.reviewConflicts()];
   const contested = conflicts.filter(
     ({ kind, uuid }) => (kind === "overwrite" || kind === "deletion") && run.ledger.entry(uuid).isRepaired,
@@ -136,7 +132,7 @@ export const revertAtOnce = async (world: World): Promise<void> => {
 /** Resolves a conflict in one of the ways that it offers. */
 export const resolveConflict = async (world: World): Promise<void> => {
   const { run } = world;
-  const node = pickOperatorNode(world);
+  const node = world.run.chance.pick(world.nodes);
   const conflict = run.chance.pickByUuid((await node.reviewConflicts()).filter(({ kind }) => kind !== "waiting"));
   // The action `restore` would copy markers into another entry.
   const actions = conflict?.resolutions.filter((action) => action !== "restore") ?? [];

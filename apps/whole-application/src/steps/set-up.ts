@@ -1,7 +1,6 @@
 import { CATALOGUE, SHOPS } from "../model/rights.js";
 import type { Fields, KindName } from "../model/row.js";
 import type { Write } from "../model/write.js";
-import { loadReleasedLibrary } from "../released-library.js";
 import { refresh } from "../world/replication.js";
 import type { World } from "../world/world.js";
 import { randomValue } from "./random-value.js";
@@ -13,14 +12,7 @@ import { createEntry, recordWrites } from "./write-transaction.js";
 export const setUp = async (world: World): Promise<void> => {
   const { hubs, nodes, run, sites, tablets } = world;
   const { chance } = run;
-  if (run.has("released")) {
-    for (const party of [chance.pick(nodes), chance.pick(tablets)]) {
-      party.library = await loadReleasedLibrary();
-      run.log(() => `${party.name} runs 0.8.0`);
-    }
-  }
   for (const node of nodes) await node.open();
-  if (run.has("compact") && !run.has("released")) await hubs[0].db.enableCompactCounters({ force: true });
   await createEntries(world);
   if (hubs[1]) await refresh({ consumer: hubs[1], supplier: hubs[0] }, { discardLocalChanges: true });
   else run.events.add("seeds with a single hub");

@@ -89,7 +89,7 @@ const observeCache = async ({ ledger }: RunContext, tablet: Tablet): Promise<voi
   for (const fact of ledger.facts.values()) {
     if (fact.field !== "image" || fact.author !== tablet.name) continue;
     const image = findRow(rows, fact.uuid)?.fields.image;
-    const mayDrop = tablet.hasRunReleased || tablet.deletionTargets.has(fact.uuid);
+    const mayDrop = tablet.deletionTargets.has(fact.uuid);
     if (fact.executions > 0 || fact.isStray) fact.isEvicted ||= mayDrop && image !== fact.id;
     else fact.isOutOfWindow ||= lacksParent(tablet, rows, fact.uuid);
   }

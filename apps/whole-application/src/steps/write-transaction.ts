@@ -96,7 +96,6 @@ export const observeFamilies = (
   const targets = writes.filter(({ op }) => op === "delete").map(({ uuid }) => uuid);
   for (const { uuid } of deleted) tablet.deletionTargets.set(uuid, targets);
   for (const marker of deleted.flatMap(markersOf)) ledger.facts.get(marker)?.withdrawnBy.push(...targets);
-  if (tablet.library.isReleased) ledger.mark(deleted.flatMap(markersOf), "isWithdrawnByOldClient");
   return after;
 };
 
@@ -162,8 +161,7 @@ const performWrites = async (
     writes[writes.length - 1] = await performWrite(run, party, kinds, rows, write);
     if (isAlone) return;
   }
-  // Version 0.8.0 does not show a transaction its own cascades.
-  if (!chance.is(0.15) || (party.library.isReleased && party.role !== "tablet")) return;
+  if (!chance.is(0.15)) return;
   const rows = declaredRows(party, rowsAfter(party, before, writes));
   await checkQuestion(kinds, rows, randomQuestion(run), `a transaction of ${party.name}`);
 };

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type FaultPlan, faultyStorage, memoryStorage, type Storage } from "@concordat/storage";
-import type { Library } from "./library.js";
+import { lmdbStorage } from "@concordat/storage-lmdb";
 import type { Crash } from "./party.js";
 import { turns } from "./test-clock.js";
 
@@ -36,8 +36,8 @@ export class NodeDisk {
   }
 
   /** Returns the storage for a new process. */
-  mount(library: Library): Storage {
-    const inner = this.#directory === undefined ? this.#memory : library.lmdbStorage(this.#directory);
+  mount(): Storage {
+    const inner = this.#directory === undefined ? this.#memory : lmdbStorage(this.#directory);
     this.#opened = inner;
     this.hasCrashed = false;
     return this.#watch(this.mayCrash ? faultyStorage(inner, this.#faultOf) : inner);

@@ -1,7 +1,6 @@
 import type { Rights } from "../model/rights.js";
 import type { Rows } from "../model/row.js";
 import type { AllKindCalls } from "./kind-calls.js";
-import type { Library } from "./library.js";
 import type { SchemaVersion } from "./schema.js";
 import type { TestClock } from "./test-clock.js";
 
@@ -21,9 +20,8 @@ export interface Party {
   readonly kinds: AllKindCalls;
   readonly disk: { readonly hasCrashed: boolean };
   rights: Rights;
-  /** The versions of the schema and of the product with which the party is opened next. */
+  /** The version of the schema with which the party is opened next. */
   schemaVersion: SchemaVersion;
-  library: Library;
   open(): Promise<void>;
   close(): Promise<void>;
   /** Returns all entries. A node includes the attributes that its schema does not declare. */

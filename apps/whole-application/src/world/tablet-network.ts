@@ -127,11 +127,7 @@ export class TabletNetwork {
     this.clientId = sent.client;
     // A client shortens its polls after failures, but the steps recognize a node's poll by the length of its timer.
     const sync = { ...sent, pageBytes: this.pageBytes ?? sent.pageBytes, waitMs: sent.waitMs && LONG_POLL_MS };
-    // Version 0.8.0 takes a carried transaction for an empty one.
-    const carries = !this.server.library.isReleased;
-    const writes = sync.writes.map((one) =>
-      carries && one.carried ? { ...one, operations: one.carried.operations } : one,
-    );
+    const writes = sync.writes.map((one) => (one.carried ? { ...one, operations: one.carried.operations } : one));
     return { ...init, url: new URL(url), sync: { ...sync, writes }, body: JSON.stringify(sync) };
   }
 

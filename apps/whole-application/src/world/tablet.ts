@@ -1,4 +1,5 @@
 import type { Client } from "@concordat/client";
+import { openClient } from "@concordat/client";
 import type { Kinds, Random } from "@concordat/replica";
 import { OutboxModel } from "../model/outbox-model.js";
 import { includesAreas, type Rights } from "../model/rights.js";
@@ -7,7 +8,6 @@ import { NO_SUBSCRIPTIONS } from "../model/subscription-model.js";
 import type { Write } from "../model/write.js";
 import { readRows } from "./conversions.js";
 import { type AllKindCalls, kindCallsOf } from "./kind-calls.js";
-import { CURRENT_LIBRARY } from "./library.js";
 import type { Crash, Party } from "./party.js";
 import type { RunContext } from "./run-context.js";
 import { kindsOf, type SchemaVersion } from "./schema.js";
@@ -40,7 +40,6 @@ export class Tablet implements Party {
   rights: Rights;
   subscriptions = NO_SUBSCRIPTIONS;
   schemaVersion: SchemaVersion = 1;
-  library = CURRENT_LIBRARY;
   autoSync = false;
   fileCacheBytesMax: number | undefined;
   hasChangedServer = false;
@@ -60,8 +59,6 @@ export class Tablet implements Party {
   readonly reparentedUuids = new Set<string>();
   /** The markers of the user's payments, each of which depends on its order being open. */
   readonly payments = new Set<string>();
-  /** Whether the tablet has run version 0.8.0, whose queued writes lack the protections of later versions. */
-  hasRunReleased = false;
   /** The rejections that have had a cause, each as a code and the UUID of an entry of the transaction. */
   readonly expectedRejections = new Set<string>();
   /** The IDs of the rejected items whose cause has been checked. */
@@ -97,10 +94,9 @@ export class Tablet implements Party {
     return this.network.server;
   }
 
-  /** The time by which kept transactions expire. The device's own clock decides only next to a released version. */
+  /** The time by which kept transactions expire. */
   get expiryTimeMs(): number {
-    const { library, server } = this;
-    return (library.isReleased || server.library.isReleased ? this : server).clock.nowMs;
+    return this.server.clock.nowMs;
   }
 
   get isAtWrongSite(): boolean {
@@ -123,7 +119,6 @@ export class Tablet implements Party {
   }
 
   async open(): Promise<void> {
-    this.hasRunReleased ||= this.library.isReleased;
     const options = {
       url: "http://localhost/sync",
       user: this.name,
@@ -134,8 +129,8 @@ export class Tablet implements Party {
       fileCacheBytesMax: this.fileCacheBytesMax,
       ports: { clock: this.clock, random: this.#random },
     };
-    this.db = await this.library.openClient(options);
-    if (this.run.has("tabs") && !this.autoSync) this.otherTab = await this.library.openClient(options);
+    this.db = await openClient(options);
+    if (this.run.has("tabs") && !this.autoSync) this.otherTab = await openClient(options);
   }
 
   async close(): Promise<void> {
