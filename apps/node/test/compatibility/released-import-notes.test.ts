@@ -17,18 +17,20 @@ const startInterrupted = async (): Promise<ImportingNode> => {
   const rules = ["product.name unique", "product.stock merge=counter", "product.tags merge=set"];
   const importing = await ImportingNode.start(...rules);
   const duplicate = fileWith((at) => (at === ROWS - 1 ? { name: "Tea 0" } : {}));
-  expect((await importing.tryImport(duplicate, ...KEYED)).exitCode).not.toBe(0);
+  // The fixture's import also has another path than the later imports, so each of them needs its own undo.
+  expect((await importing.importAs("interrupted", duplicate, ...KEYED)).exitCode).not.toBe(0);
   return importing;
 };
 
-/** Resumes, repeats and undoes an interrupted import, and returns the entries after each step. */
+/** Completes, repeats and undoes an interrupted import, and returns the entries after each step. */
 const continueImport = async (importing: ImportingNode): Promise<unknown[]> => {
   const states: unknown[] = [];
   expect(await importing.content()).toHaveLength(500);
   await importing.import(fileWith(), ...KEYED);
   for (const name of ["Tea 1", "Tea 501"]) await importing.node.json("entry", "delete", await importing.uuidOf(name));
   const edited = fileWith((at) => (at % 2 === 0 ? { price: 7, stock: 9, tags: ["cold drink"] } : {}));
-  for (const step of [() => importing.import(edited, ...KEYED), () => importing.undo(), () => importing.undo()]) {
+  const undo = () => importing.undo();
+  for (const step of [() => importing.import(edited, ...KEYED), undo, undo, undo]) {
     await step();
     states.push(await importing.content());
   }
@@ -39,6 +41,6 @@ it("an import that 0.8.0 began with full notes has the same effect as a new one"
   const node = await useReleasedNode("d8bd058", "interrupted-import-node");
   await node.start();
   const states = await continueImport(new ImportingNode(node));
-  expect(states).toMatchObject([{ length: ROWS - 2 }, { length: ROWS - 2 }, []]);
+  expect(states).toMatchObject([{ length: ROWS - 2 }, { length: ROWS - 2 }, { length: 499 }, []]);
   expect(states).toEqual(await continueImport(await startInterrupted()));
 });

@@ -12,7 +12,6 @@ import { CLIENT_OPTIONS, type StoredSync, SYNC_KINDS, SYNC_OPTIONS, shownTasks }
  */
 export const makeSync = async (directory: string): Promise<StoredSync> => {
   const db = await openReplica({ storage: lmdbStorage(directory), kinds: SYNC_KINDS, history: true });
-  await db.raiseServerLimit();
   const restored = await db.kinds.task.create({ area: "team", title: "Restored", votes: 7, tags: ["old"] });
   await db.transact((tx) => tx.kinds.task.delete(restored), { by: "cleanup" });
   await db.revert({ by: "app cleanup" });
