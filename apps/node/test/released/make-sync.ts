@@ -6,7 +6,7 @@ import { createSync } from "@concordat/sync";
 import { CLIENT_OPTIONS, type StoredSync, SYNC_KINDS, SYNC_OPTIONS, shownTasks } from "./shown-sync.js";
 
 /**
- * Creates a database in `directory` that has a raised server limit, a restored entry and the receipts of one client.
+ * Creates a database in `directory` that has a restored entry and the receipts of one client.
  * Returns that client's storage, which holds a cache, a rejected transaction and three unsent transactions. The server
  * has already applied the first of the three, but its response was lost.
  */
