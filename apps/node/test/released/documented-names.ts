@@ -21,7 +21,7 @@ export const readNames = (root: string): Names => ({
   exports: sorted(readExports(root)),
   commands: sorted(readCommands(root)),
   routes: sorted(readRoutes(root)),
-  words: sorted(readSources(root).flatMap(findWords).filter(isCompound)),
+  words: sorted([...readSources(root).flatMap(findWords).filter(isCompound), ...readMetrics(root)]),
 });
 
 /** Reads those names of the checkout in `root` that its manual shows. The reference lists all commands and routes. */
@@ -140,6 +140,10 @@ const readCommands = (root: string): string[] =>
       const command = /^[a-z -]+/.exec(section)?.[0].trim() ?? "";
       return [command, ...[...section.matchAll(/^- `(?:-\w, )?(--[\w-]+)/gm)].map(([, flag]) => `${command} ${flag}`)];
     });
+
+/** The code composes the names of the metrics, so they come from the generated reference. */
+const readMetrics = (root: string): string[] =>
+  readText(root, "docs/reference/metrics.md").match(/concordat_\w+/g) ?? [];
 
 const readRoutes = (root: string): string[] => {
   const { paths }: { paths: Record<string, object> } = JSON.parse(readText(root, "docs/reference/openapi.json"));

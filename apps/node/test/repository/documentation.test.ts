@@ -130,11 +130,19 @@ const EXTERNAL_NAMES = [
   "xact_start",
 ];
 
-const namesInCode = new Set(
-  REPOSITORY_FILES.filter((file) => /\.(tsx?|m?js|json)$/.test(file)).flatMap(
-    (file) => textOfFile(file).match(/\w+/g) ?? [],
+const findNames = (file: string): string[] => textOfFile(file).match(/\w+/g) ?? [];
+
+const namesInCode = new Set([
+  // The fixtures contain names that later versions have removed.
+  ...REPOSITORY_FILES.filter((file) => /\.(tsx?|m?js|json)$/.test(file) && !/\/released\/\w+\//.test(file)).flatMap(
+    findNames,
   ),
-);
+  // The code composes the names of the metrics, and generates their reference.
+  ...findNames("docs/reference/metrics.md").filter((name) => name.startsWith("concordat_")),
+]);
+
+/** The names that the manual of 1.5.0 shows. The changelog must name those that have been removed. */
+const formerNames = new Set(findNames("apps/node/test/released/bbf25d1/documented-names.json"));
 
 const npmScripts = new Set(
   ["package.json", ...REPOSITORY_FILES.filter((file) => file.endsWith("/package.json"))].flatMap((file) =>
@@ -185,7 +193,9 @@ describe.each(pages)("$name", ({ name, text }) => {
 
   it("mentions only functions, options, fields and keys that exist in the code", () => {
     const names = [...text.matchAll(/`(?:\w+\.)?([a-z]+[A-Z_]\w+)[`(]/g)].map(([, one = ""]) => one);
-    expect(names.filter((one) => !namesInCode.has(one) && !EXTERNAL_NAMES.includes(one))).toEqual([]);
+    const isKnown = (one: string): boolean =>
+      namesInCode.has(one) || EXTERNAL_NAMES.includes(one) || (name === "../CHANGELOG.md" && formerNames.has(one));
+    expect(names.filter((one) => !isKnown(one))).toEqual([]);
   });
 
   it("mentions only commands and options that exist", async () => {
