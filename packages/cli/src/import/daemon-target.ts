@@ -20,12 +20,10 @@ export const daemonTarget = (daemon: DaemonClient): ImportTarget => {
   };
 };
 
-/** Reports an import that wrote nothing. Nodes up to version 0.9 do not have this route. */
+/** Reports an import that wrote nothing. */
 export const postUnchanged = async (
   post: SendOptions["post"],
   { file, kind }: Pick<ImportSummary, "file" | "kind">,
 ): Promise<void> => {
-  await post(`unchanged?${new URLSearchParams({ file, ...(kind && { kind }) })}`, undefined).catch((error: unknown) => {
-    if (Object(error).status !== 404) throw error;
-  });
+  await post(`unchanged?${new URLSearchParams({ file, ...(kind && { kind }) })}`, undefined);
 };

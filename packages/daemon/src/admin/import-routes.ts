@@ -15,16 +15,6 @@ import {
 import type { Replica, Uuid } from "@concordat/replica";
 import { type Context, Hono } from "hono";
 
-/** The row counts of an import, in the format that the 0.2.0 CLI expects. */
-export interface ImportAnswer {
-  readonly created: number;
-  readonly changed: number;
-  readonly same: number;
-  readonly kept: number;
-  /** Always empty, because a deleted entry is now restored under its original UUID. */
-  readonly renewed: readonly (readonly [Uuid, Uuid])[];
-}
-
 /** An import's search index is discarded after this much idle time, and is rebuilt if more rows arrive. */
 const SEARCH_IDLE_MS = 60_000;
 
@@ -58,7 +48,6 @@ export const importRoutes = (replica: Replica, ready?: Promise<void>): Hono => {
     await next();
   });
   app.get("/imports", async (c) => c.json(await listImports(replica)));
-  // This route does not exist in version 0.2.0, so an old node cannot mistake a dry run for a real import.
   app.post("/imports/rows", async (c) => c.json(await write(c)));
   app.post("/imports/texts", async (c) => c.json(await textsAmong(replica, await c.req.json(), c.req.query("kind"))));
   app.post("/imports/unchanged", async (c) => {
@@ -71,15 +60,5 @@ export const importRoutes = (replica: Replica, ready?: Promise<void>): Hono => {
     return c.json({});
   });
   app.post("/imports/:id/undo", async (c) => c.json(await undoImport(replica, await knownId(c))));
-  // The following two routes are used by the 0.2.0 CLI.
-  app.post("/imports", async (c) => {
-    const counts = { created: 0, changed: 0, same: 0, kept: 0 };
-    for (const outcome of (await write(c)).outcomes) counts[outcome === "deleted" ? "kept" : outcome] += 1;
-    return c.json({ ...counts, renewed: [] } satisfies ImportAnswer);
-  });
-  app.get("/imports/:id/created", async (c) => {
-    const id = await knownId(c);
-    return new Response(`${JSON.stringify([...(await withNotes(replica, (notes) => notes.writtenBy(id)))])}\n`);
-  });
   return app;
 };

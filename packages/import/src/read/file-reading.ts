@@ -45,7 +45,7 @@ export const describeReading = (plan: ImportPlan, encoding: string, options: Imp
 
 /**
  * Returns the readings that a CSV file probably had before a declaration or a flag was added. A node has no record of
- * the readings on other nodes, or of those in versions up to 0.10.0.
+ * the readings on other nodes, and old notes do not record any readings.
  */
 export const guessReadings = (plan: ImportPlan, own: FileReading, options: ImportOptions): readonly FileReading[] => {
   if (plan.kind !== "table" || own.kind !== "table") return [];

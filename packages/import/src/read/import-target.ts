@@ -30,7 +30,7 @@ export interface ImportTarget {
   /** Records that an import is complete. `print` is the fingerprint of its rows. */
   end(id: Uuid, print: string): Promise<void>;
   /** Records an import that wrote nothing, because the database already had its rows. */
-  endUnchanged?(imported: ImportedFile): Promise<void>;
+  endUnchanged(imported: ImportedFile): Promise<void>;
   undo(id: Uuid): Promise<UndoAnswer>;
 }
 

@@ -17,7 +17,7 @@ export class RowIdentity {
   readonly #scope: string;
 
   /**
-   * @param file the file's path, which version 0.2.0 included in its derived UUIDs
+   * @param file the file's path, from which `--restart` derives a further UUID. The oldest imports used only that UUID.
    * @param scope the kind and area to assign to the rows. Identical rows of different kinds map to different entries.
    */
   constructor(

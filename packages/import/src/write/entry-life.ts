@@ -98,8 +98,8 @@ export const importedWritesIn = ({ counted, makers, places }: EntryNote): OfChan
 /** The current state of an entry, including hidden values, and the change that wrote each value. */
 export class EntryLife {
   readonly created: string;
-  /** The time of the latest write. It is optional only because released programs may pass a state without it. */
-  readonly modifiedMicros?: number;
+  /** The time of the latest write. */
+  readonly modifiedMicros: number;
   readonly hasUnread: boolean;
   #here: Places | undefined;
 

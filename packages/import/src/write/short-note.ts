@@ -16,10 +16,7 @@ export interface NoteForm {
   readonly files: readonly string[] | undefined;
 }
 
-/**
- * Starts a short note. Versions up to 0.8.0 fail to parse such a note as JSON, and so reject the import or the undo
- * instead of misreading the note.
- */
+/** Starts a short note. A full note is a JSON object. */
 const SHORT = "=";
 
 export const isShort = (text: string): boolean => text.startsWith(SHORT);

@@ -87,9 +87,8 @@ export const importAction = ({ created, updated }: Pick<UploadOutcome, "created"
 
 /** Returns whether two import plans for the same file would write the same rows and overwrite the same values. */
 export const isSamePlan = (one: UploadOutcome | undefined, other: UploadOutcome | undefined): boolean => {
-  const effectOf = ({ created, updated, needsReplace, replacedHash, edits }: UploadOutcome): string =>
-    // Daemons up to version 0.5.0 do not compute the hash, so only the listed values can be compared.
-    JSON.stringify([created, updated, needsReplace, replacedHash || edits]);
+  const effectOf = ({ created, updated, needsReplace, replacedHash }: UploadOutcome): string =>
+    JSON.stringify([created, updated, needsReplace, replacedHash]);
   return one !== undefined && other !== undefined && effectOf(one) === effectOf(other);
 };
 
