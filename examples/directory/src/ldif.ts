@@ -34,10 +34,7 @@ const REPLICATION_STATE = /^[^:;]*;(?:[^:]*;)?(?:vu|vd|md|ad)csn-|^nsTombstoneCS
 /** Parses the output of `slapcat` (RFC 2849). Throws for anything but entries, such as change records or URLs. */
 export const parseLdif = (text: string): LdapEntry[] => {
   const entries: LdapEntry[] = [];
-  const unfolded = text
-    .replace(/^\uFEFF/, "")
-    .replace(/\r\n?/g, "\n")
-    .replaceAll("\n ", "");
+  const unfolded = text.replace(/\r\n?/g, "\n").replaceAll("\n ", "");
   for (const line of unfolded.split("\n")) {
     if (/^(?:\s*$|#|version: *1$|search:|result: *0|changetype: *add$)/i.test(line)) continue;
     const [, name = "", isBase64, value = ""] = /^([\w.;-]+):(?!<)(:?) *(.*)$/s.exec(line) ?? [];

@@ -11,7 +11,7 @@ if (!file || !folder || extra) {
 
 const getDb = openDirectory(folder, { lockTimeoutMs: 0 });
 try {
-  const ldif = await readFile(file, "utf8");
+  const ldif = new TextDecoder("utf-8", { fatal: true }).decode(await readFile(file));
   const { people, disabled, groups, warnings } = await convertLdif(await getDb(), ldif);
   for (const warning of warnings) process.stderr.write(`${warning}\n`);
   process.stdout.write(`People: ${people}, of whom disabled: ${disabled}. Groups: ${groups}.\n`);

@@ -64,7 +64,7 @@ test("truncates a long line around the caret, even with wide characters", () => 
 
 test("places the carets correctly at the end of a line", () => {
   expect(formatted('db_path = "a" +')).toContain('unexpected "+"');
-  expect(formatted("x = 1_")).toContain("\n  1 | x = 1_\n    |     ^^\n");
+  expect(formatted("x = 1_")).toContain("\n  1 | x = 1_\n    |       ^\n");
 });
 
 test("replaces control characters in a formatted error", () => {

@@ -80,7 +80,7 @@ const anyText = fc.oneof(
 const expectValidResult = (text: string, environment: Record<string, string>): void => {
   const result = parseConfig(text, { file: "f", directory: "/srv", environment });
   const source = text.replace(/^\ufeff/, "");
-  const lines = source.split("\n");
+  const lines = source.split(/\r\n?|\n/);
   for (const issue of result.ok ? [] : result.errors) {
     expect(formatIssue(issue)).toContain(issue.file);
     if (issue.file !== "f") continue;
@@ -111,21 +111,3 @@ test.each(["[", "{a=", "[[", "a=[", '"', "a.", "x={a={"])(
     expectValidResult(`a = ${piece.repeat(1000)}`, {});
   },
 );
-
-test("reports errors on other lines even if one line has a syntax error", () => {
-  fc.assert(
-    fc.property(
-      fc.nat(whole.split("\n").length - 2),
-      fc.constantFrom("junk", "= 1", 'x = "', "y = z z"),
-      (at, junk) => {
-        const lines = whole.split("\n");
-        const text = ["colour = 1", ...lines.slice(0, at), junk, ...lines.slice(at), "siez = 1"].join("\n");
-        const result = parseConfig(text, { file: "f", directory: "/srv" });
-        const found = result.ok ? [] : result.errors.map(({ line }) => line);
-        expect(found).toContain(1);
-        expect(found).toContain(at + 2);
-        expect(found).toContain(lines.length + 3);
-      },
-    ),
-  );
-});

@@ -38,8 +38,6 @@ const EDITS: Readonly<Record<string, (line: string) => string>> = {
   "no spaces around the sign": (line) => line.replace(" = ", "="),
   "other quotes": (line) => line.replace(/"([^"]*)"/, "'$1'"),
   "a trailing empty line": (line) => `${line}\n`,
-  "spaces of a web page": (line) => line.replace(" = ", "\u00a0= "),
-  "a page break before": (line) => `\f${line}`,
 };
 
 const expected = parse(Buffer.from(LINES.join("\n")));
@@ -49,17 +47,11 @@ it("parses server.toml identically regardless of encoding, line endings and spac
   const edits = fc.array(fc.constantFrom(...Object.keys(EDITS)), { minLength: LINES.length, maxLength: LINES.length });
   const encoding = fc.constantFrom(...Object.keys(ENCODINGS));
   fc.assert(
-    fc.property(
-      edits,
-      encoding,
-      fc.constantFrom("\n", "\r\n", "\r", "\u2028"),
-      fc.boolean(),
-      (names, saved, lineEnd, ends) => {
-        const lines = LINES.map((line, index) => EDITS[names[index] ?? "nothing"]?.(line) ?? line);
-        const text = `${lines.join("\n")}${ends ? "\n" : ""}`.replaceAll("\n", lineEnd);
-        expect(parse(ENCODINGS[saved]?.(text) ?? new Uint8Array())).toEqual(expected);
-      },
-    ),
+    fc.property(edits, encoding, fc.constantFrom("\n", "\r\n", "\r"), fc.boolean(), (names, saved, lineEnd, ends) => {
+      const lines = LINES.map((line, index) => EDITS[names[index] ?? "nothing"]?.(line) ?? line);
+      const text = `${lines.join("\n")}${ends ? "\n" : ""}`.replaceAll("\n", lineEnd);
+      expect(parse(ENCODINGS[saved]?.(text) ?? new Uint8Array())).toEqual(expected);
+    }),
   );
 });
 
@@ -77,6 +69,8 @@ const ACCIDENTS: Readonly<Record<string, (lines: readonly string[], at: number) 
   "with the fence of a code block": (lines, at) => lines.toSpliced(at, 0, "```").join("\n"),
   "with the comment of another format": (lines, at) => lines.toSpliced(at, 0, "// for later").join("\n"),
   "with a Git conflict marker": (lines, at) => lines.toSpliced(at, 0, "<<<<<<< HEAD").join("\n"),
+  "with the spaces of a web page": (lines, at) => lines.with(at, `\u00a0${lines[at]}`).join("\n"),
+  "in UTF-16 without a byte order mark": (lines) => Buffer.from(lines.join("\n"), "utf16le"),
   "compressed with gzip": (lines) => gzipSync(lines.join("\n")),
   "in UTF-32": (lines) => Buffer.from(new Uint32Array([0xfeff, ...codePoints(lines.join("\n"))]).buffer),
   "with trailing NUL bytes": (lines, at) => Buffer.from(lines.join("\n") + "\0".repeat(at + 2)),

@@ -225,7 +225,7 @@ describe("concordat import and export", () => {
     const bytes = Buffer.concat([Buffer.from('{"attributes": {"a": "'), Buffer.from([0xff]), Buffer.from('"}}\n')]);
     const { exitCode, stderr } = await node.runWith(bytes, "import", "-");
     expect(exitCode).toBe(1);
-    expect(stderr).toContain("-: line 1 is not valid UTF-8");
+    expect(stderr).toContain("-: the input is not UTF-8 text");
   });
 
   it("exits with 2 if the file to import does not exist", async () => {

@@ -72,8 +72,7 @@ describe("import file formats", () => {
   it("suggests an encoding for a file that is not UTF-8, and imports it with that encoding", async () => {
     await writeFile(path("file"), Buffer.from("title;size;price\r\na;12²;5 \x80\r\n", "latin1"));
     const { stderr } = await node.run("import", "file");
-    const [option = "", word] = /--encoding (\S+) for "(12²)"/.exec(stderr)?.slice(1) ?? [];
-    expect(word, stderr).toBe("12²");
+    const [, option] = /CSV UTF-8.*--encoding (\S+)$/ms.exec(stderr.trim()) ?? [];
     await shell(`"$0" "$1" import --encoding ${option} file`);
     expect((await node.run("export")).stdout).toContain('{"price":"5 €","size":"12²","title":"a"}');
   });

@@ -28,18 +28,17 @@ it("leaves a bindaddress with a different port unchanged, and ignores another no
 });
 
 it.each([
-  ["a comment in a legacy encoding", (text: string) => Buffer.from(text, "latin1")],
   ["UTF-8", (text: string) => Buffer.from(text)],
   ["UTF-16", (text: string) => Buffer.from(`\ufeff${text}`, "utf16le")],
   ["big-endian UTF-16", (text: string) => Buffer.from(`\ufeff${text}`, "utf16le").swap16()],
-])("preserves all other bytes of a configuration file with %s", async (_, encode) => {
+])("preserves the rest of a configuration file in %s, and saves it as UTF-8", async (_, encode) => {
   const directory = await mkdtemp(join(tmpdir(), "concordat-test-"));
   onTestFinished(() => rm(directory, { recursive: true }));
   const file = join(directory, "server.toml");
   const text = `# Büro\n[replication]\norigin = "repl://a.example:1"\n`;
   await writeFile(file, encode(text));
   await renameOrigin(file, "repl://a.example:1", "repl://b.example:2");
-  expect(await readFile(file)).toEqual(encode(text.replace("a.example:1", "b.example:2")));
+  expect(await readFile(file)).toEqual(Buffer.from(text.replace("a.example:1", "b.example:2")));
 });
 
 it.runIf(hasFileModes && hasSymbolicLinks)(

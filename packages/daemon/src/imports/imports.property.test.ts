@@ -326,7 +326,7 @@ const runHistory = async (seed: number): Promise<void> => {
         .map((uuid) => ({ uuid, attributes: some(pick(NUMBERS)), isPart: true }));
       log.push(`table ${run}: ${JSON.stringify(rows)}`);
       for (const row of rows) delete (row.attributes as Record<string, Json>).number;
-      await request("/imports", { id: run, file: "t", line: 1, rows });
+      await request("/imports/rows", { id: run, file: "t", line: 1, rows });
       model.import(run, rows, false);
       runs.push(run);
     } else if (act < 0.85) {

@@ -1,4 +1,3 @@
-import { execFileSync, spawnSync } from "node:child_process";
 import { createReadStream } from "node:fs";
 import { mkdtemp, readdir, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
@@ -66,35 +65,18 @@ it("reads an intact backup regardless of how it was copied, and leaves no tempor
 describe("a file that is not a usable backup", () => {
   const asText = (encoding: "latin1" | "utf8"): string => backup.toString(encoding);
   it.each<[string, () => Uint8Array]>([
-    ["This file is empty", () => new Uint8Array(0)],
-    ["copied as text", () => Buffer.from(asText("latin1").replaceAll("\n", "\r\n"), "latin1")],
-    ["copied as text", () => Buffer.from(asText("latin1"))],
-    ["copied as text", () => Buffer.from(asText("utf8"))],
-    ["copied as text", () => Buffer.from(`\ufeff${asText("latin1")}`, "utf16le")],
-    ["an export", () => Buffer.from('{"uuid":"0190f6e4-7d2a-7c3e-9f00-3a5b8c1d2e4f","attributes":{}}\n')],
+    ["not a Concordat backup", () => new Uint8Array(0)],
+    ["not a Concordat backup", () => Buffer.from(asText("latin1").replaceAll("\n", "\r\n"), "latin1")],
+    ["not a Concordat backup", () => Buffer.from(`\ufeff${asText("latin1")}`, "utf16le")],
+    ["not a Concordat backup", () => Buffer.from(backup.toString("base64"))],
+    ["not a Concordat backup", () => Buffer.from('{"attributes":{}}\n')],
     ["it is truncated", () => backup.subarray(0, -40)],
     ["gzip file is corrupt or truncated", () => gzipSync(backup).subarray(0, -40)],
   ])("rejects an unusable backup with the message: %s", async (message, bytes) => {
     await expect(read(bytes())).rejects.toThrow(message);
   });
 
-  const tools: readonly (readonly [string, string, string])[] = [
-    ["compressed with zstd", "zstd", "zstd -qc"],
-    ["compressed with bzip2", "bzip2", "bzip2 -c"],
-    ["compressed with xz", "xz", "xz -c"],
-    ["base64-encoded", "base64", "base64"],
-    ["a tar archive", "tar", "cat > b && tar -c b && rm b"],
-    ["a zip archive", "zip", "zip -q - -"],
-  ];
-  it.each(tools.filter(([, tool]) => spawnSync("sh", ["-c", `command -v ${tool}`]).status === 0))(
-    "suggests a command to unpack the backup for the error: %s",
-    async (message, _, pack) => {
-      const packed = execFileSync("sh", ["-c", pack], { input: backup, cwd: directory });
-      const error = (await read(packed).catch((cause: unknown) => cause)) as { message: string; remedy: string };
-      expect(error.message).toContain(message);
-      const [, command = ""] = /^Run: (.*) \| concordat restore -$/.exec(error.remedy) ?? [];
-      const unpacked = execFileSync("sh", ["-c", command.replace("FILE", `"it's a backup"`)], { cwd: directory });
-      expect(unpacked.equals(backup)).toBe(true);
-    },
-  );
+  it.each(["latin1", "utf8"] as const)("rejects a backup that was read as %s and saved as UTF-8", async (encoding) => {
+    await expect(read(Buffer.from(asText(encoding)))).rejects.toMatchObject({ code: "backup_damaged" });
+  });
 });

@@ -55,6 +55,31 @@ it("reads the same entries from a file in any encoding, layout and chunk size", 
   );
 });
 
+describe.each([
+  ["CSV", "name,town\nCafé 5 €,Köln\n"],
+  ["JSON", '[{"attributes":{"name":"Café 5 €","town":"Köln"}}]'],
+  ["NDJSON", '{"attributes":{"name":"Café 5 €","town":"Köln"}}\n'],
+  ["LDIF", "dn: cn=a\nname: Café 5 €\ntown: Köln\n"],
+])("the encoding of a %s file", (_, text) => {
+  const rows = [{ name: "Café 5 €", town: "Köln" }];
+  const legacy = Buffer.from(text.replace("€", "\x80"), "latin1");
+
+  it("comes from the byte order mark, or else from the option", async () => {
+    for (const bytes of [
+      legacy,
+      ...Object.values(ENCODINGS)
+        .slice(1)
+        .map((encode) => encode(text)),
+    ])
+      expect(await read(bytes, 7, { encoding: "windows-1252" })).toMatchObject(rows);
+  });
+
+  it("is never guessed", async () => {
+    for (const bytes of [legacy, Buffer.from(text, "utf16le")])
+      await expect(read(bytes, 7)).rejects.toThrow("is not UTF-8 text");
+  });
+});
+
 describe("a CSV table", () => {
   const NAMES = ["title", "größe", "count", "active"] as const;
   const cellText = fc

@@ -14,8 +14,7 @@ export interface JsonDocument {
   readonly bytesRead: number;
 }
 
-/** White space, plus the bytes of a UTF-8 byte order mark. */
-const BLANK: ReadonlySet<number> = new Set([0x20, 0x09, 0x0d, NEWLINE, 0xef, 0xbb, 0xbf]);
+const BLANK: ReadonlySet<number> = new Set([0x20, 0x09, 0x0d, NEWLINE]);
 
 /**
  * Splits a JSON stream into the elements of an array or into consecutive values, which may span lines. An unterminated

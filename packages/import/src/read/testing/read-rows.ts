@@ -9,7 +9,7 @@ export const readRows = async (rows: AsyncIterable<Row>): Promise<unknown[]> => 
     for await (const { attributes } of rows) found.push(presentMembers(attributes));
   } catch (error) {
     if (!(error instanceof TextError)) throw error;
-    found.push(`line ${error.line} ${error.message}. ${error.remedy}`);
+    found.push(`${error.sentence}. ${error.remedy}`);
   }
   return found;
 };
