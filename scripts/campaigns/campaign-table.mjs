@@ -71,7 +71,7 @@ export const CAMPAIGNS = {
     ...fromSources("packages/concordat/test/same-call/cli.ts"),
   },
   counters: {
-    about: "Histories of one stock counter against a ledger, with compact counters off, on and enabled halfway",
+    about: "Histories of one stock counter against a ledger",
     count: 1_000,
     ...fromSources("packages/sync/test/counters-cli.ts"),
   },

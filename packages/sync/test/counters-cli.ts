@@ -1,21 +1,18 @@
 // The command behind the campaign `counters`. See src/testing/counters/README.md.
 import { parseArgs } from "node:util";
-import { runSeed, SWITCHES } from "../src/testing/counters/run-seed.js";
+import { runSeed } from "../src/testing/counters/run-seed.js";
 
 const print = (line: string): void => void process.stdout.write(`${line}\n`);
 
 const text = { type: "string" } as const;
-const { values } = parseArgs({ options: { first: text, seeds: text, seed: text, switch: text } });
+const { values } = parseArgs({ options: { first: text, seeds: text, seed: text } });
 const first = Number(values.seed ?? values.first ?? 1);
 const count = Number(values.seeds ?? 1);
-const switches = SWITCHES.filter((one) => one === (values.switch ?? one));
-if (switches.length === 0) throw new Error(`Unknown switch "${values.switch}". Use one of ${SWITCHES.join(", ")}.`);
 
 const failed = new Set<number>();
 for (let seed = first; seed < first + count; seed += 1) {
-  for (const compact of switches) {
-    const report = await runSeed(seed, compact);
-    if (report === undefined) continue;
+  const report = await runSeed(seed);
+  if (report !== undefined) {
     failed.add(seed);
     print(values.seed === undefined ? report.slice(report.indexOf(`Seed ${seed}`)) : report);
   }

@@ -15,7 +15,8 @@ export const bytesOf = (items: readonly unknown[]): number => new TextEncoder().
 
 /**
  * Returns the operations of a transaction in a form that fits into a request. The overwritten values are replaced by
- * their digests only if necessary, because an older server rejects digests. As a last resort, deletions omit `written`.
+ * their digests only if necessary, because a mismatch cannot show a digested value. As a last resort, deletions omit
+ * `written`.
  *
  * @param isAmended whether the transaction carries the amendment of a retry.
  * @throws ClientError `transaction_too_large`.

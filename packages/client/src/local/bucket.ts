@@ -6,8 +6,7 @@ import type { EntryRow } from "../api/messages.js";
  * change serializes only that line again. `JSON.stringify` writes no line breaks, so no value can imitate one.
  *
  * Each line ends with the kind of its last entry. The opening brace is followed by one space for each line, so that
- * damage which joins two lines cannot hide a kind. Versions up to 0.10 read this text as ordinary JSON. They write a
- * single line, which is parsed whole.
+ * damage which joins two lines cannot hide a kind. Text with any other layout is parsed whole, as ordinary JSON.
  */
 
 const SEPARATOR = "\n,";

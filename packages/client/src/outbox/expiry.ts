@@ -51,7 +51,7 @@ export const withTolerance = (now: ResponseTime): ResponseTime => ({ ...now, mic
 export const isAhead = (one: Kept | undefined, now: ResponseTime): boolean =>
   one?.confirmed !== undefined && estimateOf(one.confirmed) > now.micros + TOLERANCE_MICROS;
 
-/** Returns whether a version up to 0.10 has stored a write's confirmation, without the node's time. */
+/** Returns whether a write's confirmation lacks the node's time, as the confirmations in old stores do. */
 export const hasOnlyDeviceTime = (one: Kept | undefined): boolean =>
   one?.confirmed !== undefined && one.confirmed.deviceMicros === undefined;
 

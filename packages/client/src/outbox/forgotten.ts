@@ -43,7 +43,7 @@ export const describeForgotten = (
   const floor = outbox.floor(now);
   const [last, uploads] = [outbox.queued(floor - 1), outbox.expiredUploads(now)];
   const { formerId, transaction, upload } = forgottenAfter(outbox, owner, last, uploads);
-  // A tab of an older version removes transactions without recording them.
+  // A repair removes transactions without recording them.
   const isCurrent = transaction?.client === owner.client && transaction.number === floor - 1;
   const others = [upload, formerId].filter((token) => token !== undefined);
   return {

@@ -1,5 +1,6 @@
 import { mapMembers } from "@concordat/json/portable";
 import type { Operation, OriginalIncrement, ValueChange, Write } from "../api/messages.js";
+import type { StoredRejection } from "./rows.js";
 
 /*
  * A transaction that a client lists as rejected may have been applied by another database. Its increments therefore
@@ -20,6 +21,14 @@ export const withRepeats = (operations: readonly Operation[], origin: Write["for
   };
   return operations.map((one) => ({ ...one, changes: mapMembers(one.changes, mark) }));
 };
+
+/**
+ * Returns a stored rejection in which every increment that may have been applied is marked. A rejection in an old store
+ * has no marks, and its origin is unknown, so the node reports the counters of its retry.
+ */
+export const withMarkedDoubt = (one: StoredRejection): StoredRejection =>
+  // A retry inherits its doubt. Its unmarked increments are corrections that no node has applied.
+  one.mayHaveBeenApplied && !one.isRepeatInDoubt ? { ...one, operations: withRepeats(one.operations, undefined) } : one;
 
 /** Returns whether the operations have increments that count under their own transaction's identity. */
 export const hasNewIncrements = (operations: readonly Operation[]): boolean =>

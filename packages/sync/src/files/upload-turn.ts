@@ -34,12 +34,12 @@ export const writeFileInTurn = async (
   const hadTurn = taker.hasTurn(micros);
   try {
     const answer = await writeFile(context, asked, rights);
-    if (confirmed && answer.token) taker.finishUpload(micros);
+    if (confirmed && answer.token) taker.observeProgress();
     return answer;
   } catch (error) {
     if (!(error instanceof Rejection)) throw error;
     if (!hadTurn || (await awaitsAbsentClient(context, asked, rights, taker, error))) throw heldBack();
-    if (confirmed) taker.finishUpload(micros);
+    if (confirmed) taker.observeProgress();
     throw error;
   }
 };

@@ -13,7 +13,7 @@ const CHARACTER_BYTES = 6;
 export interface TokenContent {
   /** The writes that the token stands for. */
   readonly rows: readonly TokenRow[];
-  /** The rows with the time 0. Nodes of every version cover such rows, so the route stores its own notes in them. */
+  /** The rows with the time 0. Every node covers such rows, so the route stores its own notes in them. */
   readonly marks: readonly ServerUuid[];
 }
 

@@ -3,10 +3,9 @@ import type { Client } from "@concordat/client";
 import { listRouteFaults } from "@concordat/replica/internal";
 import { expect, test } from "vitest";
 import { startBusyTeam, type TeamOptions } from "../testing/busy-team.js";
-import { loadReleasedLibrary } from "../testing/released-library.js";
+import { loadClient } from "../testing/released-library.js";
 
 const MINUTE_MS = 60_000;
-const [VERSION_1_2, VERSION_1_3] = ["8eb6811", "861bdba"];
 
 type Reporting = Pick<Client<never>, "status">;
 
@@ -29,16 +28,15 @@ const restore = async (options: TeamOptions, absentCount = 0) => {
 };
 
 test.for([
-  { deviceCount: 30, writeCount: 300, minutes: 1 },
-  { deviceCount: 30, writeCount: 300, minutes: 1, release: VERSION_1_3 },
-  { deviceCount: 30, writeCount: 300, minutes: 1, release: VERSION_1_2 },
-  { deviceCount: 15, writeCount: 150, minutes: 1, photoShare: 0.5 },
-  { deviceCount: 15, writeCount: 150, minutes: 8, photoShare: 0.5, release: VERSION_1_3 },
-  { deviceCount: 15, writeCount: 150, minutes: 1, photoShare: 0.5, sync: { longPollMs: 1_500 } },
-])("connected devices resend everything in order, and in time: %j", async ({ minutes, release, ...options }) => {
-  const library = release ? await loadReleasedLibrary(release) : undefined;
+  { deviceCount: 30, writeCount: 300 },
+  { deviceCount: 30, writeCount: 300, version: "1.5.0" as const },
+  { deviceCount: 15, writeCount: 150, photoShare: 0.5 },
+  { deviceCount: 15, writeCount: 150, photoShare: 0.5, version: "1.5.0" as const },
+  { deviceCount: 15, writeCount: 150, photoShare: 0.5, sync: { longPollMs: 1_500 } },
+])("connected devices resend everything in order, and in time: %j", async ({ version, ...options }) => {
+  const library = await loadClient(version ?? "current");
   const { clock, expectNoLoss, online } = await restore({ ...options, library });
-  await clock.pass(minutes * MINUTE_MS, hasSentAll(online));
+  await clock.pass(MINUTE_MS, hasSentAll(online));
   expect(online.filter((db) => db.status().unsent > 0)).toHaveLength(0);
   await expectNoLoss();
 });

@@ -3,9 +3,8 @@ import type { ClientTransaction } from "@concordat/client";
 import type { Uuid } from "@concordat/replica";
 import { describe, expect, test } from "vitest";
 import { oneDevice, syncWithin } from "../testing/one-device.js";
-import { votesOn } from "../testing/plain-client.js";
-import { loadReleasedLibrary } from "../testing/released-library.js";
-import { type Board, Device, type Fault, type Library } from "../testing/sync-world.js";
+import { votesOn, withoutMembers } from "../testing/plain-client.js";
+import { type Board, Device, type Fault } from "../testing/sync-world.js";
 
 type Companion = (transaction: ClientTransaction<Board>, account: Uuid) => Promise<unknown>;
 
@@ -14,10 +13,12 @@ const addCreditNote: Companion = ({ kinds }, account) => kinds.comment.create({ 
 const setStatus: Companion = ({ kinds }, account) => kinds.task.modify(account, { status: "free" });
 
 /** Lets two offline tablets delete the same entry, each together with another write. */
-const voidTwice = async (companion: Companion, library?: Library) => {
+const voidTwice = async (companion: Companion, hasCheck = true) => {
   const { world, node, ids, db: first } = await oneDevice(2);
   const [sale, account] = ids as [Uuid, Uuid];
-  const second = await new Device(world, "ann").openTab({}, library);
+  const device = new Device(world, "ann");
+  if (!hasCheck) device.prepare = async (request) => withoutMembers(request, "seen");
+  const second = await device.openTab();
   for (const db of [first, second]) {
     await db.sync();
     await db.transact(async (transaction) => {
@@ -49,7 +50,7 @@ test("a second deletion is accepted if the rest of its transaction is idempotent
 });
 
 test("a second deletion is accepted from a client whose deletions carry no check", async () => {
-  const { effects, second } = await voidTwice(refund, await loadReleasedLibrary());
+  const { effects, second } = await voidTwice(refund, false);
   expect([second.status().rejected, await effects()]).toEqual([[], { votes: 14, notes: 0 }]);
 });
 
@@ -75,10 +76,9 @@ test.for([
 });
 
 describe("a sale whose increment is skipped, because its product is deleted", () => {
-  const setUp = async (release?: string) => {
+  const setUp = async () => {
     const all = await oneDevice(1, { replica: { history: true }, sync: { deletedReferences: "accept" } });
-    const { device, id, node, world } = all;
-    const db = release ? await device.openTab({}, await loadReleasedLibrary(release)) : all.db;
+    const { db, id, node, world } = all;
     const partner = await world.addNode();
     await db.sync();
     const sell = (increment: number) =>
@@ -96,15 +96,14 @@ describe("a sale whose increment is skipped, because its product is deleted", ()
       await syncWithin(db, 3);
       await world.meet();
     };
-    return { ...all, db, partner, sell, sellAfterRevert };
+    return { ...all, partner, sell, sellAfterRevert };
   };
 
   test.for([
-    ["a confirmed sale", undefined, undefined],
-    ["an unanswered sale", "lose-response", undefined],
-    ["a confirmed sale of a client of version 1.3", undefined, "861bdba"],
-  ] as const)("does not hide the original of %s after a restore and a revert", async ([, fault, release]) => {
-    const { db, device, id, node, partner, sell, sellAfterRevert, world } = await setUp(release);
+    ["a confirmed sale", undefined],
+    ["an unanswered sale", "lose-response"],
+  ] as const)("does not hide the original of %s after a restore and a revert", async ([, fault]) => {
+    const { db, device, id, node, partner, sell, sellAfterRevert, world } = await setUp();
     const restore = await node.backUp();
     await sell(1);
     if (fault) device.failNextWrite(fault);

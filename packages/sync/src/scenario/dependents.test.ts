@@ -1,8 +1,7 @@
 // Tests the parts of the rule for dependencies that the outbox's model test does not reach.
 import { describe, expect, test } from "vitest";
-import { CLIENT_RELEASES } from "../../../../apps/node/test/released/releases.js";
 import { syncWithin } from "../testing/one-device.js";
-import { loadReleasedLibrary } from "../testing/released-library.js";
+import { loadClient } from "../testing/released-library.js";
 import { itemSizesOf, retryAll, strictServer } from "../testing/strict-server.js";
 import { Device } from "../testing/sync-world.js";
 
@@ -49,72 +48,70 @@ describe.for(["lose-request", "lose-response", "delay"] as const)("after the fau
       expect([itemSizesOf(db), (await onServer())?.votes]).toEqual([[], 41]);
     },
   );
-});
 
-describe("a correction", () => {
-  test.for([55, 40])("to %i ignores a seen number that was rejected, and replaces the item", async (votes) => {
-    const { db, id, onServer, rejectNext, task } = await strictServer();
-    rejectNext();
-    await task.modify(id, { votes: 550 });
-    await db.sync();
-    await task.modify(id, { votes }, { seen: { votes: 550 } });
-    await db.sync();
-    expect([itemSizesOf(db), (await onServer())?.votes]).toEqual([[], votes]);
-  });
-
-  test("in a retry reaches a new entry, and leaves the increments of later sales in place", async () => {
-    const { db, onServer, task, world } = await strictServer();
-    world.grant("ann", ["north"], { allows: ({ after }) => !(Object(after?.attributes).votes > 100) });
-    const uuid = await task.create({ area: "north", title: "Tea", votes: 550 });
-    await db.transact(async ({ kinds }) => {
-      await kinds.task.modify(uuid, { votes: { increment: -1 } });
-      await kinds.comment.create({ task: uuid });
+  describe("a correction", () => {
+    test.for([55, 40])("to %i ignores a seen number that was rejected, and replaces the item", async (votes) => {
+      const { db, id, onServer, rejectNext, task } = await strictServer();
+      rejectNext();
+      await task.modify(id, { votes: 550 });
+      await db.sync();
+      await task.modify(id, { votes }, { seen: { votes: 550 } });
+      await db.sync();
+      expect([itemSizesOf(db), (await onServer())?.votes]).toEqual([[], votes]);
     });
-    await db.sync();
-    for (const { id } of db.status().rejected)
-      await db.retry(id, ({ kinds }) => kinds.task.modify(uuid, { votes: 54 }));
-    await db.sync();
-    expect([itemSizesOf(db), (await onServer(uuid))?.votes]).toEqual([[], 54]);
+
+    test("in a retry reaches a new entry, and leaves the increments of later sales in place", async () => {
+      const { db, onServer, task, world } = await strictServer();
+      world.grant("ann", ["north"], { allows: ({ after }) => !(Object(after?.attributes).votes > 100) });
+      const uuid = await task.create({ area: "north", title: "Tea", votes: 550 });
+      await db.transact(async ({ kinds }) => {
+        await kinds.task.modify(uuid, { votes: { increment: -1 } });
+        await kinds.comment.create({ task: uuid });
+      });
+      await db.sync();
+      for (const { id } of db.status().rejected)
+        await db.retry(id, ({ kinds }) => kinds.task.modify(uuid, { votes: 54 }));
+      await db.sync();
+      expect([itemSizesOf(db), (await onServer(uuid))?.votes]).toEqual([[], 54]);
+    });
   });
-});
 
-test("a report that a firewall always refuses does not block the queue", async () => {
-  const { db, device, id, onServer, rejectNext, task } = await strictServer();
-  device.faultOf = ({ writes }) => (writes.some(({ withdrawn }) => withdrawn) ? "lose-request" : undefined);
-  rejectNext();
-  for (const votes of [550, 55, { increment: 1 }]) await task.modify(id, { votes });
-  await syncWithin(db, 4);
-  expect([itemSizesOf(db), (await onServer())?.votes]).toEqual([[2], 41]);
-});
+  test("a report that a firewall always refuses does not block the queue", async () => {
+    const { db, device, id, onServer, rejectNext, task } = await strictServer();
+    device.faultOf = ({ writes }) => (writes.some(({ withdrawn }) => withdrawn) ? "lose-request" : undefined);
+    rejectNext();
+    for (const votes of [550, 55, { increment: 1 }]) await task.modify(id, { votes });
+    await syncWithin(db, 4);
+    expect([itemSizesOf(db), (await onServer())?.votes]).toEqual([[2], 41]);
+  });
 
-test.for([
-  ["its head", "head", "outcome_unknown"],
-  ["the first assignment", "outbox/1", "write_lost"],
-  ["everything", undefined, "outcome_unknown"],
-] as const)("a store that loses %s lists the dependent assignment too", async ([, key, code]) => {
-  const { device, id, onServer, db: first } = await strictServer();
-  await first.close();
-  // A frozen tab hears nothing of other tabs' writes.
-  const open = async (name: string) => Object.assign(await device.storage.open(name), { watch: () => undefined });
-  const frozen = await device.openTab({ storage: { open } });
-  await frozen.kinds.task.modify(id, { votes: 550 });
-  device.failNextWrite("lose-request");
-  await expect(frozen.sync()).rejects.toMatchObject({ code: "offline" });
-  for (const votes of [55, { increment: 1 }]) await frozen.kinds.task.modify(id, { votes });
+  test.for([
+    ["its head", "head", "outcome_unknown"],
+    ["the first assignment", "outbox/1", "write_lost"],
+    ["everything", undefined, "outcome_unknown"],
+  ] as const)("a store that loses %s lists the dependent assignment too", async ([, key, code]) => {
+    const { device, id, onServer, db: first } = await strictServer();
+    await first.close();
+    // A frozen tab hears nothing of other tabs' writes.
+    const open = async (name: string) => Object.assign(await device.storage.open(name), { watch: () => undefined });
+    const frozen = await device.openTab({ storage: { open } });
+    await frozen.kinds.task.modify(id, { votes: 550 });
+    device.failNextWrite("lose-request");
+    await expect(frozen.sync()).rejects.toMatchObject({ code: "offline" });
+    for (const votes of [55, { increment: 1 }]) await frozen.kinds.task.modify(id, { votes });
 
-  const store = await open(`concordat ${JSON.stringify(["http://localhost/sync", "ann"])}`);
-  const cleared = [...(await store.read()).keys()].map((one) => [one, undefined] as const);
-  await store.write(new Map<string, string | undefined>(key ? [[key, ""]] : cleared), { key: "", value: undefined });
-  const db = await device.openTab();
-  for (const tab of [db, frozen, db]) await tab.sync();
-  expect(db.status().rejected).toMatchObject([{ code, mayHaveBeenApplied: true }]);
-  expect(await onServer()).toMatchObject({ votes: 41 });
-});
+    const store = await open(`concordat ${JSON.stringify(["http://localhost/sync", "ann"])}`);
+    const cleared = [...(await store.read()).keys()].map((one) => [one, undefined] as const);
+    await store.write(new Map<string, string | undefined>(key ? [[key, ""]] : cleared), { key: "", value: undefined });
+    const db = await device.openTab();
+    for (const tab of [db, frozen, db]) await tab.sync();
+    expect(db.status().rejected).toMatchObject([{ code, mayHaveBeenApplied: true }]);
+    expect(await onServer()).toMatchObject({ votes: 41 });
+  });
 
-describe.for(CLIENT_RELEASES)("with release %s", (release) => {
-  test("as the server, a corrected number and a written default arrive", async () => {
+  test("a corrected number and a written default arrive", async () => {
     const { rejectNext, world } = await strictServer();
-    const node = await world.addCluster({ library: await loadReleasedLibrary(release) });
+    const node = await world.addCluster();
     const id = await node.db.kinds.task.create({ area: "north", title: "Tea", votes: 40 });
     const db = await new Device(world, "ann", node).openTab();
     await db.sync();
@@ -127,10 +124,10 @@ describe.for(CLIENT_RELEASES)("with release %s", (release) => {
   });
 
   test.for(["released", "current"])(
-    "in another tab, the %s tab sends, retries and discards the other's writes",
+    "next to a tab of version 1.5.0, the %s tab sends, retries and discards the other's writes",
     async (role) => {
       const { db, device, id, onServer, rejectNext } = await strictServer();
-      const released = await device.openTab({}, await loadReleasedLibrary(release));
+      const released = await device.openTab({}, await loadClient());
       const [writer, other] = role === "released" ? [db, released] : [released, db];
       for (const [choice, title] of [
         ["retry", "kept"],

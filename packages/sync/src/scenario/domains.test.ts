@@ -1,7 +1,7 @@
 // Tests a client that meets another cluster, such as an empty one, or one that was rebuilt from an export.
 import type { Uuid } from "@concordat/client";
 import { expect, onTestFinished, test } from "vitest";
-import { loadReleasedLibrary } from "../testing/released-library.js";
+import { CLIENT_VERSIONS, loadClient } from "../testing/released-library.js";
 import { DAY_MS, Device, type Library, SyncWorld, type TestNode } from "../testing/sync-world.js";
 
 const STOCK = "0b9f6c1e-5d0a-4c57-9a43-2f1e8d7c6b5a" as Uuid;
@@ -33,8 +33,8 @@ const setUp = async (library?: Library) => {
   return { world, cluster, home, device, db, visit };
 };
 
-test.for(["current", "released"])("a %s client counts each sale once in both clusters", async (version) => {
-  const { cluster, home, visit } = await setUp(version === "released" ? await loadReleasedLibrary() : undefined);
+test.for(CLIENT_VERSIONS)("the client %s counts each sale once in both clusters", async (version) => {
+  const { cluster, home, visit } = await setUp(await loadClient(version));
   const rebuilt = await cluster(3);
   const totals = [await visit(rebuilt, 2), await visit(home, 1), await visit(rebuilt, 1), await visit(home, 0)];
   expect(totals).toEqual([5, 6, 7, 7]);

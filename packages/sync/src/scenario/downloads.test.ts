@@ -3,7 +3,7 @@ import type { Uuid } from "@concordat/client";
 import { expect, test } from "vitest";
 import { KINDS } from "../testing/board-kinds.js";
 import { oneDevice, syncWithin } from "../testing/one-device.js";
-import { loadReleasedLibrary } from "../testing/released-library.js";
+import { CLIENT_VERSIONS, loadClient } from "../testing/released-library.js";
 import { Device } from "../testing/sync-world.js";
 
 const VOTE = { votes: { increment: 1 } };
@@ -135,27 +135,24 @@ test("each page of a download of several areas continues where the last page end
   expect(await db.kinds.task.count()).toBe(240);
 });
 
-test.for(["bc1cb67", "5936d38"])(
-  "a client of %s downloads several areas that change between pages",
-  async (release) => {
-    const { world, node } = await oneDevice(0);
-    const areas = ["north", "south", "east"];
-    world.grant("bob", areas);
-    const ids: Uuid[] = [];
-    await node.db.transact(async ({ kinds }) => {
-      while (ids.length < 90) ids.push(await kinds.task.create({ area: areas[ids.length % 3] as string, title: "x" }));
-    });
-    const device = new Device(world, "bob");
-    const db = await device.openTab({}, await loadReleasedLibrary(release));
-    device.prepare = async (request) => {
-      await node.db.kinds.task.modify(ids.pop() as Uuid, { area: "east", ...VOTE });
-      await node.db.kinds.task.delete(ids.pop() as Uuid);
-      return { ...request, pageBytes: 4_000 };
-    };
-    await db.sync();
-    const votesIn = async ({ kinds }: typeof db | typeof node.db): Promise<string[]> =>
-      (await kinds.task.query()).entries.map(({ attributes, uuid }) => `${uuid} ${attributes.votes}`).sort();
-    expect(await votesIn(db)).toEqual(await votesIn(node.db));
-    expect(device.heard.length).toBeGreaterThan(3);
-  },
-);
+test.for(CLIENT_VERSIONS)("the client %s downloads several areas that change between pages", async (version) => {
+  const { world, node } = await oneDevice(0);
+  const areas = ["north", "south", "east"];
+  world.grant("bob", areas);
+  const ids: Uuid[] = [];
+  await node.db.transact(async ({ kinds }) => {
+    while (ids.length < 90) ids.push(await kinds.task.create({ area: areas[ids.length % 3] as string, title: "x" }));
+  });
+  const device = new Device(world, "bob");
+  const db = await device.openTab({}, await loadClient(version));
+  device.prepare = async (request) => {
+    await node.db.kinds.task.modify(ids.pop() as Uuid, { area: "east", ...VOTE });
+    await node.db.kinds.task.delete(ids.pop() as Uuid);
+    return { ...request, pageBytes: 4_000 };
+  };
+  await db.sync();
+  const votesIn = async ({ kinds }: typeof db | typeof node.db): Promise<string[]> =>
+    (await kinds.task.query()).entries.map(({ attributes, uuid }) => `${uuid} ${attributes.votes}`).sort();
+  expect(await votesIn(db)).toEqual(await votesIn(node.db));
+  expect(device.heard.length).toBeGreaterThan(3);
+});

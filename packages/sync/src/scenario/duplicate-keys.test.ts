@@ -2,8 +2,7 @@
 import { defineKinds, type KindReplica, type Uuid } from "@concordat/replica";
 import * as v from "valibot";
 import { expect, onTestFinished, test } from "vitest";
-import { loadReleasedLibrary } from "../testing/released-library.js";
-import { Device, type Library, SyncWorld, type TestNode } from "../testing/sync-world.js";
+import { Device, SyncWorld, type TestNode } from "../testing/sync-world.js";
 
 const kinds = defineKinds({
   task: {
@@ -23,10 +22,10 @@ const tasksOf = ({ db }: TestNode) => (db as unknown as KindReplica<typeof kinds
 type Values = Parameters<ReturnType<typeof tasksOf>["modify"]>[1];
 
 /** Lets three nodes give `values` to three entries. The newest entry, which has the highest UUID, gets them first. */
-const causeConflict = async (values: Values, library?: Library) => {
+const causeConflict = async (values: Values) => {
   const world = new SyncWorld({ replica: { kinds } });
   onTestFinished(() => world.close());
-  const node = await world.addNode({ library });
+  const node = await world.addNode();
   for (const uuid of [LOW, MIDDLE, HIGH]) await tasksOf(node).create({ area }, { uuid });
   const writers = [await world.addNode(), await world.addNode(), node];
   for (const [at, uuid] of [HIGH, MIDDLE, LOW].entries()) {
@@ -80,9 +79,4 @@ test("unsent writes change the result only if they take the key from the winner"
   expect((await task.first({ where: { card: "C1" } }))?.uuid).toBe(MIDDLE);
   await db.sync();
   expect(db.status().rejected).toEqual([]);
-});
-
-test("with a released node, a device returns the lowest UUID", async () => {
-  const { db } = await causeConflict({ card: "C1" }, await loadReleasedLibrary("7339533"));
-  expect((await db.kinds.task.first({ where: { area, card: "C1" } }))?.uuid).toBe(LOW);
 });

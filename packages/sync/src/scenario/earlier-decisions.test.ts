@@ -1,16 +1,8 @@
 // Reverting a typo on a hub restores the value from just before the typo, whatever a site or an operator had decided
-// earlier. The test is in this package because it also runs sites of version 0.9.
+// earlier.
 import type { Uuid } from "@concordat/replica";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { loadReleasedLibrary } from "../testing/released-library.js";
 import { SyncWorld, type TestNode } from "../testing/sync-world.js";
-
-const sites = [
-  { skewMs: 0, release: undefined },
-  { skewMs: 20_000, release: undefined },
-  { skewMs: -20_000, release: undefined },
-  { skewMs: 0, release: "b2a832b" },
-];
 
 test("reverting an increment does not complete an earlier revert that skipped the entry", async () => {
   const world = new SyncWorld({ replica: { history: true } });
@@ -34,14 +26,13 @@ test("reverting an increment does not complete an earlier revert that skipped th
   expect((await first.db.kinds.task.get(uuid))?.attributes.votes).toBe(4);
 });
 
-describe.for(sites)("with the site %j", ({ skewMs, release }) => {
+describe.for([0, 20_000, -20_000])("with a site whose clock is off by %i ms", (skewMs) => {
   const setUp = async () => {
     const world = new SyncWorld({ replica: { area: "area", history: true } });
     onTestFinished(() => world.close());
     const hub = await world.addNode();
     const uuid = await hub.db.kinds.task.create({ area: "north", title: "first" });
-    const library = release ? await loadReleasedLibrary(release) : undefined;
-    const site = await world.addNode({ library, site: { reads: ["north"], writes: ["north"] } });
+    const site = await world.addNode({ site: { reads: ["north"], writes: ["north"] } });
     /** Runs `work` a moment later, by the clock of `node`. */
     const at = async <T>(node: TestNode, work: () => Promise<T>): Promise<T> => {
       const offsetMs = node === site ? skewMs : 0;

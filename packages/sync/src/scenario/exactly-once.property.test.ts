@@ -7,7 +7,6 @@ import { ClientHistory, type Setup } from "../testing/client-history.js";
 import {
   BOOKS,
   daysApart,
-  minutesApart,
   nodesInTurn,
   type Step,
   shortFaults,
@@ -15,7 +14,7 @@ import {
   weakConnection,
   withRevert,
 } from "../testing/history-steps.js";
-import { loadReleasedLibrary } from "../testing/released-library.js";
+import { loadClient } from "../testing/released-library.js";
 
 interface Profile extends Setup {
   readonly steps: fc.Arbitrary<Step[]>;
@@ -23,7 +22,7 @@ interface Profile extends Setup {
   readonly percent: number;
 }
 
-const released = await loadReleasedLibrary();
+const released = await loadClient();
 const nodes = [{}, {}];
 const sites = ["office 1", "office 2"].map((own) => {
   const areas = [own, "ann", "bob", ...TEAMS, ...BOOKS];
@@ -37,10 +36,8 @@ const PROFILES: Readonly<Record<string, Profile>> = {
   "nodes in turn": { steps: nodesInTurn, nodes, percent: 1 },
   sites: { steps: daysApart, nodes: sites, percent: 4 },
   "a revert": { steps: withRevert, nodes, percent: 3 },
-  "0.6.0 as the client": { steps: daysApart, nodes, tabs: [released, released], percent: 3 },
-  "0.6.0 as the second tab": { steps: daysApart, nodes, tabs: [undefined, released], percent: 4 },
-  // That version loses increments once the client's confirmed transactions have expired.
-  "0.6.0 as one server": { steps: minutesApart, nodes: [{ library: released }, {}], percent: 3 },
+  "1.5.0 as the client": { steps: daysApart, nodes, tabs: [released, released], percent: 3 },
+  "1.5.0 as the second tab": { steps: daysApart, nodes, tabs: [undefined, released], percent: 4 },
 };
 
 test.for(Object.entries(PROFILES))(

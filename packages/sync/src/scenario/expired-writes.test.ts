@@ -2,7 +2,6 @@
 import { describe, expect, test } from "vitest";
 import { oneDevice } from "../testing/one-device.js";
 import { jpeg, photoWorld } from "../testing/photo-world.js";
-import { loadReleasedLibrary } from "../testing/released-library.js";
 import { DAY_MS } from "../testing/sync-world.js";
 
 const setUp = async () => {
@@ -131,39 +130,4 @@ describe.for(["resent", "unanswered"])("a write that was %s during a gap", (caus
     await db.sync();
     expect(listed().map(([, title]) => title)).toEqual(isLost ? ["Expired", "Confirmed in the gap"] : ["Expired"]);
   });
-});
-
-test("a write that only a node of version 1.3 has confirmed during a gap is listed", async () => {
-  const { world, node, db, device, sell, listed } = await setUp();
-  const released = await world.addNode({ library: await loadReleasedLibrary("861bdba") });
-  const restore = await node.backUp();
-  await sell("Expired");
-  world.nowMs += 3 * DAY_MS;
-  await sell("On both nodes", "On the released node");
-  await restore();
-  world.nowMs += 4 * DAY_MS;
-  const resendUpTo = async (last: number): Promise<void> => {
-    let hasResent = false;
-    device.prepare = async (request) => ({ ...request, writes: request.writes.filter(({ number }) => number <= last) });
-    device.faultOf = ({ writes }) => {
-      if (hasResent) return "lose-request";
-      hasResent = writes.some(({ number }) => number === last);
-      return undefined;
-    };
-    await db.sync().catch(() => undefined);
-    device.prepare = async (request) => request;
-    device.faultOf = () => undefined;
-  };
-  device.node = released;
-  await resendUpTo(3);
-  device.node = node;
-  await resendUpTo(2);
-  // The released node confirms the last write without a commit, and keeps the other node's marks in the token.
-  device.node = released;
-  await db.sync();
-  expect([await node.db.kinds.task.count(), await released.db.kinds.task.count()]).toEqual([2, 3]);
-  world.nowMs += 7 * DAY_MS;
-  device.node = node;
-  await db.sync();
-  expect(listed().map(([, title]) => title)).toEqual(["Expired", "On the released node"]);
 });

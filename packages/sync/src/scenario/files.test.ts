@@ -1,10 +1,9 @@
 // Tests the client's upload queue and its file store against the real route.
 import type { ClientStorage } from "@concordat/client";
 import { describe, expect, test } from "vitest";
-import { KINDS } from "../testing/board-kinds.js";
 import { syncWithin } from "../testing/one-device.js";
 import { jpeg, photoWorld, storedFile } from "../testing/photo-world.js";
-import { loadReleasedLibrary } from "../testing/released-library.js";
+import { loadClient } from "../testing/released-library.js";
 
 const textOf = async (file: Promise<Blob | undefined>) => (await file)?.text();
 
@@ -153,9 +152,9 @@ describe("an upload", () => {
     expect(db.status()).toMatchObject({ unsent: 0, rejected: [{ code: "file_lost" }] });
   });
 
-  test("survives a 0.7.0 tab, which keeps syncing", async () => {
+  test("is sent by a tab of version 1.5.0", async () => {
     const { comment, db, device, id, onNode } = await photoWorld();
-    const released = await device.openTab({ kinds: KINDS }, await loadReleasedLibrary("bc1cb67"));
+    const released = await device.open({}, await loadClient());
     await comment.putFile(id, "photo", jpeg("tea"));
     for (const text of ["before", "after"]) {
       await released.kinds.comment.modify(id, { text });

@@ -1,18 +1,18 @@
 // Tests how a node reports confirmed writes that it lacks, and that their device no longer keeps.
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
 import { oneDevice, syncWithin } from "../testing/one-device.js";
 import { jpeg, photoWorld } from "../testing/photo-world.js";
-import { loadReleasedLibrary } from "../testing/released-library.js";
-import { DAY_MS, Device, SyncWorld, type TestNode } from "../testing/sync-world.js";
+import { CLIENT_VERSIONS, loadClient } from "../testing/released-library.js";
+import { DAY_MS, Device, type TestNode } from "../testing/sync-world.js";
 
 const TASK = { area: "north", title: "Buy tea" };
 const OVER_SIX_DAYS_MS = 6.5 * DAY_MS;
 
 const gapsOf = ({ db }: TestNode) => db.status().losses?.flatMap(({ gaps = [] }) => gaps) ?? [];
 
-test.for(["current", "b2a832b"])("a gap of a %s client is reported once, until it is acknowledged", async (version) => {
+test.for(CLIENT_VERSIONS)("a gap of the client %s is reported once, until it is acknowledged", async (version) => {
   const { world, node, device } = await oneDevice(1);
-  const db = await device.openTab({}, version === "current" ? undefined : await loadReleasedLibrary(version));
+  const db = await device.openTab({}, await loadClient(version));
   const sell = () => db.kinds.task.create(TASK).then(() => db.sync());
   await sell();
   const restore = await node.backUp();
@@ -103,33 +103,6 @@ test.for([false, true])("a transaction outlives a change of ID, and counts once 
   await world.meet();
   await db.sync();
   expect([await read(), db.status().rejected]).toEqual([isShared ? 111 : 110, []]);
-});
-
-test("a 0.9.0 node skips the transactions of a former ID, and applies the later transactions once", async () => {
-  const world = new SyncWorld();
-  onTestFinished(() => world.close());
-  const node = await world.addNode({ library: await loadReleasedLibrary("b2a832b") });
-  const id = await node.db.kinds.task.create(TASK);
-  await world.addNode();
-  const restore = await node.backUp();
-  world.grant("ann", ["north"]);
-  const db = await new Device(world, "ann").openTab();
-  const vote = (increment: number) => db.kinds.task.modify(id, { votes: { increment } }).then(() => db.sync());
-  const read = async () => (await db.kinds.task.get(id))?.attributes.votes;
-  await db.sync();
-  await vote(1);
-  world.nowMs += OVER_SIX_DAYS_MS;
-  await vote(10);
-  await world.meet();
-  await restore();
-  await db.sync();
-  await vote(100);
-  await restore();
-  await db.sync();
-  expect(await read()).toBe(100);
-  await world.meet();
-  await db.sync();
-  expect([await read(), db.status().rejected]).toEqual([111, []]);
 });
 
 test.for([true, false])("a lost upload is reported after six days (synced since: %s)", async (hasSynced) => {
@@ -241,10 +214,9 @@ test.for(LATE_TOTALS)(
   },
 );
 
-test("a node of version 0.10 counts and relays a provisional total, and agrees after the next increment", async () => {
+test("another node counts and relays a provisional total, and agrees after the next increment", async () => {
   const { world, node, db, id } = await oneDevice(1);
-  const library = await loadReleasedLibrary("7339533");
-  const [partner, relay] = [await world.addNode(), await world.addNode({ library })];
+  const [partner, relay] = [await world.addNode(), await world.addNode()];
   const vote = (increment: number) => db.kinds.task.modify(id, { votes: { increment } }).then(() => db.sync());
   const read = async (one: TestNode) => (await one.db.kinds.task.get(id))?.attributes.votes;
   await db.sync();

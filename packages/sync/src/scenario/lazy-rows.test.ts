@@ -3,7 +3,7 @@ import { subscribe } from "@concordat/client";
 import type { Uuid } from "@concordat/replica";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { oneDevice } from "../testing/one-device.js";
-import { loadReleasedLibrary } from "../testing/released-library.js";
+import { loadClient } from "../testing/released-library.js";
 
 const area = "north";
 const SALE = { area, name: "A sale" };
@@ -39,9 +39,9 @@ test("the first screen parses no other kind and no kept transaction", async () =
   expect(await kinds.project.count()).toBe(4);
 });
 
-test("a 0.10.0 tab shares the rows", async () => {
+test("a tab of version 1.5.0 shares the rows", async () => {
   const { device } = await closedDevice();
-  const tabs = [await device.openTab(), await device.openTab({}, await loadReleasedLibrary("7339533"))];
+  const tabs = [await device.openTab(), await device.openTab({}, await loadClient())];
   for (const [at, writer] of [...tabs, ...tabs].entries()) {
     await writer.kinds.task.modify(inOneBucket(1), { votes: { increment: 1 } });
     await writer.sync();
@@ -55,7 +55,7 @@ describe.for<[string, (text: string) => string]>([
   ["a damaged UUID", (text) => text.replaceAll(`${inOneBucket(1)}"`, "?")],
   ["a damaged end of a line", (text) => text.replace('"kind":"task"', "?")],
   ["two joined lines", (text) => text.replace("\n,", "??")],
-  ["damage in the layout of 0.10.0", (text) => JSON.stringify(JSON.parse(text)).replace('"title":', "?")],
+  ["damage in a single line", (text) => JSON.stringify(JSON.parse(text)).replace('"title":', "?")],
 ])("a bucket with %s is downloaded again", ([, change]) => {
   test("and live queries continue", async () => {
     const { damage, device } = await closedDevice();

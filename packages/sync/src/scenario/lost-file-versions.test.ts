@@ -1,24 +1,20 @@
 // Tests a device that has replaced a file of the office, after a restore that loses the office's file.
 import { expect, test } from "vitest";
 import { jpeg, photoWorld, storedFile } from "../testing/photo-world.js";
-import { loadReleasedLibrary } from "../testing/released-library.js";
 
 type Step = "upload" | "remove" | "sync" | "office" | "new database" | "backup";
 
 interface History {
   /** The steps before the restore. The backup is made before the first step, unless a step makes a later one. */
   readonly steps: string;
-  readonly release?: string | undefined;
   /** A cache of 6 bytes holds only the latest file, and a cache of 1 byte holds only the queued files. */
   readonly cacheBytes?: number | undefined;
 }
 
 /** Runs the steps and the restore. Each upload writes the text "file N", where N is the index of its step. */
-const restoreAfter = async ({ steps, release, cacheBytes }: History) => {
-  const { world, id, device, ...rest } = await photoWorld();
+const restoreAfter = async ({ steps, cacheBytes }: History) => {
+  const { world, id, device, node, ...rest } = await photoWorld();
   await rest.db.close();
-  const node = release ? await world.addNode({ library: await loadReleasedLibrary(release) }) : rest.node;
-  device.node = node;
   const db = await device.open({ fileCacheBytesMax: cacheBytes });
   const writeInOffice = (text: string) => rest.commentsOf(node).modify(id, { photo: storedFile(text) });
   const sync = async (): Promise<void> => {
@@ -73,12 +69,6 @@ test.for(HISTORIES)("the device's last write holds: %o", async (history) => {
   const { lastText, result, sync, world } = await restoreAfter(history);
   await sync();
   expect([await result(), world.rejections]).toEqual([[lastText, []], []]);
-});
-
-test.for(HISTORIES)("the device's last write holds on a node of version 1.2: %o", async (history) => {
-  const { lastText, result, sync } = await restoreAfter({ ...history, release: "5936d38" });
-  await sync();
-  expect(await result()).toEqual([lastText, []]);
 });
 
 test("a file that the office writes after the restore is kept", async () => {

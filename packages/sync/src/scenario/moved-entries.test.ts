@@ -5,7 +5,6 @@ import { describe, expect, test } from "vitest";
 import { KINDS } from "../testing/board-kinds.js";
 import { copyWithoutPull, movingWorld, NORTH, stores } from "../testing/moving-world.js";
 import { syncWithin } from "../testing/one-device.js";
-import { loadReleasedLibrary } from "../testing/released-library.js";
 import type { TestNode } from "../testing/sync-world.js";
 
 const NAME = "Ingrid Berg";
@@ -32,9 +31,8 @@ const withLostEdit = async ({ exchange, follow, hub, site }: Awaited<ReturnType<
 };
 
 describe.for(["pull", "copy"] as const)("an entry whose move a site learns from a %s", (news) => {
-  test.for(["current", "1.1.0"])("returns to a restored %s hub, with its children", async (version) => {
-    const libraries = version === "current" ? {} : { hub: await loadReleasedLibrary("8eb6811") };
-    const { follow, hub, moveAway, purgeAfter, site } = await movingWorld({ libraries });
+  test("returns to a restored hub, with its children", async () => {
+    const { follow, hub, moveAway, purgeAfter, site } = await movingWorld();
     const restore = await hub.backUp();
     const id = await site.db.kinds.task.create({ ...TASK, votes: 50 });
     await site.db.kinds.comment.create({ task: id });
@@ -236,9 +234,8 @@ test("a returned entry waits with a message that names the restore, and rejectin
   expect(await hub.db.lookup(id)).toMatchObject({ kind: "tombstone" });
 });
 
-test.for(["current", "1.1.0"])("a reassignment that a %s site relays waits until the hubs meet", async (version) => {
-  const libraries = version === "current" ? {} : { site: await loadReleasedLibrary("8eb6811") };
-  const { addHub, exchange, follow, hub, site, world } = await movingWorld({ libraries });
+test("a reassignment that a site relays waits until the hubs meet", async () => {
+  const { addHub, exchange, follow, hub, site, world } = await movingWorld();
   const id = await hub.db.kinds.task.create({ ...TASK, area: "unassigned" });
   await hub.db.kinds.task.modify(id, { area: "south" });
   const lagging = await addHub();

@@ -14,30 +14,14 @@ import { test } from "vitest";
 import { campaignTimeoutMs } from "../../../../vitest.defaults.js";
 import { THEMES, type ThemeName } from "../testing/outbox/actions.js";
 import { checkHistory, histories } from "../testing/outbox/history.js";
-import type { Versions } from "../testing/outbox/stage.js";
-import { loadReleasedLibrary } from "../testing/released-library.js";
 
 const themes = Object.keys(THEMES) as ThemeName[];
 
 const timeoutMs = campaignTimeoutMs(process.env.CONCORDAT_PROPERTY_RUNS);
 
-const check = (chosen: readonly ThemeName[], share: number, versions?: Versions): Promise<void> =>
-  fc.assert(
-    fc.asyncProperty(histories(chosen), (history) => checkHistory(history, versions)),
-    // The error lists the steps of a history. Shrinking would replay hundreds of histories.
-    { numRuns: Math.ceil((fc.readConfigureGlobal().numRuns ?? 100) * share), endOnFailure: true },
-  );
-
-test("a rejected write never corrupts the writes after it", () => check(themes, 1), timeoutMs);
-
-// That version ignores reports, and accepts a second void.
 test(
-  "the same holds with a 0.9.0 server",
-  async () =>
-    check(
-      themes.filter((theme) => theme !== "voids"),
-      0.1,
-      { server: await loadReleasedLibrary("b2a832b") },
-    ),
+  "a rejected write never corrupts the writes after it",
+  // The error lists the steps of a history. Shrinking would replay hundreds of histories.
+  () => fc.assert(fc.asyncProperty(histories(themes), checkHistory), { endOnFailure: true }),
   timeoutMs,
 );

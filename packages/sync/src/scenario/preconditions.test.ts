@@ -5,7 +5,7 @@ import { describe, expect, onTestFinished, test } from "vitest";
 import { KINDS } from "../testing/board-kinds.js";
 import { syncWithin } from "../testing/one-device.js";
 import { jpeg, photoWorld, storedFile } from "../testing/photo-world.js";
-import { loadReleasedLibrary } from "../testing/released-library.js";
+import { loadClient } from "../testing/released-library.js";
 import { type Board, Device, SyncWorld, type WorldOptions } from "../testing/sync-world.js";
 
 const codesOf = (db: Pick<Client<Board>, "status">) => db.status().rejected.map(({ code }) => code);
@@ -278,35 +278,16 @@ describe("allows", () => {
   });
 });
 
-describe.for(["262a7a6", "bc1cb67", "d8bd058"])("the release %s", (release) => {
-  test("enforces a condition as a server, and accepts a deletion", async () => {
-    const { world, id, device, db } = await setUp();
-    const node = await world.addNode({ library: await loadReleasedLibrary(release) });
-    device.node = node;
-    await db.transact(pay(id));
-    await db.sync();
-    await node.db.kinds.task.modify(id, { status: "open" });
-    await db.sync();
-    await db.transact(pay(id));
-    await node.db.kinds.task.modify(id, { status: "paid" });
-    await db.sync();
-    expect([codesOf(db), await node.db.kinds.comment.count()]).toEqual([["version_mismatch"], 1]);
-    await db.kinds.task.delete(id);
-    await db.sync();
-    expect(await node.db.kinds.task.count()).toBe(0);
-  });
-
-  test("sends a newer tab's condition as a client, and still deletes", async () => {
-    const { a, id, device, db } = await setUp();
-    const released = await device.openTab({}, await loadReleasedLibrary(release));
-    await db.transact(pay(id));
-    await a.db.transact(pay(id));
-    await released.sync();
-    await released.retry(firstRejected(released));
-    await released.sync();
-    expect([codesOf(released), await a.db.kinds.comment.count()]).toEqual([["version_mismatch"], 1]);
-    await released.kinds.task.delete(id);
-    await released.sync();
-    expect(await a.db.kinds.task.count()).toBe(0);
-  });
+test("a tab of version 1.5.0 sends a newer tab's condition, and still deletes", async () => {
+  const { a, id, device, db } = await setUp();
+  const released = await device.openTab({}, await loadClient());
+  await db.transact(pay(id));
+  await a.db.transact(pay(id));
+  await released.sync();
+  await released.retry(firstRejected(released));
+  await released.sync();
+  expect([codesOf(released), await a.db.kinds.comment.count()]).toEqual([["version_mismatch"], 1]);
+  await released.kinds.task.delete(id);
+  await released.sync();
+  expect(await a.db.kinds.task.count()).toBe(0);
 });

@@ -1,28 +1,23 @@
 // A node is restored, and a resent transaction is rejected there, although the node's partner has applied it.
 // Each increment is a power of ten, so the counter shows how often each one counts.
 import type { ClientTransaction } from "@concordat/client";
-import type { SyncRequest } from "@concordat/client/protocol";
-import type { Uuid } from "@concordat/replica";
 import { describe, expect, test, vi } from "vitest";
 import { oneDevice, syncWithin } from "../testing/one-device.js";
-import { votesOn } from "../testing/plain-client.js";
-import { loadReleasedLibrary } from "../testing/released-library.js";
+import { votesOn, withoutMembers } from "../testing/plain-client.js";
+import { CLIENT_VERSIONS, type ClientVersion, loadClient } from "../testing/released-library.js";
 import { type Board, DAY_MS } from "../testing/sync-world.js";
 
 interface Situation {
   /** Whether the partner receives the original before the restore. */
   readonly returns?: boolean;
-  readonly isCompact?: boolean;
-  /** Whether the client sends neither `mayHaveCounted` nor `repeats`, like a client up to version 1.3. */
+  /** Whether the client sends neither `mayHaveCounted` nor `repeats`. */
   readonly isUnmarked?: boolean;
-  /** The commit of a released client. */
-  readonly release?: string | undefined;
+  readonly version?: ClientVersion;
 }
 
-const setUp = async ({ isCompact, isUnmarked, release, returns = true }: Situation = {}) => {
+const setUp = async ({ isUnmarked, returns = true, version }: Situation = {}) => {
   const { world, node, id, db: current, device } = await oneDevice(1);
-  const db = release ? await device.openTab({}, await loadReleasedLibrary(release)) : current;
-  if (isCompact) await node.db.enableCompactCounters({ force: true });
+  const db = version ? await device.openTab({}, await loadClient(version)) : current;
   if (isUnmarked) device.prepare = async (request) => withoutMembers(request, "mayHaveCounted", "repeats");
   const partner = await world.addNode();
   await db.sync();
@@ -73,9 +68,6 @@ const setUp = async ({ isCompact, isUnmarked, release, returns = true }: Situati
 type Test = Awaited<ReturnType<typeof setUp>>;
 type Work = (transaction: ClientTransaction<Board>) => unknown;
 
-const withoutMembers = (request: SyncRequest, ...names: string[]): SyncRequest =>
-  JSON.parse(JSON.stringify(request, (name, value: unknown) => (names.includes(name) ? undefined : value)));
-
 /** Each cause ends with the rejection of the increment 1. */
 const CAUSES = {
   "the node rejects a resend": async ({ forbidProjects, loseNode, sync, writeOriginal }: Test) => {
@@ -112,13 +104,13 @@ const CAUSES = {
 const reject = CAUSES["the node rejects a resend"];
 
 describe.for(Object.entries(CAUSES))("if %s", ([name, cause]) => {
-  test.for([false, true])("a later increment hides no original silently (unmarked: %s)", async (isUnmarked) => {
+  test.for([false, true])("a later increment hides no original (unmarked: %s)", async (isUnmarked) => {
     const steps = await setUp({ isUnmarked });
     await cause(steps);
     await steps.vote(10);
-    // The node has not seen what the proxy has refused, so the later increment could be its retry.
-    const mayBeRetry = isUnmarked && name === "a proxy refuses a resend";
-    expect(await steps.settle()).toEqual(mayBeRetry ? { votes: 10, findings: 1 } : { votes: 11, findings: 0 });
+    // The node reports the counters that it has rejected, because their retry would count as new.
+    const isReported = isUnmarked && name.startsWith("the node rejects");
+    expect(await steps.settle()).toEqual({ votes: 11, findings: isReported ? 1 : 0 });
   });
 
   test.for([true, false])("a retry counts once (the original returns: %s)", async (returns) => {
@@ -131,10 +123,10 @@ describe.for(Object.entries(CAUSES))("if %s", ([name, cause]) => {
   });
 });
 
-describe.for([undefined, "861bdba"])("a client that takes its new ID after a long silence (release: %s)", (release) => {
+describe.for(CLIENT_VERSIONS)("the client %s that takes its new ID after a long silence", (version) => {
   /** Returns the gaps that a further restore causes. It loses a write before the silence, and a write after it. */
   const findGapsAfter = async (silentDays: number) => {
-    const steps = await setUp({ release });
+    const steps = await setUp({ version });
     const { db, node, sync, vote, world } = steps;
     await reject(steps);
     await world.meet();
@@ -158,25 +150,23 @@ describe.for([undefined, "861bdba"])("a client that takes its new ID after a lon
   });
 });
 
-test.for([
-  { returns: true, isCompact: false },
-  { returns: false, isCompact: true },
-  { returns: true, isUnmarked: true },
-  { returns: false, isUnmarked: true },
-])("a retry counts once among later resends, and after another restore: %j", async (situation) => {
-  const steps = await setUp(situation);
-  await steps.writeOriginal();
-  await steps.vote(10);
-  await steps.loseNode();
-  steps.forbidProjects();
-  await steps.sync();
-  await steps.vote(100);
-  await steps.retry();
-  expect(await votesOn(steps.node, steps.id)).toBe(111);
-  await steps.restore();
-  await steps.sync();
-  expect(await steps.settle()).toEqual({ votes: 111, findings: 0 });
-});
+test.for([true, false])(
+  "a retry counts once among later resends, and after another restore (returns: %s)",
+  async (returns) => {
+    const steps = await setUp({ returns });
+    await steps.writeOriginal();
+    await steps.vote(10);
+    await steps.loseNode();
+    steps.forbidProjects();
+    await steps.sync();
+    await steps.vote(100);
+    await steps.retry();
+    expect(await votesOn(steps.node, steps.id)).toBe(111);
+    await steps.restore();
+    await steps.sync();
+    expect(await steps.settle()).toEqual({ votes: 111, findings: 0 });
+  },
+);
 
 test("a further restore does not reopen the client's ID", async () => {
   const steps = await setUp();
@@ -288,7 +278,7 @@ test("a rejection that no node can have applied keeps the client's ID", async ()
 });
 
 describe("the node reports the counter", () => {
-  test("if a node of an earlier version has left the original's ID open", async () => {
+  test("if the original's ID has stayed open", async () => {
     const { device, ...steps } = await setUp();
     await steps.writeOriginal();
     device.failNextWrite("lose-request");
@@ -308,170 +298,31 @@ describe("the node reports the counter", () => {
     await steps.sync();
     expect(await steps.settle()).toEqual({ votes: 1, findings: 1 });
   });
-});
 
-describe("a client of version 1.3.0", () => {
-  const release = "861bdba";
-
-  /** Rejects the resend of each transaction, because the user has lost the right to write. */
-  const rejectAll = async ({ db, loseNode, sync, world }: Test, ...works: Work[]): Promise<void> => {
-    for (const work of works) await db.transact(work);
-    await sync();
-    await loseNode();
-    world.grant("ann", ["north"], { writes: [] });
-    await sync();
-    world.grant("ann", ["north"]);
-    await sync();
-  };
-
-  const retryAll = async ({ db, sync }: Test): Promise<void> => {
-    for (const { id } of db.status().rejected) await db.retry(id);
-    await sync();
-  };
-
-  /** Returns a transaction with one increment and a number of new entries. */
-  const sale =
-    ({ id }: Test, increment: number, entries: number): Work =>
-    async ({ kinds }) => {
-      await kinds.task.modify(id, { votes: { increment } });
-      for (let count = 0; count < entries; count += 1) await kinds.project.create({ area: "north" });
-    };
-
-  const abandonFirstEntry = ({ db }: Test): Work => {
-    const created = db.status().rejected[0]?.writes.find(({ op }) => op === "create");
-    return ({ kinds }) => kinds.project.delete(created?.uuid as Uuid);
-  };
-
-  describe.for([true, false])("counts a retry once (the original returns: %s)", (returns) => {
-    test("if it adds an entry", async () => {
-      const steps = await setUp({ release, returns });
-      await reject(steps);
-      await steps.retry(({ kinds }) => kinds.task.create({ area: "north", title: "Buy tea" }));
-      expect(await steps.settle()).toEqual({ votes: 1, findings: 0 });
-    });
-
-    test.for([10, -1])("if it corrects the amount by %i", async (increment) => {
-      const steps = await setUp({ release, returns });
-      await reject(steps);
-      await steps.retry(sale(steps, increment, 0));
-      expect(await steps.settle()).toEqual({ votes: 1 + increment, findings: 0 });
-    });
-
-    test("if it omits its first new entry", async () => {
-      const steps = await setUp({ release, returns });
-      await rejectAll(steps, sale(steps, 1, 2));
-      await steps.retry(abandonFirstEntry(steps));
-      expect(await steps.settle()).toEqual({ votes: 1, findings: 0 });
-    });
-
-    test("if it omits its only new entry", async () => {
-      const steps = await setUp({ release, returns });
-      await reject(steps);
-      await steps.retry(abandonFirstEntry(steps));
-      await steps.vote(1);
-      expect(await steps.settle()).toEqual({ votes: 2, findings: 1 });
-    });
-
-    test.for([0, 60])("if it has %i new entries", async (entries) => {
-      const steps = await setUp({ release, returns });
-      await rejectAll(steps, sale(steps, 1, entries));
-      await steps.retry(sale(steps, 10, 0));
-      expect(await steps.settle()).toEqual({ votes: 11, findings: 1 });
-    });
-
-    test.for([
-      [0, 1],
-      [1, 0],
-    ] as const)("if two rejected transactions have %i and %i new entries", async ([first, second]) => {
-      const steps = await setUp({ release, returns });
-      await rejectAll(steps, sale(steps, 1, first), sale(steps, 10, second));
-      await retryAll(steps);
-      await steps.vote(100);
-      expect(await steps.settle()).toEqual({ votes: 111, findings: 1 });
-    });
-
-    test("if a new transaction has looked like the retry", async () => {
-      const steps = await setUp({ release, returns });
-      await reject(steps);
-      await steps.vote(1);
-      await steps.retry();
-      expect(await steps.settle()).toEqual({ votes: 2, findings: 1 });
-    });
-
-    test.for([0, 3])("if a proxy had refused it %i days ago", async (days) => {
-      const steps = await setUp({ release, returns });
-      await CAUSES["a proxy refuses a resend"](steps);
-      steps.world.nowMs += days * DAY_MS;
-      await steps.retry();
-      expect(await steps.settle()).toEqual({ votes: 1, findings: 1 });
-    });
-  });
-
-  test("counts a corrected retry once after the original has returned", async () => {
-    const steps = await setUp({ release });
-    await reject(steps);
-    await steps.settle();
-    await steps.retry(sale(steps, 10, 0));
-    expect(await steps.settle()).toEqual({ votes: 11, findings: 0 });
-  });
-
-  test("counts a correction once if the corrected retry is rejected after a further restore", async () => {
-    const steps = await setUp({ release });
-    await reject(steps);
-    await steps.retry(sale(steps, 10, 0));
-    await steps.loseNode();
-    steps.forbidProjects();
-    await steps.sync();
-    await steps.retry();
-    expect(await steps.settle()).toEqual({ votes: 11, findings: 0 });
-  });
-
-  test("causes a finding after a proxy's refusal, even if the response to its placeholder is lost", async () => {
-    const { device, ...steps } = await setUp({ release });
-    device.faultOf = ({ writes }) => (writes[0]?.operations?.length === 0 ? "lose-response" : undefined);
-    await CAUSES["a proxy refuses a resend"]({ device, ...steps });
-    await steps.retry();
-    expect(await steps.settle()).toEqual({ votes: 1, findings: 1 });
-  });
-
-  test("causes that finding only with its first increment of a counter, however late that is", async () => {
-    const steps = await setUp({ release });
-    await CAUSES["a proxy refuses a resend"](steps);
-    steps.world.nowMs += 3 * DAY_MS;
-    await steps.vote(10);
-    await steps.vote(100);
-    expect(steps.world.logged.splice(0).filter((one) => String(one).includes(steps.id))).toHaveLength(1);
-  });
-
-  test("causes no finding if the request with the placeholder of a node's rejection is lost", async () => {
-    const { device, ...steps } = await setUp({ release });
-    device.faultOf = ({ writes }) => {
-      if (writes[0]?.operations?.length !== 0) return undefined;
-      device.faultOf = () => undefined;
-      return "lose-request";
-    };
-    await reject({ device, ...steps });
-    await steps.vote(10);
-    expect(await steps.settle()).toEqual({ votes: 11, findings: 0 });
-  });
-
-  test("counts a retry once if an upgraded page has to retry it again", async () => {
-    const steps = await setUp({ release });
+  test("if the device retries a rejection that was stored without marks", async () => {
+    const steps = await setUp();
     await reject(steps);
     await steps.db.close();
+    const store = await steps.device.openStore();
+    const rows = await store.read();
+    const unmarked = new Map([...rows].map(([key, text]) => [key, text.replace(/,"repeats":\[.*?\]/, "")]));
+    expect(unmarked).not.toEqual(rows);
+    await store.write(unmarked, { key: "revision", value: rows.get("revision") });
+
     const db = await steps.device.openTab();
-    const retry = async (): Promise<void> => {
-      steps.world.grant("ann", ["north"]);
-      await db.retry(db.status().rejected[0]?.id ?? "");
-      await syncWithin(db, 3);
-    };
-    await retry();
-    await steps.restore();
-    steps.forbidProjects();
+    steps.world.grant("ann", ["north"]);
+    await db.retry(db.status().rejected[0]?.id ?? "");
     await syncWithin(db, 3);
-    await retry();
-    expect(await steps.settle()).toEqual({ votes: 1, findings: 0 });
+    expect(await steps.settle()).toEqual({ votes: 2, findings: 1 });
   });
+});
+
+test("a client without marks hides no original, even if the response to its placeholder is lost", async () => {
+  const { device, ...steps } = await setUp({ isUnmarked: true });
+  device.faultOf = ({ writes }) => (writes[0]?.operations?.length === 0 ? "lose-response" : undefined);
+  await CAUSES["a proxy refuses a resend"]({ device, ...steps });
+  await steps.vote(10);
+  expect(await steps.settle()).toEqual({ votes: 11, findings: 0 });
 });
 
 describe("a device shows an unsent retry once", () => {

@@ -2,7 +2,6 @@
 import { expect, test } from "vitest";
 import { LATER_KINDS } from "../testing/board-kinds.js";
 import { oneDevice } from "../testing/one-device.js";
-import { loadReleasedLibrary } from "../testing/released-library.js";
 
 test("a rejection names its attribute as the client declares it", async () => {
   const { db, device, id, node } = await oneDevice(1);
@@ -44,16 +43,4 @@ test("a mismatch lists the values that a retry would overwrite, while the user m
   await task.modify(id, { area: "west" });
   await db.sync();
   expect(db.status().rejected[0]?.mismatches).toEqual([]);
-});
-
-test("a 0.7.0 client does not mistake a mismatch for an invalid value", async () => {
-  const { device, id, node } = await oneDevice(1);
-  const db = await device.openTab({}, await loadReleasedLibrary("bc1cb67"));
-  await db.sync();
-  await node.db.kinds.task.modify(id, { title: "theirs" });
-  await db.kinds.task.modify(id, { title: "mine" });
-  await db.sync();
-  expect(db.status().rejected.map(({ attribute, code }) => [code, attribute])).toEqual([
-    ["version_mismatch", undefined],
-  ]);
 });

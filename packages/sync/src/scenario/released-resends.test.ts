@@ -1,25 +1,20 @@
-// Tests lost responses and resends between the current version and every release that has a client.
+// Tests lost responses and resends with each client that a node must serve.
 import { expect, onTestFinished, test } from "vitest";
-import { RELEASES } from "../../../../apps/node/test/released/releases.js";
 import { syncWithin } from "../testing/one-device.js";
 import { votesOn } from "../testing/plain-client.js";
-import { loadReleasedLibrary } from "../testing/released-library.js";
+import { CLIENT_VERSIONS, loadClient } from "../testing/released-library.js";
 import { Device, SyncWorld } from "../testing/sync-world.js";
 
-const PAIRS = RELEASES.slice(RELEASES.indexOf("262a7a6")).flatMap((release) =>
-  ["client", "node"].map((role) => ({ release, role })),
-);
-
-test.for(PAIRS)("with $release as the $role, each transaction counts once", async ({ release, role }) => {
-  const [world, library] = [new SyncWorld(), await loadReleasedLibrary(release)];
+test.for(CLIENT_VERSIONS)("each transaction of the client %s counts once", async (version) => {
+  const world = new SyncWorld();
   onTestFinished(() => world.close());
   const current = await world.addNode();
   const id = await current.db.kinds.task.create({ area: "north", title: "Buy tea" });
-  const other = await world.addNode(role === "node" ? { library } : {});
+  const other = await world.addNode();
   const restore = await other.backUp();
   world.grant("ann", ["north"]);
   const device = new Device(world, "ann");
-  const db = await device.openTab({}, role === "client" ? library : undefined);
+  const db = await device.openTab({}, await loadClient(version));
   await db.sync();
   for (const [at, node] of [current, other, other, current].entries()) {
     if (at === 2) await restore();

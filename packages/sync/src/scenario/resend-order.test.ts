@@ -5,13 +5,12 @@ import { describe, expect, test } from "vitest";
 import type { Rights } from "../index.js";
 import { ClientToken, encodeContent } from "../request/client-token.js";
 import { oneDevice } from "../testing/one-device.js";
-import { loadReleasedLibrary } from "../testing/released-library.js";
+import { CLIENT_VERSIONS, type ClientVersion, loadClient } from "../testing/released-library.js";
 import { type Board, DAY_MS, Device, type TestNode } from "../testing/sync-world.js";
 
 type Changes = Parameters<Client<Board>["kinds"]["task"]["modify"]>[1];
 type User = { readonly device: Device; readonly db: Client<Board> };
 
-const RELEASE = "8eb6811";
 const WAIT_MS = 300_000;
 const AREAS = ["north", "south"];
 const CLOSE = { status: "done", tags: { add: ["done"] }, notes: { set: { done: true } }, votes: { increment: 1 } };
@@ -38,7 +37,7 @@ const falsify =
     return { ...request, writes };
   };
 
-const setUp = async (clientVersion?: string) => {
+const setUp = async (clientVersion: ClientVersion = "current") => {
   const { world, node, id } = await oneDevice(1);
   // The devices' clock does not follow a node's clock backwards.
   let deviceMs = 0;
@@ -53,7 +52,7 @@ const setUp = async (clientVersion?: string) => {
       device,
       db: await device.openTab(
         { ports: { clock: { ...world.clock, wallMicros }, random: world.random() } },
-        clientVersion ? await loadReleasedLibrary(clientVersion) : undefined,
+        await loadClient(clientVersion),
       ),
     };
   };
@@ -97,17 +96,14 @@ const setUp = async (clientVersion?: string) => {
 };
 
 describe("confirmed writes keep their order without a finding", () => {
-  test.for([undefined, "861bdba", RELEASE, "b2a832b"])(
-    "if the later device resends first (client: %s)",
-    async (version) => {
-      const { ann, bob, restore, write, resend, read, reports } = await setUp(version);
-      await write(ann, CLOSE);
-      await write(bob, REOPEN);
-      await restore();
-      await resend(bob, ann);
-      expect([await read(), reports()]).toEqual([[...OPEN, 11], []]);
-    },
-  );
+  test.for(CLIENT_VERSIONS)("if the later device resends first (client: %s)", async (version) => {
+    const { ann, bob, restore, write, resend, read, reports } = await setUp(version);
+    await write(ann, CLOSE);
+    await write(bob, REOPEN);
+    await restore();
+    await resend(bob, ann);
+    expect([await read(), reports()]).toEqual([[...OPEN, 11], []]);
+  });
 
   test.for(["the same backup", "a backup of the resend"])("through a second restore from %s", async (source) => {
     const { ann, bob, backUp, restore, write, resend, read, reports } = await setUp();
@@ -197,14 +193,13 @@ describe("confirmed writes keep their order without a finding", () => {
     expect([await read(), reports()]).toEqual([["done", [], {}, 0], []]);
   });
 
-  test.for([undefined, RELEASE])("in each area of a transaction, on a site behind a hub (%s)", async (version) => {
+  test("in each area of a transaction, on a site behind a hub", async () => {
     const { world, node, id, ann, bob, home, moveTo, write, resend, read, reports } = await setUp();
     const other = await node.db.kinds.task.create({ area: "south", title: "Other" });
-    const library = await loadReleasedLibrary(RELEASE);
-    const hub = await world.addNode(version ? { library } : {});
-    const addSite = async (areas: string[], options = {}) => {
+    const hub = await world.addNode();
+    const addSite = async (areas: string[]) => {
       world.nowMs += 1_000;
-      const site = await world.addCluster({ site: { reads: areas, writes: areas }, ...options });
+      const site = await world.addCluster({ site: { reads: areas, writes: areas } });
       hub.admit(site);
       await world.copy(site, hub, { discardLocalChanges: true });
       return site;
@@ -225,7 +220,7 @@ describe("confirmed writes keep their order without a finding", () => {
     await resend(ann);
     await world.pull(hub, home());
     expect([await read(other), reports(), (await hub.db.conflicts()).conflicts]).toEqual([[...OPEN, 11], [], []]);
-    moveTo(await addSite(AREAS, { library }));
+    moveTo(await addSite(AREAS));
     expect([await read(other), (await home().db.verify()).problems]).toEqual([[...OPEN, 11], []]);
   });
 });

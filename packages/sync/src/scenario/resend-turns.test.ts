@@ -5,7 +5,7 @@ import { internalsOf } from "@concordat/replica/internal";
 import { describe, expect, test, vi } from "vitest";
 import { oneDevice } from "../testing/one-device.js";
 import { jpeg, photoWorld } from "../testing/photo-world.js";
-import { loadReleasedLibrary } from "../testing/released-library.js";
+import { CLIENT_VERSIONS, type ClientVersion, loadClient } from "../testing/released-library.js";
 import { type Board, Device, type SyncWorld } from "../testing/sync-world.js";
 
 type Kinds = Client<Board>["kinds"];
@@ -33,9 +33,9 @@ const syncAll = async (world: SyncWorld, ...devices: Syncing[]): Promise<number>
   throw new Error("The devices never finish.");
 };
 
-const setUp = async (version?: string) => {
+const setUp = async (version: ClientVersion = "current") => {
   const { world, node, id } = await oneDevice(1);
-  const library = version ? await loadReleasedLibrary(version) : undefined;
+  const library = await loadClient(version);
   const addUser = async (name: string, areas = ["north"]) => {
     world.grant(name, areas);
     const device = new Device(world, name);
@@ -63,7 +63,7 @@ const setUp = async (version?: string) => {
   return { world, node, id, ann, bob, addUser, state, reports, restore: await node.backUp() };
 };
 
-describe.for([undefined, "8eb6811", "861bdba"])("a calm restore loses nothing (client: %s)", (version) => {
+describe.for(CLIENT_VERSIONS)("a calm restore loses nothing (client: %s)", (version) => {
   test.for(["a deletion", "a move", "a closing"])("if %s arrives before the earlier work", async (later) => {
     const { world, id, ann, bob, state, reports, restore } = await setUp(version);
     world.grant("ann", ["north"], { allows: ({ before }) => Object(before?.attributes).status !== "closed" });
@@ -328,10 +328,10 @@ describe("an upload", () => {
     expect(earlier?.modifiedAt.ts).toBeLessThan(later?.modifiedAt.ts as number);
   });
 
-  test("of a released client precedes a later deletion", async () => {
+  test("of a client of version 1.5.0 precedes a later deletion", async () => {
     const { world, id, addDevice, node } = await photoWorld();
     const [camera, other] = [addDevice(), await addDevice().open()];
-    const db = await camera.open({}, await loadReleasedLibrary("5936d38"));
+    const db = await camera.open({}, await loadClient());
     const restore = await node.backUp();
     await db.sync();
     await db.kinds.comment.putFile(id, "photo", jpeg("signed"));

@@ -1,19 +1,17 @@
 // A task moves from the north shop to the south shop. North's site, which does not remember the task, saves its key again
-// and derives the same UUID. The hub must keep south's task unchanged, even if the site runs version 0.9.
+// and derives the same UUID. The hub must keep south's task unchanged.
 import { describe, expect, onTestFinished, test } from "vitest";
-import { loadReleasedLibrary } from "../testing/released-library.js";
 import { SyncWorld, type TestNode } from "../testing/sync-world.js";
 
 const save = ({ db }: TestNode, title: string) => db.kinds.task.save({ area: "north", code: "12", title });
 const titlesAt = async ({ db }: TestNode) => (await db.kinds.task.query()).entries.map((one) => one.attributes.title);
 
-describe.for(["the current version", "version 0.9"])("a site of %s that reuses a key", (version) => {
+describe("a site that reuses a key", () => {
   const setUp = async () => {
     const world = new SyncWorld({ replica: { area: "area" } });
     onTestFinished(() => world.close());
-    const library = version === "version 0.9" ? await loadReleasedLibrary("b2a832b") : undefined;
     const [hub, lagging] = [await world.addNode(), await world.addNode()];
-    const north = await world.addNode({ library, site: { reads: ["north"], writes: ["north"] } });
+    const north = await world.addNode({ site: { reads: ["north"], writes: ["north"] } });
     const south = await world.addNode({ site: { reads: ["south"], writes: ["south"] } });
     lagging.admit(north);
     const move = async (author: TestNode): Promise<void> => {

@@ -2,20 +2,14 @@
 import type { SyncRequest } from "@concordat/client/protocol";
 import { describe, expect, test, vi } from "vitest";
 import { oneDevice } from "../testing/one-device.js";
-import { loadReleasedLibrary } from "../testing/released-library.js";
+import { withoutMembers } from "../testing/plain-client.js";
 import { Device } from "../testing/sync-world.js";
 
 const areas = (length: number): string[] => Array.from({ length }, (_, at) => `shared-${at}`);
 
 const lastTags = ({ sent }: Device) => (JSON.parse(sent.at(-1) as string) as SyncRequest).tags;
 
-describe.for([
-  ["the current", undefined],
-  ["a 0.7.0", "bc1cb67"],
-  ["a 0.6.0", "262a7a6"],
-] as const)("%s client", async ([, commit]) => {
-  const library = commit && (await loadReleasedLibrary(commit));
-
+describe("a client", () => {
   test("syncs 400 shared entries with children", async () => {
     const { device, node, world } = await oneDevice(0);
     await node.db.transact(async ({ kinds }) => {
@@ -23,7 +17,7 @@ describe.for([
         await kinds.comment.create({ task: await kinds.task.create({ area, title: area }) });
     });
     world.grant("ann", ["north", ...areas(400)]);
-    const db = await device.openTab({}, library);
+    const db = await device.openTab();
     await db.kinds.task.create({ area: "north", title: "new" });
     await db.sync();
     await db.sync();
@@ -34,7 +28,7 @@ describe.for([
 
   test("is woken by a part that fills, and forgets a part that empties", async () => {
     const { device, node, world } = await oneDevice(0);
-    const db = await device.openTab({ autoSync: true }, library);
+    const db = await device.openTab({ autoSync: true });
     const state = async () => [world.waitingRequests, await db.kinds.task.count(), lastTags(device).length];
     await expect.poll(state).toEqual([1, 0, 0]);
     const id = await node.db.kinds.task.create({ area: "south", title: "x" });
@@ -44,23 +38,29 @@ describe.for([
     expect(db.status().hasData).toBe(true);
   });
 
-  test("beyond the limit, still writes and loses revoked areas, and learns of the recipe", async () => {
-    const { device, node, world } = await oneDevice(1, { sync: { longPollMs: 100 } });
-    await node.db.kinds.task.create({ area: "south", title: "revoked" });
-    const db = await device.openTab({}, library);
-    await db.sync();
-    world.grant("ann", [...areas(1_400), "north"]);
-    await db.kinds.task.create({ area: "north", title: "new" });
-    const problem = { code: "too_many_areas", message: expect.stringContaining("one area for each audience") };
-    await (commit ? db.sync() : expect(db.sync()).rejects.toMatchObject(problem));
-    expect([db.status().unsent, [...(await db.kinds.task.countBy("area"))]]).toEqual([0, [["north", 2]]]);
-    const polling = await device.openTab({ autoSync: true }, library);
-    for await (const status of polling.liveStatus()) if (status.problem) break;
-    expect(polling.status().problem).toMatchObject(problem);
-    world.grant("ann", ["north"]);
-    await polling.sync();
-    expect(polling.status().problem).toBeUndefined();
-  });
+  test.for([true, false])(
+    "beyond the limit, still syncs, and learns of the recipe (readsExcess: %s)",
+    async (readsExcess) => {
+      const { device, node, world } = await oneDevice(1, { sync: { longPollMs: 100 } });
+      if (!readsExcess) device.prepare = async (request) => withoutMembers(request, "readsExcess");
+      await node.db.kinds.task.create({ area: "south", title: "revoked" });
+      const db = await device.openTab();
+      await db.sync();
+      world.grant("ann", [...areas(1_400), "north"]);
+      await db.kinds.task.create({ area: "north", title: "new" });
+      const problem = { code: "too_many_areas", message: expect.stringContaining("one area for each audience") };
+      await expect(db.sync()).rejects.toMatchObject(problem);
+      expect([db.status().unsent, [...(await db.kinds.task.countBy("area"))]]).toEqual([0, [["north", 2]]]);
+      const polling = await device.openTab({ autoSync: true });
+      for await (const status of polling.liveStatus()) if (status.problem) break;
+      expect(polling.status().problem).toMatchObject(problem);
+      const hasFailed = (): boolean => device.heard.some((body) => JSON.parse(body).code === "too_many_areas");
+      await expect.poll(hasFailed).toBe(!readsExcess);
+      world.grant("ann", ["north"]);
+      await polling.sync();
+      expect(polling.status().problem).toBeUndefined();
+    },
+  );
 });
 
 test("the route warns once at 80% of the limit, and once beyond the limit", async () => {

@@ -3,7 +3,7 @@ import type { Client, ClientStorage } from "@concordat/client";
 import { expect, test } from "vitest";
 import { oneDevice } from "../testing/one-device.js";
 import { jpeg, photoWorld } from "../testing/photo-world.js";
-import { loadReleasedLibrary } from "../testing/released-library.js";
+import { loadClient } from "../testing/released-library.js";
 
 const TASK = { area: "north", title: "Buy tea" };
 
@@ -70,11 +70,11 @@ test("a tab that a sign-out has closed does not claim to erase the kept writes",
   await expect(signOut(other)).resolves.toBeUndefined();
 });
 
-test("version 0.9.0 sends the writes that a sign-out has kept", async () => {
+test("version 1.5.0 sends the writes that a sign-out has kept", async () => {
   const { node, device, db } = await oneDevice(0);
   await db.kinds.task.create(TASK);
   await signOut(db);
-  await (await device.openTab({}, await loadReleasedLibrary("b2a832b"))).sync();
+  await (await device.openTab({}, await loadClient())).sync();
   expect(await node.db.kinds.task.count()).toBe(1);
 });
 

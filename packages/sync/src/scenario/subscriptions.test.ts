@@ -3,7 +3,7 @@ import { PROTOCOL_LIMITS } from "@concordat/client/protocol";
 import type { Uuid } from "@concordat/replica";
 import { expect, onTestFinished, test } from "vitest";
 import { createSync, type SyncOptions } from "../index.js";
-import { loadReleasedLibrary } from "../testing/released-library.js";
+import { loadClient } from "../testing/released-library.js";
 import type { Device } from "../testing/sync-world.js";
 import { LONG_AGO, TRACKER_KINDS, type Tracker, trackerWorld } from "../testing/tracker-world.js";
 import { hashedUuid } from "../write/hashed-uuid.js";
@@ -218,11 +218,11 @@ test("subscribed entries follow a restore and a change of the schema", async () 
   expect(await held()).toEqual([issue]);
 });
 
-test("a released client receives and loses subscribed entries", async () => {
+test("a client of version 1.5.0 receives and loses subscribed entries", async () => {
   const { createIssue, lists, openDevice, server, world } = await open();
   const [own, other] = [await createIssue("north"), await createIssue("south")];
   const recent = await server().kinds.issue.create({ area: "north", activeAt: new Date(world.nowMs) });
-  const { db, held } = await openDevice("ann", await loadReleasedLibrary());
+  const { db, held } = await openDevice("ann", await loadClient());
   lists.set("ann", [own[0], other[0], recent]);
   await db.sync();
   expect(await held()).toEqual([...own, ...other, recent].sort());

@@ -2,20 +2,18 @@
 // must never change an entry that has left the site's areas.
 import { describe, expect, onTestFinished, test } from "vitest";
 import { syncWithin } from "../testing/one-device.js";
-import { loadReleasedLibrary } from "../testing/released-library.js";
 import { Device, type NodeOptions, SyncWorld, type TestNode } from "../testing/sync-world.js";
 
-const VERSION_0_9 = "b2a832b";
 const site = { reads: ["north"], writes: ["north"] };
 const initial = { area: "north", title: "new", votes: 2, tags: ["raw", "vegan"], notes: { seat: 1, salt: 1, ice: 1 } };
 const edit = { title: "served", tags: { remove: ["raw"] }, notes: { set: { seat: 2 }, remove: ["salt"] } };
 const edited = { ...initial, status: "open", title: "served", tags: ["vegan"], notes: { seat: 2, ice: 1 } };
 
 /** Lets `first` apply a creation whose response is lost. `resend` sends that creation to `second`. */
-const setUp = async (ofSecond: NodeOptions = {}, ofFirst: NodeOptions = {}) => {
+const setUp = async (ofSecond: NodeOptions = {}) => {
   const world = new SyncWorld({ replica: { area: "area", chunk: { entriesMax: 1, bytesMax: 4_096 } } });
   onTestFinished(() => world.close());
-  const [first, second] = [await world.addNode(ofFirst), await world.addNode(ofSecond)];
+  const [first, second] = [await world.addNode(), await world.addNode(ofSecond)];
   // This hub takes no part in meetings, so it never learns of the entry.
   const lagging = await world.addNode();
   world.nodes.pop();
@@ -41,12 +39,8 @@ const setUp = async (ofSecond: NodeOptions = {}, ofFirst: NodeOptions = {}) => {
   return { world, first, second, lagging, device, db, id, resend, read, conflicts, outcome };
 };
 
-describe.for(["a full node", "a site", "a partner of version 0.9"])("a creation that is resent to %s", (name) => {
-  const open = async () =>
-    setUp(
-      name === "a site" ? { site } : {},
-      name.endsWith("0.9") ? { library: await loadReleasedLibrary(VERSION_0_9) } : {},
-    );
+describe.for(["a full node", "a site"])("a creation that is resent to %s", (name) => {
+  const open = () => setUp(name === "a site" ? { site } : {});
 
   test("does not undo the edits of values, set elements and map keys", async () => {
     const { first, id, outcome, resend } = await open();
@@ -144,13 +138,6 @@ test.for([3, 4, 5])("a write to joined twins survives a pull that ends after %i 
   expect(await outcome()).toEqual([edited, edited, []]);
 });
 
-test("a hub of version 0.9 stores a site's note, and hides it from readers", async () => {
-  const { first, id, outcome, resend } = await setUp({ site }, { library: await loadReleasedLibrary(VERSION_0_9) });
-  await resend();
-  expect(await outcome()).toMatchObject([initial, initial, []]);
-  expect((await first.db.get(id))?.attributes).toEqual({ ...initial, kind: "task" });
-});
-
 describe("a site's twin of an entry that has moved to another shop", () => {
   const moved = { ...edited, area: "south" };
   const open = async () => {
@@ -163,13 +150,6 @@ describe("a site's twin of an entry that has moved to another shop", () => {
     const { outcome, resend } = await open();
     await resend();
     expect(await outcome()).toEqual([moved, undefined, []]);
-  });
-
-  test("follows the entry from a site of version 0.9, which writes no note", async () => {
-    const { first, id, outcome, resend } = await setUp({ site, library: await loadReleasedLibrary(VERSION_0_9) });
-    await first.db.kinds.task.modify(id, { area: "south" });
-    await resend();
-    expect(await outcome()).toMatchObject([{ ...initial, area: "south" }, undefined, []]);
   });
 
   test("is deleted if the entry has been deleted there", async () => {

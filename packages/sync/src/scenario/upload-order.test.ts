@@ -3,7 +3,7 @@ import type { Client, Uuid } from "@concordat/client";
 import { StorageError } from "@concordat/storage";
 import { describe, expect, test } from "vitest";
 import { jpeg, photoWorld, storedFile } from "../testing/photo-world.js";
-import { loadReleasedLibrary } from "../testing/released-library.js";
+import { loadClient } from "../testing/released-library.js";
 import { type Board, DAY_MS } from "../testing/sync-world.js";
 
 const codesOf = (db: Pick<Client<Board>, "status">) => db.status().rejected.map(({ code }) => code);
@@ -326,34 +326,22 @@ test("a cached file stays on the device while any entry has it", async () => {
   }
 });
 
-describe("version 0.8", () => {
-  test("as a server receives a signature before its report", async () => {
-    const { world, comment, counts, db, device, id, onNode, sign } = await reportWorld();
-    world.grant("ann", ["north"], { allows: ({ before }) => Object(before?.attributes).text !== "submitted" });
-    device.node = await world.addNode({ library: await loadReleasedLibrary("d8bd058") });
-    await sign();
-    await db.sync();
-    expect([await onNode(id, device.node), await counts(device.node)]).toMatchObject(["signature", { submitted: 1 }]);
-    expect([codesOf(db), await (await comment.getFile(id, "photo"))?.text()]).toEqual([[], "signature"]);
-  });
-
-  test("as a client leaves unsent writes in order, and opens a store with a stalled item", async () => {
-    const { counts, db, device, id, onNode, sell, syncFor, task } = await reportWorld();
-    const { intercept } = device;
-    const released = await device.open({}, await loadReleasedLibrary("d8bd058"));
-    await released.kinds.comment.putFile(id, "photo", jpeg("signature"));
-    await released.kinds.comment.modify(id, { text: "submitted" });
-    await sell();
-    device.intercept = reset;
-    await syncFor(60_000);
-    device.intercept = intercept;
-    await released.sync();
-    expect(codesOf(released)).toEqual(["upload_stalled", "upload_stalled"]);
-    await db.retry(firstRejected(db));
-    await db.sync();
-    expect([await onNode(), await counts()]).toEqual(["signature", { submitted: 1, sales: 1 }]);
-    await released.kinds.comment.putFile(await released.kinds.comment.create({ task }), "photo", jpeg("tea"));
-    await released.sync();
-    expect(released.status()).toMatchObject({ unsent: 0, rejected: [] });
-  });
+test("a client of version 1.5.0 leaves unsent writes in order, and opens a store with a stalled item", async () => {
+  const { counts, db, device, id, onNode, sell, syncFor, task } = await reportWorld();
+  const { intercept } = device;
+  const released = await device.open({}, await loadClient());
+  await released.kinds.comment.putFile(id, "photo", jpeg("signature"));
+  await released.kinds.comment.modify(id, { text: "submitted" });
+  await sell();
+  device.intercept = reset;
+  await syncFor(60_000);
+  device.intercept = intercept;
+  await released.sync();
+  expect(codesOf(released)).toEqual(["upload_stalled"]);
+  await db.retry(firstRejected(db));
+  await db.sync();
+  expect([await onNode(), await counts()]).toEqual(["signature", { submitted: 1, sales: 1 }]);
+  await released.kinds.comment.putFile(await released.kinds.comment.create({ task }), "photo", jpeg("tea"));
+  await released.sync();
+  expect(released.status()).toMatchObject({ unsent: 0, rejected: [] });
 });

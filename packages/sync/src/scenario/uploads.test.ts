@@ -4,7 +4,6 @@ import { ReplicaError } from "@concordat/replica";
 import { StorageError } from "@concordat/storage";
 import { expect, test, vi } from "vitest";
 import { oneDevice, syncWithin } from "../testing/one-device.js";
-import { loadReleasedLibrary } from "../testing/released-library.js";
 
 const large = (letter: string, length = 300_000): string => letter.repeat(length);
 
@@ -60,19 +59,6 @@ test.for([
   expect(db.status().rejected.map(({ code }) => code)).toEqual(["version_mismatch"]);
   await db.retry(db.status().rejected[0]?.id as string);
   await expectStored("d");
-});
-
-test("a 0.6.0 server accepts the changes that it used to accept, and does not mistake a digest for no value", async () => {
-  const { world, id, device, db } = await oneDevice(1);
-  device.node = await world.addNode({ library: await loadReleasedLibrary() });
-  await db.sync();
-  for (const status of [large("a", 100_000), large("b")]) await db.kinds.task.modify(id, { status });
-  await db.sync();
-  expect(db.status().rejected).toEqual([]);
-  await device.node.db.kinds.task.modify(id, { status: undefined });
-  await db.kinds.task.modify(id, { status: large("c") });
-  await db.sync();
-  expect(db.status().rejected.map(({ code }) => code)).toEqual(["invalid_change"]);
 });
 
 test.for([1, 120])(

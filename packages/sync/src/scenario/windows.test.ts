@@ -6,7 +6,7 @@ import { memoryStorage } from "@concordat/storage";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { createSync } from "../index.js";
 import { withCountedReads } from "../testing/counted-reads.js";
-import { loadReleasedLibrary } from "../testing/released-library.js";
+import { CLIENT_VERSIONS, loadClient } from "../testing/released-library.js";
 import { KEEP_MS, SHOP_KINDS, shopWorld, WINDOWS } from "../testing/shop-world.js";
 import { DAY_MS } from "../testing/sync-world.js";
 
@@ -33,11 +33,8 @@ const captureWarnings = () => {
   return warn;
 };
 
-describe.for([
-  ["the current", undefined],
-  ["a 0.7.0", "bc1cb67"],
-] as const)("%s client", async ([, commit]) => {
-  const library = commit && (await loadReleasedLibrary(commit));
+describe.for(CLIENT_VERSIONS)("the client %s", async (version) => {
+  const library = await loadClient(version);
 
   test("drops an order with its lines, and its queued writes to that order are still accepted", async () => {
     const { openTablet, place, server, world } = await openShop();

@@ -2,32 +2,25 @@
 import { type Clock, systemClock } from "@concordat/replica";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { jpeg, photoWorld } from "../testing/photo-world.js";
-import { loadReleasedLibrary } from "../testing/released-library.js";
-import { DAY_MS, Device, type Library, START_MS, SyncWorld } from "../testing/sync-world.js";
+import { DAY_MS, Device, START_MS, SyncWorld } from "../testing/sync-world.js";
 
 const SALE = { area: "north", title: "Tea" };
-const RELEASE = "7339533";
 
 /** Opens a till whose node has just been backed up. `days` holds the error of each clock. */
-const openShop = async (timeSource: "nowMicros" | "Date" | "none" = "nowMicros", library?: Library) => {
+const openShop = async () => {
   const days = { device: 0, node: 0 };
   const world = new SyncWorld();
   onTestFinished(() => world.close());
   const nowMsOf = (name: keyof typeof days): number => world.nowMs + days[name] * DAY_MS;
   const clockOf = (name: keyof typeof days): Clock => ({ ...world.clock, wallMicros: () => nowMsOf(name) * 1_000 });
   world.options.sync = { clock: clockOf("node") };
-  const node = await world.addNode(timeSource === "nowMicros" ? {} : { library: await loadReleasedLibrary(RELEASE) });
+  const node = await world.addNode();
   await node.db.kinds.task.create({ area: "north", title: "Earlier" });
   const restoreBackup = await node.backUp();
   world.grant("ann", ["north"]);
   const device = new Device(world, "ann");
-  const fetch: Device["fetch"] = async (url, init) => {
-    const response = await device.fetch(url, init);
-    if (timeSource === "Date") response.headers.set("date", new Date(nowMsOf("node")).toUTCString());
-    return response;
-  };
-  const open = (version?: Library) => device.openTab({ fetch, ports: { clock: clockOf("device") } }, version);
-  let db = await open(library);
+  const open = () => device.openTab({ ports: { clock: clockOf("device") } });
+  let db = await open();
   return {
     days,
     sync: () => db.sync(),
@@ -37,6 +30,17 @@ const openShop = async (timeSource: "nowMicros" | "Date" | "none" = "nowMicros",
     },
     reload: async (): Promise<void> => {
       await db.close();
+      db = await open();
+    },
+    /** Reloads the page with confirmations that have only the device's time, as those in old stores do. */
+    reloadWithDeviceTimes: async (): Promise<void> => {
+      await db.close();
+      const store = await device.openStore();
+      const rows = await store.read();
+      const toDeviceTime = (text: string) => text.replace(/"micros":-?\d+,"deviceMicros":/, '"micros":');
+      const converted = new Map([...rows].map(([key, text]) => [key, toDeviceTime(text)]));
+      expect(converted).not.toEqual(rows);
+      await store.write(converted, { key: "revision", value: rows.get("revision") });
       db = await open();
     },
     countKept: async (): Promise<number> =>
@@ -51,9 +55,9 @@ const openShop = async (timeSource: "nowMicros" | "Date" | "none" = "nowMicros",
   };
 };
 
-describe.for(["nowMicros", "Date"] as const)("with the node's time in %s", (timeSource) => {
+describe("the node's clock decides", () => {
   test.for([30, -2_000])("a device that is wrong by %i days resends all recent sales", async (error) => {
-    const shop = await openShop(timeSource);
+    const shop = await openShop();
     for (const device of [0, error, 0, error]) {
       shop.days.device = device;
       await shop.sell();
@@ -63,7 +67,7 @@ describe.for(["nowMicros", "Date"] as const)("with the node's time in %s", (time
   });
 
   test("a device whose clock has stopped resends no old sale", async () => {
-    const shop = await openShop(timeSource);
+    const shop = await openShop();
     await shop.sell();
     shop.wait(8);
     shop.days.device = -8;
@@ -71,8 +75,8 @@ describe.for(["nowMicros", "Date"] as const)("with the node's time in %s", (time
   });
 });
 
-test.for(["nowMicros", "Date", "none"] as const)("the kept sales stay bounded (time: %s)", async (timeSource) => {
-  const shop = await openShop(timeSource);
+test("the kept sales stay bounded", async () => {
+  const shop = await openShop();
   for (let day = 0; day < 12; day += 1) {
     shop.wait(1);
     await shop.sell();
@@ -98,28 +102,25 @@ describe("a sale that was confirmed while a clock was ahead", () => {
     expect(await shop.restore()).toEqual({ resent, reported: 1 - resent });
   });
 
-  test.for(["client", "node"])("is not resent late if a released %s has used the device's clock", async (part) => {
-    const shop = await (part === "node" ? openShop("none") : openShop("nowMicros", await loadReleasedLibrary(RELEASE)));
+  test("is not resent late if its confirmation has only the device's time", async () => {
+    const shop = await openShop();
     shop.days.device = 30;
     await shop.sell();
     shop.days.device = 0;
     shop.wait(8);
-    await shop.reload();
+    await shop.reloadWithDeviceTimes();
     expect(await shop.restore()).toEqual({ resent: 0, reported: 1 });
   });
 
-  test.for(["nowMicros", "none"] as const)(
-    "stays corrected after both clocks have passed the wrong time (time: %s)",
-    async (timeSource) => {
-      const shop = await openShop(timeSource);
-      for (const error of [0, 3, 0]) {
-        Object.assign(shop.days, { device: error, node: error });
-        await shop.sell();
-      }
-      shop.wait(8);
-      expect(await shop.restore()).toEqual({ resent: 0, reported: 3 });
-    },
-  );
+  test("stays corrected after both clocks have passed the wrong time", async () => {
+    const shop = await openShop();
+    for (const error of [0, 3, 0]) {
+      Object.assign(shop.days, { device: error, node: error });
+      await shop.sell();
+    }
+    shop.wait(8);
+    expect(await shop.restore()).toEqual({ resent: 0, reported: 3 });
+  });
 
   test.for([
     { errors: [0, 3, 0], age: 5, resent: 3 },
@@ -127,12 +128,12 @@ describe("a sale that was confirmed while a clock was ahead", () => {
     { errors: [3, 3, 3], age: 5, resent: 3 },
     { errors: [3, 3, 3], age: 8, resent: 0 },
   ])("is corrected after an upgrade (device: $errors days, age: $age days)", async ({ age, errors, resent }) => {
-    const shop = await openShop("nowMicros", await loadReleasedLibrary(RELEASE));
+    const shop = await openShop();
     for (const error of errors) {
       shop.days.device = error;
       await shop.sell();
     }
-    await shop.reload();
+    await shop.reloadWithDeviceTimes();
     await shop.sync();
     shop.days.device = 0;
     shop.wait(age);

@@ -319,13 +319,12 @@ export class ClientHistory {
 
   /**
    * A history must outlast the six days for which a client keeps transactions, but not the nodes' purge after seven
-   * days. The clocks of current clients therefore run six times as fast. A released tab removes transactions after one
-   * day.
+   * days. The clocks of the clients therefore run six times as fast.
    */
   #openTab(device: Device, at: number, kinds: Board = KINDS): Promise<Client<Board>> {
     const { setup, world } = this;
     const wallMicros = (): number => (world.nowMs - START_MS) * 6_000 + START_MS * 1_000;
-    const clock = setup.tabs ? world.clock : { ...world.clock, wallMicros };
+    const clock = { ...world.clock, wallMicros };
     return device.openTab({ kinds, ports: { clock, random: world.random() } }, setup.tabs?.[at]);
   }
 

@@ -65,10 +65,10 @@ const apart = [
 const passingTime = [step(4, "hours", { hours: fc.constantFrom(13, 13, 25) }), step(1, "purge", {})] as const;
 const LENGTH = { minLength: 40, maxLength: 80 };
 
-/** Three nodes that seldom meet, and downloads that break off or alternate between the nodes. */
-export const minutesApart = fc.array(fc.oneof(...apart), LENGTH);
-
-/** Like `minutesApart`, but days pass, so confirmed transactions expire and receipts are purged. */
+/**
+ * Three nodes that seldom meet, and downloads that break off or alternate between the nodes. Days pass, so confirmed
+ * transactions expire and receipts are purged.
+ */
 export const daysApart = fc.array(fc.oneof(...apart, ...passingTime), LENGTH);
 
 /** Inserts one step into the first `length` steps of `daysApart`. */

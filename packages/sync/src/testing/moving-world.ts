@@ -1,26 +1,25 @@
 import { channelPair } from "@concordat/protocol";
 import type { RefreshOptions, RefreshOutcome, SiteOptions, Uuid } from "@concordat/replica";
 import { expect, onTestFinished } from "vitest";
-import { DAY_MS, Device, type Library, SyncWorld, type TestNode, type WorldOptions } from "./sync-world.js";
+import { DAY_MS, Device, SyncWorld, type TestNode, type WorldOptions } from "./sync-world.js";
 
 export const NORTH: SiteOptions = { reads: ["all", "north"], writes: ["north"], gives: [] };
 
 interface MovingOptions {
   readonly replica?: WorldOptions["replica"];
-  readonly libraries?: { readonly hub?: Library; readonly site?: Library };
 }
 
 /** Starts a hub with the site of the area `north`. The site may not move entries itself. */
-export const movingWorld = async ({ libraries = {}, replica }: MovingOptions = {}) => {
+export const movingWorld = async ({ replica }: MovingOptions = {}) => {
   const world = new SyncWorld({ replica: { area: "area", ...replica } });
   onTestFinished(async () => {
     const reports = await Promise.all(world.nodes.map(({ db }) => db.verify()));
     await world.close();
     expect(reports.flatMap(({ problems }) => problems)).toEqual([]);
   });
-  const hub = await world.addNode(libraries.hub && { library: libraries.hub });
+  const hub = await world.addNode();
   await hub.db.kinds.project.create({ area: "all", name: "Maintenance" });
-  const site = await world.addNode({ site: NORTH, ...(libraries.site && { library: libraries.site }) });
+  const site = await world.addNode({ site: NORTH });
   const exchange = async (node = hub): Promise<void> => {
     world.nowMs += 1_000;
     for (const _ of [1, 2]) await world.pull(node, site).then(() => world.pull(site, node));

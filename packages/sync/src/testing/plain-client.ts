@@ -1,4 +1,4 @@
-import type { SyncResponse } from "@concordat/client/protocol";
+import type { SyncRequest, SyncResponse } from "@concordat/client/protocol";
 import type { Uuid } from "@concordat/replica";
 import type { TestNode } from "./sync-world.js";
 
@@ -11,6 +11,10 @@ export const voteFor = (uuid: Uuid, increment: unknown): Members[] => [
 
 export const votesOn = async ({ db }: TestNode, uuid: Uuid): Promise<number | undefined> =>
   (await db.kinds.task.get(uuid))?.attributes.votes;
+
+/** Returns a request as a client would send it that omits these optional members. */
+export const withoutMembers = (request: SyncRequest, ...names: string[]): SyncRequest =>
+  JSON.parse(JSON.stringify(request, (name, value: unknown) => (names.includes(name) ? undefined : value)));
 
 /** Sends a handcrafted request as Ann, and returns the body of the response. */
 export const ask = async (node: TestNode, members: Members): Promise<SyncResponse> =>

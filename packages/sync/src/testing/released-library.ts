@@ -1,8 +1,11 @@
 import { loadRelease } from "../../../../apps/node/test/released/released-bundle.js";
-import type { Library } from "./sync-world.js";
+import { CURRENT, type Library } from "./sync-world.js";
 
-/** Returns the client, the sync route and the replica of a release. The default is version 0.6.0. */
-export const loadReleasedLibrary = async (release = "262a7a6"): Promise<Library> => {
-  const { client, replica, sync } = await loadRelease<Record<"client" | "replica" | "sync", Library>>(release);
-  return { createSync: sync.createSync, openClient: client.openClient, openReplica: replica.openReplica };
-};
+/** The clients that a node must serve. A cached page of version 1.5.0 follows the documented protocol. */
+export const CLIENT_VERSIONS = ["current", "1.5.0"] as const;
+
+export type ClientVersion = (typeof CLIENT_VERSIONS)[number];
+
+/** Returns the client of a version. The default is version 1.5.0. */
+export const loadClient = async (version: ClientVersion = "1.5.0"): Promise<Library> =>
+  version === "current" ? CURRENT : (await loadRelease<{ readonly client: Library }>()).client;

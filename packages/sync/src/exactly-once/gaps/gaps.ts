@@ -1,4 +1,4 @@
-import { describeGap, findInternals, keepsReceiptsAfter } from "@concordat/replica/internal";
+import { describeGap, internalsOf, keepsReceiptsAfter } from "@concordat/replica/internal";
 import type { ClientToken, TokenContent } from "../../request/client-token.js";
 import type { ReceivedRequest } from "../../request/received-request.js";
 import type { Receipts } from "../receipts/receipts.js";
@@ -99,8 +99,7 @@ export class Gaps {
     const rows = tokens.flatMap((token) => token.rows);
     const canEnd = rows.length > 0 && rows.length <= AWAITED_MAX;
     const awaited = canEnd ? rows.map(({ seen, server }) => ({ server, ts: seen })) : undefined;
-    // A replica from an older copy of the package cannot store the finding.
-    const isNew = (await findInternals(replica)?.lossReports.observeGap?.({ gap, awaited })) ?? true;
+    const isNew = await internalsOf(replica).lossReports.observeGap({ gap, awaited });
     if (isNew)
       onWarning(
         `createSync: ${describeGap(gap)} If no other node has the other writes, enter them again from your records.`,

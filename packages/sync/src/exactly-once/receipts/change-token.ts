@@ -21,7 +21,7 @@ interface Execution {
 
 /**
  * Returns the item of `changeTokens` that confirms a transaction. With `null`, the client keeps its earlier token.
- * Nodes of every version accept at most 100 characters, which is one row and two marks.
+ * The protocol allows at most 100 characters, which is one row and two marks.
  */
 export const issueChangeToken = (
   write: ReceivedWrite,

@@ -59,8 +59,7 @@ export const isNeededMark = (mark: string): boolean =>
 
 /** Creates a function that returns the digits which precede the time in the mark of a row. */
 const createPrefixFor = (token: TokenContent, purpose: Purpose): ((row: TokenRow) => string) => {
-  // A node of version 1.3 keeps the marks of a confirmation when it confirms further transactions, which may need
-  // more. That node replaces the progress, so a hash that includes the progress no longer matches.
+  // The progress ties a mark to one confirmation, because later confirmations may need more of the row.
   const scope = purpose === "confirmation" ? `row ${findProgressMark(token)}` : "row";
   return ({ seen, server }) => PREFIXES[purpose] + hashedUuid(scope, server, seen).slice(-HASH_DIGITS);
 };

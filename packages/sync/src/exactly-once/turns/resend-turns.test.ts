@@ -1,6 +1,6 @@
 import type { Clock } from "@concordat/replica";
 import { expect, test } from "vitest";
-import { LAST_TURN, NO_UPLOAD, type Place, ResendTurns, type Round } from "./resend-turns.js";
+import { LAST_TURN, type Place, ResendTurns, type Round } from "./resend-turns.js";
 
 const [RETRY_SECONDS, DEADLINE_SECONDS] = [15, 300];
 const HONEST = { by: "honest", user: "honest" };
@@ -20,7 +20,12 @@ const secondsUntilTurn = (beforeRetry: (line: Line) => void, afterRetry?: (line:
   const turns = new ResendTurns(clock);
   const round: Round = { number: 1, startMicros: 0, delayMicrosByUser: new Map() };
   const claim: Line["claim"] = (user, changes) => {
-    const state = { transactionMicros: 1, upload: NO_UPLOAD, activeMicros: clock.wallMicros(), awaitsAbsent: false };
+    const state = {
+      transactionMicros: 1,
+      uploadMicros: LAST_TURN,
+      activeMicros: clock.wallMicros(),
+      awaitsAbsent: false,
+    };
     turns.put({ by: user, user, round, ...state, ...changes });
   };
   for (; seconds < 7_200; seconds += RETRY_SECONDS) {
@@ -52,9 +57,8 @@ test("a client that claims its turn just before the deadline has one minute afte
 });
 
 test("an upload that has waited for an absent client keeps its turn until its client has retried", () => {
-  const upload = { kind: "announced", micros: 1 } as const;
   const seconds = secondsUntilTurn(({ claim }) =>
-    claim("camera", { transactionMicros: LAST_TURN, upload, awaitsAbsent: true }),
+    claim("camera", { transactionMicros: LAST_TURN, uploadMicros: 1, awaitsAbsent: true }),
   );
   expect(seconds).toBe(DEADLINE_SECONDS + 180);
 });
@@ -65,9 +69,9 @@ test("any number of users delay a client for at most half an hour", () => {
 
 test("a client keeps its turn while it waits for an earlier upload of the client behind it", () => {
   const seconds = secondsUntilTurn(({ claim, seconds }) => {
-    const upload = seconds < DEADLINE_SECONDS + 120 ? ({ kind: "announced", micros: 1 } as const) : NO_UPLOAD;
-    claim(HONEST.user, { transactionMicros: HONEST_TURN, upload });
-    claim("behind the upload", { transactionMicros: upload === NO_UPLOAD ? LAST_TURN : 2 });
+    const uploadMicros = seconds < DEADLINE_SECONDS + 120 ? 1 : LAST_TURN;
+    claim(HONEST.user, { transactionMicros: HONEST_TURN, uploadMicros });
+    claim("behind the upload", { transactionMicros: uploadMicros === LAST_TURN ? LAST_TURN : 2 });
   });
   expect(seconds).toBe(DEADLINE_SECONDS + 120);
 });

@@ -15,9 +15,6 @@ const SILENCE_MICROS = 60_000_000;
 /** A client retries an upload within two minutes, and the transfer takes time too. */
 const UPLOAD_SILENCE_MICROS = 180_000_000;
 
-/** How long after a response a client that does not announce its uploads may need to start the next one. */
-const UNANNOUNCED_MICROS = 1_000_000;
-
 /** The turn of a client that has yet to name its next resend, which may precede any other. */
 export const UNKNOWN_TURN = 0;
 
@@ -37,22 +34,11 @@ export interface Round {
   readonly delayMicrosByUser: Map<string, number>;
 }
 
-/** What the node knows about the next upload that a client will resend. */
-export type UploadTurn =
-  /** The client names its next upload in each sync request. It has `LAST_TURN` if no upload is left. */
-  | { readonly kind: "announced"; readonly micros: number }
-  /** A client up to version 1.2 has sent a file request, and has yet to complete the upload. */
-  | { readonly kind: "requested"; readonly micros: number }
-  /** Such a client has just advanced, and may continue with an upload that was first committed after `micros`. */
-  | { readonly kind: "possible"; readonly micros: number; readonly sinceMicros: number };
-
-export const NO_UPLOAD: UploadTurn = { kind: "announced", micros: LAST_TURN };
-
 /** A connected client's place in line. A turn is the time of a write's first commit. */
 export interface Place extends ClientId {
   readonly round: Round;
   readonly transactionMicros: number;
-  readonly upload: UploadTurn;
+  readonly uploadMicros: number;
   /** When the client last advanced, or was held back by this node. */
   readonly activeMicros: number;
   /** Whether the client is waiting for an absent client, either directly or behind another client. */
@@ -84,8 +70,8 @@ export class ResendTurns {
 
   /** Stores a client's place. A client with nothing left to resend leaves the line. */
   put(place: Place): void {
-    const { by, transactionMicros, upload, user } = place;
-    if (transactionMicros === LAST_TURN && upload.micros === LAST_TURN) this.#places.delete(user, by);
+    const { by, transactionMicros, uploadMicros, user } = place;
+    if (transactionMicros === LAST_TURN && uploadMicros === LAST_TURN) this.#places.delete(user, by);
     else this.#places.set(user, by, place);
     this.changed.notify();
   }
@@ -144,14 +130,10 @@ export class ResendTurns {
     round.delayMicrosByUser.set(user, delayMicros);
   }
 
-  #turnOf({ round, transactionMicros, upload, user }: Place): number {
+  #turnOf({ round, transactionMicros, uploadMicros, user }: Place): number {
     const delayMicros = round.delayMicrosByUser.get(user) ?? 0;
     if (delayMicros >= WAIT_MICROS || ageOf(this.clock, round) >= ROUND_MICROS_MAX) return LAST_TURN;
-    // Pauses for uploads that may not exist must leave time for the client's transactions.
-    const isRuledOut =
-      upload.kind === "possible" &&
-      (elapsedSince(this.clock, upload.sinceMicros) >= UNANNOUNCED_MICROS || delayMicros >= WAIT_MICROS / 2);
-    return isRuledOut ? transactionMicros : Math.min(transactionMicros, upload.micros);
+    return Math.min(transactionMicros, uploadMicros);
   }
 
   #hasLeft(place: Place): boolean {
@@ -169,8 +151,8 @@ export const ageOf = (clock: Clock, { startMicros }: Round): number =>
 /** The wait for an absent client counts only if it has a deadline. */
 const awaitsAbsent = (place: Place): boolean => place.awaitsAbsent && place.round.startMicros !== undefined;
 
-const silenceMaxOf = ({ transactionMicros, upload }: Place): number =>
-  upload.kind !== "possible" && upload.micros < transactionMicros ? UPLOAD_SILENCE_MICROS : SILENCE_MICROS;
+const silenceMaxOf = ({ transactionMicros, uploadMicros }: Place): number =>
+  uploadMicros < transactionMicros ? UPLOAD_SILENCE_MICROS : SILENCE_MICROS;
 
 /** A clock that is set back must not prolong a wait. */
 export const elapsedSince = (clock: Clock, micros: number): number => Math.abs(clock.wallMicros() - micros);

@@ -37,12 +37,6 @@ export class TransactionTurns {
     return this.request.reportsUpload || this.taker.expectsTurnSoon;
   }
 
-  /** Reserves the first place in line until the client has named its next resend. */
-  connect(): void {
-    const { hasUploads, nextUpload } = this.request;
-    this.taker.connect(hasUploads === true || nextUpload !== undefined);
-  }
-
   /**
    * Announces the client's next resends, once the node has accepted the request's position.
    *
@@ -82,7 +76,7 @@ export class TransactionTurns {
       this.taker.leave();
     } else if (last < this.request.last || (asksForUploads && this.request.hasUploads)) {
       // Only the client's next request will show what it resends first.
-      if (asksForUploads) this.connect();
+      if (asksForUploads) this.taker.connect();
     } else {
       if (this.request.reportsUpload) this.taker.observeProgress();
       this.#announceNext(rejected ? last + 1 : last, owed);

@@ -8,17 +8,15 @@ import {
   type ClientId,
   elapsedSince,
   LAST_TURN,
-  NO_UPLOAD,
   type Place,
   UNKNOWN_TURN,
-  type UploadTurn,
   WAIT_MICROS,
 } from "./resend-turns.js";
 import type { ResendWaits } from "./resend-waits.js";
 
 /**
  * How long one request may wait for its turns. A sync request returns soon, so that its client keeps receiving changes.
- * A waiting upload can only be answered with an error, after which a client up to version 1.3 pauses.
+ * A waiting upload can only be answered with an error, after which a client may back off.
  */
 const REQUEST_WAITS_MS = { sync: 3_000, upload: 20_000 };
 
@@ -38,7 +36,6 @@ export interface TurnContext extends WaitContext {
 export class TurnTaker {
   readonly #waitMsMax: number;
   #leftMs: number;
-  #hasAdvanced = false;
   #awaitsAbsent = false;
 
   constructor(
@@ -57,7 +54,7 @@ export class TurnTaker {
   /** Whether another client has yet to resend a write that precedes all resends of this client. */
   get isBehindOthers(): boolean {
     const place = this.#place;
-    return place !== undefined && !this.hasTurn(Math.min(place.transactionMicros, place.upload.micros));
+    return place !== undefined && !this.hasTurn(Math.min(place.transactionMicros, place.uploadMicros));
   }
 
   /**
@@ -81,7 +78,7 @@ export class TurnTaker {
   }
 
   /** Records that the client has seen writes which this node lacks, and may have to resend any of its own. */
-  connect(hasUploads: boolean): void {
+  connect(): void {
     const { clock, resendWaits } = this.context;
     const { by, user } = this.client;
     const activeMicros = clock.wallMicros();
@@ -90,7 +87,7 @@ export class TurnTaker {
       user,
       round: resendWaits.openRound(),
       transactionMicros: UNKNOWN_TURN,
-      upload: hasUploads ? { kind: "possible", micros: UNKNOWN_TURN, sinceMicros: activeMicros } : NO_UPLOAD,
+      uploadMicros: LAST_TURN,
       activeMicros,
       awaitsAbsent: false,
     });
@@ -98,7 +95,7 @@ export class TurnTaker {
 
   /** Takes the client out of the line. */
   leave(): void {
-    this.#update({ transactionMicros: LAST_TURN, upload: NO_UPLOAD });
+    this.#update({ transactionMicros: LAST_TURN, uploadMicros: LAST_TURN });
   }
 
   /** @param token the token that has confirmed the transaction. Without one, the client does not join the line. */
@@ -106,37 +103,23 @@ export class TurnTaker {
     this.#update({ transactionMicros: micros }, token);
   }
 
-  /** Records the next upload that a sync request names. Clients up to version 1.2 never name one. */
+  /** Records the next upload that a sync request names. */
   announceUpload(micros: number, token: ClientToken | undefined): void {
-    if (token || this.#place?.upload.kind === "announced")
-      this.#update({ upload: { kind: "announced", micros } }, token);
+    this.#update({ uploadMicros: micros }, token);
   }
 
-  /** Records that a file request resends an upload. */
+  /** Records that a file request resends an upload, which no sync request may have named yet. */
   startUpload(micros: number, token: ClientToken): void {
-    const known = this.#place?.upload;
+    const { transactionMicros, uploadMicros = LAST_TURN } = this.#place ?? {};
     // A client resends the transactions that precede an upload first.
-    if (this.#place?.transactionMicros === UNKNOWN_TURN) this.#update({ transactionMicros: micros });
-    if (known?.kind !== "announced" || known.micros === LAST_TURN)
-      this.#update({ upload: { kind: "requested", micros } }, token);
-  }
-
-  /** Records that a resent upload has been applied, skipped or rejected. */
-  finishUpload(micros: number): void {
-    if (this.#place && this.#place.upload.kind !== "announced")
-      this.#update({ upload: { kind: "possible", micros, sinceMicros: this.context.clock.wallMicros() } });
-    this.observeProgress();
+    if (transactionMicros === UNKNOWN_TURN) this.#update({ transactionMicros: micros });
+    if (uploadMicros === LAST_TURN) this.announceUpload(micros, token);
   }
 
   /** Records that the client has come a step further, which keeps its place. */
   observeProgress(): void {
     this.context.resendWaits.holdups.observeProgress(this.client);
-    const known = this.#place?.upload;
-    if (!known) return;
-    const activeMicros = this.context.clock.wallMicros();
-    const upload: UploadTurn = known.kind === "possible" ? { ...known, sinceMicros: activeMicros } : known;
-    this.#hasAdvanced = true;
-    this.#update({ activeMicros, awaitsAbsent: false, upload });
+    this.#update({ activeMicros: this.context.clock.wallMicros(), awaitsAbsent: false });
   }
 
   /** Returns whether no other connected client has yet to resend a write from before `micros`. */
@@ -181,8 +164,7 @@ export class TurnTaker {
 
   /** A client may need the response before it can send its next upload, for which the other clients are waiting. */
   #mayDelayOwnUpload(micros: number): boolean {
-    const { upload = NO_UPLOAD } = this.#place ?? {};
-    return upload.kind === "possible" ? this.#hasAdvanced : upload.kind === "announced" && upload.micros < micros;
+    return (this.#place?.uploadMicros ?? LAST_TURN) < micros;
   }
 
   get #place(): Place | undefined {
@@ -198,7 +180,7 @@ export class TurnTaker {
     const { by, user } = this.client;
     const fresh = {
       transactionMicros: LAST_TURN,
-      upload: NO_UPLOAD,
+      uploadMicros: LAST_TURN,
       activeMicros: clock.wallMicros(),
       awaitsAbsent: false,
     };

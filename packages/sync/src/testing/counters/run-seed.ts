@@ -8,13 +8,8 @@ const EVERYDAY = ["sell", "sell", "sell", "sell", "pull", "pull", "deliver", "bo
 /** Each seed draws about half of these. */
 const INCIDENTS = ["assign", "remove", "roam", "roam", "rollBack", "rollBack", "revert", "undelete"] as const;
 
-/** Whether the cluster has compact counters. `halfway` enables them in the middle of the history. */
-export const SWITCHES = ["off", "on", "halfway"] as const;
-
-type Switch = (typeof SWITCHES)[number];
-
 /** Runs one history. Returns its steps and the failed check, or `undefined` if it passes. See the README. */
-export const runSeed = async (seed: number, compact: Switch): Promise<string | undefined> => {
+export const runSeed = async (seed: number): Promise<string | undefined> => {
   const random = seededRandom(`stock ${seed}`);
   const incidents = INCIDENTS.filter(() => random.fraction() < 0.5);
   const chain = await StockChain.open(incidents.includes("revert") || incidents.includes("undelete"));
@@ -23,14 +18,9 @@ export const runSeed = async (seed: number, compact: Switch): Promise<string | u
   try {
     const beginning = history.pick(BEGINNINGS);
     lines.push(`The entry is created ${beginning}.`);
-    if (compact === "on") {
-      await chain.hub.db.enableCompactCounters();
-      await chain.meet();
-    }
     await history.begin(beginning);
     for (let step = 1; step <= STEPS; step += 1) {
       chain.world.nowMs += 60_000;
-      if (compact === "halfway" && step === STEPS / 2) await chain.hub.db.enableCompactCounters();
       const [action, node] = [history.pick([...EVERYDAY, ...incidents]), history.pick(chain.world.nodes)];
       lines.push(`${step}: ${action} on ${node.origin}`);
       await history[action](node);
@@ -41,7 +31,7 @@ export const runSeed = async (seed: number, compact: Switch): Promise<string | u
     await history.checkEnd();
     return undefined;
   } catch (error) {
-    return [...lines, `Seed ${seed} fails with the switch ${compact}. ${error}`].join("\n");
+    return [...lines, `Seed ${seed} fails. ${error}`].join("\n");
   } finally {
     await chain.world.close();
   }

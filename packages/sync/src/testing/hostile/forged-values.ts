@@ -104,22 +104,15 @@ export class ForgedValues {
         .slice(-count);
     const number = (count: number): string => formatDigits(this.number(), count);
     const time = formatDigits(this.#micros(), 14);
-    const original = tag + number(6);
-    const amount = formatDigits(this.amount(0.5) + 2 ** 27, 7);
-    const closed = `ffffff70${by}`;
-    const increment = `ffffff73${original}${hash(6, "retry", `${dice.pick(shop.stocks)}left`)}${amount}`;
     const visit = `${hash(10, "domain", dice.pick([db.status().domainUuid, "other"]))}${hash(6, "visitor", client)}`;
     const digits = dice.pick([
-      [closed],
-      [closed, increment],
-      [closed, increment, `ffffff72${original}${hash(13, "retry", this.uuid())}`],
-      [`ffffff71${tag}${number(19)}`],
+      [`ffffff70${by}`],
       [`ffffffc${tag}${number(10)}${number(10)}`],
       [`ffffff6${time.padStart(25, "0")}`],
       [`ffffff${dice.pick(["8", "9", "a"])}${number(4)}${dice.hexDigits(7)}${time}`],
       [`ffffffd${dice.between(0, 1)}${visit}${number(8)}`],
       [hash(32, dice.pick(["passed", "waited"]), db.status().serverUuid)],
-      // Every prefix also gets arbitrary digits, including the prefixes that no mark uses yet.
+      // Every prefix also gets arbitrary digits, including the prefixes that no mark uses.
       [`ffffff${dice.hexDigits(26)}`],
       [`ffffff${dice.hexDigits(2)}`.padEnd(32, "f")],
     ]);

@@ -18,7 +18,7 @@ export const runSeed = async (seed: number): Promise<string | undefined> => {
   const shop = new SharedShop(dice);
   const lines: string[] = [];
   try {
-    await shop.clock.finish(shop.open(dice.between(1, 2), dice.chance(0.5)));
+    await shop.clock.finish(shop.open(dice.between(1, 2)));
     await runHistory(dice, shop, (line) => lines.push(line));
     return undefined;
   } catch (error) {

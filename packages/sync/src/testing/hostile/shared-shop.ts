@@ -57,9 +57,8 @@ export class SharedShop {
 
   constructor(private readonly dice: Dice) {}
 
-  async open(nodeCount: number, hasCompactCounters: boolean): Promise<void> {
+  async open(nodeCount: number): Promise<void> {
     const first = await this.#addNode("a");
-    if (hasCompactCounters) await first.db.enableCompactCounters();
     for (let count = 0; count < 2; count += 1)
       this.stocks.push(await first.db.kinds.stock.create({ area: AREA, left: INITIAL_STOCK }));
     if (nodeCount === 1) return;

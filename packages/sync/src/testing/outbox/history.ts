@@ -2,7 +2,7 @@ import { deepStrictEqual } from "node:assert/strict";
 import fc from "fast-check";
 import { describeAction, hasCallback, THEMES, type ThemeName } from "./actions.js";
 import type { Incident } from "./connection.js";
-import { choose, Stage, type Versions } from "./stage.js";
+import { choose, Stage } from "./stage.js";
 import type { Tablet } from "./tablet.js";
 
 const STEP_WEIGHTS = { act: 20, sync: 4, "lossy sync": 4, retry: 6, discard: 1, reload: 1, upgrade: 1 } as const;
@@ -38,14 +38,10 @@ export const histories = (themes: readonly ThemeName[]): fc.Arbitrary<History> =
 };
 
 /** Plays a history with real clients and a real route in memory, and throws if it violates one of the assertions. */
-export const checkHistory = async (history: History, versions: Versions = {}): Promise<void> => {
-  const outcome = await new Run(history, versions, true).play();
+export const checkHistory = async (history: History): Promise<void> => {
+  const outcome = await new Run(history, true).play();
   if (!history.isComparable) return;
-  deepStrictEqual(
-    outcome,
-    await new Run(history, versions, false).play(),
-    "Faults change nothing: the outcomes differ.",
-  );
+  deepStrictEqual(outcome, await new Run(history, false).play(), "Faults change nothing: the outcomes differ.");
 };
 
 class Run {
@@ -53,12 +49,11 @@ class Run {
 
   constructor(
     private readonly history: History,
-    versions: Versions,
     private readonly hasFaults: boolean,
   ) {
     const { tabletCount } = history;
     const themes = history.themes.map((name) => THEMES[name]);
-    this.#stage = new Stage({ themes, tabletCount, versions, hasRivals: tabletCount > 1, roams: false });
+    this.#stage = new Stage({ themes, tabletCount, hasRivals: tabletCount > 1, roams: false });
   }
 
   /** Returns the final data and items, without their random UUIDs. */

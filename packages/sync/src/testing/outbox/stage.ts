@@ -1,6 +1,6 @@
 import { deepStrictEqual, ok } from "node:assert/strict";
 import { SILENT_LOG } from "@concordat/replica";
-import { Device, type Library, SyncWorld, type TestNode } from "../sync-world.js";
+import { Device, SyncWorld, type TestNode } from "../sync-world.js";
 import { describeAction, type Theme } from "./actions.js";
 import { callsOf, createFixtures, type Fixtures, RELEASES, type Values } from "./cafe.js";
 import { Connection } from "./connection.js";
@@ -8,18 +8,11 @@ import { withoutEmpty } from "./ledger.js";
 import { type Circumstances, Referee } from "./referee.js";
 import { Tablet } from "./tablet.js";
 
-export interface Versions {
-  readonly client?: Library;
-  readonly server?: Library;
-}
-
 export interface Setting extends Circumstances {
   readonly themes: readonly Theme[];
   readonly tabletCount: number;
   readonly tabCount?: number;
   readonly strict?: boolean;
-  readonly hasCompactCounters?: boolean;
-  readonly versions?: Versions;
 }
 
 /** A node waits for other devices for five minutes. */
@@ -104,9 +97,8 @@ export class Stage {
   }
 
   async #start(): Promise<void> {
-    const { hasCompactCounters, roams, strict = false, tabCount = 1, tabletCount, themes, versions } = this.setting;
-    const { db } = await this.world.addNode({ library: versions?.server });
-    if (hasCompactCounters) await db.enableCompactCounters();
+    const { roams, strict = false, tabCount = 1, tabletCount, themes } = this.setting;
+    const { db } = await this.world.addNode();
     const [needed, fixtures] = [themes.flatMap(({ needs }) => needs), [] as Fixtures[]];
     await db.transact(async (transaction) => {
       while (fixtures.length < tabletCount) fixtures.push(await createFixtures(transaction, needed, fixtures[0]));
@@ -116,7 +108,7 @@ export class Stage {
     this.setVerdict(0);
     for (const own of fixtures) {
       const connection = new Connection(new Device(this.world, "ann"), this.referee, (line) => this.log.push(line));
-      const tablet = new Tablet(connection, own, this.referee, { library: versions?.client, strict, tabCount });
+      const tablet = new Tablet(connection, own, this.referee, { strict, tabCount });
       this.tablets.push(tablet);
       await tablet.reload();
       await tablet.sync();
@@ -153,7 +145,7 @@ export class Stage {
         referee.committed.entries,
         "One fate: the server's data differs from its confirmed commits.",
       );
-    if (!this.setting.versions?.server) referee.checkReports(world.rejections);
+    referee.checkReports(world.rejections);
     for (const kind of new Set(
       [...referee.actionsById.values()].flatMap(({ calls }) => calls.map((one) => one.kind)),
     )) {

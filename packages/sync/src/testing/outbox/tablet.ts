@@ -2,7 +2,6 @@ import { deepStrictEqual, ok } from "node:assert/strict";
 import { setImmediate } from "node:timers/promises";
 import { type Client, type EntryDraft, subscribeDraft } from "@concordat/client";
 import type { Kinds } from "@concordat/replica";
-import type { Library } from "../sync-world.js";
 import {
   type Action,
   actionIdsIn,
@@ -17,7 +16,6 @@ import type { Connection, Incident } from "./connection.js";
 import type { Referee } from "./referee.js";
 
 export interface TabletOptions {
-  readonly library?: Library | undefined;
   readonly tabCount: number;
   readonly strict: boolean;
 }
@@ -58,12 +56,12 @@ export class Tablet {
 
   /** Closes and opens all tabs. */
   async reload(): Promise<void> {
-    const [{ device, fetch }, { library, strict, tabCount }] = [this.connection, this.options];
+    const [{ device, fetch }, { strict, tabCount }] = [this.connection, this.options];
     this.#closeForm?.();
     this.#form = undefined;
     for (const tab of this.tabs.splice(0)) await tab.close();
     while (this.tabs.length < tabCount)
-      this.tabs.push(await device.openTab({ kinds: RELEASES[this.release], fetch, strict }, library));
+      this.tabs.push(await device.openTab({ kinds: RELEASES[this.release], fetch, strict }));
   }
 
   situation(id: string, pick: number): Situation {
