@@ -19,11 +19,11 @@ export interface ClaimRule {
 }
 
 /** Determines which access tokens are valid. */
-export interface LoginSettings<Audience extends string | readonly string[] = string> {
+export interface LoginSettings {
   /** The identity provider's URL. It must equal the claim `iss` exactly. */
   readonly issuer: string;
-  /** The name of this application at the issuer. It must equal one value of the claim `aud` exactly. */
-  readonly audience: Audience;
+  /** The name of this application at the issuer, or several names. One must equal a value of the claim `aud` exactly. */
+  readonly audience: string | readonly string[];
   /**
    * The claim that must equal the audience, such as `"client_id"`, for an issuer whose access tokens have no `aud`. If
    * a token has `aud` anyway, `aud` must match too, and the token must declare that it is an access token.

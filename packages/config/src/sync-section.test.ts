@@ -43,8 +43,7 @@ test("[sync] accepts several audiences, and plain HTTP on any address if that is
   expect(parse(sync, { match_keys: true })).toMatchObject({
     config: {
       sync: {
-        audience: "till",
-        audiences: ["till", "pos"],
+        audience: ["till", "pos"],
         audienceClaim: "cid",
         rights: { clerk: { matchKeys: true } },
       },

@@ -69,8 +69,6 @@ export const readSync = (
     page: readPath(table, "page", base),
     deletedReferences: table.choice("deleted_references", ["accept", "reject"]),
     ...login,
-    // Released applications read `audience` as a string.
-    ...(Array.isArray(login.audience) && { audience: login.audience[0], audiences: login.audience }),
     rights,
     windows: readWindows(table.table("windows")),
   } as SyncConfig;

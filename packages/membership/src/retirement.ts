@@ -1,9 +1,8 @@
 import type { Areas, AskedAreas } from "./areas.js";
-import { withoutHandover } from "./sites.js";
 
 /**
  * The only area that a retiring site reads. No entry belongs to this area, so the site is empty after its next full
- * copy of the data. Retirement is expressed as ordinary rights for compatibility with nodes running version 0.4.
+ * copy of the data.
  */
 const EMPTY_AREA = "x.concordat/retired";
 
@@ -19,7 +18,4 @@ export const RETIRED_RIGHTS: AskedAreas = { reads: [EMPTY_AREA], writes: [] };
  *
  * @internal
  */
-export const isRetiring = ({ reads }: Pick<Areas, "reads">): boolean =>
-  // Ignore the internal handover area, which a full node running version 0.4 includes in the rights that it sends to a
-  // site.
-  reads[0] === EMPTY_AREA && withoutHandover(reads).length === 1;
+export const isRetiring = ({ reads }: Pick<Areas, "reads">): boolean => reads.length === 1 && reads[0] === EMPTY_AREA;

@@ -5,7 +5,7 @@ const FULL = { readOnly: false };
 const ADMINISTRATOR: DaemonFacts = {
   role: "administrator",
   isOutboundOnly: false,
-  features: ["schema", "backups", "site-rights", "tokens"],
+  hasTokens: true,
 };
 const site = (...writes: string[]) => ({ ...FULL, site: { attribute: "area", reads: ["a"], writes, follows: "hq" } });
 

@@ -22,14 +22,10 @@ export interface UiCapabilities {
   readonly invite: boolean;
   /** Whether other members can be approved, promoted, renamed and removed. */
   readonly manageMembers: boolean;
-  /** Whether a site can be retired, and whether its areas and its expected contact interval can be changed. */
-  readonly manageSites: boolean;
   /** Whether the cluster's shared schema can be changed. */
   readonly editSchema: boolean;
   /** Whether a new backup can be downloaded. */
   readonly downloadBackup: boolean;
-  /** Whether backups can be made in the node's backup directory, and downloaded from there. */
-  readonly backUp: boolean;
   /** Whether API tokens can be created and revoked. */
   readonly manageTokens: boolean;
 }
@@ -46,8 +42,8 @@ export interface DaemonFacts {
    */
   readonly role: "administrator" | "writer" | "reader" | "unjoined" | "none";
   readonly isOutboundOnly: boolean;
-  /** The optional admin API features that the daemon supports. An older daemon supports fewer. */
-  readonly features: readonly string[];
+  /** False for a node inside an application, which has no API tokens. */
+  readonly hasTokens: boolean;
 }
 
 /**
@@ -62,7 +58,6 @@ export const capabilitiesOf = (
   daemon?: DaemonFacts,
 ): UiCapabilities => {
   const operate = daemon !== undefined && !isReadOnly;
-  const has = (feature: string): boolean => operate && daemon.features.includes(feature);
   const manageMembers = operate && daemon.role === "administrator";
   const canFound = operate && daemon.role === "unjoined" && site === undefined;
   return {
@@ -72,10 +67,8 @@ export const capabilitiesOf = (
     operate,
     invite: (manageMembers || canFound) && !daemon.isOutboundOnly,
     manageMembers,
-    manageSites: manageMembers && has("site-rights"),
-    editSchema: has("schema") && site === undefined && daemon?.role !== "reader" && !readOnly,
+    editSchema: operate && site === undefined && daemon.role !== "reader" && !readOnly,
     downloadBackup: operate,
-    backUp: has("backups"),
-    manageTokens: has("tokens"),
+    manageTokens: operate && daemon.hasTokens,
   };
 };

@@ -3,7 +3,7 @@ import { cp, readFile, rename, rm } from "node:fs/promises";
 import { createServer, type Socket } from "node:net";
 import { join } from "node:path";
 import { createServer as createTlsServer } from "node:tls";
-import type { REPORTED_KINDS, Step, Trouble } from "@concordat/http-api/json";
+import type { CONDITION_KINDS, Step, Trouble } from "@concordat/http-api/json";
 import { createIdentity, saveIdentity } from "@concordat/identity";
 import { openReplica } from "@concordat/replica";
 import { lmdbStorage } from "@concordat/storage-lmdb";
@@ -226,7 +226,7 @@ const withWithdrawnChanges = async (): Promise<Situation> => {
   return { node: c, others: [a, b], precious };
 };
 
-type Reported = keyof typeof REPORTED_KINDS;
+type Reported = keyof typeof CONDITION_KINDS;
 
 type LinkCode = (Trouble & Reported) | "partner-database-replaced";
 

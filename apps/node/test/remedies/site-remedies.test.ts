@@ -1,6 +1,6 @@
 // Triggers every possible site condition on a shop, reads the remedy at headquarters, and follows the remedy.
 import type { MemberJson } from "@concordat/daemon";
-import { type ConditionJson, REPORTED_KINDS, type SiteHealthJson } from "@concordat/http-api/json";
+import { CONDITION_KINDS, type ConditionJson, type SiteHealthJson } from "@concordat/http-api/json";
 import { beforeEach, expect, it } from "vitest";
 import { eventually } from "../testing/eventually.js";
 import { fetchOnce } from "../testing/http.js";
@@ -63,7 +63,7 @@ const expectAlarm = async ({ headquarters, shop }: Chain): Promise<void> => {
 
 /** The full nodes report missing backups themselves, so the same report from a site does not raise a second alarm. */
 const isAlarming = (code: string): boolean =>
-  code !== "backup-missing" && REPORTED_KINDS[code as keyof typeof REPORTED_KINDS].degrades;
+  code !== "backup-missing" && CONDITION_KINDS[code as keyof typeof CONDITION_KINDS].degrades;
 
 /** The suite runs one case of each type, and `npm run campaign conditions` runs them all. */
 const SAMPLE = ["disk-full", "clock-skew", "certificate-not-pinned", "read-only"];

@@ -35,43 +35,12 @@ it("the tables of contents list every page", () => {
   const isListed = (name: string): boolean =>
     textOf("README.md").includes(`](${name})`) ||
     textOf("internals/README.md").includes(`](${posix.relative("internals", name)})`);
-  // The other pages directly in docs/ exist only to redirect the links that released versions print.
-  expect(files.filter((name) => name.includes("/") && !isListed(name))).toEqual([]);
+  expect(files.filter((name) => name !== "README.md" && !isListed(name))).toEqual([]);
 });
 
 it("the index of the examples lists every example", () => {
   const examples = new Set(REPOSITORY_FILES.flatMap((file) => /^examples\/([^/]+)\//.exec(file)?.[1] ?? []));
   expect([...examples].filter((name) => !textOf("../examples/README.md").includes(`](${name}`))).toEqual([]);
-});
-
-it.each([
-  "deployment.md#on-kubernetes",
-  "errors/README.md#storage_failed",
-  "errors/README.md#unreachable",
-  "guides/backup-and-recovery.md#roll-back-the-whole-cluster",
-  "guides/deployment.md#on-kubernetes",
-  "guides/monitoring.md#link-states",
-  "internals/protocol.md#131-renewing-a-certificate",
-  "internals/protocol.md#16-conformance",
-  "internals/protocol.md#writing-a-peer",
-  "monitoring.md#alerts",
-  "operations.md#the-status",
-])("docs/%s still exists, because released versions refer to it", (link) => {
-  const [page = "", anchor] = link.split("#");
-  expect(anchorsIn(textOf(page))).toContain(`#${anchor}`);
-});
-
-it.each([
-  "getting-started/kanidm.md",
-  "guides/containers.md",
-  "guides/damaged-disks.md",
-  "guides/remote-clients.md",
-  "guides/sharing.md",
-  "guides/subscriptions.md",
-  "protocol-membership.md",
-  "protocol.md",
-])("docs/%s still exists, because released versions name the page", (page) => {
-  expect(files).toContain(page);
 });
 
 describe("errors/README.md", () => {
@@ -106,7 +75,7 @@ it("the configuration page lists every key in its table", () => {
     attribute: "## [attributes.name]",
   };
   const sections = textOf("reference/configuration.md").split(/\n(?=## )/);
-  const isTable = new Set(["storage", "api", "replication", "attributes"]);
+  const isTable = new Set(["storage", "api", "replication", "attributes", "backup", "retention", "sync"]);
   for (const [kind, heading] of Object.entries(tables)) {
     const section = sections.find((one) => one.startsWith(`${heading}\n`)) ?? "";
     for (const key of knownKeys[kind as keyof typeof knownKeys]) {

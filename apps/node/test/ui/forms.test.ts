@@ -151,17 +151,6 @@ describe.runIf(hasChromium).each(REGIONS)("the forms of the web UI with $locale"
     expect(await db.kinds.batch.count({})).toBe(1);
   });
 
-  it("offers no Undo for a deletion that an older node cannot restore", async () => {
-    const { page, see } = await openProduct((opened) =>
-      opened.route("**/v1/schema", (route) => route.fulfill({ json: { attributes: {} } })),
-    );
-    await press(page, "Delete");
-    await see("The deletion cannot be undone");
-    await press(page.getByRole("dialog"), "Delete");
-    await see("Deleted Tea. This cannot be undone.");
-    expect(await page.getByRole("button", { name: "Undo" }).count()).toBe(0);
-  });
-
   it("imports with null markers, date patterns and foreign keys", async () => {
     const { db, page, see } = await openProduct();
     await page.evaluate('location.hash = "/import?kind=parcel"');

@@ -82,12 +82,6 @@ describe.runIf(hasChromium)("the Overview, Nodes and Settings sections", () => {
     await stranger.close();
   });
 
-  it("shows the overview at the URL of version 0.4's status page", async () => {
-    await showSection(page, "Data");
-    await page.evaluate('location.hash = "/node"');
-    await page.getByRole("heading", { level: 1, name: "Overview" }).waitFor();
-  });
-
   it("opens a dialog with Enter, closes it with Escape, and restores focus", async () => {
     await showNode(page, a);
     const button = replaceButton();

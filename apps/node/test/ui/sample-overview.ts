@@ -64,10 +64,8 @@ export const SAMPLE_OVERVIEW: Overview = {
     operate: true,
     invite: true,
     manageMembers: true,
-    manageSites: true,
     editSchema: true,
     downloadBackup: true,
-    backUp: true,
     manageTokens: true,
   },
   status: {

@@ -1,13 +1,10 @@
-import { rm } from "node:fs/promises";
 import type { MembersAnswer } from "@concordat/daemon";
 import type { Page } from "playwright-core";
-import { beforeAll, describe, expect, it, onTestFinished } from "vitest";
+import { beforeAll, describe, expect, it } from "vitest";
 import { barriersOn, barriersOnAnyScreen } from "../testing/barriers.js";
 import { hasChromium } from "../testing/chromium.js";
 import { createCaller, createNode } from "../testing/nodes.js";
-import { openPage, showNode, showSection } from "../testing/page.js";
-import { commandLineOf, unpackProgram } from "../testing/released-program.js";
-import { startShop } from "../testing/sites.js";
+import { openPage, showNode } from "../testing/page.js";
 import { type DemoCluster, disagreeOnPrice, startDemoCluster } from "./demo-cluster.js";
 
 /** Opens a route, and waits for a string that appears once its content has loaded. */
@@ -139,24 +136,5 @@ describe.runIf(hasChromium)("web UI sections", () => {
     await click("Save");
     await page.getByText("After 1 day offline").waitFor({ state: "detached" });
     expect((await member())?.contact).not.toHaveProperty("expectEverySeconds");
-  });
-
-  it("with a 0.4.0 daemon, the web UI offers only the actions that the daemon supports", async () => {
-    const [hub, program] = await Promise.all([createNode(), unpackProgram("700e82c")]);
-    onTestFinished(() => rm(program, { recursive: true }));
-    hub.program = commandLineOf(program);
-    await hub.start();
-    const shop = await startShop(hub, "zug");
-    const page = await openPage(hub);
-    await showSection(page, "Nodes");
-    await page.getByRole("row", { name: /^zug Site Online/ }).waitFor();
-    await shop.stop();
-    await page.getByRole("row", { name: /^zug Site Offline/ }).waitFor();
-    await showNode(page, shop);
-    expect(await actionsOn(page)).toEqual(["Pause…", "Remove…"]);
-    await show(page, "/settings/backups", "The running daemon is too old");
-    expect(await actionsOn(page)).toEqual(["Download a new backup"]);
-    await show(page, "/settings/tokens", "concordat token list");
-    expect(await actionsOn(page)).toEqual([]);
   });
 });

@@ -27,13 +27,11 @@ export interface ListQuery {
    * last.
    */
   readonly sort?: string | undefined;
-  /**
-   * A sort order on metadata, such as `-@createdAt`, to use instead of `sort`. Daemons up to version 0.5.0 reject it.
-   */
+  /** A sort order on metadata, such as `-@createdAt`, to use instead of `sort`. */
   readonly orderBy?: string | undefined;
   /** The language in whose alphabetical order `sort` lists strings. */
   readonly locale?: string | undefined;
-  /** Whether to count all matches. Daemons up to version 0.5.0 reject it. */
+  /** Whether to count all matches. */
   readonly total?: boolean;
   readonly cursor?: string | undefined;
   readonly limit: number;
@@ -109,13 +107,11 @@ export const httpData: DataApi = {
         signal ? { signal } : {},
       );
     if (query.sort === undefined) return read();
-    const retry = (missing?: string) => (error: unknown) =>
-      Object(error).status === 400 ? read(missing) : Promise.reject(error);
-    // A daemon may not know the locale, and daemons up to version 0.6.0 reject the parameter.
-    const sorted = wanted === undefined ? read("last") : read("last", wanted).catch(retry("last"));
-    // A daemon of version 0.4.0 rejects the `missing` parameter, so retry without it. The result then omits entries
-    // that lack the sort attribute.
-    return sorted.catch(retry());
+    if (wanted === undefined) return read("last");
+    // The node may not know the browser's locale.
+    return read("last", wanted).catch((error: unknown) =>
+      Object(error).status === 400 ? read("last") : Promise.reject(error),
+    );
   },
   entries: async (uuids, signal) => {
     const entries: EntryJson[] = [];
@@ -133,17 +129,7 @@ export const httpData: DataApi = {
       ? (await json<ConflictPageJson>(`api/v1/conflicts${queryOf({ cause: id, limit: "1000" })}`, {})).conflicts
       : [await json<ConflictJson>(`api/v1/conflicts/${encodeURIComponent(id)}`, {})],
   transact: (operations, requestId) =>
-    json<Commit>("api/v1/transactions", post({ operations }, { "Idempotency-Key": requestId })).catch(
-      (error: Error) => {
-        // Daemons up to version 0.5.0 reject `ifValues`. Retry without it, because the caller has just compared the
-        // values.
-        if (Object(error).status !== 422 || !error.message.includes("ifValues")) throw error;
-        return json<Commit>(
-          "api/v1/transactions",
-          post({ operations: operations.map((one) => ({ ...one, ifValues: undefined })) }),
-        );
-      },
-    ),
+    json<Commit>("api/v1/transactions", post({ operations }, { "Idempotency-Key": requestId })),
   findCommit: (requestId) =>
     json<Commit>(`api/sent/${requestId}`, {}).catch((error: unknown) => {
       const { status } = Object(error);

@@ -20,8 +20,6 @@ export const useDefaultOrder = (
   const [order, setOrder] = useState<DefaultOrder | undefined>();
   useEffect(() => {
     const stopped = new AbortController();
-    // An older daemon rejects `orderBy`. Leave the list unsorted in that case, because sorting by name on such a daemon
-    // might omit entries that have no name.
     void api.list({ kind, orderBy: "@uuid", limit: SAMPLES }, stopped.signal).then(
       ({ entries }) => setOrder(defaultOrder(schema, kind, entries, count)),
       () => setOrder({}),

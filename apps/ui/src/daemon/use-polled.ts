@@ -7,8 +7,6 @@ export interface Polled<Answer> {
   readonly answer?: Answer | undefined;
   /** Why the latest request failed. */
   readonly failure?: string | undefined;
-  /** Whether the daemon is too old to support the route. */
-  readonly isUnsupported?: boolean;
 }
 
 const INTERVAL_MS = 10_000;
@@ -26,7 +24,7 @@ export const usePolled = <Answer>(
         setPolled({ answer: await ask(stopped.signal) });
       } catch (error) {
         if (!(error instanceof DaemonProblem)) return;
-        setPolled(({ answer }) => ({ answer, failure: error.message, isUnsupported: error.status === 404 }));
+        setPolled(({ answer }) => ({ answer, failure: error.message }));
         if (error.status === 404) stopped.abort();
       }
     };

@@ -45,14 +45,3 @@ it("reports how much of a failed action was written, and can resume undoing the 
   await failure.act.undoing.write();
   expect(sizes).toEqual([10_000, 10_000, 10_000, 10_000]);
 });
-
-it.each([
-  ["cents", "none"],
-  ["name", "write-back"],
-])("undoes the removal of %s on an older node by: %s", async (name, kind) => {
-  const entry = { uuid: "u", attributes: { [name]: 480 } };
-  const api = { transact: async () => ({ changeId: { ts: 1 } }), entries: async () => ({ entries: [entry] }) };
-  const attributes = { cents: { merge: "register" }, name: { merge: "register", type: "number" } };
-  const writer = new EntryWriter(api as unknown as DataApi, { attributes }, { suffix: "", isProgram: false });
-  expect((await writer.change(entry, {})).undoing.kind).toBe(kind);
-});

@@ -25,8 +25,7 @@ const SELF = "~";
 /** Returns the route in a URL fragment, or `undefined` if the fragment is not a route. */
 export const parseAppRoute = (hash: string): AppRoute | undefined => {
   const [, section, rest, query = ""] = /^#?\/(\w+)(?:\/([^?]+))?(?:\?(.*))?$/.exec(hash) ?? [];
-  // `#/node` was the URL of the status page up to version 0.4, and users may have bookmarked it.
-  if (section === "overview" || section === "node") return { view: "overview" };
+  if (section === "overview") return { view: "overview" };
   if (section === "settings") return { view: "settings", tab: SETTINGS_TABS.find((tab) => tab === rest) ?? "schema" };
   if (section === "invitations") return { view: "invitations" };
   if (section !== "nodes") return parseRoute(hash);

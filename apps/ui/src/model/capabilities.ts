@@ -12,9 +12,7 @@ export const capabilitiesIn = ({ can, replicaName }: Overview): Capabilities =>
     operate: false,
     invite: false,
     manageMembers: false,
-    manageSites: false,
     editSchema: false,
     downloadBackup: false,
-    backUp: false,
     manageTokens: false,
   };

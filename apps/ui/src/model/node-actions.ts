@@ -24,7 +24,7 @@ export const nodeActions = (row: NodeRow, can: Capabilities): NodeActions => {
     refresh: can.operate && pulls && role !== "site",
     rename: hasOrigin && (isSelf ? can.operate : isManaged),
     promote: hasOrigin && isManaged && role !== "administrator",
-    changeSite: isManaged && can.manageSites && role === "site" && member.isRetiring !== true,
+    changeSite: isManaged && role === "site" && member.isRetiring !== true,
     remove: isManaged,
   };
 };

@@ -61,11 +61,6 @@ describe("nodeRows", () => {
     expect(rowOf(member, partner)).toMatchObject({ state, tone });
   });
 
-  it("shows a full node as online if its only problem is that a site has a problem", () => {
-    const row = rowOf(memberAnswer(B, { answers: true, ...report(EARLIER, { worst: "site-trouble" }) }));
-    expect(row).toMatchObject({ state: "Online", tone: "well" });
-  });
-
   it("shows the larger of the incoming and outgoing lag, and the version of a partner that is not a member", () => {
     const lags = { lag: { seconds: 2 }, behindBy: { seconds: 5, changes: 1 } };
     const row = rowOf(undefined, partnerAnswer(B, { ...lags, peer: peerAnswer("x") }));
@@ -76,7 +71,7 @@ describe("nodeRows", () => {
 describe("nodeActions", () => {
   const none = capabilitiesIn(overviewAnswer([], []));
   const writer = { ...none, operate: true };
-  const administrator = { ...writer, manageMembers: true, manageSites: true };
+  const administrator = { ...writer, manageMembers: true };
   const offered = (row: NodeRow, can = administrator): string[] =>
     Object.entries(nodeActions(row, can)).flatMap(([name, isOffered]) => (isOffered ? name : []));
   const full = rowOf(memberAnswer(B), partnerAnswer(B));
@@ -87,9 +82,8 @@ describe("nodeActions", () => {
     expect(offered(site)).toEqual(["pause", "changeSite", "remove"]);
   });
 
-  it("offers only the actions that the node's role, its version and read-only mode allow", () => {
+  it("offers only the actions that the node's role and read-only mode allow", () => {
     expect(offered(full, writer)).toEqual(["pause", "refresh"]);
-    expect(offered(site, { ...administrator, manageSites: false })).toEqual(["pause", "remove"]);
     expect(offered(full, none)).toEqual([]);
   });
 

@@ -74,14 +74,6 @@ export const labelOf = (name: string): string => name.replace(/^repl:\/\//, "");
 
 export const needsAttention = ({ tone }: NodeState): boolean => tone === "trouble" || tone === "warning";
 
-/**
- * Returns the code of the worst problem that a member reports about itself. `site-trouble` is ignored, because a full
- * node of version 0.6 reports it whenever a site has a problem. That code has a lower priority than a node's own
- * problems, so it never masks them.
- */
-export const ownProblemOf = (member: MemberJson | undefined): string | undefined =>
-  member?.report?.worst === "site-trouble" ? undefined : member?.report?.worst;
-
 const ownRow = (status: NodeStatus, member: MemberJson | undefined): NodeRow => {
   const name = status.origin ?? "Standalone node";
   const role = status.site ? "site" : member ? roleOf(member) : status.readOnly ? "reader" : "full";
@@ -154,7 +146,7 @@ const stateOf = (
   isOnline: boolean | undefined,
 ): Omit<NodeState, "isOnline"> => {
   const { contact, isRetiring, answers } = member ?? {};
-  const hasProblem = ownProblemOf(member) !== undefined;
+  const hasProblem = member?.report?.worst !== undefined;
   const link = partner && { state: headingOf(partner.state), tone: toneOfState(partner.state) };
   if (link?.tone === "trouble") return link;
   if (contact?.isOverdue) return { state: "Overdue", tone: "trouble" };

@@ -84,7 +84,7 @@ const editInBulk = async (shop: Shop): Promise<Action> => {
 const deleteSome = async (shop: Shop, item: EntryJson): Promise<Action> => {
   const all = [...(await shop.list("line")), ...(await shop.list("item")), ...(await shop.list("group"))];
   const entries = all.filter(({ uuid }) => uuid === item.uuid || shop.dice.chance(0.15));
-  return { submit: () => shop.writer.delete(entries), isFinal: !shop.writer.canUndoDeletion(entries, shop.hasHistory) };
+  return { submit: () => shop.writer.delete(entries) };
 };
 
 /** Lets the application delete an item, and chooses that item under "Deleted entries". */

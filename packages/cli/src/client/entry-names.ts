@@ -24,7 +24,7 @@ const UUIDS_MAX = 200;
  */
 const DELETED_MAX = 20;
 
-/** Reads the names of entries. The names are optional, so it is not an error if an older daemon rejects the request. */
+/** Reads the names of entries. The names are optional, so it is not an error if the node rejects a request. */
 export const readEntryNames = async (daemon: DaemonClient, wanted: readonly EntryToName[]): Promise<EntryNames> => {
   if (wanted.length === 0) return new Map();
   const read = <T>(path: string): Promise<T | undefined> =>

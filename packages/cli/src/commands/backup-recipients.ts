@@ -60,7 +60,7 @@ const mentionsExactly = async (file: string, recipients: Recipients): Promise<bo
   return isDeepStrictEqual(keys, new Set(recipients)) && (keys.size > 0 || !/\brecipients\s*=\s*["'[]/.test(text));
 };
 
-/** Asks the node whether it encrypts, because version 0.7 does not update its copy of the file after a reload. */
+/** Returns false if the running node encrypts its backups although there are no `recipients`. */
 const nodeAgrees = async ({ withDaemon }: CommandContext, recipients: Recipients): Promise<boolean> => {
   const { isEncrypted } = await withDaemon((daemon) =>
     daemon.json<BackupsAnswer>({ method: "GET", path: "/v1/admin/backups" }),

@@ -22,15 +22,12 @@ export const addCompact = (program: Command): void => {
       }),
     );
     const compacted = done(outcome);
-    const { bytes, discardedFiles, entries, left, unreadable } = compacted;
-    // Older daemons report only `discardedFiles`.
-    const places =
-      left ?? discardedFiles.map(({ path }) => ({ path, is: "still contains entries that were never deleted." }));
+    const { bytes, entries, left, unreadable } = compacted;
     return {
       json: [compacted],
       says: [
         `Compacted ${formatEntries(entries)} (${formatBytes(bytes)}). No purged data remains in the database.`,
-        ...places.map(({ path, is }) => `${path} ${is}`),
+        ...left.map(({ path, is }) => `${path} ${is}`),
         ...unreadable.map(
           (name) => `Database ${name} was kept because it cannot be read, so its contents are unknown.`,
         ),

@@ -34,7 +34,7 @@ const compare = async (context: CommandContext, origin: string): Promise<Answer>
       `${outcome.origin} runs ${printable(outcome.software)}, which does not support comparing entries.`,
       {
         code: "unsupported",
-        remedy: "Compare the output of `concordat digest` on both nodes, or upgrade the partner.",
+        remedy: "Compare the output of `concordat digest` on both nodes.",
       },
     );
   throw new CommandError(`${outcome.origin} has a different database (domain ${outcome.domainUuid}).`, {

@@ -17,7 +17,7 @@ export const memberLines = (
   nowMs: number,
   width?: number,
 ): string[] => {
-  // `contact` is absent if the command runs on a site or on an older daemon. Sites then appear in the first table.
+  // `contact` is absent if the command runs on a site. Sites then appear in the first table.
   const sites = members.filter((member): member is ContactedSite => member.contact !== undefined);
   const others = members.filter(({ contact }) => contact === undefined);
   const rows = others.map((member) => [

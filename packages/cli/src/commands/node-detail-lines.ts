@@ -102,13 +102,12 @@ const linkFacts = (link: NodePartnerJson, nowMs: number): Fact[] => {
 };
 
 const healthLines = (health: SiteHealthJson, style: Style): string[] => {
-  const { clockAheadSeconds, conditions, diskFreeBytes, isDetailed, omittedConditions, unsentEntries } = health;
+  const { clockAheadSeconds, conditions, diskFreeBytes, omittedConditions, unsentEntries } = health;
   const facts: Fact[] = [
     ["Free disk space", diskFreeBytes !== undefined && formatBytes(diskFreeBytes)],
     ["Clock", clockAheadSeconds !== undefined && clockText(clockAheadSeconds)],
     ["Unsent writes", unsentEntries !== undefined && (unsentEntries === 0 ? "none" : formatEntries(unsentEntries))],
     ["Conditions", conditions.length + omittedConditions === 0 && "none"],
-    ["Details", !isDetailed && "Upgrade the site and the full nodes to get a full report."],
   ];
   return [
     ...factLines(facts, style),

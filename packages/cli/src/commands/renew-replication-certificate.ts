@@ -45,7 +45,7 @@ const renew = async (daemon: DaemonClient, now: boolean): Promise<RenewalAnswer>
   return answer;
 };
 
-/** Returns the new certificate in Kanidm's format. An older daemon does not send it until the node has switched. */
+/** Returns the new certificate in Kanidm's format. */
 const certificateLines = ({ certificate, renewal, successor }: RenewalAnswer): string[] => {
   const renewed = renewal === undefined ? certificate : successor;
   return renewed === undefined ? [] : [`certificate: "${renewed}"`];

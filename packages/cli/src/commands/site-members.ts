@@ -116,7 +116,7 @@ const withdrawalNote = (before: readonly MemberJson[], { id, origin, site }: Mem
 
 const silenceWarning = ({ contact, origin, report }: MemberJson, consequence: string): string[] => {
   if (contact?.isOnline) return [];
-  // Older daemons provide no contact information, so use the time of the site's last report.
+  // Only a full node has contact information. Elsewhere, use the time of the site's last report.
   const seenAt = contact ? contact.lastSeenAt : report?.at;
   if (seenAt === undefined) return [`Warning: this node has not heard from ${origin}. ${consequence}`];
   const silentMs = Date.now() - Date.parse(seenAt);

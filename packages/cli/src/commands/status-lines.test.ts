@@ -14,7 +14,7 @@ describe("lagText", () => {
 
 describe("a domain that has had many servers", () => {
   const partners = [
-    { origin: "repl://old:8444", peer: { serversMax: 1_000 } },
+    { origin: "repl://small:8444", peer: { serversMax: 1_000 } },
     { origin: "repl://new:8444", peer: { serversMax: 100_000 } },
     { origin: "repl://unheard:8444" },
   ] as unknown as NodePartnerJson[];
@@ -23,14 +23,13 @@ describe("a domain that has had many servers", () => {
     [899, []],
     [
       900,
-      ["The domain has had 900 servers, and repl://old:8444 supports at most 1,000. Upgrade Concordat on that node."],
+      [
+        "The domain has had 900 servers, and repl://small:8444 supports at most 1,000. That partner cannot replicate above its limit.",
+      ],
     ],
-  ])("warns only when the server count reaches 90 percent of an older partner's limit (%i servers)", (servers, lines) =>
+  ])("warns only when the server count reaches 90 percent of a partner's limit (%i servers)", (servers, lines) =>
     expect(serverLines({ partners, servers })).toEqual(lines),
   );
-
-  it("does not warn about the server limit when an older daemon reports no server count", () =>
-    expect(serverLines({ partners, servers: undefined as unknown as number })).toEqual([]));
 });
 
 it("uses singular nouns for a count of one, and adds the configuration file to remedies", () => {

@@ -14,14 +14,6 @@ export const untypedLines = (attributes: readonly UntypedAttribute[]): string[] 
         ),
       ];
 
-/** Fetches the untyped attributes of a kind. Nodes up to version 0.7.0 lack the route, so their list is empty. */
+/** Fetches the untyped attributes of a kind. */
 export const fetchUntypedAttributes = (daemon: DaemonClient, kind: string): Promise<readonly UntypedAttribute[]> =>
-  daemon
-    .json<readonly UntypedAttribute[]>({
-      method: "GET",
-      path: `/v1/admin/export/untyped?${new URLSearchParams({ kind })}`,
-    })
-    .catch((error: unknown) => {
-      if (Object(error).status !== 404) throw error;
-      return [];
-    });
+  daemon.json({ method: "GET", path: `/v1/admin/export/untyped?${new URLSearchParams({ kind })}` });

@@ -13,7 +13,7 @@ const LOG_BYTES = 4 * 1024 * 1024;
 /** The per-entry overhead of an index, not counting the indexed value. */
 const INDEX_ROW_BYTES = 60;
 
-/** The status fields that every released version reports. */
+/** The status fields that the checks read. The running node has the version from before the upgrade. */
 export type RunningNode = Pick<NodeStatus, "version" | "domainUuid" | "totals">;
 
 /** Returns the problems that would block an upgrade of the running node to this version. */

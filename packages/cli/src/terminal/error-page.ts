@@ -3,7 +3,6 @@ export const ERRORS_WITH_PAGE = [
   "backup_damaged",
   "backup_unsupported",
   "file_exists",
-  "journal_damaged",
   "other_import",
   "storage_failed",
 ] as const;

@@ -46,7 +46,7 @@ export interface Overview {
   readonly offlineWriters?: readonly string[];
   /** This node's unexpired invitations, without their secrets. Present only if `[replication]` is configured. */
   readonly invitations?: readonly InvitationJson[];
-  /** The shared schema. Older nodes do not report it. */
+  /** The shared schema. It is absent if the node cannot read it. */
   readonly rules?: readonly RuleJson[];
   /** The option to append to commands for this node, with a leading space. It may be empty. */
   readonly commandSuffix: string;
@@ -84,14 +84,11 @@ export const readOverview = async (
   const rules = await daemon
     .json<readonly RuleJson[]>({ method: "GET", path: "/v1/admin/rules" })
     .catch(() => undefined);
-  // An older daemon may not have this route.
-  const { features } = await daemon
-    .json<FeaturesAnswer>({ method: "GET", path: "/v1/admin/features" })
-    .catch(() => ({ features: [] }));
+  const { features } = await daemon.json<FeaturesAnswer>({ method: "GET", path: "/v1/admin/features" });
   const facts: DaemonFacts = {
     role: roleOf(membership.members),
     isOutboundOnly: status.origin?.includes("://") === false,
-    features: rules ? ["schema", ...features] : features,
+    hasTokens: features.includes("tokens"),
   };
   return {
     at: new Date(nowMs).toISOString(),

@@ -78,9 +78,9 @@ const stateOf = (content: unknown, ofSites: readonly Statement[] = []): Membersh
 };
 
 /**
- * Writes the membership files, and resolves once they are durable. Sites are stored in a separate file, which older
- * versions neither read nor overwrite. After a crash, one file may be older than the other. Even then, the node never
- * loads a site without also loading that site's permissions.
+ * Writes the membership files, and resolves once they are durable. Sites are stored in a separate file. After a crash,
+ * one file may be older than the other. Even then, the node never loads a site without also loading that site's
+ * permissions.
  */
 export const writeMembership = async (
   directory: string,

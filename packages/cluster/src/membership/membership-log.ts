@@ -58,4 +58,4 @@ export class MembershipLog {
   }
 }
 
-const originsOf = (service: MembershipService): ReadonlySet<string> => new Set(service.memberOrigins?.());
+const originsOf = (service: MembershipService): ReadonlySet<string> => new Set(service.memberOrigins());

@@ -35,10 +35,7 @@ export const readSettings = async (
     },
   )) ?? [];
 
-/**
- * Writes the cluster's settings, and resolves once they are durable. The settings are stored in a separate file,
- * because older versions would reject a membership file that contains them.
- */
+/** Writes the cluster's settings, and resolves once they are durable. */
 export const writeSettings = (directory: string, settings: readonly Setting[]): Promise<void> =>
   writeKeptFile(clusterSettingsPath(directory), ABOUT, { statements: settings.map(({ bytes }) => toBase64(bytes)) });
 

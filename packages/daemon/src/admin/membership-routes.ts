@@ -182,9 +182,7 @@ export const membershipRoutes = (
     members: service.members.map(memberJson),
     waiting: service.waiting,
     ...(service.waiting.length > 0 && {
-      waitingIds: Object.fromEntries(
-        [...(service.waitingKeys?.() ?? [])].map(([name, key]) => [name, key.slice(0, 8)]),
-      ),
+      waitingIds: Object.fromEntries([...service.waitingKeys()].map(([name, key]) => [name, key.slice(0, 8)])),
     }),
     ...(service.approved.length > 0 && { approved: service.approved }),
     recoveries: service.recoveries,

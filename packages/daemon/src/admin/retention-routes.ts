@@ -12,8 +12,8 @@ export interface RetentionAnswer {
   /** The time on the node's clock. */
   readonly nowMs: number;
   readonly rules: readonly RetentionReport[];
-  /** The attributes that are archived as JSON because they have no type. Nodes up to version 0.7.0 omit this field. */
-  readonly untyped?: readonly UntypedAttribute[];
+  /** The attributes that are archived as JSON because they have no type. */
+  readonly untyped: readonly UntypedAttribute[];
 }
 
 /** The last line of the response to `POST /v1/admin/retention`. */

@@ -2,8 +2,6 @@ import {
   type Act,
   type ConditionJson,
   isTrouble,
-  meaningOfCode,
-  oneWay,
   type Remedy,
   remedyText,
   runOn,
@@ -36,14 +34,12 @@ export const contactJson = (name: string, contact: SiteContact): SiteContactJson
 };
 
 const healthJson = (name: string, health: CurrentHealth): SiteHealthJson => {
-  const { atMs, clockAheadMs, conditions, diskFreeBytes, isDetailed, omittedConditions, unsentEntries } = health;
+  const { atMs, clockAheadMs, conditions, diskFreeBytes, omittedConditions, unsentEntries } = health;
   return {
     reportedAt: new Date(atMs).toISOString(),
-    isDetailed,
     conditions: conditions.map(({ code, severity, message, remedies }) => {
-      const remedy = isDetailed ? remedyAt(name, remedies) : oneWay(runOn(name, "doctor"));
-      const text = isDetailed ? message : meaningOfCode(code);
-      return { code, severity, message: text, remedy: remedyText(remedy), remedies: remedy };
+      const remedy = remedyAt(name, remedies);
+      return { code, severity, message, remedy: remedyText(remedy), remedies: remedy };
     }),
     omittedConditions,
     ...(diskFreeBytes !== undefined && { diskFreeBytes }),

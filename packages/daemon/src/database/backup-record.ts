@@ -129,7 +129,7 @@ export const lastNotedBackup = async (dbPath: string): Promise<number | undefine
 export const scheduledRecipients = async (dbPath: string): Promise<readonly string[] | undefined> =>
   (await readKept(pathIn(dbPath)))?.scheduled?.recipients;
 
-/** Records a manual backup directly in the file, for a node that is stopped or is running an older version. */
+/** Records a manual backup directly in the file, for a node that is stopped. */
 export const noteBackupByHand = async (dbPath: string, byHand: OwnBackup): Promise<void> => {
   const kept = (await readKept(pathIn(dbPath)).catch(() => undefined)) ?? { servers: [] };
   await writeKeptFile(pathIn(dbPath), ABOUT, { ...kept, byHand });

@@ -13,7 +13,7 @@ export type NodeCompactOutcome =
        */
       readonly discardedFiles: readonly DiscardedFile[];
       /** All locations that may still contain deleted data. */
-      readonly left?: readonly LeftContent[];
+      readonly left: readonly LeftContent[];
     })
   | Extract<CompactOutcome, { kind: "refused" }>;
 

@@ -105,7 +105,7 @@ export const removeLeftovers = async (dbPath: string): Promise<void> => {
   for (const path of await unfinishedIn(dbPath)) await removed(path);
 };
 
-/** Lists incomplete files, including those with the older names that versions up to 0.2.0 used. */
+/** Lists incomplete files, including the `.restore-*` and `*.ndjson.rest` files that a data directory may still contain. */
 const unfinishedIn = async (dbPath: string): Promise<string[]> => [
   ...(await leftoversIn(dbPath)),
   ...(await named(/^\.restore-|\.ndjson\.rest$/)({ dbPath })),

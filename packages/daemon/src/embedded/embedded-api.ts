@@ -80,7 +80,7 @@ export const createEmbeddedApi = (parts: EmbeddedParts, onMetrics: (metrics: Nod
       .onError((error) => problemResponse(problemOfError(error)))
       .use(localActor)
       .on(["POST", "PUT", "DELETE"], DAEMON_ROUTES, reject)
-      .get("/v1/admin/features", (c) => c.json({ features: ["backups", "site-rights"] } satisfies FeaturesAnswer))
+      .get("/v1/admin/features", (c) => c.json({ features: [] } satisfies FeaturesAnswer))
       .route("/v1/admin", admin)
       .route("/", data);
   };

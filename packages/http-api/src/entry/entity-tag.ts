@@ -67,7 +67,7 @@ export const versionsIn = ({ ifMatch, ifNoneMatch }: Precondition): string[] =>
  * Returns the name of the header whose condition fails for an entry at `version`, or `undefined` if both pass.
  *
  * @param isAt returns whether an existing entry is at the given version. A write also accepts a different version
- * string for the same content, such as a version in the format of an earlier release.
+ * string for the same content.
  */
 export const failedCondition = (
   precondition: Precondition,

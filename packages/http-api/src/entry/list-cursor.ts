@@ -27,21 +27,4 @@ export const invalidCursor = (cause?: unknown): Problem =>
     { cause },
   );
 
-/**
- * In versions up to 0.5.0, this prefix marked a cursor positioned among the entries that have no value for the sort
- * attribute.
- */
-export const AMONG_MISSING = ".";
-
-/**
- * Decodes a cursor that starts with `AMONG_MISSING`. The cursor ends with a UUID, unless it points to the first entry
- * that has no sort value.
- */
-export const decodeMissingCursor = (cursor: string): Uuid | undefined => {
-  if (cursor === AMONG_MISSING) return undefined;
-  const bytes = Buffer.from(cursor.slice(AMONG_MISSING.length), "base64url");
-  if (bytes.length <= UUID_BYTES || bytes.length > 2 + UUID_BYTES) throw invalidCursor();
-  return uuidFromBytes<Uuid>(bytes, bytes.length - UUID_BYTES);
-};
-
 const FORMAT = 1;

@@ -30,7 +30,6 @@ export const schemaToJson = (replica: Replica): SchemaJson => {
   return {
     attributes: sorted(undefined, mapMembers(replica.schema, rulesToJson)),
     ...(kinds.length > 0 && { kinds: Object.fromEntries(kinds) }),
-    canUndelete: true,
   };
 };
 

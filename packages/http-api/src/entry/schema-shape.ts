@@ -75,9 +75,6 @@ export const schemaShape = shape({
       v.description("The attribute settings of each kind, if any kinds are declared."),
     ),
   ),
-  canUndelete: v.exactOptional(
-    v.pipe(v.boolean(), v.description("True if the node has the operation `undelete`, and reports `cascades`.")),
-  ),
 });
 
 const shownValue = v.exactOptional(v.unknown());

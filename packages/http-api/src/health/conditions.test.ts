@@ -91,7 +91,7 @@ describe("a node that reconnects after a long time offline", () => {
     expect(reportedOf(inTouch)[0]?.slice(0, 2)).toEqual(["refreshing", "note"]);
   });
 
-  it("advises refreshing a lagging partner that runs an older version", () => {
+  it("advises refreshing a lagging partner that does not catch up automatically", () => {
     const other = status([heard(B, "unwilling", MONTH, { reason: "partner-lags" })]);
     expect(reportedOf(other)).toEqual([["unwilling", "degraded", `on ${B}: ${refreshFrom(A)}`]]);
   });
@@ -105,7 +105,7 @@ it("tells a new node to refresh from one of its partners", () => {
 });
 
 it("does not suggest refreshing a partner that never pulls from this node", () => {
-  const states = ["refresh-required", "critical", "no-overlap", "domain-mismatch", "unwilling"] as const;
+  const states = ["refresh-required", "no-overlap", "domain-mismatch", "unwilling"] as const;
   for (const state of states) {
     const source = heard(B, state, MONTH, { type: "pull", ...(state === "unwilling" && { reason: "partner-lags" }) });
     expect(reportedOf(status([source, heard(C, "in-sync", 0)]))[0]?.[2]).toContain(refreshFrom(B));

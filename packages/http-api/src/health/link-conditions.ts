@@ -88,7 +88,6 @@ const replaced = (words: string, origin: string): Remedy => oneWay(doing("replac
 
 const REMEDIES: Readonly<Record<Trouble, (link: Link) => Remedy>> = {
   "refresh-required": (link) => oneWay(refreshHere(link)),
-  critical: decided,
   "no-overlap": decided,
   /** The two databases belong to different domains. */
   "domain-mismatch": (link) => {

@@ -1,5 +1,4 @@
 import { type Condition, conditionOf } from "./condition.js";
-import { CONDITION_KINDS, type ConditionCode, type ConditionKind } from "./condition-kinds.js";
 import type { NodeFacts, SiteFacts } from "./health-facts.js";
 import { timeText } from "./lifetime.js";
 import { doing, oneWay, run } from "./remedy.js";
@@ -62,16 +61,4 @@ const manyTroubled = (troubled: readonly TroubledSite[]): Condition => {
   );
   const message = `${subject}, including ${examples.join(", ")}.`;
   return { ...conditionOf("sites", "site-trouble", message, remedy), headline: subject };
-};
-
-/**
- * Returns the description of a condition code, for older sites that report only the code.
- *
- * @internal
- */
-export const meaningOfCode = (code: string): string => {
-  const kind: ConditionKind | undefined = Object.hasOwn(CONDITION_KINDS, code)
-    ? CONDITION_KINDS[code as ConditionCode]
-    : undefined;
-  return kind?.meaning ?? "This version of Concordat does not recognise the condition.";
 };

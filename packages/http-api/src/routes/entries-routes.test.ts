@@ -206,11 +206,7 @@ it.each([
   ["kind=task", "AAAAAAAAAABAAIAAAAAAAAAA", [1, 2, 3]],
   ["kind=task&sort=-rank", "Y60gwAAAAAAAAACAAAAAAAAAAEAAgAAAAAAAAAA", [2]],
   ["sort=rank", "TCwgv_AAAAAAAACAACAAAAAAAEAAgAAAAAAAAAA", [0]],
-  ["kind=task&sort=-rank&missing=last", ".", [1, 3]],
-  ["sort=rank&missing=last", ".", [1, 3]],
-  ["kind=task&sort=-rank&missing=last", ".AAAQAAAAAABAAIAAAAAAAAAA", [3]],
-  ["sort=-rank&missing=last", ".ASAAAAAAAEAAgAAAAAAAAAA", [3]],
-])("the listing ?%s continues from the cursor %s that version 0.5.0 issued", async (query, cursor, expected) => {
+])("the listing ?%s continues from the stored cursor %s", async (query, cursor, expected) => {
   const api = await openApi({ kinds: { task: { rank: { type: "integer", ordered: true } } } });
   for (const [at, rank] of [2, undefined, 1, undefined].entries())
     await api.send("PUT", `/v1/entries/${at}0000000-0000-4000-8000-000000000000`, {

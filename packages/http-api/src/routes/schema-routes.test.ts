@@ -37,7 +37,6 @@ describe("GET /v1/schema", () => {
     };
     const schema = await json<{ attributes: object }>(await openApi({ attributes }), "/v1/schema");
     expect(schema).toEqual({
-      canUndelete: true,
       attributes: {
         title: { merge: "register", ordered: true, required: true },
         tags: { merge: "set" },

@@ -9,10 +9,6 @@ const count = v.pipe(v.number(), v.integer(), v.minValue(0));
 
 const siteHealthShape = shape({
   reportedAt: v.pipe(timeShape, v.description("When a full node received the report.")),
-  isDetailed: v.pipe(
-    v.boolean(),
-    v.description("False for a site of version 0.5 or older, which reports only the code of its worst condition."),
-  ),
   conditions: v.pipe(
     listOf(
       shape({

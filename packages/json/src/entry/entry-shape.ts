@@ -41,7 +41,9 @@ export const entryShape = shape({
   attributes: attributesShape,
   createdAt: timeShape,
   modifiedAt: timeShape,
-  conflictOf: v.exactOptional(v.pipe(uuidShape, v.description("Only older versions return this field."))),
+  conflictOf: v.exactOptional(
+    v.pipe(uuidShape, v.description("In a file of discarded entries, the entry whose creation won over this one.")),
+  ),
   hidden: v.exactOptional(
     v.pipe(
       listOf(v.string()),

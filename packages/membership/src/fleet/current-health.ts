@@ -8,14 +8,11 @@ export interface CurrentHealth extends SiteHealth {
    * How far the site's clock was ahead of the full node's clock. The value is negative if the site's clock was behind.
    */
   readonly clockAheadMs: number | undefined;
-  /** False if the site runs a version up to 0.5.0, which reports only the code of its worst condition. */
-  readonly isDetailed: boolean;
 }
 
 interface ReceivedReport {
   readonly atMs: number;
-  readonly worst?: string | undefined;
-  readonly health?: SiteHealth | undefined;
+  readonly health: SiteHealth;
   readonly clockAheadMs?: number | undefined;
 }
 
@@ -39,30 +36,19 @@ interface Judgement {
  * A local problem, such as a full disk, remains listed until the site reports that the problem is resolved.
  */
 export const currentHealth = (
-  report: ReceivedReport,
+  { atMs, clockAheadMs, health }: ReceivedReport,
   { hasAdministrator, isOnline, nowMs }: Judgement,
 ): CurrentHealth => {
-  const { atMs, clockAheadMs, health, worst } = report;
   const stillHolds = ({ code }: ReportedCondition): boolean => {
     if (!isTransient(code)) return true;
-    // A site on an older version reports a transient condition when it reconnects, but never reports that the condition
-    // has cleared.
-    if (health === undefined) return false;
     return isOnline ? !isOfConnection(code) : nowMs - atMs < REPORT_FRESH_MS;
   };
   // These conditions affect the whole cluster, so they are not attributed to a single site. However, once the full
   // nodes have a new administrator, each site still has to approve that administrator.
   const isOfCluster = ({ code }: ReportedCondition): boolean =>
     code === "backup-missing" || (code === "administrator-missing" && !hasAdministrator);
-  const reported = health ?? withOnlyCode(worst);
-  const conditions = reported.conditions
+  const conditions = health.conditions
     .filter(stillHolds)
     .map((one): ReportedCondition => (isOfCluster(one) ? { ...one, severity: "note" } : one));
-  return { ...reported, conditions, atMs, clockAheadMs, isDetailed: health !== undefined };
+  return { ...health, conditions, atMs, clockAheadMs };
 };
-
-const withOnlyCode = (code: string | undefined): SiteHealth => ({
-  conditions: code === undefined ? [] : [{ code, severity: "degraded", message: "", remedies: [] }],
-  omittedConditions: 0,
-  warnings: [],
-});

@@ -40,7 +40,7 @@ export const isFresh = (heartbeat: Heartbeat | undefined, nowMs: number): boolea
   heartbeat !== undefined && Math.abs(nowMs - heartbeat.localAtMs) < HEARTBEAT_FRESH_MS;
 
 export interface ContactSources {
-  readonly sightings: readonly Sightings[];
+  readonly sightings: Sightings;
   /** Returns the origin of a full node, and whether it is still a member. */
   readonly hubOf: (key: MemberKey) => { readonly origin: string | undefined; readonly isMember: boolean };
   readonly nowMs: number;
@@ -56,7 +56,8 @@ export const siteContact = (
   { sightings, hubOf, nowMs }: ContactSources,
 ): SiteContact => {
   const views = sightings
-    .flatMap((source) => source.of(site.key).map((one) => viewOf(one, source.heartbeatOf(one.hub), nowMs)))
+    .of(site.key)
+    .map((one) => viewOf(one, sightings.heartbeatOf(one.hub), nowMs))
     .sort(latestFirst);
   const seen = views.filter(({ seenAtMs }) => seenAtMs > 0);
   const [latest] = seen;

@@ -1,48 +1,11 @@
 import { beforeEach, expect, it } from "vitest";
-import { describeMember } from "../describe-member.js";
-import { joinProof } from "../join-proof.js";
-import { joinTokenId, readJoinToken } from "../join-token.js";
-import { memberSecret } from "../member-key.js";
-import { certificateFingerprint } from "../members.js";
-import { foundMembership } from "../membership.js";
-import type { Statement } from "../statement.js";
-import {
-  codeOf,
-  expectEachOther,
-  type FiveMembers,
-  fiveMembers,
-  type ServiceNode,
-} from "../testing/service-network.js";
-import { receiveMessage, sendMessage } from "./conversation.js";
-import type { Message } from "./message.js";
+import { codeOf, expectEachOther, type FiveMembers, fiveMembers } from "../testing/service-network.js";
 
 let network: FiveMembers["network"];
 let nodes: FiveMembers["nodes"];
 beforeEach(async () => {
   ({ network, nodes } = await fiveMembers());
 });
-
-/** Returns the inviter's answer to a join message from an older version, which lacks the newer fields. */
-const answerToEarlierVersion = async (inviter: ServiceNode): Promise<Message | undefined> => {
-  const node = network.node("earlier");
-  const { secret, ...token } = readJoinToken((await inviter.service.invite()).token);
-  const member = memberSecret(network.chance.bytes(32));
-  const meeting = network.connect(node, token.origin);
-  const whereabouts = { origin: node.origin, certificates: [node.certificate] };
-  const profile = describeMember(foundMembership(member.key), member, whereabouts, network.nowMs) as Statement;
-  const proof = joinProof(secret, {
-    exported: meeting.exportKey(""),
-    fingerprint: certificateFingerprint(node.certificate),
-    origin: node.origin,
-    key: member.key,
-  });
-  const clockMs = network.nowMs;
-  const tokenId = joinTokenId(secret);
-  await sendMessage(meeting, { kind: "join", tokenId, proof, key: member.key, profile: profile.bytes, clockMs });
-  const answer = await receiveMessage(meeting);
-  network.nodes.delete(node.origin);
-  return answer;
-};
 
 it("a member cannot promote itself while an administrator is still responding", async () => {
   const [a, , c] = nodes;
@@ -67,7 +30,6 @@ it("recovery promotes a member to administrator, but every other node must appro
   await d.service.approve(c.origin);
   expect(d.service.recoveries).toEqual([]);
   expect(new Set(d.origins)).toEqual(new Set([a, b, c, d, f].map(({ origin }) => origin)));
-  expect(await answerToEarlierVersion(c)).toMatchObject({ kind: "refused", code: "version_outdated" });
   // The approval survives a restart, and a node that joins later inherits it from its inviter.
   await d.start().exchange();
   expect(d.origins).toContain(f.origin);

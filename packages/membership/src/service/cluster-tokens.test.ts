@@ -19,7 +19,7 @@ const exchangeAll = async (nodes: readonly ServiceNode[]): Promise<void> => {
   for (const node of [...nodes, ...nodes]) await node.service.exchange();
 };
 
-const NOBODY = { unreached: [], outdated: [] };
+const NOBODY = { unreached: [] };
 
 describe("cluster tokens", () => {
   it("a new token has reached every full node by the time the command returns, and survives a restart", async () => {
@@ -39,7 +39,7 @@ describe("cluster tokens", () => {
     await a.service.tokens.issue(tokenOf("old", a));
     network.nodes.delete(c.origin);
     d.isDiskFull = true;
-    const missed = { unreached: [c.origin, d.origin], outdated: [] };
+    const missed = { unreached: [c.origin, d.origin] };
     expect(await a.service.tokens.issue(tokenOf("new", a))).toEqual(missed);
     expect(await a.service.tokens.revoke("old")).toEqual(missed);
     expect(namesAt(c)).toEqual(["old"]);

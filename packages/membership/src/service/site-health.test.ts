@@ -50,7 +50,7 @@ test("an idle site immediately reports that a problem has started or ended, and 
     for (const hub of [a, b]) expect(codesAt(hub)).toEqual(codes);
   }
   expect(site.dialled).toEqual([a.origin, a.origin]);
-  expect(healthAt(b)).toMatchObject({ diskFreeBytes: 0, unsentEntries: 3, isDetailed: true });
+  expect(healthAt(b)).toMatchObject({ diskFreeBytes: 0, unsentEntries: 3 });
 });
 
 test("a site whose health keeps changing contacts its hub only a few times", async () => {
@@ -170,6 +170,7 @@ test("every hub lists a cloned disk as a condition of the site, until the clone 
   const clone = network.caller("shop");
   Object.assign(clone, { kept: site.kept, certificate: site.certificate, follows: a.origin }).start();
   site.isLinked = false;
+  site.health = healthWith();
   for (const node of [clone, site, b]) await node.service.exchange();
   for (const hub of [a, b]) expect(hub.service.member("shop").report?.worst).toBe("copied-disk");
   network.nowMs += DAY_MS;

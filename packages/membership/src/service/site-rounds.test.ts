@@ -192,25 +192,6 @@ test("a hub responds to a site without scanning the statements about other sites
   expect(walks).not.toHaveBeenCalled();
 });
 
-test("a site leaves a hub that runs an older version, and prefers an upgraded hub when it fails over", async () => {
-  const { network, a, b, site } = await chain();
-  const c = network.node("c");
-  await c.service.join((await a.service.invite()).token);
-  c.links = b.links;
-  await rounds(site, 3);
-  const [old, current] = hubsOf(site.service.members, site.service.key as MemberKey)
-    .filter(({ origin }) => origin !== a.origin)
-    .map(({ origin }) => network.nodes.get(origin as string)) as [ServiceNode, ServiceNode];
-  old.isReleased = true;
-  network.nodes.delete(a.origin);
-  await rounds(site, 4);
-  expect(site.applied).toMatchObject([{ origin: a.origin }, { origin: current.origin }]);
-
-  site.follows = old.origin;
-  await rounds(site, 3 * PAST_VISIT);
-  expect(site.follows).toBe(current.origin);
-});
-
 test("a site that avoids its frozen hub links to another hub without waiting for the frozen one", async () => {
   const { network, a, b, site } = await chain();
   const connect = network.connect.bind(network);

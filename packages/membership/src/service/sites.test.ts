@@ -353,32 +353,21 @@ describe("a malicious site", () => {
       version: "forged",
       recognized: [one.service.key, nodeKey(a, "repl://c:1")] as MemberKey[],
     }));
-    await converse(one, a, true, forged);
+    await converse(one, a, forged);
     const versions = a.service.members.flatMap(({ origin, report }) => (report?.version === "forged" ? [origin] : []));
     expect([versions, a.service.recoveries]).toEqual([["shop-1"], []]);
   });
 });
 
-test("a member that does not announce support for sites receives no information about them", async () => {
-  const { a, c, two } = await chain();
-  a.links = [{ origin: "shop-1", state: "in-sync", lagSeconds: 0 }];
-  await a.service.remove(two.origin);
-  const heard = async (knowsSites: boolean): Promise<string> => JSON.stringify(await converse(c, a, knowsSites, []));
-  for (const word of ["shop-1", "shop-2", two.service.key as string]) {
-    expect(await heard(true)).toContain(word);
-    expect(await heard(false)).not.toContain(word);
-  }
-});
-
 const nodeKey = (at: ServiceNode, origin: string) => at.service.members.find((one) => one.origin === origin)?.key;
 
 /** Connects `from` to `to` as if `from` had no statements yet, and returns everything that it receives. */
-const converse = async (from: ServiceNode, to: ServiceNode, knowsSites: boolean, reports: readonly NodeReport[]) => {
+const converse = async (from: ServiceNode, to: ServiceNode, reports: readonly NodeReport[]) => {
   const { membership, secret } = stateOf(from);
   const { statements: credentials, key } = introduce(membership, secret.key);
   const announced = announcedStatements(foundMembership(key));
   const meeting = from.network.connect(from, to.origin);
-  await sendMessage(meeting, { kind: "meet", key, credentials, announced, knowsSites });
+  await sendMessage(meeting, { kind: "meet", key, credentials, announced });
   expect(await receiveMessage(meeting)).toMatchObject({ kind: "member" });
   const statements = (await receiveStatements(meeting)).map((bytes) => readStatement(bytes).content);
   await sendStatements(meeting, []);

@@ -10,7 +10,7 @@ import type { Meeting } from "../service/conversation.js";
 import type { StoredSightings } from "../service/fleet-view.js";
 import type { MembershipState, Renaming } from "../service/membership-host.js";
 import { MembershipService } from "../service/membership-service.js";
-import { decodeMessage, encodeMessage, type Message } from "../service/message.js";
+import { decodeMessage, type Message } from "../service/message.js";
 import type { LinkReport, NodeReport } from "../service/node-report.js";
 import { SeededChance } from "./seeded-chance.js";
 
@@ -50,7 +50,7 @@ export class ServiceNetwork {
     if (to === undefined) throw new Error("connection refused");
     const key = this.chance.bytes(32);
     const [here, there] = channelPair();
-    const meeting = (channel: typeof here, self: ServiceNode, peer: ServiceNode): Meeting => ({
+    const meeting = (channel: typeof here, peer: ServiceNode): Meeting => ({
       partner: peer.origin,
       traffic: channel.traffic,
       peerCertificate: peer.certificate,
@@ -59,28 +59,15 @@ export class ServiceNetwork {
       send: async (parts) => {
         await this.delay();
         for (const part of parts) this.onMessage(decodeMessage(part), peer, part.length);
-        const [payload] = parts;
-        const sent = self.isReleased && payload ? asReleased(payload) : parts;
-        return sent ? channel.send(sent) : channel.close();
+        return channel.send(parts);
       },
       receive: () => channel.receive(),
       close: (reason) => channel.close(reason),
     });
-    void to.service.accept(meeting(there, to, from));
-    return meeting(here, from, to);
+    void to.service.accept(meeting(there, from));
+    return meeting(here, to);
   }
 }
-
-/**
- * Removes the fields that version 0.4.0 lacks from a message. Returns `undefined` if that version would end the
- * exchange instead of sending the message.
- */
-const asReleased = (payload: Uint8Array): readonly Uint8Array[] | undefined => {
-  const message = decodeMessage(payload);
-  if (message.kind === "summary") return undefined;
-  const later = { continues: false, letsSitesRest: false, spreadMs: undefined, takesLargeClusters: false };
-  return [encodeMessage({ ...message, ...later })];
-};
 
 export class ServiceNode {
   service: MembershipService;
@@ -104,8 +91,6 @@ export class ServiceNode {
   lacksAreaFeed = false;
   /** If false, even storing the membership state fails. */
   keepsMembership = true;
-  /** Whether the node emulates version 0.4.0 by sending only the messages and fields that existed in that version. */
-  isReleased = false;
   /** For a site, the origin of the hub that its replica would report. */
   follows: string | undefined;
   /** For a site, whether its link to its hub works while the hub is reachable. */

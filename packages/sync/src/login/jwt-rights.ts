@@ -7,7 +7,7 @@ import type { Rights } from "../request/sync-options.js";
 import { Login, type LoginRules } from "./login.js";
 
 /** Options for `jwtRights`. */
-export interface JwtRightsOptions<All> extends LoginSettings<string | readonly string[]> {
+export interface JwtRightsOptions<All> extends LoginSettings {
   /**
    * The rules by name, or a function from a verified token's claims to the user's rights. A user who gets no rights is
    * `unauthorized`.

@@ -17,7 +17,7 @@ const EVIDENCE_MS = 600_000;
 
 type GivenRights = Omit<Rights<Claims>, "user"> | undefined;
 
-export interface LoginRules extends LoginSettings<string | readonly string[]> {
+export interface LoginRules extends LoginSettings {
   readonly rights: Readonly<Record<string, ClaimRule>> | ((claims: Claims) => GivenRights | Promise<GivenRights>);
 }
 

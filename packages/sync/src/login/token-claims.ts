@@ -8,7 +8,7 @@ export interface Validity {
   readonly untilMs: number;
 }
 
-type Settings = LoginSettings<string | readonly string[]>;
+type Settings = LoginSettings;
 
 /** The range of a JavaScript date. */
 const SECONDS_MAX = 8.64e12;

@@ -58,8 +58,6 @@ export type CommandErrorCode =
   | "import_stopped"
   /** It is unclear whether a row updates an existing entry or adds a new one. */
   | "other_import"
-  /** The progress record next to the imported file cannot be read. */
-  | "journal_damaged"
   /** The file was written by a newer version, and this version cannot read it. */
   | "newer_format"
   /** The filter expression is invalid. */

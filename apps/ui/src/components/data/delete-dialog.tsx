@@ -22,7 +22,7 @@ export interface DeleteDialogProps extends Pick<ActionDialogProps, "title" | "co
  * grown by the time the user confirms, the dialog asks again.
  */
 export const DeleteDialog = ({ entries, run, children, ...dialog }: DeleteDialogProps) => {
-  const { api, schema, writer, isHistoryOn } = useData();
+  const { api, schema, isHistoryOn } = useData();
   const uuids = entries.map(({ uuid }) => uuid);
   const cascaded = findCascadedKinds(
     schema,
@@ -61,16 +61,14 @@ export const DeleteDialog = ({ entries, run, children, ...dialog }: DeleteDialog
       </p>
       {cascaded.length > 0 && count !== 0 && (
         <Callout tone="warning">
-          The entries of {kinds} that belong to {what} {schema.canUndelete ? "are" : "may be"} deleted too.
+          The entries of {kinds} that belong to {what} are deleted too.
         </Callout>
       )}
       <p>
         This deletes {what} on every node.{" "}
-        {!writer.canUndoDeletion(entries, isHistoryOn)
-          ? "The deletion cannot be undone, because the node is running an older version."
-          : isHistoryOn
-            ? `You can undo the deletion, or restore ${what} later from the history.`
-            : "You can undo the deletion as long as this page stays open."}
+        {isHistoryOn
+          ? `You can undo the deletion, or restore ${what} later from the history.`
+          : "You can undo the deletion as long as this page stays open."}
       </p>
       {children}
     </ActionDialog>

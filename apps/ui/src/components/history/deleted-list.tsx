@@ -5,7 +5,6 @@ import { useReading } from "../../daemon/use-reading.js";
 import { mayWrite } from "../../model/data/areas.js";
 import { labelOf } from "../../model/data/columns.js";
 import { addressOf, type HistoryRoute } from "../../model/data/route.js";
-import { revertTarget } from "../../model/data/transaction-text.js";
 import { Button } from "../button.js";
 import { useData } from "../data/data-context.js";
 import { EntryLink } from "../data/entry-link.js";
@@ -15,7 +14,6 @@ import { EmptyState } from "../empty-state.js";
 import { type Column, Table } from "../table.js";
 import { ActorLink } from "./actor-link.js";
 import { HistoryPages, NotLoaded } from "./history-pages.js";
-import { RevertButton } from "./revert-button.js";
 import { SimilarActors } from "./similar-actors.js";
 
 const PAGE_ENTRIES = 50;
@@ -60,14 +58,11 @@ export const DeletedList = ({ route }: { readonly route: HistoryRoute }) => {
       type: "actions",
       cell: (entry) =>
         canWrite &&
-        mayWrite(areas, entry.attributes) &&
-        (!schema.canUndelete ? (
-          <RevertButton label="Revert…" isSmall {...revertTarget(entry.deletion)} />
-        ) : (
+        mayWrite(areas, entry.attributes) && (
           <Button isSmall icon={ArchiveRestore} onClick={() => void restore(entry)}>
             Restore<span class="unseen"> {labelOf(entry, schema)}</span>
           </Button>
-        )),
+        ),
     },
   ];
   return (

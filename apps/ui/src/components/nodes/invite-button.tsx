@@ -123,7 +123,7 @@ const InviteDialog = ({ rows, onClose }: InviteDialogProps) => {
               value={form.ttl}
               onValue={(ttl) => change({ ttl })}
             />
-            {isSite && can.manageSites && (
+            {isSite && can.manageMembers && (
               <SelectField
                 label="Report as overdue after"
                 choices={EXPECT_CHOICES}

@@ -1,5 +1,5 @@
 import { hrefOf } from "../../model/app-route.js";
-import { isOutboundOnly, labelOf, type NodeRow, ownProblemOf } from "../../model/node-rows.js";
+import { isOutboundOnly, labelOf, type NodeRow } from "../../model/node-rows.js";
 import { formatBytes, formatCount } from "../../model/quantity.js";
 import { headingOf } from "../../model/sentence.js";
 import { Age } from "../age.js";
@@ -12,7 +12,7 @@ export const NodeFacts = ({ row }: { readonly row: NodeRow }) => {
   const { status } = useShell().overview;
   const { name, isSelf, state, tone, isOnline, lastSeenAt, version, member, partner } = row;
   const { contact, joinedAt } = member ?? {};
-  const problem = isSelf ? undefined : ownProblemOf(member);
+  const problem = isSelf ? undefined : member?.report?.worst;
   const follows = isSelf ? status.site?.follows : contact?.follows;
   const serverUuid = isSelf ? status.serverUuid : partner?.peer?.serverUuid;
   return (

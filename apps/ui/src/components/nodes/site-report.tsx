@@ -22,8 +22,7 @@ const highlighted = (text: string, tone: Tone | undefined) => (tone ? <ToneText 
 export const SiteReport = ({ member }: { readonly member: MemberJson | undefined }) => {
   const health = member?.contact?.health;
   if (health === undefined) return null;
-  const { clockAheadSeconds, diskFreeBytes, isDetailed, omittedConditions, reportedAt, unsentEntries, warnings } =
-    health;
+  const { clockAheadSeconds, diskFreeBytes, omittedConditions, reportedAt, unsentEntries, warnings } = health;
   const findings = reportedFindings(member?.origin ?? "", health);
   return (
     <>
@@ -31,8 +30,7 @@ export const SiteReport = ({ member }: { readonly member: MemberJson | undefined
         title="Report from the site"
         description={
           <>
-            Received <Age at={reportedAt} />.{" "}
-            {!isDetailed && "Upgrade the site and the full nodes to get a full report."}
+            Received <Age at={reportedAt} />.
           </>
         }
       >

@@ -75,10 +75,7 @@ const BackupTile = () => {
   }
   if (answer && overview.status.site) return <Tile {...tile} value="—" note="Back up a full node instead" />;
   if (answer) return <Tile {...tile} value="Never" note="Make the first backup" isWarning />;
-  // An older daemon reports only scheduled backups, and reports them in its status.
-  const at = overview.status.backups?.lastAt;
-  if (at !== undefined && Date.parse(at) > 0) return <Tile {...tile} value={<Age at={at} />} note="On this node" />;
-  return <Tile {...tile} value="—" note={failure === undefined ? "Loading…" : "Not reported by this node"} />;
+  return <Tile {...tile} value="—" note={failure === undefined ? "Loading…" : "Could not be read"} />;
 };
 
 interface TileProps {

@@ -17,12 +17,11 @@ import { PagedTable } from "../paged-table.js";
 import { Panel } from "../panel.js";
 import { useShell } from "../shell-context.js";
 import type { Column } from "../table.js";
-import { OlderDaemon } from "./older-daemon.js";
 
 /** Renders the node's backups, with buttons to create and download a backup. */
 export const BackupPanel = () => {
   const { daemon, can, overview, poll } = useShell();
-  const [{ answer, failure, isUnsupported }, reload] = usePolled(daemon.backups);
+  const [{ answer, failure }, reload] = usePolled(daemon.backups);
   const [told, setTold] = useState<{ readonly tone: Tone; readonly text: string } | undefined>();
   const isRunning = told?.tone === "under-way";
   const backUp = async (): Promise<void> => {
@@ -48,7 +47,7 @@ export const BackupPanel = () => {
               Download a new backup
             </LinkButton>
           )}
-          {can.backUp && (
+          {can.operate && (
             <Button variant="primary" icon={Archive} aria-disabled={isRunning} onClick={() => void backUp()}>
               Back up now
             </Button>
@@ -58,9 +57,8 @@ export const BackupPanel = () => {
     >
       <div class="outcome-lines" role="status">
         {told && <Callout tone={told.tone}>{told.text}</Callout>}
-        {failure !== undefined && !isUnsupported && <Callout tone="trouble">{failure}</Callout>}
+        {failure !== undefined && <Callout tone="trouble">{failure}</Callout>}
       </div>
-      {isUnsupported && <OlderDaemon command="concordat backup concordat.backup" />}
       {answer && <Backups answer={answer} />}
     </Panel>
   );
@@ -100,7 +98,7 @@ const Backups = ({ answer: { last, schedule, directory, files, isEncrypted } }: 
       ) : (
         <PagedTable
           label="backups"
-          columns={can.backUp ? [...COLUMNS, DOWNLOAD] : COLUMNS}
+          columns={can.operate ? [...COLUMNS, DOWNLOAD] : COLUMNS}
           rows={files}
           keyOf={({ name }) => name}
           pageSize={10}

@@ -4,6 +4,7 @@ import { TWINS } from "../../model/command-twin.js";
 import { constraintLabels, type Settings, settingsOf, settingsText, splitName } from "../../model/schema-form.js";
 import { ActionDialog, type ActionOutcome } from "../action-dialog.js";
 import { Badge } from "../badge.js";
+import { Callout } from "../callout.js";
 import { DialogButton } from "../dialog-button.js";
 import { EmptyState } from "../empty-state.js";
 import { Panel } from "../panel.js";
@@ -11,12 +12,11 @@ import { useShell } from "../shell-context.js";
 import { type Column, Table } from "../table.js";
 import { useUnchanged } from "../use-unchanged.js";
 import { AttributeDialog, MERGE_TYPES } from "./attribute-dialog.js";
-import { OlderDaemon } from "./older-daemon.js";
 
 /** Renders the cluster's shared schema, with one table for each kind. */
 export const SchemaPanel = () => {
   const { overview, can } = useShell();
-  if (overview.rules === undefined) return <OlderDaemon />;
+  if (overview.rules === undefined) return <Callout tone="trouble">The node cannot read its schema.</Callout>;
   // The node still lists attributes whose settings were removed, so filter those attributes out.
   const rules = overview.rules.filter((rule) => rule.rules.length > 0).toSorted((a, b) => a.name.localeCompare(b.name));
   const kinds = [...new Set(overview.rules.map(({ name }) => splitName(name).kind))].sort();

@@ -13,13 +13,12 @@ import { PagedTable } from "../paged-table.js";
 import { Panel } from "../panel.js";
 import { useShell } from "../shell-context.js";
 import type { Column } from "../table.js";
-import { OlderDaemon } from "./older-daemon.js";
 import { CreateTokenDialog, RevokeTokenDialog } from "./token-dialogs.js";
 
 /** Renders the tokens that applications use to access the HTTP API. */
 export const TokenPanel = () => {
   const { daemon, can } = useShell();
-  const [{ answer, failure, isUnsupported }, reload] = usePolled(daemon.tokens);
+  const [{ answer, failure }, reload] = usePolled(daemon.tokens);
   // The dialog is rendered outside the token's row, because it must still show its result after the row has been
   // removed.
   const [revoked, setRevoked] = useState<TokenJson | undefined>();
@@ -45,8 +44,7 @@ export const TokenPanel = () => {
         )
       }
     >
-      {isUnsupported && <OlderDaemon command="concordat token list" />}
-      {failure !== undefined && !isUnsupported && <Callout tone="trouble">{failure}</Callout>}
+      {failure !== undefined && <Callout tone="trouble">{failure}</Callout>}
       {answer?.tokens.length === 0 && (
         <EmptyState icon={KeyRound} title="No API tokens">
           Give each application its own token, so that you can revoke one without affecting the others.

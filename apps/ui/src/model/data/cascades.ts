@@ -1,9 +1,8 @@
 import type { SchemaJson } from "@concordat/http-api/json";
 
 /**
- * Returns the kinds whose entries are deleted together with an entry of one of `kinds`, including grandchildren. An
- * older node does not say which references cascade, so every reference to a parent counts there. The result contains
- * `undefined` if entries of any kind can be deleted.
+ * Returns the kinds whose entries are deleted together with an entry of one of `kinds`, including grandchildren. The
+ * result contains `undefined` if entries of any kind can be deleted.
  */
 export const findCascadedKinds = (
   schema: SchemaJson,
@@ -24,6 +23,6 @@ export const findCascadedKinds = (
 export const listCascadingReferences = (schema: SchemaJson) =>
   [[undefined, schema.attributes] as const, ...Object.entries(schema.kinds ?? {})].flatMap(([kind, attributes]) =>
     Object.entries(attributes)
-      .filter(([, { belongs, cascades }]) => (schema.canUndelete ? cascades : belongs))
+      .filter(([, { cascades }]) => cascades)
       .map(([attribute, { target }]) => ({ kind, attribute, target })),
   );
