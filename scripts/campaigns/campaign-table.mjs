@@ -203,18 +203,16 @@ export const CAMPAIGNS = {
     tests: endToEnd("damage/campaign"),
     env: ({ first, count }) => ({ CONCORDAT_DAMAGE_FIRST: first, CONCORDAT_DAMAGE_TRIALS: count }),
     options: {
-      released: { type: "boolean", variable: "CONCORDAT_DAMAGE_RELEASED" },
       verbose: { type: "boolean", variable: "CONCORDAT_DAMAGE_VERBOSE" },
     },
   },
   holes: {
-    about: "Histories with damaged entries, and a sixth as many next to version 0.7.0",
+    about: "Histories with damaged entries",
     count: 300,
     tests: endToEnd("damage/random-damage"),
     env: ({ first, count }) => ({
       CONCORDAT_HOLES_SEED: first,
       CONCORDAT_HOLES_RUNS: count,
-      CONCORDAT_HOLES_RELEASED_RUNS: Math.ceil(count / 6),
     }),
   },
   fuzz: {

@@ -9,6 +9,7 @@ import { promisify } from "node:util";
 import type { Examination, Finding } from "@concordat/cli/testing";
 import { createIdentity, saveIdentity } from "@concordat/identity";
 import { describe, expect, it, onTestFinished } from "vitest";
+import { PREVIOUS_RELEASE } from "../released/releases.js";
 import { CLI, runCommand } from "../testing/command.js";
 import { eventually } from "../testing/eventually.js";
 import { freePort } from "../testing/free-port.js";
@@ -206,8 +207,8 @@ describe("doctor", () => {
 });
 
 describe("concordat doctor --upgrade", () => {
-  it("reports whether a node running the first release is ready to be upgraded", async () => {
-    const program = await unpackProgram("06b3216");
+  it("reports whether a node running the previous release is ready to be upgraded", async () => {
+    const program = await unpackProgram(PREVIOUS_RELEASE);
     onTestFinished(() => rm(program, { recursive: true }));
     const node = await createNode();
     node.program = commandLineOf(program);
@@ -220,13 +221,13 @@ describe("concordat doctor --upgrade", () => {
     const before = await ask();
     expect(before).toMatchObject({
       exitCode: 6,
-      stdout: expect.stringMatching(/^Not ready to upgrade from 0\.1\.0/),
+      stdout: expect.stringMatching(/^Not ready to upgrade from 1\.5\.0/),
     });
     const [, command = ""] = /\$ concordat (backup .*)/.exec(before.stdout) ?? [];
     expect(await runCommand(command.split(" "), { cwd: node.directory })).toMatchObject({ exitCode: 0 });
     expect(await ask()).toMatchObject({
       exitCode: 0,
-      stdout: expect.stringMatching(/^Ready to upgrade from 0\.1\.0/),
+      stdout: expect.stringMatching(/^Ready to upgrade from 1\.5\.0/),
     });
   });
 });

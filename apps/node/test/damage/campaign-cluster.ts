@@ -61,16 +61,10 @@ export const serveOptions = ({ ports }: Machines, role: Role, directory: string,
   origin: isSite(role, side) ? undefined : `repl://127.0.0.1:${ports[side]}`,
 });
 
-/** @param releasedLibrary The release whose storage adapter writes the files. By default, this version writes them. */
-export const prepareCluster = async (
-  machines: Machines,
-  role: Role,
-  directory: string,
-  releasedLibrary?: string,
-): Promise<PreparedCluster> => {
+export const prepareCluster = async (machines: Machines, role: Role, directory: string): Promise<PreparedCluster> => {
   const { victim, partner } = machines;
   const [founder, joiner] = sidesOf(role);
-  const open = (side: Side) => machines[side].call("open", join(directory, side), releasedLibrary);
+  const open = (side: Side) => machines[side].call("open", join(directory, side));
   for (const side of [founder, joiner]) {
     await open(side);
     await machines[side].call("serve", serveOptions(machines, role, directory, side));

@@ -28,11 +28,10 @@ const contentOf = (entries) =>
   Object.fromEntries(entries.filter(Boolean).map((entry) => [entry.uuid, entry.attributes]));
 
 const calls = {
-  open: async (directory, releasedLibrary) => {
-    const adapter = releasedLibrary ? (await import(releasedLibrary)).lmdb.lmdbStorage : lmdbStorage;
+  open: async (directory) => {
     warnings = [];
     served = undefined;
-    replica = await openReplica({ storage: adapter(directory), attributes, log });
+    replica = await openReplica({ storage: lmdbStorage(directory), attributes, log });
   },
   serve: async (options) => {
     served = await serve(replica, { ...options, log });

@@ -7,7 +7,6 @@ import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { Random } from "../fuzz/random.js";
 import { freePort } from "../testing/free-port.js";
-import { unpackProgram } from "../testing/released-program.js";
 import { type Machines, type PreparedCluster, prepareCluster, ROLES } from "./campaign-cluster.js";
 import { DamageTrial, FAILURES } from "./damage-trial.js";
 import type { Target } from "./file-damage.js";
@@ -16,10 +15,8 @@ import { NodeProcess } from "./node-process.js";
 const TRIALS = Number(process.env.CONCORDAT_DAMAGE_TRIALS ?? 24);
 const SEED = 1;
 const FIRST = Number(process.env.CONCORDAT_DAMAGE_FIRST ?? 0);
-const IS_RELEASED = process.env.CONCORDAT_DAMAGE_RELEASED === "true";
 const IS_VERBOSE = process.env.CONCORDAT_DAMAGE_VERBOSE === "true";
 
-const LAST_RELEASE_WITHOUT_CHECKSUMS = "262a7a6";
 const TARGETS: readonly Target[] = ["database", "database", "database", "database", "log", "small file"];
 
 const startMachines = async (): Promise<Machines> => {
@@ -41,16 +38,11 @@ const describeRestarts = (restarts: readonly Restart[]): string => {
 };
 
 it("contains random damage to a node's files", { timeout: Math.max(600_000, 10_000 * TRIALS) }, async () => {
-  const base = await (IS_RELEASED
-    ? unpackProgram(LAST_RELEASE_WITHOUT_CHECKSUMS)
-    : mkdtemp(join(tmpdir(), "concordat-damage-")));
+  const base = await mkdtemp(join(tmpdir(), "concordat-damage-"));
   onTestFinished(() => rm(base, { recursive: true }));
   const machines = await startMachines();
   const clusters: PreparedCluster[] = [];
-  for (const role of ROLES)
-    clusters.push(
-      await prepareCluster(machines, role, join(base, role), IS_RELEASED ? join(base, "dist/library.mjs") : undefined),
-    );
+  for (const role of ROLES) clusters.push(await prepareCluster(machines, role, join(base, role)));
 
   for (const cluster of clusters) {
     const control = new DamageTrial(machines, {
@@ -83,6 +75,5 @@ it("contains random damage to a node's files", { timeout: Math.max(600_000, 10_0
   }
   new Console(process.stdout).table(counts);
   process.stdout.write(`${describeRestarts(restarts)}\n`);
-  // Without checksums, some damage is expected to go unnoticed.
-  if (!IS_RELEASED) expect(failed, "Repeat trial N with: npm run campaign damage -- --seed N").toEqual([]);
+  expect(failed, "Repeat trial N with: npm run campaign damage -- --seed N").toEqual([]);
 });

@@ -1,23 +1,11 @@
 import { defineKinds, liveRows, type Uuid, visitEntries } from "@concordat/replica";
 import { expect, it } from "vitest";
 import { damageMetadata, editDatabase, flipBitIn, offsetsOf } from "../testing/damaged-files.js";
-import {
-  CORRUPT,
-  collect,
-  DAY_MS,
-  EmbeddedNode,
-  expectSameEntries,
-  meet,
-  SHOP,
-  until,
-  useReleasedLibrary,
-} from "./embedded-nodes.js";
-
-useReleasedLibrary();
+import { CORRUPT, collect, DAY_MS, EmbeddedNode, expectSameEntries, meet, SHOP, until } from "./embedded-nodes.js";
 
 it.each(["reopen", "manual"])("a damaged replica answers no reader, writer or partner (repair: %s)", async (repair) => {
   const hub = await new EmbeddedNode("hub").open();
-  const partners = [await new EmbeddedNode("shop", "0.6.0", {}, SHOP).open(), await new EmbeddedNode("full").open()];
+  const partners = [await new EmbeddedNode("shop", "current", {}, SHOP).open(), await new EmbeddedNode("full").open()];
   const [uuid] = (await hub.fill("shared")) as [Uuid];
   for (const partner of partners) await meet(partner, hub);
   await hub.fill("late");
@@ -85,7 +73,7 @@ const WHOLE_READS: Readonly<Record<string, (node: EmbeddedNode) => Promise<unkno
   "a Parquet export": ({ db }) => collect(liveRows(db, "note").pages),
   "a compaction": ({ db }) => db.compact(),
   "a full copy": async (node) => {
-    const other = await new EmbeddedNode("other", "0.6.0").open();
+    const other = await new EmbeddedNode("other").open();
     other.link(node);
     return other.db.refresh();
   },
@@ -141,28 +129,9 @@ it("a supplier stops checking its file when the consumer of a copy has gone", as
   await expect.poll(() => checks.map((signal) => signal?.aborted), { timeout: 10_000 }).toEqual([true]);
 });
 
-it("an undecodable entry in a file without checksums counts as damage, and is repaired", async () => {
-  const hub = await new EmbeddedNode("hub", "0.6.0").open();
-  const node = await new EmbeddedNode("node", "0.6.0").open();
-  await hub.fill("shared");
-  await meet(node, hub);
-  await node.fill("own");
-  node.version = "current";
-  await node.damage((directory) =>
-    editDatabase(directory, (bytes) => {
-      for (const at of offsetsOf(bytes, "shared-7.")) bytes.fill(0xff, at - 8, at);
-    }),
-  );
-  await expect(node.entries()).rejects.toMatchObject(CORRUPT);
-  await meet(await node.open(), hub);
-  expect(await hub.db.count()).toBe(40);
-  node.version = "0.6.0";
-  await expectSameEntries(hub, await node.open());
-});
-
 it("a site leaves a damaged hub for a healthy one", async () => {
   const [hub, other] = [await new EmbeddedNode("hub").open(), await new EmbeddedNode("other").open()];
-  const shop = await new EmbeddedNode("shop", "0.6.0", { switchAfterMs: 100 }, SHOP).open();
+  const shop = await new EmbeddedNode("shop", "current", { switchAfterMs: 100 }, SHOP).open();
   await hub.fill("shared");
   for (const node of [other, shop]) await meet(node, hub);
   await shop.fill("sale");

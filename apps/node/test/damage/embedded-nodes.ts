@@ -7,25 +7,25 @@ import * as replica from "@concordat/replica";
 import type { Storage } from "@concordat/storage";
 import * as lmdb from "@concordat/storage-lmdb";
 import { afterAll, beforeAll, expect, onTestFinished } from "vitest";
-import { damageMetadata, flipBitIn, WITHOUT_CHECKSUMS } from "../testing/damaged-files.js";
+import { PREVIOUS_RELEASE } from "../released/releases.js";
+import { damageMetadata, flipBitIn } from "../testing/damaged-files.js";
 import { eventually } from "../testing/eventually.js";
 import { type ReleasedSyncLibrary, syncLibraryOf, unpackProgram } from "../testing/released-program.js";
 
-export type Version = "current" | keyof typeof RELEASES;
+export type Version = "current" | "previous";
 
 export const SHOP: SiteOptions = { reads: ["north"], writes: ["north"] };
 export const DAY_MS = 86_400_000;
 export const CORRUPT = { code: "database_corrupt" };
 
-const RELEASES = { "0.6.0": WITHOUT_CHECKSUMS, "0.7.0": "bc1cb67" };
-const released = new Map<Version, ReleasedSyncLibrary>();
+let previous: ReleasedSyncLibrary;
 
-/** Loads the libraries of a released version for the tests of one file. */
-export const useReleasedLibrary = (version: keyof typeof RELEASES = "0.6.0"): void => {
+/** Loads the libraries of the previous release, so that a test can open the files which that release has left. */
+export const usePreviousLibrary = (): void => {
   let program: string;
   beforeAll(async () => {
-    program = await unpackProgram(RELEASES[version]);
-    released.set(version, await syncLibraryOf(program));
+    program = await unpackProgram(PREVIOUS_RELEASE);
+    previous = await syncLibraryOf(program);
   });
   afterAll(() => rmSync(program, { recursive: true }));
 };
@@ -55,8 +55,7 @@ export class EmbeddedNode {
 
   async open(): Promise<this> {
     await this.db?.close();
-    const library =
-      this.version === "current" ? { replica, lmdb } : (released.get(this.version) as ReleasedSyncLibrary);
+    const library = this.version === "current" ? { replica, lmdb } : previous;
     this.db = (await library.replica.openReplica({
       storage: this.wrap(library.lmdb.lmdbStorage(this.directory)),
       attributes: { sold: { merge: "counter" } },

@@ -5,18 +5,7 @@ import type { Uuid } from "@concordat/crdt";
 import { type DiscardedEntry, defineKinds, type KindReplica, type SiteOptions } from "@concordat/replica";
 import { memoryStorage, StorageError } from "@concordat/storage";
 import { expect, it } from "vitest";
-import {
-  CORRUPT,
-  collect,
-  EmbeddedNode,
-  expectSameEntries,
-  meet,
-  SHOP,
-  until,
-  useReleasedLibrary,
-} from "./embedded-nodes.js";
-
-useReleasedLibrary("0.7.0");
+import { CORRUPT, collect, EmbeddedNode, expectSameEntries, meet, SHOP, until } from "./embedded-nodes.js";
 
 const kinds = defineKinds({
   order: {
@@ -259,23 +248,12 @@ it("a backup needs an acknowledgement, and records the holes", async () => {
   const backup = await collect((await node.open()).db.backup());
   const restored = new EmbeddedNode("restored");
   const inMemory = new EmbeddedNode("memory", "current", { storage: memoryStorage() });
-  for (const one of [restored, inMemory, new EmbeddedNode("released", "0.7.0")]) {
+  for (const one of [restored, inMemory]) {
     await (await one.open()).db.restore({ backup: Readable.from(backup) });
     await expect(one.db.get(shared[0]), one.name).rejects.toMatchObject(CORRUPT);
   }
   await meet(restored, hub);
   await expectSameEntries(hub, restored);
-});
-
-it("version 0.7.0 treats a database with holes as damaged, and repairs it", async () => {
-  const { hub, node } = await startPair();
-  await node.spoil("shared-7.");
-  await node.fill("sale");
-  node.version = "0.7.0";
-  expect((await node.open()).db.status().damage).toBeDefined();
-  await meet(node, hub);
-  expect(await hub.db.count()).toBe(40);
-  await expectSameEntries(hub, node);
 });
 
 it("a full disk or a crash while entries are fetched leaves the holes as they were", async () => {

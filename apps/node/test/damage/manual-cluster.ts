@@ -40,11 +40,9 @@ export class ManualCluster {
   nowMs = 1_800_000_000_000;
   #isCopying = false;
 
-  /** @param released the name of the node that runs version 0.7.0. */
   constructor(
     topology: Topology,
     private readonly random: Random,
-    released?: string,
   ) {
     const links = TOPOLOGIES[topology].map((link) => link.split(" "));
     const ofNodes = new Random(random.below(2 ** 30));
@@ -63,7 +61,7 @@ export class ManualCluster {
     };
     this.nodes = [...new Set(links.flat())].map((name) => {
       const site = name.startsWith("s") ? { reads: ["all", "shared", name], writes: ["shared", name] } : undefined;
-      return new EmbeddedNode(name, name === released ? "0.7.0" : "current", options, site);
+      return new EmbeddedNode(name, "current", options, site);
     });
     this.pairs = links.flatMap((link): Pair[] => {
       const [one, other] = link.map((name) => this.nodes.find((node) => node.name === name)) as unknown as Pair;

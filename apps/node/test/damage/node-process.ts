@@ -7,7 +7,7 @@ export type Content = Readonly<Record<string, Readonly<Record<string, unknown>>>
 
 /** The calls that `campaign-node.mjs` answers. */
 interface Calls {
-  open(directory: string, releasedLibrary?: string): void;
+  open(directory: string): void;
   serve(options: ServeOptions): void;
   stopServing(): void;
   invite(options: InviteOptions): string;

@@ -3,13 +3,11 @@
 
 import { afterAll, expect, it } from "vitest";
 import { Random } from "../fuzz/random.js";
-import { type EmbeddedNode, useReleasedLibrary } from "./embedded-nodes.js";
+import type { EmbeddedNode } from "./embedded-nodes.js";
 import { ManualCluster, PURGE_AGE_MS, TOPOLOGIES, type Topology } from "./manual-cluster.js";
 import { SalesLedger } from "./sales-ledger.js";
 
-useReleasedLibrary("0.7.0");
-
-const { CONCORDAT_HOLES_SEED = 1, CONCORDAT_HOLES_RUNS, CONCORDAT_HOLES_RELEASED_RUNS = 2 } = process.env;
+const { CONCORDAT_HOLES_SEED = 1, CONCORDAT_HOLES_RUNS } = process.env;
 const STEPS = 120;
 const ROUNDS_MAX = 12;
 
@@ -23,18 +21,13 @@ it.each(seeds(CONCORDAT_HOLES_RUNS ?? 4))("survives random damage with CONCORDAT
   runHistory(seed, Object.keys(TOPOLOGIES)[seed % 4] as Topology),
 );
 
-it.each(seeds(CONCORDAT_HOLES_RELEASED_RUNS))(
-  "survives it next to version 0.7.0 with CONCORDAT_HOLES_SEED=%i",
-  (seed) => (seed % 2 === 0 ? runHistory(seed, "hubs", seed % 4 === 0 ? "h1" : "h2") : runHistory(seed, "sole", "s1")),
-);
-
 it("keeps the current entries between two gaps that one old page spans", () => runHistory(1_030, "mesh"));
 
 it("ignores an empty row from the unused space of a damaged page", () => runHistory(82_015, "chain"));
 
-const runHistory = async (seed: number, topology: Topology, released?: string): Promise<void> => {
-  const random = Random.ofCase(seed, released ? 1 : 0);
-  const cluster = new ManualCluster(topology, random, released);
+const runHistory = async (seed: number, topology: Topology): Promise<void> => {
+  const random = Random.ofCase(seed, 0);
+  const cluster = new ManualCluster(topology, random);
   const ledger = new SalesLedger(random, cluster.trace);
   const [hub, ...others] = cluster.nodes as [EmbeddedNode, ...EmbeddedNode[]];
   try {
@@ -74,7 +67,7 @@ const takeSteps = async (cluster: ManualCluster, ledger: SalesLedger, random: Ra
       if (!node.db.status().holes) trace.push(`${node.name} purges: ${JSON.stringify(await node.db.purge())}`);
     } else {
       const { name } = ledger.pick();
-      for (const one of nodes.filter((other) => other.version === "current" && (other === node || random.oneIn(6)))) {
+      for (const one of nodes.filter((other) => other === node || random.oneIn(6))) {
         await cluster.damage(one, random.pick([name, name, name, ledger.pick().name, undefined]));
         await ledger.check(one);
       }

@@ -7,10 +7,10 @@ import { expect, it } from "vitest";
 import { campaignTimeoutMs } from "../../../../vitest.defaults.js";
 import { Random } from "../fuzz/random.js";
 import { editDatabase } from "../testing/damaged-files.js";
-import { CORRUPT, DAY_MS, EmbeddedNode, expectSameEntries, meet, SHOP, useReleasedLibrary } from "./embedded-nodes.js";
+import { CORRUPT, DAY_MS, EmbeddedNode, expectSameEntries, meet, SHOP, usePreviousLibrary } from "./embedded-nodes.js";
 import { damageFile } from "./file-damage.js";
 
-useReleasedLibrary("0.7.0");
+usePreviousLibrary();
 
 const { CONCORDAT_REPAIR_SEED = 1, CONCORDAT_REPAIR_TRIALS } = process.env;
 
@@ -59,10 +59,10 @@ const sell = async ({ db }: EmbeddedNode, first: number, count: number): Promise
   }
 };
 
-/** Returns a closed hub, and two closed partners of version 0.7.0 that have only the first half of its sales. */
+/** Returns a closed hub, and two closed partners that have only the first half of its sales. */
 const prepareChain = async (sales = 20) => {
   const hub = await new EmbeddedNode("hub", "current", OPTIONS).open();
-  const partners = [new EmbeddedNode("full", "0.7.0", OPTIONS), new EmbeddedNode("shop", "0.7.0", OPTIONS, SHOP)];
+  const partners = [new EmbeddedNode("full", "current", OPTIONS), new EmbeddedNode("shop", "current", OPTIONS, SHOP)];
   await sell(hub, 0, sales);
   for (const partner of partners) await meet(await partner.open(), hub);
   // The restart leaves older versions of many pages in the file.
@@ -213,13 +213,17 @@ it("waits for a partner if new damage hits an unfinished repair", async () => {
   expect((await hub.copy().open()).db.status().damage).toBeDefined();
 });
 
-it("repairs a directory that version 0.7.0 has salvaged", async () => {
-  const [hub, node] = [await new EmbeddedNode("hub").open(), await new EmbeddedNode("node", "0.7.0").open()];
+it("repairs a directory that the previous release has salvaged", async () => {
+  const [hub, node] = [
+    await new EmbeddedNode("hub", "previous").open(),
+    await new EmbeddedNode("node", "previous").open(),
+  ];
   await hub.fill("shared");
   await meet(node, hub);
   await node.fill("own");
-  await node.spoil("shared-7.");
-  node.version = "current";
+  await node.disable("shared-7.");
+  for (const one of [hub, node]) one.version = "current";
+  await hub.open();
   expect((await node.open()).db.status().damage).toBeDefined();
   await meet(node, hub);
   expect(await hub.db.count()).toBe(40);

@@ -7,23 +7,11 @@ import { type Storage, StorageError } from "@concordat/storage";
 import { lmdbStorage } from "@concordat/storage-lmdb";
 import { describe, expect, it } from "vitest";
 import { damageMetadata, databaseFile, editDatabase, flipBitIn } from "../testing/damaged-files.js";
-import {
-  collect,
-  DAY_MS,
-  EmbeddedNode,
-  expectSameEntries,
-  meet,
-  SHOP,
-  until,
-  useReleasedLibrary,
-  type Version,
-} from "./embedded-nodes.js";
-
-useReleasedLibrary();
+import { collect, DAY_MS, EmbeddedNode, expectSameEntries, meet, SHOP, until } from "./embedded-nodes.js";
 
 /** Sets up a node with 20 unsent entries, 20 unsent increments and an unsent deletion. Its hub has also written. */
-const withUnsentWrites = async (site?: SiteOptions, version: Version = "0.6.0", aheadMs = 0) => {
-  const hub = await new EmbeddedNode("hub", version, { history: true }).open();
+const withUnsentWrites = async (site?: SiteOptions, aheadMs = 0) => {
+  const hub = await new EmbeddedNode("hub", "current", { history: true }).open();
   const node = await new EmbeddedNode("node", "current", {}, site).open();
   const [counter, deletedHere, deletedThere] = (await hub.fill("shared")) as [Uuid, Uuid, Uuid];
   await meet(node, hub);
@@ -64,7 +52,7 @@ describe.each([
 
   it.each([0, 60])("keeps its readable writes, and vouches for no lost write, after %i days offline", async (days) => {
     const { hub, node, own, token, totals } = await withUnsentWrites(site);
-    const third = await new EmbeddedNode("third", "0.6.0").open();
+    const third = await new EmbeddedNode("third").open();
     for (const one of [hub, node, third]) one.aheadMs = days * DAY_MS;
     await meet(third, hub);
     await hub.db.purge();
@@ -99,7 +87,7 @@ describe.each([
     ["shared-7.", 38],
     ["own-7.", 37],
   ])("corrects the timestamps of a clock that was ahead, after damage to %s", async (text, entries) => {
-    const { hub, node, totals } = await withUnsentWrites(site, "0.6.0", DAY_MS);
+    const { hub, node, totals } = await withUnsentWrites(site, DAY_MS);
     await node[harm](text);
     await meet(node, hub);
     expect(await totals()).toEqual({ entries, sold: 25 });
@@ -107,7 +95,7 @@ describe.each([
   });
 
   it("reports a loss until a full node acknowledges it, and keeps the damaged files until a compaction", async () => {
-    const { hub, node } = await withUnsentWrites(site, "current");
+    const { hub, node } = await withUnsentWrites(site);
     await node[harm]("own-7.");
     await meet(node, hub);
     const originals = () => readdirSync(node.directory).filter((name) => name.includes(".damaged-"));
@@ -203,8 +191,8 @@ it("a repair keeps no history record of a lost increment, which a revert would s
 });
 
 it("a site delivers again the sale that its hub had acknowledged and then lost", async () => {
-  const other = await new EmbeddedNode("other", "0.6.0").open();
-  const shop = await new EmbeddedNode("shop", "0.6.0", {}, SHOP).open();
+  const other = await new EmbeddedNode("other").open();
+  const shop = await new EmbeddedNode("shop", "current", {}, SHOP).open();
   const hub = await new EmbeddedNode("hub").open();
   await other.fill("shared");
   await meet(hub, other);
@@ -291,7 +279,7 @@ it("a site survives the loss of any one page, including the pages of the server 
 });
 
 it.each(["healthy", "offline", "damaged"])("a damaged site is repaired at once if its own hub is %s", async (state) => {
-  const { hub, node } = await withUnsentWrites(SHOP, "current");
+  const { hub, node } = await withUnsentWrites(SHOP);
   const other = await new EmbeddedNode("other").open();
   await meet(other, hub);
   await node.spoil("shared-7.");

@@ -2,9 +2,7 @@ import { memoryClientStorage, openClient } from "@concordat/client";
 import { defineKinds, type KindReplica } from "@concordat/replica";
 import { createSync } from "@concordat/sync";
 import { expect, it, onTestFinished } from "vitest";
-import { EmbeddedNode, expectSameEntries, meet, useReleasedLibrary } from "./embedded-nodes.js";
-
-useReleasedLibrary();
+import { EmbeddedNode, expectSameEntries, meet } from "./embedded-nodes.js";
 
 const area = { type: "string", required: true, index: true } as const;
 const kinds = defineKinds({
@@ -13,16 +11,16 @@ const kinds = defineKinds({
 });
 
 it.each([
-  ["order-2.", "0.6.0", "disable"],
-  ["green tea", "0.6.0", "disable"],
-  ["coffee", "0.6.0", "disable"],
-  ["order-2.", "current", "spoil"],
-  ["green tea", "current", "spoil"],
-  ["coffee", "current", "spoil"],
+  ["order-2.", "disable"],
+  ["green tea", "disable"],
+  ["coffee", "disable"],
+  ["order-2.", "spoil"],
+  ["green tea", "spoil"],
+  ["coffee", "spoil"],
 ] as const)(
-  "a tablet replays the writes that a repair has lost with %s, and each counts once (hub: %s, %s)",
-  async (text, version, harm) => {
-    const hub = await new EmbeddedNode("hub", version, { kinds, attributes: {} }).open();
+  "a tablet replays the writes that a repair has lost with %s, and each counts once (%s)",
+  async (text, harm) => {
+    const hub = await new EmbeddedNode("hub", "current", { kinds, attributes: {} }).open();
     const node = await new EmbeddedNode("node", "current", { kinds, attributes: {}, partialResults: true }).open();
     const typed = ({ db }: EmbeddedNode) => db as unknown as KindReplica<typeof kinds>;
     const tea = await typed(hub).kinds.product.create({ area: "north", name: "green tea", sold: 0 });

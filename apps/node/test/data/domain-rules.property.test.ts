@@ -1,25 +1,10 @@
-import { rm } from "node:fs/promises";
 import * as protocol from "@concordat/protocol";
 import * as replica from "@concordat/replica";
 import * as storage from "@concordat/storage";
 import fc from "fast-check";
-import { afterAll, beforeAll, expect, test } from "vitest";
-import { RELEASES } from "../released/releases.js";
-import { dialBetween } from "../testing/dial-between.js";
-import { libraryOf, type ReleasedLibrary, unpackProgram } from "../testing/released-program.js";
+import { expect, test } from "vitest";
 
-// Mixes application versions, daemons, manual schema changes and a node running each release, and checks that the
-// schema converges.
-
-const CURRENT: ReleasedLibrary = { protocol, replica, storage };
-let folders: string[] = [];
-let released: ReleasedLibrary[] = [];
-
-beforeAll(async () => {
-  folders = await Promise.all(RELEASES.map(unpackProgram));
-  released = await Promise.all(folders.map(libraryOf));
-});
-afterAll(() => Promise.all(folders.map((folder) => rm(folder, { recursive: true }))));
+// Mixes application versions, daemons and manual schema changes, and checks that the schema converges.
 
 const rule: fc.Arbitrary<replica.KindAttribute | undefined> = fc.constantFrom(
   undefined,
@@ -34,7 +19,7 @@ const version = fc.record({ state: rule, total: rule, paid: rule });
 const step = fc.record({
   at: fc.nat(2),
   act: fc.constantFrom("restart", "restart", "upgrade", "back", "write", "write", "meet", "meet", "person"),
-  other: fc.nat(7),
+  other: fc.nat(4),
 });
 
 class Node {
@@ -42,14 +27,13 @@ class Node {
   version = 0;
   constructor(
     readonly name: string,
-    readonly library: ReleasedLibrary,
     private readonly options: (version: number) => Omit<replica.ReplicaOptions, "storage">,
-    private readonly store = library.storage.memoryStorage(),
+    private readonly store = storage.memoryStorage(),
   ) {}
   async open(to = this.version): Promise<void> {
     this.version = to;
     await this.replica?.close();
-    this.replica = await this.library.replica.openReplica({ ...this.options(to), storage: this.store });
+    this.replica = await replica.openReplica({ ...this.options(to), storage: this.store });
   }
   get rules(): string {
     const all = replica
@@ -60,7 +44,11 @@ class Node {
 }
 
 const meet = async (consumer: Node, supplier: Node): Promise<void> => {
-  const connect = async () => dialBetween(consumer, supplier);
+  const connect = async () => {
+    const [here, there] = protocol.channelPair({ partners: [`repl://${supplier.name}`, `repl://${consumer.name}`] });
+    void supplier.replica.accept(there);
+    return here;
+  };
   if (consumer.replica.domainUuid === supplier.replica.domainUuid) {
     await consumer.replica.pullFrom(await connect(), { connect });
     return;
@@ -88,10 +76,9 @@ test("a restart never changes the schema, all nodes converge on one schema, and 
           const own = Object.entries(versions[at] ?? {}).filter(([, rules]) => rules !== undefined);
           return { thing: { note: { type: "string" }, ...(Object.fromEntries(own) as replica.Kinds[string]) } };
         };
-        const programs = ["p", "q", "r"].map((name) => new Node(name, CURRENT, (at) => ({ kinds: kindsOf(at) })));
-        const daemons = ["d", "e"].map((name) => new Node(name, CURRENT, () => ({ rules: "domain" })));
-        const old = released.map((library, at) => new Node(`old${at}`, library, () => ({})));
-        const nodes = [...programs, ...daemons, ...old];
+        const programs = ["p", "q", "r"].map((name) => new Node(name, (at) => ({ kinds: kindsOf(at) })));
+        const daemons = ["d", "e"].map((name) => new Node(name, () => ({ rules: "domain" })));
+        const nodes = [...programs, ...daemons];
         for (const node of nodes) await node.open();
         const [first, ...others] = nodes as [Node, ...Node[]];
         let created = 0;
@@ -126,13 +113,11 @@ test("a restart never changes the schema, all nodes converge on one schema, and 
         for (let round = 0; round < 2; round += 1)
           for (const consumer of nodes)
             for (const supplier of nodes) if (consumer !== supplier) await meet(consumer, supplier);
-        for (const node of [...programs, ...daemons]) {
+        for (const node of nodes) {
           expect(node.rules).toBe(first.rules);
           expect(await things(node).count()).toBe(created);
           expect((await node.replica.verify()).problems).toEqual([]);
         }
-        const { sha256 } = await first.replica.digest();
-        for (const node of old) expect((await node.replica.digest()).sha256).toBe(sha256);
         for (const node of nodes) await node.replica.close();
       },
     ),

@@ -1,9 +1,8 @@
 import { type Client, memoryClientStorage, openClient } from "@concordat/client";
-import * as protocol from "@concordat/protocol";
+import { type Channel, channelPair, ProtocolError } from "@concordat/protocol";
 import * as replica from "@concordat/replica";
-import * as storage from "@concordat/storage";
+import { memoryStorage, type Storage } from "@concordat/storage";
 import { createSync } from "@concordat/sync";
-import type { ReleasedLibrary } from "../testing/released-program.js";
 import { seededFraction } from "./seeds.js";
 import { DAY_MS, VirtualTime } from "./virtual-time.js";
 
@@ -22,18 +21,18 @@ const kinds = replica.defineKinds({
 });
 
 /** The hub that each node is linked to. A link is named after the node. */
-const LINKS = { "hub-2": "hub-1", released: "hub-1", "shop-1": "hub-1", "shop-2": "hub-2" } as const;
+const LINKS = { "hub-2": "hub-1", "full-3": "hub-1", "shop-1": "hub-1", "shop-2": "hub-2" } as const;
 
-export const NODE_NAMES = ["hub-1", "hub-2", "released", "shop-1", "shop-2"] as const;
+export const NODE_NAMES = ["hub-1", "hub-2", "full-3", "shop-1", "shop-2"] as const;
 export type NodeName = (typeof NODE_NAMES)[number];
 
 export interface ClusterNode {
   readonly db: replica.KindReplica<typeof kinds>;
   readonly clock: ReturnType<VirtualTime["clock"]>;
-  readonly storage: storage.Storage;
+  readonly storage: Storage;
 }
 
-/** Two hubs, two sites, a released node and a client. Both hubs have a rule for the same archive, which `hub-1` owns. */
+/** Two hubs, two sites, a third full node and a client. Both hubs have a rule for the same archive, which `hub-1` owns. */
 export class ArchivingCluster {
   readonly time = new VirtualTime();
   readonly nodes = {} as Record<NodeName, ClusterNode>;
@@ -44,13 +43,10 @@ export class ArchivingCluster {
   afterArchiving: ((rows: readonly replica.ArchiveRow[]) => Promise<unknown>) | undefined;
   readonly #random: replica.Random;
   readonly #partitioned = new Set<string>();
-  readonly #channels = new Map<string, protocol.Channel[]>();
+  readonly #channels = new Map<string, Channel[]>();
   #owner: string | undefined;
 
-  constructor(
-    seed: number,
-    private readonly released: ReleasedLibrary,
-  ) {
+  constructor(seed: number) {
     const fraction = seededFraction(-seed);
     this.#random = { fraction, bytes: (length) => Uint8Array.from({ length }, () => fraction() * 256) };
   }
@@ -103,14 +99,9 @@ export class ArchivingCluster {
     );
   }
 
-  #libraryOf(name: NodeName): ReleasedLibrary {
-    return name === "released" ? this.released : { protocol, replica, storage };
-  }
-
   async #open(name: NodeName): Promise<void> {
-    const library = this.#libraryOf(name);
-    const { clock = this.time.clock(), storage = library.storage.memoryStorage() } = this.nodes[name] ?? {};
-    const opening = library.replica.openReplica({
+    const { clock = this.time.clock(), storage = memoryStorage() } = this.nodes[name] ?? {};
+    const opening = replica.openReplica({
       storage,
       clock,
       kinds,
@@ -154,8 +145,7 @@ export class ArchivingCluster {
     });
   }
 
-  #connect(link: NodeName, from: NodeName, to: NodeName): protocol.Channel {
-    const { channelPair, ProtocolError } = this.#libraryOf(from).protocol;
+  #connect(link: NodeName, from: NodeName, to: NodeName): Channel {
     if (this.#partitioned.has(link) || !this.nodes[to])
       throw new ProtocolError("connection_lost", "The link is down.", { blame: "network", retryable: true });
     const pair = channelPair({ partners: [`repl://${to}`, `repl://${from}`] });

@@ -14,7 +14,6 @@ export const kinds = replica.defineKinds({ device: { seen: { type: "date", order
 export class DeviceNode {
   db!: replica.KindReplica<typeof kinds>;
   rule: replica.RetentionRule | undefined = { by: "seen", keepMs: KEEP_MS };
-  library: Pick<typeof replica, "openReplica"> = replica;
   readonly storage = memoryStorage();
   readonly clock: ReturnType<VirtualTime["clock"]>;
 
@@ -27,11 +26,11 @@ export class DeviceNode {
 
   /** Starts or restarts the node, without any links. */
   async start(): Promise<void> {
-    const { clock, library, rule, storage } = this;
+    const { clock, rule, storage } = this;
     const { random, time } = this.cluster;
     if (this.db) await time.drive(this.db.close());
     const retention = rule ? { device: rule } : {};
-    this.db = await time.drive(library.openReplica({ storage, clock, kinds, random, retention }));
+    this.db = await time.drive(replica.openReplica({ storage, clock, kinds, random, retention }));
   }
 
   /** Adds `other` as a partner under its origin, and returns a function that removes it. */

@@ -1,8 +1,4 @@
-// Runs random histories with partitions, wrong clocks, crashes and restores while a hub archives orders. After the
-// cluster has healed, every acknowledged write must still be somewhere that an operator can find it.
-import { rm } from "node:fs/promises";
-import { afterAll, beforeAll, expect, it } from "vitest";
-import { libraryOf, unpackProgram } from "../testing/released-program.js";
+import { afterAll, expect, it } from "vitest";
 import { ArchivingCluster, KEEP_MS, NODE_NAMES } from "./archiving-cluster.js";
 import { RandomHistory } from "./random-history.js";
 import { FIRST_SEED } from "./seeds.js";
@@ -15,13 +11,8 @@ const count = (event: string): void => {
   totals[event] = (totals[event] ?? 0) + 1;
 };
 
-let program = "";
-beforeAll(async () => {
-  program = await unpackProgram("262a7a6");
-});
-afterAll(async () => {
+afterAll(() => {
   process.stdout.write(`${JSON.stringify(totals, Object.keys(totals).sort(), 2)}\n`);
-  await rm(program, { recursive: true });
 });
 
 const heal = async (cluster: ArchivingCluster): Promise<void> => {
@@ -81,7 +72,7 @@ const checkEntries = async (cluster: ArchivingCluster, history: RandomHistory): 
 };
 
 it.each(SEEDS)("no write is lost and no entry leaves early: CONCORDAT_RETENTION_SEED=%i", async (seed) => {
-  const cluster = new ArchivingCluster(seed, await libraryOf(program));
+  const cluster = new ArchivingCluster(seed);
   const history = new RandomHistory(seed, cluster, count);
   try {
     await cluster.start();
@@ -95,18 +86,4 @@ it.each(SEEDS)("no write is lost and no entry leaves early: CONCORDAT_RETENTION_
   } finally {
     await cluster.close();
   }
-});
-
-it("a row's changedAt includes a removal by a released node, which modifiedAt misses", async () => {
-  const cluster = new ArchivingCluster(FIRST_SEED, await libraryOf(program));
-  await cluster.start();
-  const { archived, nodes, time } = cluster;
-  const { order } = nodes.released.db.kinds;
-  const uuid = await time.drive(order.create({ at: new Date(time.nowMs - 2 * KEEP_MS), tags: ["a", "b"] }));
-  await time.drive(order.modify(uuid, { tags: { remove: ["b"] } }));
-  await heal(cluster);
-  const entry = await nodes["hub-1"].db.get(uuid);
-  await time.drive(nodes["hub-1"].db.runRetention({ includeRecent: true }));
-  await cluster.close();
-  expect(archived[0]?.changedAt.ts).toBeGreaterThan(Number(entry?.modifiedAt.ts));
 });

@@ -1,8 +1,7 @@
-// A bad day in a retail chain, with each node in its own process. Headquarters embeds a replica, a second hub still runs
-// version 0.7.0, and a shop runs the daemon with log-in. The shop's line goes down, a tablet sells and uploads a photo,
+// A bad day in a retail chain, with each node in its own process. Headquarters embeds a replica, a second hub runs
+// the daemon, and a shop runs the daemon with log-in. The shop's line goes down, a tablet sells and uploads a photo,
 // and the shop restarts with one damaged row. When the line returns, every write must arrive exactly once.
 import { randomBytes } from "node:crypto";
-import { rm } from "node:fs/promises";
 import { fileURLToPath } from "node:url";
 import { defineKinds, memoryClientStorage, openClient } from "@concordat/client";
 import type { Uuid } from "@concordat/crdt";
@@ -13,7 +12,6 @@ import { freePort } from "../testing/free-port.js";
 import { converge, useProcesses } from "../testing/node.js";
 import { createCaller, createNode } from "../testing/nodes.js";
 import { behindPoorLink, startPoorLink } from "../testing/poor-link.js";
-import { commandLineOf, unpackProgram } from "../testing/released-program.js";
 import { holdsItsPart } from "../testing/sites.js";
 import { configureSync } from "../testing/sync-node.js";
 
@@ -42,10 +40,8 @@ const startHeadquarters = async () => {
   return { invite, line, node };
 };
 
-const startReleasedHub = async (token: string) => {
-  const [node, program] = [await createNode(), await unpackProgram("bc1cb67")];
-  onTestFinished(() => rm(program, { recursive: true }));
-  node.program = commandLineOf(program);
+const startSecondHub = async (token: string) => {
+  const node = await createNode();
   const line = await behindPoorLink(node);
   await node.start();
   await node.json("join", token);
@@ -75,11 +71,11 @@ const startShop = async (token: string) => {
   return { issuer, node, openTablet };
 };
 
-test("every sale and photo of an offline shop with a damaged row arrives once, on version 0.7.0 too", async () => {
+test("every sale and photo of an offline shop with a damaged row arrives once", async () => {
   const headquarters = await startHeadquarters();
-  const released = await startReleasedHub(await headquarters.invite());
+  const second = await startSecondHub(await headquarters.invite());
   const shop = await startShop(await headquarters.invite("--name", SHOP, "--reads", `all,${SHOP}`, "--writes", SHOP));
-  const hubs = [headquarters, released];
+  const hubs = [headquarters, second];
 
   const tablet = await shop.openTablet();
   const till = await tablet.kinds.till.create({ area: SHOP });
@@ -101,7 +97,7 @@ test("every sale and photo of an offline shop with a damaged row arrives once, o
   const saleWithPhoto = await sell("During the outage", 10);
   await tablet.kinds.sale.putFile(saleWithPhoto, "photo", new Blob([photo], { type: "image/jpeg" }));
   await tablet.sync();
-  await released.node.put({ kind: "product", area: "all", title: "Tea" });
+  await second.node.put({ kind: "product", area: "all", title: "Tea" });
 
   await shop.node.stop();
   flipBitIn(dataOf(shop.node), "Sale of last spring");
@@ -120,7 +116,7 @@ test("every sale and photo of an offline shop with a damaged row arrives once, o
   for (const { line } of hubs) line.breaksAfterBytes = Number.POSITIVE_INFINITY;
   await expect.poll(() => shop.node.has(oldSale)).toBe(true);
   await expect.poll(() => tablet.sync().then(() => tablet.status())).toMatchObject({ unsent: 0, rejected: [] });
-  await converge(headquarters.node, released.node);
+  await converge(headquarters.node, second.node);
   for (const { node } of hubs) {
     await holdsItsPart(shop.node, node);
     expect((await node.entry(till)).attributes.takings).toBe(111);

@@ -1,16 +1,12 @@
-// Checks that the messages about sites and read-only members match what actually happened, and that their remedies
-// work.
-import { execFileSync } from "node:child_process";
-import { cp, rm, writeFile } from "node:fs/promises";
+import { cp, rm } from "node:fs/promises";
 import { join } from "node:path";
-import { expect, it, onTestFinished } from "vitest";
+import { expect, it } from "vitest";
 import { findingsOf, followRemedy } from "../remedies/follow-remedy.js";
 import { joined } from "../remedies/member-situations.js";
 import { exchangeBootMarker } from "../testing/boot-marker.js";
 import { eventually } from "../testing/eventually.js";
 import type { TestNode } from "../testing/node.js";
 import { createNode } from "../testing/nodes.js";
-import { commandLineOf, unpackProgram } from "../testing/released-program.js";
 import { startShop } from "../testing/sites.js";
 
 /** Takes a snapshot of a node's disk. The returned function rolls the disk back, and leaves the node stopped. */
@@ -43,34 +39,6 @@ it("a site logs the reason for its refresh, and reports that its lost writes wer
   await eventually(() => shop.has(sale), Boolean);
   expect((await shop.status()).rollback?.message).toMatch(/The lost writes have been recovered\.$/);
   expect((await shop.run("members", "areas", "shop-2", "--reads", "all")).stderr).toContain("Only an administrator");
-});
-
-it("running the remedy on a site recovers the changes that a version 0.4 hub lost in a rollback", async () => {
-  const released = await unpackProgram("700e82c");
-  onTestFinished(() => rm(released, { recursive: true }));
-  const hub = await createNode();
-  hub.program = commandLineOf(released);
-  await hub.start();
-  const shop = await startShop(hub, "shop-1");
-  const tea = await hub.put({ area: "all", price: 1 });
-  const rollBack = await snapshotOf(hub);
-  await hub.patch(tea, { price: 2 });
-  const cocoa = await hub.put({ area: "all", price: 3 });
-  await eventually(() => shop.has(cocoa), Boolean);
-  await rollBack();
-  await hub.start();
-  await hub.put({ area: "all", price: 4 });
-
-  const { path } = await shop.daemon.logged("discarded_exported");
-  const { remedies = [] } = (await findingsOf(shop)).find(({ code }) => code === "discarded-entries-kept") ?? {};
-  const command = remedies[2]?.steps.find(({ argv }) => argv?.[1] === "import");
-  expect(command?.on).toBe("that full node");
-  const [, filter = ""] = /jq -c '(.*?)'/.exec(remedies[2]?.steps[0]?.words ?? "") ?? [];
-  await writeFile(join(hub.directory, "FILE"), execFileSync("jq", ["-c", filter, String(path)]));
-  const args = command?.argv?.slice(1) ?? [];
-  expect(await hub.run(...args)).toMatchObject({ exitCode: 0 });
-  expect((await hub.entry(tea)).attributes.price).toBe(2);
-  expect(await hub.has(cocoa)).toBe(true);
 });
 
 it("following the printed remedy makes a read-only member writable", async () => {

@@ -2,7 +2,6 @@ import { randomUUID } from "node:crypto";
 import { appendFile, mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { acknowledgementLine } from "@concordat/config";
 import type { NodeStatus } from "@concordat/daemon";
 import { initializeNode } from "@concordat/daemon/setup";
 import type { EntryJson } from "@concordat/http-api/json";
@@ -106,8 +105,6 @@ export class TestNode {
   static async create(): Promise<TestNode> {
     const node = new TestNode(await mkdtemp(join(tmpdir(), folder)), await freePort());
     await initializeNode(node.configFile, { origin: node.origin });
-    // A test may run this node with version 0.1, which requires the acknowledgement.
-    await node.editConfig((text) => text.replace(/^\[replication\]/m, `${acknowledgementLine}\n\n$&`));
     if (folder !== FOLDER) await node.editConfig((text) => text + RULES);
     return node;
   }

@@ -38,8 +38,6 @@ export class ChainNode {
   readonly name: string;
   /** Reaches the node's admin socket and its configuration. */
   readonly admin: TestNode;
-  /** The script that the node was last started with. It differs from `command` in the middle of an upgrade. */
-  startedScript: string | undefined;
   /** The address at which the other nodes reach a hub. */
   origin: string | undefined;
   isRepeatingCommand = false;
@@ -87,7 +85,6 @@ export class ChainNode {
       await this.timeline.pass(RESTART_DELAY_MS);
       return this.start();
     }
-    this.startedScript = application;
     this.timeline.watch(
       exited.then(() => {
         if (this.#process === started) throw new Error(`${this.name} exited unexpectedly, ${started.lastWords}`);

@@ -1,12 +1,9 @@
 import { execFile } from "node:child_process";
-import { cp, mkdir, readFile, rename, symlink, writeFile } from "node:fs/promises";
+import { cp, mkdir, readFile, symlink, writeFile } from "node:fs/promises";
 import { basename, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
-import { commandLineOf, syncLibraryOf, unpackProgram } from "../../testing/released-program.js";
 
-/** The rolling upgrade starts from version 0.9.0. */
-const RELEASE = "b2a832b";
 const ROOT = fileURLToPath(new URL("../../../../../", import.meta.url));
 
 /** One installed version of Concordat. */
@@ -29,12 +26,6 @@ export const installCurrent = async (directory: string): Promise<Installation> =
   const mutant = process.env.CONCORDAT_CHAOS_MUTANT;
   if (mutant) await cp(mutant, join(installed, "dist"), { recursive: true });
   return { command: join(installed, "dist/cli.cjs"), client: await import(join(installed, "dist/client/index.js")) };
-};
-
-export const installReleased = async (directory: string): Promise<Installation> => {
-  const installed = join(directory, "node_modules/released");
-  await rename(await unpackProgram(RELEASE), installed);
-  return { command: commandLineOf(installed), client: (await syncLibraryOf(installed)).client };
 };
 
 /** Makes a production build of the shop with the configuration of the Next.js example, and returns its start script. */

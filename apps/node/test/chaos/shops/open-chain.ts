@@ -9,7 +9,7 @@ import { type Chain, DAEMON_SHOP, EMBEDDED_SHOP, LMDB_HUB, POSTGRES_HUB, SHOPS }
 import { ChainNode, type NodeSettings, wifi } from "./chain-node.js";
 import { headquartersUrlOf } from "./drill.js";
 import { formatToml } from "./format-toml.js";
-import { APPLICATION, HEADQUARTERS_APPLICATION, type Installation, installReleased } from "./installation.js";
+import { APPLICATION, HEADQUARTERS_APPLICATION } from "./installation.js";
 import { AUDIENCE } from "./issuer.js";
 import { type Attributes, expectRows, KINDS } from "./ledger.js";
 import type { Plan } from "./plan.js";
@@ -47,13 +47,11 @@ const OFFLINE_GRACE_MS = 86_400_000;
 interface Setup {
   readonly chain: Chain;
   readonly plan: Plan;
-  readonly installation: Installation;
 }
 
 /** Starts the hubs and the shops, and signs the tablets in. Nobody sells yet. */
 export const openChain = async (chain: Chain, plan: Plan, nextShop: string | undefined): Promise<void> => {
-  const isUpgraded = plan.procedures.some(({ name }) => name === "upgrade");
-  const setup = { chain, plan, installation: isUpgraded ? await installReleased(chain.directory) : chain.current };
+  const setup = { chain, plan };
   const first = await (plan.isDrill ? startBridgedHub(setup) : startLmdbHub(setup));
   await Promise.all([
     startDaemonShop(setup, first),
@@ -112,7 +110,7 @@ const startDaemonShop = async (setup: Setup, hub: ChainNode): Promise<void> => {
 
 const startEmbeddedShop = async (setup: Setup, hub: ChainNode, nextShop: string | undefined): Promise<void> => {
   const { chain } = setup;
-  const shop = await addNode({ ...setup, installation: chain.current }, EMBEDDED_SHOP, {
+  const shop = await addNode(setup, EMBEDDED_SHOP, {
     areas: ["all", EMBEDDED_SHOP],
     application: nextShop ?? join(chain.directory, APPLICATION),
     stopExitCode: nextShop ? 143 : 0,
@@ -134,16 +132,12 @@ const configureApplication = async ({ chain, plan }: Setup, node: ChainNode, mor
   await writeFile(join(directory, node.configName), JSON.stringify(settings));
 };
 
-const addNode = async (
-  { chain, installation, plan }: Setup,
-  name: string,
-  more?: Partial<NodeSettings>,
-): Promise<ChainNode> => {
+const addNode = async ({ chain, plan }: Setup, name: string, more?: Partial<NodeSettings>): Promise<ChainNode> => {
   const syncPort = await freePort();
   const syncUrl = `http://127.0.0.1:${await chain.network.expose(wifi({ name }), syncPort)}/sync`;
   const directory = join(chain.directory, name);
   const settings = { name, directory, syncPort, syncUrl, hasMemoryProbe: plan.isSoak, ...more };
-  const node = new ChainNode(settings, installation.command, chain.timeline);
+  const node = new ChainNode(settings, chain.current.command, chain.timeline);
   chain.nodes.push(node);
   return node;
 };
@@ -186,7 +180,7 @@ const invite = async (hub: ChainNode, ...options: string[]): Promise<string> =>
 const inviteShop = (hub: ChainNode, { name }: ChainNode): Promise<string> =>
   invite(hub, "--name", name, "--reads", `all,${name}`, "--writes", name, "--gives", "none");
 
-const addSellers = async ({ chain, installation, plan }: Setup, hub: ChainNode): Promise<void> => {
+const addSellers = async ({ chain, plan }: Setup, hub: ChainNode): Promise<void> => {
   const { issuer, ledger, timeline } = chain;
   const create = async (attributes: Attributes): Promise<Uuid> => {
     const uuid = await hub.admin.put(attributes);
@@ -202,7 +196,9 @@ const addSellers = async ({ chain, installation, plan }: Setup, hub: ChainNode):
   };
   for (const { home, shop, user } of CLERKS) {
     const settings = await prepare(user, home, `shop-${shop}`);
-    chain.tablets.push(new Tablet(settings, await create({ kind: "till", area: settings.area }), issuer, installation));
+    chain.tablets.push(
+      new Tablet(settings, await create({ kind: "till", area: settings.area }), issuer, chain.current),
+    );
   }
   for (const { area, home, productArea } of WRITERS) {
     const settings = await prepare(`the writer at ${home}`, home, area);

@@ -26,7 +26,7 @@ export class Tablet extends Seller {
     settings: SellerSettings,
     private readonly till: Uuid,
     private readonly issuer: Issuer,
-    public installation: Installation,
+    private readonly installation: Installation,
   ) {
     super(settings);
     this.#storage = installation.client.memoryClientStorage();

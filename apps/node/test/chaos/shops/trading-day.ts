@@ -56,9 +56,6 @@ export const runTradingDay = async (chain: Chain, plan: Plan, durationMs: number
   return faultCount;
 };
 
-const canBegin = (chain: Chain, { target }: PlannedFault): boolean => {
-  // On a busy machine, new faults could interrupt every attempt at a command, such as the check before an upgrade.
-  if (chain.isOperatedOn(target) || chain.nodes.some((node) => node.isRepeatingCommand)) return false;
-  // The promise needs current nodes. Version 0.9.0 can reject a transaction that waits five seconds for PostgreSQL.
-  return target !== "postgres" || chain.node(POSTGRES_HUB).startedScript === chain.current.command;
-};
+// On a busy machine, new faults could interrupt every attempt at a command.
+const canBegin = (chain: Chain, { target }: PlannedFault): boolean =>
+  !chain.isOperatedOn(target) && !chain.nodes.some((node) => node.isRepeatingCommand);
