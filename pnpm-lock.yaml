@@ -259,6 +259,9 @@ importers:
       '@concordat/client':
         specifier: workspace:*
         version: link:../../packages/client
+      '@concordat/cluster':
+        specifier: workspace:*
+        version: link:../../packages/cluster
       '@concordat/concordat':
         specifier: workspace:*
         version: link:../../packages/concordat

@@ -7,7 +7,8 @@ import { lmdbStorage } from "@concordat/storage-lmdb";
 import { createSync } from "@concordat/sync";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { loadClientStorage } from "../released/client-stores.js";
-import { SHOP_RELEASES } from "../released/releases.js";
+import { loadRelease } from "../released/released-bundle.js";
+import { PREVIOUS_RELEASE, SHOP_RELEASES } from "../released/releases.js";
 import { linkSite } from "../released/shown-fixed-areas.js";
 import {
   QUEUED_IMAGE,
@@ -18,6 +19,7 @@ import {
   type StoredShop,
 } from "../released/shown-shop.js";
 import { useReleasedFolder } from "../testing/released-node.js";
+import type { ReleasedSyncLibrary } from "../testing/released-program.js";
 
 type ShopNode = KindReplica<typeof SHOP_KINDS>;
 
@@ -74,13 +76,15 @@ describe.each(SHOP_RELEASES)("a shop stored by release %s", (release) => {
     }
   });
 
-  it("keeps the device's cache, and counts its queued and its retried sale once", async () => {
+  const pages = release === PREVIOUS_RELEASE ? ["a new page", "a page of 1.5.0"] : ["a new page"];
+  it.for(pages)("%s keeps the device's cache, and counts its queued and its retried sale once", async (page) => {
+    const open = page === "a new page" ? openClient : (await loadRelease<ReleasedSyncLibrary>()).client.openClient;
     const { hub, shop } = await openNodes();
     const { stores }: StoredShop = JSON.parse(
       readFileSync(new URL(`../released/${release}/shop.json`, import.meta.url), "utf8"),
     );
     const route = createSync(shop, SHOP_SYNC_OPTIONS);
-    const device = await openClient({
+    const device = await open({
       ...SHOP_CLIENT_OPTIONS,
       storage: await loadClientStorage(stores),
       fetch: (url, init) => route(new Request(url, init)),

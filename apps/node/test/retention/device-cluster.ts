@@ -33,6 +33,19 @@ export class DeviceNode {
     this.db = await time.drive(replica.openReplica({ storage, clock, kinds, random, retention }));
   }
 
+  /** Fills the empty storage with recorded rows, each a key and a value in base64. */
+  async load(rows: readonly (readonly [string, string])[]): Promise<void> {
+    await this.storage.open();
+    const store = await this.storage.openStore("recorded");
+    const operations = rows.map(([key, value]) => ({
+      key: Buffer.from(key, "base64"),
+      value: Buffer.from(value, "base64"),
+    }));
+    await store.commit({ operations });
+    await this.storage.makeCurrent("recorded");
+    await this.storage.close();
+  }
+
   /** Adds `other` as a partner under its origin, and returns a function that removes it. */
   pullFrom(other: DeviceNode, options: Partial<replica.PartnerOptions> = {}): () => void {
     const connect = async (): Promise<protocol.Channel> => {

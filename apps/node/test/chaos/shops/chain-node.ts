@@ -46,7 +46,7 @@ export class ChainNode {
   /** @param command The path to the installed `concordat` script. */
   constructor(
     readonly settings: NodeSettings,
-    public command: string,
+    readonly command: string,
     private readonly timeline: Timeline,
   ) {
     mkdirSync(settings.directory, { recursive: true });

@@ -1,8 +1,9 @@
 import { execFile } from "node:child_process";
-import { cp, mkdir, readFile, symlink, writeFile } from "node:fs/promises";
+import { cp, mkdir, readFile, rename, symlink, writeFile } from "node:fs/promises";
 import { basename, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
+import { syncLibraryOf, unpackProgram } from "../../testing/released-program.js";
 
 const ROOT = fileURLToPath(new URL("../../../../../", import.meta.url));
 
@@ -26,6 +27,13 @@ export const installCurrent = async (directory: string): Promise<Installation> =
   const mutant = process.env.CONCORDAT_CHAOS_MUTANT;
   if (mutant) await cp(mutant, join(installed, "dist"), { recursive: true });
   return { command: join(installed, "dist/cli.cjs"), client: await import(join(installed, "dist/client/index.js")) };
+};
+
+/** Installs version 1.5.0, and returns its client. */
+export const installReleasedClient = async (directory: string): Promise<Installation["client"]> => {
+  const installed = join(directory, "node_modules/released");
+  await rename(await unpackProgram(), installed);
+  return (await syncLibraryOf(installed)).client;
 };
 
 /** Makes a production build of the shop with the configuration of the Next.js example, and returns its start script. */

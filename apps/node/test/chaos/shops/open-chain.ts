@@ -9,7 +9,7 @@ import { type Chain, DAEMON_SHOP, EMBEDDED_SHOP, LMDB_HUB, POSTGRES_HUB, SHOPS }
 import { ChainNode, type NodeSettings, wifi } from "./chain-node.js";
 import { headquartersUrlOf } from "./drill.js";
 import { formatToml } from "./format-toml.js";
-import { APPLICATION, HEADQUARTERS_APPLICATION } from "./installation.js";
+import { APPLICATION, HEADQUARTERS_APPLICATION, type Installation, installReleasedClient } from "./installation.js";
 import { AUDIENCE } from "./issuer.js";
 import { type Attributes, expectRows, KINDS } from "./ledger.js";
 import type { Plan } from "./plan.js";
@@ -47,11 +47,18 @@ const OFFLINE_GRACE_MS = 86_400_000;
 interface Setup {
   readonly chain: Chain;
   readonly plan: Plan;
+  /** The client with which the tablets start. */
+  readonly client: Installation["client"];
 }
 
 /** Starts the hubs and the shops, and signs the tablets in. Nobody sells yet. */
 export const openChain = async (chain: Chain, plan: Plan, nextShop: string | undefined): Promise<void> => {
-  const setup = { chain, plan };
+  const isUpgraded = plan.procedures.some(({ name }) => name === "upgrade");
+  const setup = {
+    chain,
+    plan,
+    client: isUpgraded ? await installReleasedClient(chain.directory) : chain.current.client,
+  };
   const first = await (plan.isDrill ? startBridgedHub(setup) : startLmdbHub(setup));
   await Promise.all([
     startDaemonShop(setup, first),
@@ -180,7 +187,7 @@ const invite = async (hub: ChainNode, ...options: string[]): Promise<string> =>
 const inviteShop = (hub: ChainNode, { name }: ChainNode): Promise<string> =>
   invite(hub, "--name", name, "--reads", `all,${name}`, "--writes", name, "--gives", "none");
 
-const addSellers = async ({ chain, plan }: Setup, hub: ChainNode): Promise<void> => {
+const addSellers = async ({ chain, client, plan }: Setup, hub: ChainNode): Promise<void> => {
   const { issuer, ledger, timeline } = chain;
   const create = async (attributes: Attributes): Promise<Uuid> => {
     const uuid = await hub.admin.put(attributes);
@@ -196,9 +203,7 @@ const addSellers = async ({ chain, plan }: Setup, hub: ChainNode): Promise<void>
   };
   for (const { home, shop, user } of CLERKS) {
     const settings = await prepare(user, home, `shop-${shop}`);
-    chain.tablets.push(
-      new Tablet(settings, await create({ kind: "till", area: settings.area }), issuer, chain.current),
-    );
+    chain.tablets.push(new Tablet(settings, await create({ kind: "till", area: settings.area }), issuer, client));
   }
   for (const { area, home, productArea } of WRITERS) {
     const settings = await prepare(`the writer at ${home}`, home, area);

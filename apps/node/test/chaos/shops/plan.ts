@@ -59,8 +59,6 @@ export const createPlan = (seed: number, { faults = "all", isSoak, procedures }:
   const randomOf = (name: ProcedureName): Random => ownGenerators[name] ?? random;
   const isDrawn = (name: ProcedureName): boolean =>
     (name === "restore" ? Random.ofCase(seed, 100) : randomOf(name)).oneIn(2);
-  // Skip one draw, because the seeds of the mutants were chosen with that sequence.
-  if (!isSoak) random.oneIn(2);
   const drawn = parseNames("all", PROCEDURES).filter((name) => (isSoak ? name === "retention" : isDrawn(name)));
   const chosen = procedures === "none" ? [] : procedures === undefined ? drawn : parseNames(procedures, PROCEDURES);
   const faultNames = parseNames(faults, FAULTS).filter((name) => !isSoak || !["kill", "restart"].includes(name));

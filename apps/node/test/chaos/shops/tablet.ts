@@ -26,17 +26,18 @@ export class Tablet extends Seller {
     settings: SellerSettings,
     private readonly till: Uuid,
     private readonly issuer: Issuer,
-    private readonly installation: Installation,
+    /** The version of the client that the next load of the page gets. */
+    public library: Installation["client"],
   ) {
     super(settings);
-    this.#storage = installation.client.memoryClientStorage();
+    this.#storage = library.memoryClientStorage();
   }
 
   /** Opens the client, or closes and reopens it as a reload of the page does. */
   load(): Promise<void> {
     return this.busy.run(async () => {
       await this.close();
-      this.#client = await this.installation.client.openClient({
+      this.#client = await this.library.openClient({
         url: this.settings.home.settings.syncUrl,
         user: this.settings.name,
         kinds: KINDS,
