@@ -19,8 +19,8 @@ export const isCompleteFor = (feed: AreaFeedState | undefined, attribute: string
   feed?.phase === "complete" && feed.attribute === attribute;
 
 /**
- * The state, with a stamp of the commit that stored it. Older versions write and purge entries without maintaining the
- * area feed. After a commit by such a version, the stamp no longer matches.
+ * The state, with a stamp of the commit that stored it. A salvage changes the entries without maintaining the
+ * area feed, and the stamp then no longer matches.
  */
 const AREA_FEED = jsonRow<readonly [feed: AreaFeedState, stamp: string]>("area-feed");
 

@@ -9,7 +9,7 @@ import { stateOfRecord } from "./stored-state.js";
 
 /**
  * Builds the mention rows (the index from entries and transactions to history records) and the history totals, if they
- * are outdated. They become outdated when an older release writes to the database. The caller must hold the write lock,
+ * are outdated. The caller must hold the write lock,
  * unless the database is not serving requests yet.
  */
 export const buildHistoryRows = async (database: Database): Promise<void> => {

@@ -2,14 +2,14 @@ import type { Hello } from "@concordat/protocol";
 import { jsonRow } from "./meta.js";
 
 /*
- * A full node checks the origin that a site claims for an entry, but version 0.8 and older store and forward any claim.
+ * A full node checks the origin that a site claims for an entry, but a read-only node or another implementation
+ * may store and forward any claim.
  * Each full node therefore knows a time up to which its own database may contain unchecked claims, and announces that
  * time to its partners.
  */
 
 /**
- * The time up to which origins may be unchecked, in microseconds. A database or a backup of version 0.8 or older lacks
- * this row, and all of its origins are unchecked.
+ * The time up to which origins may be unchecked, in microseconds.
  */
 export const UNCHECKED_ORIGINS = jsonRow<number>("unchecked-origins");
 

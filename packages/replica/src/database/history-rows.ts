@@ -44,9 +44,8 @@ export const mentionKeysOf = (state: EntryState): Uint8Array[] => {
 };
 
 /**
- * The totals, followed by a stamp of the commit that stored them. Released versions store and purge records without
- * maintaining the totals or the mention rows. After a commit by such a version, the stamp no longer matches, so the
- * totals and mention rows are rebuilt.
+ * The totals, followed by a stamp of the commit that stored them. A salvage changes the records without
+ * maintaining the totals or the mention rows. The stamp then no longer matches, so both are rebuilt.
  */
 const HISTORY_TOTALS = new MetaRow<readonly number[]>("history", (numbers) => numberBytes(...numbers), numbersOf);
 

@@ -161,13 +161,6 @@ export async function* withEntries<T>(
   }
 }
 
-/** Returns the highest feed number up to `head` that has no entry. It searches only the last few thousand rows. */
-export const newestFeedGap = async (snapshot: Snapshot, head: number): Promise<number> => {
-  const { rows } = await pageOf(snapshot, { ...SPACES.feed, reverse: true }, REPLICA_LIMITS.feedGapRowsMax);
-  const gap = rows.findIndex(({ key }, index) => numberOfKey(key) !== head - index);
-  return head - (gap === -1 ? rows.length : gap);
-};
-
 /** Reads a key space that maps servers to times, such as `agreed` or `withdrawn`. */
 export const readTimes = async (snapshot: Snapshot, range: KeyRange): Promise<Map<ServerUuid, number>> =>
   new Map((await allRowsIn(snapshot, range)).map(({ key, value }) => [uuidAtEnd(key), readNumber(value, 0)]));

@@ -1,6 +1,6 @@
 import type { Uuid } from "@concordat/crdt";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
-import { metaKey } from "../database/key-space.js";
+import { FORMAT, PURGED_SEQUENCE } from "../database/meta.js";
 import type { Change, ChangeFeed, ChangesOptions } from "../index.js";
 import { goBack, photographDisk } from "../testing/disks.js";
 import {
@@ -194,7 +194,7 @@ describe("a reader that was offline", () => {
     await node.replica.close();
     const { storage } = node.options;
     const store = await storage.openStore((await storage.open()) as string);
-    await store.commit({ operations: [{ key: metaKey("purged-sequence"), value: undefined }] });
+    await store.commit({ operations: [FORMAT.write(3), PURGED_SEQUENCE.write(undefined)] });
     await store.close();
     await storage.close();
     await restart(node);

@@ -12,6 +12,7 @@ import {
 import { encodeValue } from "@concordat/protocol";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { UNCHECKED_ORIGINS } from "../database/checked-origins.js";
+import { FORMAT } from "../database/meta.js";
 import { defineKinds } from "../index.js";
 import { writeNamed } from "../merge-type/merge-type-writes.js";
 import { backupOf } from "../testing/backups.js";
@@ -180,7 +181,7 @@ describe("a false origin that no full node has checked", () => {
     await hq.replica.close();
     const { storage } = hq.options;
     const store = await storage.openStore((await storage.open()) as string);
-    await store.commit({ operations: [UNCHECKED_ORIGINS.write(undefined)] });
+    await store.commit({ operations: [FORMAT.write(3), UNCHECKED_ORIGINS.write(undefined)] });
     await storage.close();
     await restart(hq);
     admit(hq, [liar, south], sharedRights);

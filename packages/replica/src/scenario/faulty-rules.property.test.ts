@@ -2,7 +2,7 @@ import type { Value } from "@concordat/crdt";
 import { encodeValue } from "@concordat/protocol";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { nameOfRule, SETTING_RULES } from "../database/rule-list.js";
+import { HISTORY_RULE, LOSSES_RULE, nameOfRule } from "../database/rule-list.js";
 import { dialLiar, LIAR } from "../testing/lying-partner.js";
 import { restart, testNode } from "../testing/test-topology.js";
 
@@ -23,7 +23,7 @@ const ruleName = fc.oneof(
       .tuple(fc.oneof(fc.constantFrom("", "item"), name), name)
       .map(([kind, attribute]) => nameOfRule(kind, attribute)),
   },
-  fc.constantFrom(...SETTING_RULES),
+  fc.constantFrom(HISTORY_RULE, LOSSES_RULE, nameOfRule("", "x.concordat/unknown")),
 );
 const rules = fc.dictionary(fc.constantFrom(...RULES.split(" ")), value, { maxKeys: 2 });
 const ruleList = fc.dictionary(ruleName, fc.tuple(fc.constant(2 ** 51), fc.constant(LIAR), rules, value), {

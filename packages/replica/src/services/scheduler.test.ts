@@ -31,6 +31,10 @@ const changeArea = ({ replica }: TestNode, round: number): void =>
 
 /** The ways to make each job due, in the order of the scheduler's list. `round` is 0 the first time, and then 1. */
 const CASES: Record<string, (node: TestNode, round: number, job: BackgroundJob) => unknown> = {
+  "the migration": (node) => {
+    databaseOf(node).rejectCommits(new StorageError("store_full", "The disk is full."));
+    node.replica.adjust({});
+  },
   "the index build": ({ replica }, round) => replica.setSchema({ [`name${round}`]: { index: true } }),
   "the family sweep": changeArea,
   "the build of the area feed": changeArea,

@@ -1,0 +1,88 @@
+import { expectRoom, StorageError } from "@concordat/storage";
+import type { Log } from "../api/ports.js";
+import { messageOf } from "../api/replica-error.js";
+import { NO_INDEX } from "../database/constraint-index.js";
+import type { Database } from "../database/database.js";
+import { FORMAT, FORMAT_VERSION, jsonRow } from "../database/meta.js";
+import type { MigrationStep } from "./migration-step.js";
+import { MIGRATION_STEPS } from "./steps.js";
+
+/** The progress of a migration. The row exists from the migration's first commit to its last. */
+export const MIGRATION = jsonRow<{ readonly step?: string | undefined; readonly position?: string | undefined }>(
+  "migration",
+);
+
+export interface MigrateOptions {
+  readonly log: Log;
+  readonly signal?: AbortSignal | undefined;
+  readonly steps?: readonly MigrationStep[];
+}
+
+const MIB = 2 ** 20;
+
+/** The disk space for the metadata rows, which the steps do not estimate. */
+const METADATA_BYTES = 64 * 1024;
+
+/**
+ * Converts a database to the current format, or continues an interrupted conversion. Does nothing if the database is
+ * current. The caller must hold the write lock, unless the database is not in use yet.
+ *
+ * If this function rejects, the database rejects every commit until a later call succeeds.
+ *
+ * @throws StorageError `store_full`, with the required disk space in its message.
+ */
+export const migrate = async (database: Database, options: MigrateOptions): Promise<void> => {
+  const { log, steps = MIGRATION_STEPS } = options;
+  let neededBytes = METADATA_BYTES;
+  try {
+    const format = await FORMAT.read(database.store);
+    const progress = await MIGRATION.read(database.store);
+    if (format === FORMAT_VERSION && progress === undefined) return database.rejectCommits(undefined);
+    const remaining = steps.slice(
+      Math.max(
+        0,
+        steps.findIndex(({ name }) => name === progress?.step),
+      ),
+    );
+    for (const step of remaining) neededBytes += (await step.estimateBytes?.(database)) ?? 0;
+    await expectRoom(database.store, neededBytes, "the conversion", true);
+    database.rejectCommits(undefined);
+    await runSteps(database, remaining, progress?.position, options);
+    log.info("database_migrated", `Converted the database to format ${FORMAT_VERSION}.`, { format: FORMAT_VERSION });
+  } catch (error) {
+    const problem = explain(error, neededBytes);
+    database.rejectCommits(problem);
+    throw problem;
+  }
+};
+
+/** Migrates a database that is about to be served. If that fails, the database serves only reads. Never rejects. */
+export const migrateOrServeReads = (database: Database, log: Log): Promise<void> =>
+  migrate(database, { log }).catch((error: unknown) => log.warn("migration_waiting", messageOf(error)));
+
+const runSteps = async (
+  database: Database,
+  steps: readonly MigrationStep[],
+  firstPosition: string | undefined,
+  { log, signal }: MigrateOptions,
+): Promise<void> => {
+  let position = firstPosition;
+  for (const step of steps)
+    do {
+      signal?.throwIfAborted();
+      // The new format is stored before any other change, so that no earlier version opens a half-converted database.
+      await database.store.commit({
+        operations: [FORMAT.write(FORMAT_VERSION), MIGRATION.write({ step: step.name, position })],
+      });
+      // A step may invalidate the index rows, so the schema has to be applied again.
+      if (database.index !== NO_INDEX) database.indexBy({ ...database.index, rows: "being-made" });
+      position = await step.run(database, { log, position });
+    } while (position !== undefined);
+  await database.store.commit({ operations: [MIGRATION.write(undefined)] });
+};
+
+const explain = (cause: unknown, neededBytes: number): unknown => {
+  if (!(cause instanceof StorageError && cause.code === "store_full")) return cause;
+  const message = `The database must be converted to format ${FORMAT_VERSION} before it accepts writes. That takes up to ${Math.ceil(neededBytes / MIB)} MiB of disk space. ${cause.message}`;
+  return new StorageError("store_full", message, { cause });
+};

@@ -1,0 +1,14 @@
+import { DISTRUST_ORIGINS, FIND_PURGED_SEQUENCE, PRESUME_SUPPLIERS, REMOVE_OBSOLETE_ROWS } from "./metadata-steps.js";
+import type { MigrationStep } from "./migration-step.js";
+import { REPAIR_COMBINED_ENTRIES, REPAIR_DERIVED_ENTRIES } from "./repair-copies.js";
+
+/** The steps that convert a database of format 3 or 4 to format 5, in the order in which they run. */
+export const MIGRATION_STEPS: readonly MigrationStep[] = [
+  // This step must be the first, because any regular commit may store a list of suppliers.
+  PRESUME_SUPPLIERS,
+  FIND_PURGED_SEQUENCE,
+  DISTRUST_ORIGINS,
+  REPAIR_COMBINED_ENTRIES,
+  REPAIR_DERIVED_ENTRIES,
+  REMOVE_OBSOLETE_ROWS,
+];
