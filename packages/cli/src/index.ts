@@ -1,4 +1,3 @@
 export { type CommandLineOptions, runCommandLine } from "./command-line.js";
-export type { Finding } from "./doctor/finding.js";
 export type { Overview, ShownFinding, ShownStep, ShownWay } from "./ui/ui-overview.js";
 export type { ReloadAnswer } from "./ui/ui-reload.js";

@@ -1,15 +1,10 @@
-export { callPartners } from "./links/call-partners.js";
-export { callsOf, dialWith, takeCallsTo } from "./links/dial-partner.js";
-export { PartnerListener } from "./links/partner-listener.js";
 export { type Dial, PartnerSet } from "./links/partner-set.js";
 export { type RefusedConnection, RefusedConnections } from "./links/refused-connections.js";
-export { listenForPartners } from "./links/replication-listener.js";
-export { supplyWith } from "./links/supply-partner.js";
 export type { Logger } from "./log/logger.js";
 export { RecentWarnings } from "./log/recent-warnings.js";
 export { type AreaList, listAreas } from "./membership/area-list.js";
 export { entriesWithoutArea, inviteNode, isUnfitForAreas, whyUnfit } from "./membership/invite-node.js";
 export { type JoinOutcome, type JoinProgress, joinTopology } from "./membership/join-topology.js";
-export { NodeMembership, type OriginKeeper } from "./membership/node-membership.js";
+export { NodeMembership } from "./membership/node-membership.js";
 export { NodeNetwork } from "./network/node-network.js";
 export { NodeCertificates } from "./renewal/node-certificates.js";

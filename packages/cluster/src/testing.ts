@@ -1,1 +1,1 @@
-export { type EnrolledSite, enrolSites } from "./membership/enrol-sites.js";
+export { enrolSites } from "./membership/enrol-sites.js";

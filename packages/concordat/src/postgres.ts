@@ -1,2 +1,9 @@
 export * from "@concordat/postgres-bridge";
-export * from "@concordat/storage-postgres";
+export {
+  type EntryProjection,
+  type LiveProjectedEntry,
+  type PostgresStorageOptions,
+  type ProjectEntries,
+  type ProjectedEntry,
+  postgresStorage,
+} from "@concordat/storage-postgres";

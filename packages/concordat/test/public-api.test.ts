@@ -9,9 +9,12 @@ const exportsOf = (text: string, source = /./): string[] =>
     .filter(([, , from = ""]) => source.test(from))
     .flatMap(([, names = ""]) => names.match(/\w+(?=\s*(?:,|$))/g) ?? []);
 
-it("concordat exports every name that the replica declares in its api folder", () => {
+/** The names in the replica's api folder that no documented function needs. Only sibling packages import them. */
+const FOR_SIBLINGS = ["mergeKindOf", "RuleChange", "SILENT_LOG", "StatedRule", "StoredSchema", "storedChange"];
+
+it("concordat exports every other name that the replica declares in its api folder", () => {
   const exported = exportsOf(read("../src/replica-api.ts"));
   const declared = exportsOf(read("../../replica/src/index.ts"), /^\.\/api\//);
   expect(declared).toContain("Replica");
-  expect(declared.filter((name) => !exported.includes(name))).toEqual([]);
+  expect(declared.filter((name) => ![...exported, ...FOR_SIBLINGS].includes(name))).toEqual([]);
 });

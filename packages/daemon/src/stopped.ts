@@ -2,7 +2,7 @@ export { clusterSettingsPath, membershipPath, sitesPath } from "@concordat/clust
 export { readClusterTokens } from "@concordat/cluster/stored";
 export { lastBackupIn, removeUnfinishedBackups } from "./database/backup-folder.js";
 export { lastNotedBackup, noteBackupByHand } from "./database/backup-record.js";
-export { compactStopped, type NodeCompactOutcome } from "./database/compact-node.js";
+export { compactStopped } from "./database/compact-node.js";
 export { discardedPaths, keptPath } from "./database/discarded-files.js";
 export { identityBackupOptions, identityToRestore, writeIdentityFiles } from "./database/identity-files.js";
 export { explainMissingData, readMember } from "./database/missing-data.js";

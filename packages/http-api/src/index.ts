@@ -11,4 +11,3 @@ export { createApi } from "./api.js";
 export { type ApiGuard, guardApi, isLoopbackName, type KnownHost, refuseWebPages } from "./guard/guard-api.js";
 export type { ObserveRequest, TimedRequest } from "./request/request-timing.js";
 export type { ApiMetrics, ApiOptions } from "./routes/api-context.js";
-export { type Readiness, readinessOf } from "./status/readiness.js";

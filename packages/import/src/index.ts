@@ -3,9 +3,7 @@ export type { DecimalSign } from "./cell/local-number.js";
 export { type BackupSource, backupSource } from "./read/backup-source.js";
 export { compareFile } from "./read/compare-file.js";
 export { type Decision, decisionOf } from "./read/decision.js";
-export { remedyOf } from "./read/file-refusal.js";
-export { presentMembers } from "./read/foreign-values.js";
-export { CORRECT, rulesOfAll, type Schema, UnclearFile } from "./read/import-options.js";
+export { rulesOfAll, type Schema, UnclearFile } from "./read/import-options.js";
 export { type ImportTarget, replicaTarget } from "./read/import-target.js";
 export {
   importUpload,
@@ -15,7 +13,6 @@ export {
   type UploadOutcome,
   type UploadReport,
 } from "./read/import-upload.js";
-export { jsonRow } from "./read/json-rows.js";
 export { unpacked } from "./read/open-bytes.js";
 export { type OpenedImport, type OpenOptions, openImport, type PlannedBytes, planBytes } from "./read/open-import.js";
 export { rowsOf } from "./read/plan.js";
@@ -26,7 +23,6 @@ export {
   expectDecided,
   importFailure,
   type MatchOptions,
-  spellingWarnings,
 } from "./read/refusals.js";
 export { typedUuid } from "./read/row.js";
 export { RowIdentity } from "./read/row-identity.js";

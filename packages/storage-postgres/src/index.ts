@@ -8,4 +8,4 @@ export {
   type ProjectedEntry,
 } from "./entry-projection.js";
 export { type PostgresStorageOptions, postgresStorage } from "./postgres-storage.js";
-export { type PostgresProbe, probePostgres } from "./probe-postgres.js";
+export { probePostgres } from "./probe-postgres.js";

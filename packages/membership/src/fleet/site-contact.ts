@@ -34,9 +34,9 @@ export interface SiteContact {
  * Full nodes exchange heartbeats every ten seconds. If a hub has sent no heartbeat for this long, its sites are no
  * longer assumed to be online.
  */
-export const HEARTBEAT_FRESH_MS = 60_000;
+const HEARTBEAT_FRESH_MS = 60_000;
 
-export const isFresh = (heartbeat: Heartbeat | undefined, nowMs: number): boolean =>
+const isFresh = (heartbeat: Heartbeat | undefined, nowMs: number): boolean =>
   heartbeat !== undefined && Math.abs(nowMs - heartbeat.localAtMs) < HEARTBEAT_FRESH_MS;
 
 export interface ContactSources {

@@ -78,8 +78,8 @@ type KindsOf<Table extends readonly (readonly [string, ...number[]])[]> = {
   readonly [Row in keyof Table]: Table[Row][0];
 };
 
-export const FAULT_KINDS = FAULTS.map(([kind]) => kind) as unknown as KindsOf<typeof FAULTS>;
-export const ACT_KINDS = ACTS.map(([kind]) => kind) as unknown as KindsOf<typeof ACTS>;
+const FAULT_KINDS = FAULTS.map(([kind]) => kind) as unknown as KindsOf<typeof FAULTS>;
+const ACT_KINDS = ACTS.map(([kind]) => kind) as unknown as KindsOf<typeof ACTS>;
 
 export type TroubleKind = (typeof FAULT_KINDS)[number];
 export type ActKind =

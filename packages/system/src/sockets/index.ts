@@ -1,2 +1,2 @@
 export { connectToAdminSocket, isDaemonListening } from "./admin-connection.js";
-export { type AdminPipe, newAdminPipe, pipeServerOptions, readPipeFile, writePipeFile } from "./admin-pipe.js";
+export { newAdminPipe, pipeServerOptions, readPipeFile, writePipeFile } from "./admin-pipe.js";
