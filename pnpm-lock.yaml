@@ -9,8 +9,8 @@ importers:
   .:
     dependencies:
       lmdb:
-        specifier: 3.5.9
-        version: 3.5.9
+        specifier: 2.9.4
+        version: 2.9.4
       react:
         specifier: '>=16.8'
         version: 19.3.1
@@ -199,8 +199,8 @@ importers:
         specifier: 4.13.28
         version: 4.13.28
       lmdb:
-        specifier: 3.5.9
-        version: 3.5.9
+        specifier: 2.9.4
+        version: 2.9.4
       loro-crdt:
         specifier: 1.17.1
         version: 1.17.1
@@ -247,8 +247,8 @@ importers:
   apps/node:
     dependencies:
       lmdb:
-        specifier: 3.5.9
-        version: 3.5.9
+        specifier: 2.9.4
+        version: 2.9.4
     devDependencies:
       '@concordat/archive':
         specifier: workspace:*
@@ -410,8 +410,8 @@ importers:
         specifier: workspace:*
         version: link:../../packages/sync
       lmdb:
-        specifier: 3.5.9
-        version: 3.5.9
+        specifier: 2.9.4
+        version: 2.9.4
 
   examples/demo:
     dependencies:
@@ -1021,8 +1021,12 @@ importers:
         specifier: workspace:~
         version: link:../storage
       lmdb:
-        specifier: 3.5.9
-        version: 3.5.9
+        specifier: 2.9.4
+        version: 2.9.4
+    devDependencies:
+      lmdb-3:
+        specifier: npm:lmdb@3.5.9
+        version: lmdb@3.5.9
 
   packages/storage-postgres:
     dependencies:
@@ -1757,8 +1761,8 @@ packages:
   '@gerrit0/mini-shiki@3.23.0':
     resolution: {integrity: sha512-bEMORlG0cqdjVyCEuU0cDQbORWX+kYCeo0kV1lbxF5bt4r7SID2l9bqsxJEM0zndaxpOUT7riCyIVEuqq/Ynxg==}
 
-  '@harperfast/extended-iterable@1.0.3':
-    resolution: {integrity: sha512-sSAYhQca3rDWtQUHSAPeO7axFIUJOI6hn1gjRC5APVE1a90tuyT8f5WIgRsFhhWA7htNkju2veB9eWL6YHi/Lw==}
+  '@harperfast/extended-iterable@1.0.7':
+    resolution: {integrity: sha512-e2q9txmNwrRWx1Ftatl5HJrayT/EmMISTHVN2kYnNjvc3Yg8ckl+bW5Y5gKTUGTmL6lzVQ2z/jKwXB0E2ZYNnw==}
 
   '@hono/node-server@2.1.8':
     resolution: {integrity: sha512-jdf7FHh6A1lzjpHHQUgxsg2GeER2vMetnAOfeActzcoli6jamlK+NAwL6Dsr5Fl3BS3tYUQzCdtZjU8Qxv7bEA==}
@@ -1809,9 +1813,19 @@ packages:
     resolution: {integrity: sha512-rsfF5t3sd5c+3ejUgcy8q0cVG2/BxT064L4Xz+CuKEe014u8T4MtFZiWjWZFpfMXSGKzFYEA6DJYm9CqjmIfZg==}
     engines: {node: '>=14'}
 
+  '@lmdb/lmdb-darwin-arm64@2.9.4':
+    resolution: {integrity: sha512-38XmbES/wVcvMXdwcM5QzL0cSaZu3VwE7mCd0I89eliHQTMQblgWXsr2HQoP9v0JnH6jVt7+E/TkeGNLmp4wzA==}
+    cpu: [arm64]
+    os: [darwin]
+
   '@lmdb/lmdb-darwin-arm64@3.5.9':
     resolution: {integrity: sha512-7HlQ5rJEQca3zSyng5H80Fo97GngLUvJ2yyMbK+qpJAeTxA2jNSiu6D3jx9z5i2OwXDAEteGp0nk/nPqxd0W+g==}
     cpu: [arm64]
+    os: [darwin]
+
+  '@lmdb/lmdb-darwin-x64@2.9.4':
+    resolution: {integrity: sha512-JkPrV8rEu88FzMcuouZeU2b/NuVC3KwQxKo5vKhNycBtsCn7KCWHalxL4sdTiHQ4xtgMca3mmeDAdxgqQqnDig==}
+    cpu: [x64]
     os: [darwin]
 
   '@lmdb/lmdb-darwin-x64@3.5.9':
@@ -1819,14 +1833,29 @@ packages:
     cpu: [x64]
     os: [darwin]
 
+  '@lmdb/lmdb-linux-arm64@2.9.4':
+    resolution: {integrity: sha512-aIzmw0g4Wdd/w2rDppGfo1JEl4xWpg6HPbf5ZeuWXCjFms8oc8cazm6oBEAimiZEgYYBFPDPdM644xJcwuJbxQ==}
+    cpu: [arm64]
+    os: [linux]
+
   '@lmdb/lmdb-linux-arm64@3.5.9':
     resolution: {integrity: sha512-VShMWLawShzTBjXfOI6aE5LcTadIU6rUONPTSdJxTHIKqLJJEPGzafHylblWruaLvd/M34mHDaRUtdy7yqW7Uw==}
     cpu: [arm64]
     os: [linux]
 
+  '@lmdb/lmdb-linux-arm@2.9.4':
+    resolution: {integrity: sha512-b3JZL5pLuvcGEbcsThUQPFlQdBFaBxImrlNbFUeJmzLwpdgGRi0RSQdZZ2PuIoZvpRj0tfNlhXQwXiYMz+9iTw==}
+    cpu: [arm]
+    os: [linux]
+
   '@lmdb/lmdb-linux-arm@3.5.9':
     resolution: {integrity: sha512-hlA0lA3kzUTwdPuIXz93c/dlt5VI7/XhWnTQ8gMfiFv7s2c0HJijaokqdiwwpptrKDEG71muxdAoOHb9Kww7Rg==}
     cpu: [arm]
+    os: [linux]
+
+  '@lmdb/lmdb-linux-x64@2.9.4':
+    resolution: {integrity: sha512-Yj6Nb+/j+ZZ65oH/UCE0UfUu/6TO5wWLIeE2izGCpsCxcozZVbzwhzrCs0FUXf6lXv46DJteONosWH9o1XjzqQ==}
+    cpu: [x64]
     os: [linux]
 
   '@lmdb/lmdb-linux-x64@3.5.9':
@@ -1837,6 +1866,11 @@ packages:
   '@lmdb/lmdb-win32-arm64@3.5.9':
     resolution: {integrity: sha512-XjHtT/OLrBhJa7lySlLRSV0hvWnsZn/Y2kCLqN2u/Ho7uLuUQWOWsKrOomHHRV/jJwKHEqPiAur8zBLvcko4Aw==}
     cpu: [arm64]
+    os: [win32]
+
+  '@lmdb/lmdb-win32-x64@2.9.4':
+    resolution: {integrity: sha512-0L6Tyun47/kQb+FzTDIumrfZgU6oEos0RgekKa/3YC7nsUY+ZASZHikzGgEZpMQHSz5YeR+DDUtOMSwqodWHDg==}
+    cpu: [x64]
     os: [win32]
 
   '@lmdb/lmdb-win32-x64@3.5.9':
@@ -3716,6 +3750,10 @@ packages:
   linkify-it@5.0.4:
     resolution: {integrity: sha512-LQa75vMl41qm+x6IfNJ36KR9eQwd+aKPJXe7CD1o2OWJvcWdSgN82g6uIO9JA4Z0z6jn5OLe70tcWUP/5OaLlg==}
 
+  lmdb@2.9.4:
+    resolution: {integrity: sha512-Kri5TSKgpLk5q1VO7vYCcqAMyXTxmis6Et+6UARkU7ygvg3ZxUX2oEu/UwBkBskaS1d73effiBrTiHYyDppcBg==}
+    hasBin: true
+
   lmdb@3.5.9:
     resolution: {integrity: sha512-4vgmIHlEPN3a764suer0WhAVq/OhoetrVHXdA/Ed1iWa1NMtUcf8ITDp1D23VOlhHvKFADA4BuC+P3MHdp8QGQ==}
     hasBin: true
@@ -3885,6 +3923,10 @@ packages:
     peerDependenciesMeta:
       encoding:
         optional: true
+
+  node-gyp-build-optional-packages@5.1.1:
+    resolution: {integrity: sha512-+P72GAjVAbTxjjwUmwjVrqrdZROD4nf8KgpBoDxqXXTiYZZt/ud60dE5yvCSr9lRO8e8yv6kgJIC0K0PfZFVQw==}
+    hasBin: true
 
   node-gyp-build-optional-packages@5.2.2:
     resolution: {integrity: sha512-s+w+rBWnpTMwSFbaE0UXsRlg7hU4FjekKU4eyAih5T8nJuNZT1nNsskXpxmeqSK9UzkBl6UgRlnKc8hz8IEqOw==}
@@ -5585,7 +5627,7 @@ snapshots:
       '@shikijs/types': 3.23.0
       '@shikijs/vscode-textmate': 10.1.0
 
-  '@harperfast/extended-iterable@1.0.3': {}
+  '@harperfast/extended-iterable@1.0.7': {}
 
   '@hono/node-server@2.1.8(hono@4.13.28)':
     dependencies:
@@ -5646,22 +5688,40 @@ snapshots:
     optionalDependencies:
       re2-wasm: 1.0.2
 
+  '@lmdb/lmdb-darwin-arm64@2.9.4':
+    optional: true
+
   '@lmdb/lmdb-darwin-arm64@3.5.9':
+    optional: true
+
+  '@lmdb/lmdb-darwin-x64@2.9.4':
     optional: true
 
   '@lmdb/lmdb-darwin-x64@3.5.9':
     optional: true
 
+  '@lmdb/lmdb-linux-arm64@2.9.4':
+    optional: true
+
   '@lmdb/lmdb-linux-arm64@3.5.9':
     optional: true
 
+  '@lmdb/lmdb-linux-arm@2.9.4':
+    optional: true
+
   '@lmdb/lmdb-linux-arm@3.5.9':
+    optional: true
+
+  '@lmdb/lmdb-linux-x64@2.9.4':
     optional: true
 
   '@lmdb/lmdb-linux-x64@3.5.9':
     optional: true
 
   '@lmdb/lmdb-win32-arm64@3.5.9':
+    optional: true
+
+  '@lmdb/lmdb-win32-x64@2.9.4':
     optional: true
 
   '@lmdb/lmdb-win32-x64@3.5.9':
@@ -7336,9 +7396,24 @@ snapshots:
     dependencies:
       uc.micro: 2.1.0
 
+  lmdb@2.9.4:
+    dependencies:
+      msgpackr: 1.12.1
+      node-addon-api: 6.1.0
+      node-gyp-build-optional-packages: 5.1.1
+      ordered-binary: 1.6.3
+      weak-lru-cache: 1.2.2
+    optionalDependencies:
+      '@lmdb/lmdb-darwin-arm64': 2.9.4
+      '@lmdb/lmdb-darwin-x64': 2.9.4
+      '@lmdb/lmdb-linux-arm': 2.9.4
+      '@lmdb/lmdb-linux-arm64': 2.9.4
+      '@lmdb/lmdb-linux-x64': 2.9.4
+      '@lmdb/lmdb-win32-x64': 2.9.4
+
   lmdb@3.5.9:
     dependencies:
-      '@harperfast/extended-iterable': 1.0.3
+      '@harperfast/extended-iterable': 1.0.7
       msgpackr: 1.12.1
       node-addon-api: 6.1.0
       node-gyp-build-optional-packages: 5.2.2
@@ -7513,6 +7588,10 @@ snapshots:
   node-fetch@2.6.9:
     dependencies:
       whatwg-url: 5.0.0
+
+  node-gyp-build-optional-packages@5.1.1:
+    dependencies:
+      detect-libc: 2.1.2
 
   node-gyp-build-optional-packages@5.2.2:
     dependencies:

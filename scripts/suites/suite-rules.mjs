@@ -62,7 +62,7 @@ export const SUITE_RULES = [
       "packages/identity/src/identity-file",
       "packages/replica/src/api/typed-kinds",
       "packages/replica/src/replication/link/program-end",
-      "packages/storage-lmdb/src/{capacity,crash,directory-lock}",
+      "packages/storage-lmdb/src/{capacity,crash,directory-lock,free-list,shared-lmdb}",
       // These files take several seconds each.
       "packages/cluster/src/links/dial-partner",
       "packages/cluster/src/serve/{outbound-only,serve-replica}",

@@ -28,7 +28,6 @@ export const REPLICA_MEMBERS = {
     "runRetention",
     "renewServerUuid",
     "raiseServerLimit",
-    "enableChecksums",
     "enableCompactCounters",
     "acknowledgeLoss",
     "close",

@@ -51,7 +51,7 @@ it("changes no global, and leaves no listener behind", async () => {
     await db.close();
     console.log(JSON.stringify([...read()].filter(([key, value]) => !Object.is(before.get(key), value)).map(([key]) => key).sort()));
   `);
-  expect(changed).toEqual(["Symbol(concordat.registry)", "__lmdb_envs__", "__lmdb_read_callback"]);
+  expect(changed).toEqual(["Symbol(concordat.registry)"]);
 });
 
 it("@concordat/identity alone keeps the crypto engine that the application has given PKI.js", async () => {

@@ -5,6 +5,7 @@ import type { Operation } from "@concordat/storage";
 import { expect, onTestFinished, test } from "vitest";
 import { livePageBytes, openEnvironment, pageBytesOf } from "./environment.js";
 import { packBatch } from "./packed-batch.js";
+import { CHECKSUM_BYTES } from "./row-checksum.js";
 import { TransactionWriter } from "./transaction-writer.js";
 
 const openCopy = async ({ isReordered = true } = {}) => {
@@ -26,7 +27,7 @@ const row = (key: string, value?: string): Operation => ({
   value: value === undefined ? undefined : Buffer.from(value),
 });
 
-const rowsFrom = (space: string, from: number, count: number, valueBytes = 182): Operation[] =>
+const rowsFrom = (space: string, from: number, count: number, valueBytes = 178): Operation[] =>
   Array.from({ length: count }, (_, at) =>
     row(`${space}${String(from + at).padStart(7, "0")}`, "x".repeat(valueBytes)),
   );
@@ -35,7 +36,7 @@ test("copying a database produces densely packed pages, even if each commit also
   const { environment, write } = await openCopy();
   await write([row("m-unfinished", "yes")]);
   for (let from = 0; from < 4_000; from += 500) await write([row("m-count", `${from}`), ...rowsFrom("e", from, 500)]);
-  // LMDB adds ten bytes to each row.
+  // The checksum adds four bytes to each row, and LMDB adds ten.
   expect((4_000 * 200) / livePageBytes(environment)).toBeGreaterThan(0.9);
 });
 
@@ -70,7 +71,7 @@ test("rows that are temporarily removed keep their values, unless the same trans
       if (value) expected.set(String(key), String(value));
       else expected.delete(String(key));
     const stored = Array.from(environment.getRange({ start: Uint8Array.of(0) }), ({ key, value }) =>
-      [key, value].map((bytes) => Buffer.from(bytes).toString()),
+      [key, value.subarray(0, -CHECKSUM_BYTES)].map((bytes) => Buffer.from(bytes).toString()),
     );
     expect(Object.fromEntries(stored)).toEqual(Object.fromEntries(expected));
   }

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import process from "node:process";
 import { type CheckedPart, checkPages } from "./check-pages.js";
-import { type CheckState, checkFileOf, readCheckState, writeCheckState } from "./check-state.js";
+import { type CheckState, checkFileOf, readCheckState, withReportedDamage, writeCheckState } from "./check-state.js";
 import { IdleTimer } from "./idle-timer.js";
 import { damageError } from "./medium-error.js";
 import type { OpenFiles } from "./open-files.js";
@@ -26,8 +26,6 @@ const STEP_PAUSE_MS = 5_000;
 const STEP_BYTES_MAX = 8 << 20;
 const STEP_MS_MAX = 2_000;
 
-const REASON_LENGTH_MAX = 500;
-
 /** Checks a part of an open database. Returns the key at which to continue, or `undefined` at the end. */
 type CheckPart = (part: CheckedPart) => Promise<Uint8Array | undefined>;
 
@@ -48,14 +46,14 @@ export class CheckSchedule {
   }
 
   /** Checks the closed LMDB file if that is cheap or necessary, and counts the start. Rejects if it is damaged. */
-  async beforeOpening(file: string, hasChecksums: boolean): Promise<void> {
+  async beforeOpening(file: string): Promise<void> {
     const { isSuspect, reportedDamage, unfinishedStarts } = this.#state;
     if (reportedDamage !== undefined) throw damageError(file, reportedDamage);
     const bytes = await usedBytesOf(file);
     const isSmall = bytes <= SMALL_FILE_BYTES_MAX;
     this.#isStored ||= !isSmall;
     if (isLayoutKnown() && (isSmall || isSuspect || unfinishedStarts >= CRASHES_MAX)) {
-      if (bytes > 0) await checkPages(file, hasChecksums);
+      if (bytes > 0) await checkPages(file);
       this.#update({ unfinishedStarts: 1, isSuspect: false, checkedAtMs: Date.now(), nextKey: undefined });
     } else {
       this.#update({ unfinishedStarts: unfinishedStarts + 1, ...(unfinishedStarts > 0 && { checkedAtMs: 0 }) });
@@ -81,8 +79,8 @@ export class CheckSchedule {
   suspect(reportedDamage?: string): void {
     if (!running.has(this)) return;
     this.#isStored = true;
-    const reported = reportedDamage !== undefined && { reportedDamage: reportedDamage.slice(0, REASON_LENGTH_MAX) };
-    this.#update({ isSuspect: true, nextKey: undefined, ...reported });
+    if (reportedDamage !== undefined) this.#state = withReportedDamage(this.#state, reportedDamage);
+    this.#update({ isSuspect: true, nextKey: undefined });
   }
 
   /** Ends the background check, and records a clean stop. */

@@ -15,6 +15,14 @@ export interface CheckState {
   readonly nextKey?: string | undefined;
 }
 
+const REASON_LENGTH_MAX = 500;
+
+/** Returns a state with which the database cannot be opened until it has been salvaged. */
+export const withReportedDamage = (state: CheckState, reason: string): CheckState => ({
+  ...state,
+  reportedDamage: reason.slice(0, REASON_LENGTH_MAX),
+});
+
 export const checkFileOf = (path: string): string => `${path}.check`;
 
 /** The file is overwritten in place, which also works on a full disk. */

@@ -2,8 +2,8 @@ import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { CheckedRows } from "./checked-rows.js";
 import { DAMAGED, keyOf, rowOf, rowsOf, SampleDatabase, scan } from "./testing/sample-database.js";
 
-const opened = async (format?: "checksums" | "plain") => {
-  const database = await SampleDatabase.of(rowsOf(20), format);
+const opened = async () => {
+  const database = await SampleDatabase.of(rowsOf(20));
   return { database, store: await database.open() };
 };
 
@@ -30,35 +30,27 @@ it.each(
   await expect(store.getMany([Buffer.from(key)])).rejects.toMatchObject(DAMAGED);
 });
 
-it.each([
-  ["checksums", 2],
-  ["plain", 6],
-] as const)("in the format %s, needs %i searches for three absent keys between two rows", async (format, count) => {
-  const { store } = await opened(format);
+it("needs two searches for three absent keys between two rows", async () => {
+  const { store } = await opened();
   const search = vi.spyOn(CheckedRows.prototype, "firstKey");
   onTestFinished(() => search.mockRestore());
   const absent = ["b", "a", "c"].map((letter) => Buffer.from(`order 00012${letter}`));
   const values = await store.getMany([...absent, keyOf(12), keyOf(13)]);
   expect(values.map((value) => value !== undefined)).toEqual([false, false, false, true, true]);
-  expect(search).toHaveBeenCalledTimes(count);
+  expect(search).toHaveBeenCalledTimes(2);
 });
 
-describe.each([
-  ["checksums", false],
-  ["checksums", true],
-  ["plain", false],
-  ["plain", true],
-] as const)("a scan in the format %s, with reverse set to %s", (format, reverse) => {
+describe.each([false, true])("a scan with reverse set to %s", (reverse) => {
   const range = { from: keyOf(2), to: keyOf(18), reverse };
 
   it("does not end at a zeroed row", async () => {
-    const { database, store } = await opened(format);
+    const { database, store } = await opened();
     database.overwrite(database.offsetOf(keyOf(12)) - 8, Buffer.alloc(32));
     await expect(scan(store, range)).rejects.toMatchObject(DAMAGED);
   });
 
   it("checks the keys if the values are not needed", async () => {
-    const { database, store } = await opened(format);
+    const { database, store } = await opened();
     const snapshot = await store.snapshot();
     const keys: string[] = [];
     const visit = () =>
@@ -74,7 +66,7 @@ describe.each([
   });
 
   it("does not end at a damaged key beyond the range", async () => {
-    const { database, store } = await opened(format);
+    const { database, store } = await opened();
     database.replace("order 00012", reverse ? "a" : "z");
     await expect(scan(store, range)).rejects.toMatchObject(DAMAGED);
   });

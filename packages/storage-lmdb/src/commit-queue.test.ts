@@ -7,6 +7,7 @@ import { CommitQueue } from "./commit-queue.js";
 import { DamageLatch } from "./damage-latch.js";
 import { type Environment, lastTransactionOf, openEnvironment } from "./environment.js";
 import { packBatch } from "./packed-batch.js";
+import { CHECKSUM_BYTES } from "./row-checksum.js";
 import { WriteAheadLog } from "./write-ahead-log.js";
 
 const LARGE_BYTES = 100_000;
@@ -42,7 +43,6 @@ const openQueue = async (below = environment, wrap = (log: WriteAheadLog) => log
   return new CommitQueue({
     environment: below,
     file,
-    hasChecksums: false,
     latch: new DamageLatch(file, () => undefined),
     bytesMax: 1 << 30,
     log: wrap(log),
@@ -56,7 +56,8 @@ const commit = (name: string, valueBytes: number): Promise<void> =>
 
 const transactions = (): number => lastTransactionOf(environment);
 
-const inFile = (name: string): number | undefined => environment.getBinary(Buffer.from(name))?.length;
+const inFile = (name: string): number | undefined =>
+  environment.getBinary(Buffer.from(name))?.subarray(CHECKSUM_BYTES).length;
 
 /** Returns the keys that are in the log but not yet in the LMDB file. */
 const logged = ({ memtable } = queue): string[] =>
@@ -327,19 +328,10 @@ const failingTimes = (times: number, error: Error): Environment => {
 
 const cutOff = (): Error => Object.assign(new Error("Input/output error"), { code: constants.errno.EIO });
 
-describe("MDB_BAD_TXN from LMDB's free list", () => {
+it("fails permanently after MDB_BAD_TXN", async () => {
   const refusal = Object.assign(new Error("MDB_BAD_TXN: Transaction must abort"), { code: -30_782 });
-
-  it("retries a transaction once after MDB_BAD_TXN", async () => {
-    queue = await openQueue(failingTimes(1, refusal));
-    await commit("a", LARGE_BYTES);
-    expect(inFile("a")).toBe(LARGE_BYTES);
-  });
-
-  it("fails permanently after a second MDB_BAD_TXN", async () => {
-    queue = await openQueue(failingTimes(2, refusal));
-    await expect(commit("a", LARGE_BYTES)).rejects.toMatchObject({ code: "store_io", cause: refusal, isFinal: true });
-  });
+  queue = await openQueue(failingTimes(1, refusal));
+  await expect(commit("a", LARGE_BYTES)).rejects.toMatchObject({ code: "store_io", cause: refusal, isFinal: true });
 });
 
 describe("a partial write", () => {

@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import { formatCurrent, parseCurrent } from "./current-file.js";
 
 const NAME = "db-0123456789ab";
-const whole = Buffer.from(formatCurrent(NAME, "checksums"));
+const whole = Buffer.from(formatCurrent(NAME, "converted"));
 
 it("never mistakes a corrupt or truncated CURRENT file for an older format", () => {
   const damage = fc.oneof(
@@ -22,16 +22,16 @@ it("never mistakes a corrupt or truncated CURRENT file for an older format", () 
   fc.assert(
     fc.property(damage, (bytes) => {
       const found = parseCurrent(bytes.toString());
-      if (found.kind === "database" && found.name === NAME) expect(found.isOlder).toBe(false);
+      if (found.kind === "database" && found.name === NAME) expect(found.format).toBe("converted");
     }),
   );
 });
 
 it("reads a hand-written CURRENT file", () => {
   for (const text of [NAME, `${NAME}\n`, `${NAME}\r\n`, `${NAME} \n\n`])
-    expect(parseCurrent(text)).toEqual({ kind: "database", name: NAME, format: "first", isOlder: true });
+    expect(parseCurrent(text)).toEqual({ kind: "database", name: NAME, format: "first" });
 });
 
 it("does not mistake a flipped bit in the format line for a newer version", () => {
-  expect(parseCurrent(whole.toString().replace("row", "rov"))).toMatchObject({ kind: "database", format: "checksums" });
+  expect(parseCurrent(whole.toString().replace("row", "rov"))).toMatchObject({ kind: "database", format: "converted" });
 });

@@ -1,50 +1,52 @@
-import type { Current } from "./current-file.js";
-import { detectChecksums } from "./row-format.js";
+import { stat } from "node:fs/promises";
+import type { Format } from "./current-file.js";
+import { detectChecksums, hasForeignFreeList } from "./file-format.js";
+import { isLayoutKnown } from "./page-layout.js";
 
 /** The parts of an open directory that determine the formats of its databases. */
 export interface FormatSources {
-  current(): Current | undefined;
-  names(): Promise<readonly string[]>;
+  /** Returns the format that CURRENT states, if CURRENT names the database. */
+  statedFormat(name: string): Format | undefined;
   fileOf(name: string): string;
 }
 
 /**
- * Decides which databases of a directory have row checksums. A new database gets the format of the directory, so that
- * a refresh or a compaction never prevents a downgrade unless checksums were enabled.
+ * Tells which databases of a directory must be converted. CURRENT describes only the current database, and the file
+ * may have been replaced by hand, so the content of a file counts too.
  */
 export class DatabaseFormats {
-  readonly #known = new Map<string, boolean>();
-  #areChecksumsEnabled = false;
+  /** The databases that are known to have this version's format. */
+  readonly #converted = new Set<string>();
 
   constructor(private readonly directory: FormatSources) {}
 
-  enableChecksums(): void {
-    this.#areChecksumsEnabled = true;
+  observeConverted(name: string): void {
+    this.#converted.add(name);
   }
 
   /** Call this when a database is dropped, because a later database may have the same name. */
   forget(name: string): void {
-    this.#known.delete(name);
+    this.#converted.delete(name);
   }
 
-  /** Returns whether a database has checksums, or will have them once it is created. */
+  /** Returns the format that CURRENT can state for a database. */
+  formatOf(name: string): Format {
+    return this.#converted.has(name) || this.directory.statedFormat(name) === "converted" ? "converted" : "converting";
+  }
+
+  /** Returns whether a closed database must be copied before it is written to. */
+  async needsConversion(name: string): Promise<boolean> {
+    const [file, stated] = [this.directory.fileOf(name), this.directory.statedFormat(name)];
+    if (this.#converted.has(name) || (await stat(file)).size === 0) return false;
+    if ((stated !== undefined && stated !== "converted") || !(await this.hasChecksums(name))) return true;
+    return isLayoutKnown() ? hasForeignFreeList(file) : stated === undefined;
+  }
+
+  /** Returns whether the rows of a closed database have checksums. */
   async hasChecksums(name: string): Promise<boolean> {
-    const hasChecksums = (await this.#ofExisting(name)) ?? (this.#areChecksumsEnabled || (await this.#ofDirectory()));
-    this.#known.set(name, hasChecksums);
-    return hasChecksums;
-  }
-
-  async #ofExisting(name: string): Promise<boolean | undefined> {
-    const current = this.directory.current();
-    const stated = current?.kind === "database" && current.name === name ? current.format === "checksums" : undefined;
-    return this.#known.get(name) ?? (await detectChecksums(this.directory.fileOf(name), stated)) ?? stated;
-  }
-
-  async #ofDirectory(): Promise<boolean> {
-    const current = this.directory.current();
-    const names = current?.kind === "database" ? [current.name] : await this.directory.names();
-    // A restore must be able to replace a database that cannot be read at all.
-    const formats = await Promise.all(names.map((name) => this.#ofExisting(name).catch(() => undefined)));
-    return formats.includes(true) || !formats.includes(false);
+    if (this.#converted.has(name)) return true;
+    const stated = this.directory.statedFormat(name);
+    const areExpected = stated === "checksums" || stated === "converted";
+    return (await detectChecksums(this.directory.fileOf(name), areExpected)) ?? true;
   }
 }

@@ -8,7 +8,7 @@ import type { SectorFile } from "./sector-file.js";
 
 /**
  * Rejects with `store_corrupt` unless `path` is missing, empty, or an untruncated LMDB file of the supported version.
- * LMDB's own checks are weaker: lmdb 3.5.9 opens a file with only one meta page, and crashes the process if the page
+ * LMDB's own checks are weaker: it opens a file with only one meta page, and crashes the process if the page
  * size is 0.
  *
  * Rejects with `storage_unavailable` for an intact file from a system with a different pointer size.

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
-import { afterEach, beforeEach, expect, it } from "vitest";
+import { afterEach, beforeEach, expect, it, onTestFinished, vi } from "vitest";
 import { openEnvironment } from "./environment.js";
 import { lmdbStorage } from "./lmdb-storage.js";
 
@@ -82,4 +82,19 @@ it("does not accumulate closed databases in memory", async () => {
     return closed.filter((reference) => reference.deref() !== undefined).length;
   };
   await expect.poll(countRetained, { timeout: 10_000 }).toBe(0);
+}, 30_000);
+
+it("starts the writing thread only once a large batch is complete", async () => {
+  const environment = await openEnvironment(join(directory, "main.mdb"));
+  const startWriting = vi.spyOn((environment as unknown as { env: { startWriting(): void } }).env, "startWriting");
+  const wait = vi.spyOn(Atomics, "wait");
+  onTestFinished(() => wait.mockRestore());
+  const key = Buffer.from("key");
+  await environment.batch(() => {
+    // Above 300,000 operations, lmdb would sleep to let a running thread catch up.
+    for (let count = 0; count < 301_000; count += 1) environment.remove(key);
+    expect(startWriting).not.toHaveBeenCalled();
+  });
+  expect(wait).not.toHaveBeenCalled();
+  await environment.close();
 }, 30_000);

@@ -14,7 +14,6 @@ const SCAN_LIMITS = { rowsMax: 1_024, bytesMax: 1 << 20 };
 
 /** Checks an open LMDB file, on request and in the background. */
 export class LmdbIntegrity implements StoreIntegrity {
-  readonly hasChecksums: boolean;
   readonly damaged: Promise<StorageError>;
   readonly filesLost: AbortSignal;
   readonly #running = new Set<Promise<unknown>>();
@@ -27,7 +26,6 @@ export class LmdbIntegrity implements StoreIntegrity {
     private readonly files: OpenFiles,
   ) {
     this.filesLost = files.lost;
-    this.hasChecksums = rows.hasChecksums;
     this.damaged = rows.latch.damaged;
     schedule.start((part) => this.#track(part));
   }
@@ -74,7 +72,7 @@ export class LmdbIntegrity implements StoreIntegrity {
   /** The pages are read by path, which is possible only while the path leads to this database. */
   async #checkPagesOrRows(part: CheckedPart, transaction: Transaction): Promise<Uint8Array | undefined> {
     try {
-      if (isLayoutKnown() && this.files.check()) return await checkPages(this.file, this.hasChecksums, part);
+      if (isLayoutKnown() && this.files.check()) return (await checkPages(this.file, part)).nextKey;
     } catch (error) {
       if (this.files.check()) throw error;
     }

@@ -105,7 +105,7 @@ describe("CURRENT", () => {
     ["without a log", ""],
     ["with one log file", "\nwith journals, which older versions do not read"],
   ])(
-    "reads CURRENT from a version %s, and upgrades the file so that the older version rejects it",
+    "reads CURRENT from a version %s, and upgrades the file at the first commit, so that the older version rejects it",
     async (_version, format) => {
       const storage = lmdbStorage(directory);
       await storage.open();
@@ -113,6 +113,7 @@ describe("CURRENT", () => {
       await storage.close();
       await writeFile(join(directory, "CURRENT"), `old${format}\n`);
       expect(await storage.open()).toBe("old");
+      await (await storage.openStore("old")).commit({ operations });
       await storage.close();
       const current = await readFile(join(directory, "CURRENT"), "utf8");
       // The older version reads the whole file as a database name, which is then invalid.

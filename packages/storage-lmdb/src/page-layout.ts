@@ -209,7 +209,8 @@ export const isFreeListKey = (key: Uint8Array, transactionMax: number): boolean 
 
 /**
  * Parses a value of the free tree, or returns `undefined` if it is malformed. The value is a count followed by that
- * many words. A word is a page number, zero for padding, or the negated length of the extent that the next word starts.
+ * many words. A word is a page number. In a file of lmdb 3, it can also be zero for padding, or the negated length of
+ * the extent that the next word starts.
  */
 export const parseFreeList = (value: Uint8Array): Extent[] | undefined => {
   const list = Buffer.from(value.buffer, value.byteOffset, value.length);
@@ -223,4 +224,16 @@ export const parseFreeList = (value: Uint8Array): Extent[] | undefined => {
     count = word < 0 ? -word : 1;
   }
   return extents;
+};
+
+/** Returns whether a well-formed value of the free tree lists single pages in descending order, as lmdb 2.9 requires. */
+export const isOriginalFreeList = (value: Uint8Array): boolean => {
+  const list = Buffer.from(value.buffer, value.byteOffset, value.length);
+  let previous = Number.POSITIVE_INFINITY;
+  for (let at = 1; at <= wordAt(list, 0); at += 1) {
+    const word = wordAt(list, at * WORD_BYTES);
+    if (word <= 0 || word >= previous) return false;
+    previous = word;
+  }
+  return true;
 };

@@ -8,7 +8,7 @@ const { nativeAddon } = lmdb as unknown as { nativeAddon: { setGlobalBuffer(buff
 
 const UNAVAILABLE = { code: "storage_unavailable" };
 
-describe.each(["checksums", "plain"] as const)("in the format %s", (format) => {
+describe.each(["converted", "plain"] as const)("in the format %s", (format) => {
   it("reads values that start with any byte, including the canary", async () => {
     const rows = Array.from({ length: 256 }, (_, byte) => ({
       key: new TextEncoder().encode(`${1_000 + byte}`.repeat(20)),

@@ -1,7 +1,7 @@
 import zlib from "node:zlib";
 import { type BatchBuffer, BOUNDS_PER_OPERATION, DELETION } from "@concordat/storage";
 
-/** In a file with checksums, each value is followed by a little-endian CRC-32 of the key and the value. */
+/** Each value is followed by a little-endian CRC-32 of the key and the value. */
 export const CHECKSUM_BYTES = 4;
 
 /** Returns the CRC at which a row starts. The seed ensures that neither zeros nor a value's own CRC pass as valid. */

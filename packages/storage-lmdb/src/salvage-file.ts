@@ -15,10 +15,11 @@ import { ALL_KEYS } from "./tree-walk.js";
 import { salvageLog } from "./write-ahead-log.js";
 
 /** The files of a closed database. */
-export interface DamagedDatabase {
+export interface ClosedDatabase {
   readonly file: string;
   /** The path prefix of the log files. */
   readonly log: string;
+  /** A file that version 0.6 or earlier has created has no checksums until it is converted. */
   readonly hasChecksums: boolean;
 }
 
@@ -26,14 +27,14 @@ const TRANSACTION_BYTES = 4 << 20;
 
 /**
  * Writes a new LMDB file `target` with the readable rows of a database, the intact records of its log, and the
- * operations from `mark`. The new file has the same row format, and the database is not modified.
+ * operations from `mark`. The new file has checksums, and the database is not modified.
  */
-export const salvageFile = async (database: DamagedDatabase, target: string, mark: MarkSalvaged): Promise<void> => {
+export const salvageFile = async (database: ClosedDatabase, target: string, mark: MarkSalvaged): Promise<void> => {
   const { file, log, hasChecksums } = database;
   await assertSalvageable(file);
   const environment = await openEnvironment(target);
   try {
-    const writer = new TransactionWriter(environment, target, () => false, hasChecksums);
+    const writer = new TransactionWriter(environment, target);
     const batch = new BatchBuffer();
     const { gaps, transaction, unproven } = await withSectorFile(file, (opened) =>
       salvageRows(new PageFile(opened), hasChecksums, async (rows) => {

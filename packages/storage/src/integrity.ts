@@ -1,13 +1,10 @@
 import type { StorageError } from "./storage-error.js";
 
 /**
- * Detects damage to a store's files. Once damage has been found, every read and commit of the store fails with a
+ * Detects damage to a store's files, with a checksum for every row. Once damage has been found, every read and commit of the store fails with a
  * `StorageError` that has `isDamage` set.
  */
 export interface StoreIntegrity {
-  /** Whether rows have checksums. Without them, only damage to the structure of the files is detected. */
-  readonly hasChecksums: boolean;
-
   /** Resolves when a read, a commit or a background check first finds damage. It never rejects. */
   readonly damaged: Promise<StorageError>;
 

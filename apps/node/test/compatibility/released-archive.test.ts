@@ -32,7 +32,6 @@ describe.each(ARCHIVE_RELEASES)("a node with an archive stored by version %s", (
 
   it("opens with valid checksums, and adds to the existing archive", async () => {
     await node.start();
-    expect(await node.status()).toMatchObject({ checksums: "on" });
     expect((await node.verify()).problems).toEqual([]);
     expect((await node.run("export")).stdout).toBe(stored.exported);
 

@@ -1,11 +1,11 @@
 import { defineKinds, liveRows, type Uuid, visitEntries } from "@concordat/replica";
 import { expect, it } from "vitest";
-import { damageMetadata, editDatabase, flipBitIn, offsetsOf } from "../testing/damaged-files.js";
+import { damageMetadata, editDatabase, flipBitIn, offsetsOf, removeChecksums } from "../testing/damaged-files.js";
 import { CORRUPT, collect, DAY_MS, EmbeddedNode, expectSameEntries, meet, SHOP, until } from "./embedded-nodes.js";
 
 it.each(["reopen", "manual"])("a damaged replica answers no reader, writer or partner (repair: %s)", async (repair) => {
   const hub = await new EmbeddedNode("hub").open();
-  const partners = [await new EmbeddedNode("shop", "current", {}, SHOP).open(), await new EmbeddedNode("full").open()];
+  const partners = [await new EmbeddedNode("shop", {}, SHOP).open(), await new EmbeddedNode("full").open()];
   const [uuid] = (await hub.fill("shared")) as [Uuid];
   for (const partner of partners) await meet(partner, hub);
   await hub.fill("late");
@@ -80,7 +80,7 @@ const WHOLE_READS: Readonly<Record<string, (node: EmbeddedNode) => Promise<unkno
 };
 
 it.each(Object.entries(WHOLE_READS))("%s fails if a page hides a row from the scan", async (_, read) => {
-  const node = await new EmbeddedNode("node", "current", { kinds }).open();
+  const node = await new EmbeddedNode("node", { kinds }).open();
   await node.fill("entry", 300);
   await node.open();
   hideRowNear(node, "entry-150.");
@@ -96,7 +96,7 @@ it("retention deletes no parent if a page hides one of its children", async () =
   const archived: unknown[] = [];
   const archive = async (rows: readonly unknown[]) => archived.push(...rows);
   const retention = { order: { by: "placedAt", keepMs: DAY_MS, archive } };
-  const node = await new EmbeddedNode("node", "current", { kinds, retention }).open();
+  const node = await new EmbeddedNode("node", { kinds, retention }).open();
   await node.db.transact(async (transaction) => {
     const order = await transaction.create({ kind: "order", placedAt: new Date(0) });
     for (let at = 0; at < 300; at += 1) await transaction.create({ kind: "line", order, text: `line-${at}.` });
@@ -109,7 +109,7 @@ it("retention deletes no parent if a page hides one of its children", async () =
 });
 
 it("a supplier stops checking its file when the consumer of a copy has gone", async () => {
-  const node = new EmbeddedNode("node", "current", { chunk: { entriesMax: 1, bytesMax: 1_024 } });
+  const node = new EmbeddedNode("node", { chunk: { entriesMax: 1, bytesMax: 1_024 } });
   const checks: (AbortSignal | undefined)[] = [];
   node.wrap = (storage) => {
     const openStore = storage.openStore.bind(storage);
@@ -129,9 +129,28 @@ it("a supplier stops checking its file when the consumer of a copy has gone", as
   await expect.poll(() => checks.map((signal) => signal?.aborted), { timeout: 10_000 }).toEqual([true]);
 });
 
+it("an undecodable entry in a file without checksums counts as damage, and is repaired", async () => {
+  const hub = await new EmbeddedNode("hub").open();
+  const node = await new EmbeddedNode("node").open();
+  await hub.fill("shared");
+  await meet(node, hub);
+  await node.fill("own");
+  await node.db.close();
+  await removeChecksums(node.directory);
+  await node.damage((directory) =>
+    editDatabase(directory, (bytes) => {
+      for (const at of offsetsOf(bytes, "shared-7.")) bytes.fill(0xff, at - 8, at);
+    }),
+  );
+  await expect(node.entries()).rejects.toMatchObject(CORRUPT);
+  await meet(await node.open(), hub);
+  expect(await hub.db.count()).toBe(40);
+  await expectSameEntries(hub, await node.open());
+});
+
 it("a site leaves a damaged hub for a healthy one", async () => {
   const [hub, other] = [await new EmbeddedNode("hub").open(), await new EmbeddedNode("other").open()];
-  const shop = await new EmbeddedNode("shop", "current", { switchAfterMs: 100 }, SHOP).open();
+  const shop = await new EmbeddedNode("shop", { switchAfterMs: 100 }, SHOP).open();
   await hub.fill("shared");
   for (const node of [other, shop]) await meet(node, hub);
   await shop.fill("sale");

@@ -14,7 +14,7 @@ import {
 import { damageFile, type Target } from "./file-damage.js";
 import { type Content, Crash } from "./node-process.js";
 
-/** The outcomes that must never happen with checksums. */
+/** The outcomes that must never happen. */
 export const FAILURES = ["spread", "wrong backup", "wrong read", "silent loss", "crash loop", "unrepaired"] as const;
 
 export type Outcome =

@@ -5,35 +5,21 @@ import { channelPair } from "@concordat/protocol";
 import type { PartnerOptions, Replica, ReplicaOptions, SiteOptions, Uuid } from "@concordat/replica";
 import * as replica from "@concordat/replica";
 import type { Storage } from "@concordat/storage";
-import * as lmdb from "@concordat/storage-lmdb";
-import { afterAll, beforeAll, expect, onTestFinished } from "vitest";
-import { PREVIOUS_RELEASE } from "../released/releases.js";
+import { lmdbStorage } from "@concordat/storage-lmdb";
+import { expect, onTestFinished } from "vitest";
 import { damageMetadata, flipBitIn } from "../testing/damaged-files.js";
 import { eventually } from "../testing/eventually.js";
-import { type ReleasedSyncLibrary, syncLibraryOf, unpackProgram } from "../testing/released-program.js";
-
-export type Version = "current" | "previous";
 
 export const SHOP: SiteOptions = { reads: ["north"], writes: ["north"] };
 export const DAY_MS = 86_400_000;
 export const CORRUPT = { code: "database_corrupt" };
 
-let previous: ReleasedSyncLibrary;
-
-/** Loads the libraries of the previous release, so that a test can open the files which that release has left. */
-export const usePreviousLibrary = (): void => {
-  let program: string;
-  beforeAll(async () => {
-    program = await unpackProgram(PREVIOUS_RELEASE);
-    previous = await syncLibraryOf(program);
-  });
-  afterAll(() => rmSync(program, { recursive: true }));
-};
-
 /** An embedded replica in a temporary directory, which replicates only when the test connects it. */
 export class EmbeddedNode {
   db!: Replica;
   aheadMs = 0;
+  /** The release that opens the replica the next time. */
+  library = { openReplica: replica.openReplica, lmdbStorage };
   /** Wraps the storage the next time the replica is opened. */
   wrap = (storage: Storage): Storage => storage;
   readonly directory = mkdtempSync(join(tmpdir(), "concordat-test-"));
@@ -41,7 +27,6 @@ export class EmbeddedNode {
 
   constructor(
     readonly name: string,
-    public version: Version = "current",
     readonly options: Partial<ReplicaOptions> = {},
     /** Set if the node is a site. */
     readonly site?: SiteOptions,
@@ -55,9 +40,8 @@ export class EmbeddedNode {
 
   async open(): Promise<this> {
     await this.db?.close();
-    const library = this.version === "current" ? { replica, lmdb } : previous;
-    this.db = (await library.replica.openReplica({
-      storage: this.wrap(library.lmdb.lmdbStorage(this.directory)),
+    this.db = (await this.library.openReplica({
+      storage: this.wrap(this.library.lmdbStorage(this.directory)),
       attributes: { sold: { merge: "counter" } },
       clock: { ...replica.systemClock, wallMicros: () => (Date.now() + this.aheadMs) * 1_000 },
       pollIntervalMs: 50,
@@ -93,7 +77,7 @@ export class EmbeddedNode {
 
   /** Returns an unopened node with a copy of this closed node's files. */
   copy(): EmbeddedNode {
-    const copy = new EmbeddedNode(this.name, this.version, this.options, this.site);
+    const copy = new EmbeddedNode(this.name, this.options, this.site);
     cpSync(this.directory, copy.directory, { recursive: true });
     return copy;
   }

@@ -21,7 +21,7 @@ const rename = async ({ db }: EmbeddedNode, oldName: string) => {
 };
 
 it("lists entries while only history records are lost, and gives the records up when told to", async () => {
-  const node = await new EmbeddedNode("node", "current", { history: true }).open();
+  const node = await new EmbeddedNode("node", { history: true }).open();
   const sinceMicros = Date.now() * 1_000;
   const uuid = await rename(node, "Misspelt");
   await node.spoil("Misspelt");
@@ -40,8 +40,8 @@ it("lists entries while only history records are lost, and gives the records up 
 });
 
 it("recognizes lost history records that no feed row names, at both ends of the history", async () => {
-  const hub = await new EmbeddedNode("hub", "current", { history: true }).open();
-  const node = await new EmbeddedNode("node", "current", { clock: HURRIED }).open();
+  const hub = await new EmbeddedNode("hub", { history: true }).open();
+  const node = await new EmbeddedNode("node", { clock: HURRIED }).open();
   await rename(hub, "Misspelt");
   await meet(node, hub);
   await node.spoil("Misspelt");
@@ -52,7 +52,7 @@ it("recognizes lost history records that no feed row names, at both ends of the 
 });
 
 it("never takes an entry with the UUID of a history record for a record", async () => {
-  const node = await new EmbeddedNode("node", "current", { history: true, clock: HURRIED }).open();
+  const node = await new EmbeddedNode("node", { history: true, clock: HURRIED }).open();
   await node.fill("other", 2);
   await node.db.create({ name: "Precious" }, { uuid: "ffffffff-0001-8000-8000-000000000001" as Uuid });
   await node.spoil("Precious");
@@ -64,8 +64,8 @@ it.each([
   ["a full node", undefined],
   ["a site", SHOP],
 ])("%s gives up history records that its partner lacks, and a revert there reports the gap", async (_, site) => {
-  const hub = await new EmbeddedNode("hub", "current", { history: true }).open();
-  const node = await new EmbeddedNode("node", "current", { clock: HURRIED }, site).open();
+  const hub = await new EmbeddedNode("hub", { history: true }).open();
+  const node = await new EmbeddedNode("node", { clock: HURRIED }, site).open();
   await hub.fill("shared", 2);
   await meet(node, hub);
   const since = new Date(Date.now() + 1);
@@ -82,8 +82,8 @@ it.each([
 /** Returns a sole hub that has lost a sale of `north`, after `south` has written something that `north` has not seen. */
 const loseSale = async (southRights: SiteOptions, beforeSale = async (_hub: EmbeddedNode) => ({})) => {
   const hub = await new EmbeddedNode("hub").open();
-  const north = await new EmbeddedNode("north", "current", {}, SHOP).open();
-  const south = await new EmbeddedNode("south", "current", {}, southRights).open();
+  const north = await new EmbeddedNode("north", {}, SHOP).open();
+  const south = await new EmbeddedNode("south", {}, southRights).open();
   await hub.fill("shared", 2);
   const options = await beforeSale(hub);
   for (const site of [south, north]) await meet(site, hub);

@@ -18,7 +18,7 @@ const kinds = defineKinds({
 
 /** Returns a node that has lost the order with the number `A`. */
 const loseOrder = async (partialResults: boolean) => {
-  const node = await new EmbeddedNode("node", "current", {
+  const node = await new EmbeddedNode("node", {
     kinds,
     attributes: { note: { index: true } },
     history: true,
@@ -97,10 +97,7 @@ it("reads and writes the other entries, by UUID and by unique value", async () =
 });
 
 const startPair = async (site?: SiteOptions) => {
-  const [hub, node] = [
-    await new EmbeddedNode("hub").open(),
-    await new EmbeddedNode("node", "current", {}, site).open(),
-  ];
+  const [hub, node] = [await new EmbeddedNode("hub").open(), await new EmbeddedNode("node", {}, site).open()];
   const shared = (await hub.fill("shared")) as [Uuid, ...Uuid[]];
   await meet(node, hub);
   return { hub, node, shared };
@@ -147,10 +144,7 @@ it("counts each increment once if a writer continues after its counter has retur
 it("a restore on one node repairs two full nodes without proof, and keeps the readable writes of both", async () => {
   const discarded: DiscardedEntry[] = [];
   const onDiscard = async (entries: AsyncIterable<DiscardedEntry>) => void discarded.push(...(await collect(entries)));
-  const [hub, node] = [
-    await new EmbeddedNode("hub", "current", { onDiscard }).open(),
-    await new EmbeddedNode("node").open(),
-  ];
+  const [hub, node] = [await new EmbeddedNode("hub", { onDiscard }).open(), await new EmbeddedNode("node").open()];
   await hub.fill("shared");
   await meet(node, hub);
   const backup = Readable.from(await collect(hub.db.backup()));
@@ -247,7 +241,7 @@ it("a backup needs an acknowledgement, and records the holes", async () => {
   await node.db.acknowledgeLoss(node.db.status().holes?.id ?? "");
   const backup = await collect((await node.open()).db.backup());
   const restored = new EmbeddedNode("restored");
-  const inMemory = new EmbeddedNode("memory", "current", { storage: memoryStorage() });
+  const inMemory = new EmbeddedNode("memory", { storage: memoryStorage() });
   for (const one of [restored, inMemory]) {
     await (await one.open()).db.restore({ backup: Readable.from(backup) });
     await expect(one.db.get(shared[0]), one.name).rejects.toMatchObject(CORRUPT);

@@ -43,7 +43,7 @@ it("repeating an import after a repair restores the lost rows, and counts the su
 
 it("a dry run of discarded entries lists no edit that the merge would not make", async () => {
   const discarded: DiscardedEntry[] = [];
-  const { db } = await new EmbeddedNode("node", "current", {
+  const { db } = await new EmbeddedNode("node", {
     onDiscard: async (entries) => void discarded.push(...(await collect(entries))),
   }).open();
   const uuid = await db.create({ sold: 300 });

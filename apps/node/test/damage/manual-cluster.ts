@@ -61,7 +61,7 @@ export class ManualCluster {
     };
     this.nodes = [...new Set(links.flat())].map((name) => {
       const site = name.startsWith("s") ? { reads: ["all", "shared", name], writes: ["shared", name] } : undefined;
-      return new EmbeddedNode(name, "current", options, site);
+      return new EmbeddedNode(name, options, site);
     });
     this.pairs = links.flatMap((link): Pair[] => {
       const [one, other] = link.map((name) => this.nodes.find((node) => node.name === name)) as unknown as Pair;

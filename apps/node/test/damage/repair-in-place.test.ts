@@ -1,16 +1,19 @@
+import { cpSync, rmSync } from "node:fs";
+import { join } from "node:path";
 // Damages the rows of a hub that are not entries, and checks that the hub serves again without any help.
 
 import { defineKinds, type Uuid } from "@concordat/replica";
 import { prefixRange, type Row, StorageError, type Store } from "@concordat/storage";
 import { lmdbStorage } from "@concordat/storage-lmdb";
-import { expect, it } from "vitest";
+import { expect, it, onTestFinished } from "vitest";
 import { campaignTimeoutMs } from "../../../../vitest.defaults.js";
 import { Random } from "../fuzz/random.js";
+import { PREVIOUS_RELEASE } from "../released/releases.js";
 import { editDatabase } from "../testing/damaged-files.js";
-import { CORRUPT, DAY_MS, EmbeddedNode, expectSameEntries, meet, SHOP, usePreviousLibrary } from "./embedded-nodes.js";
+import { useReleasedFolder } from "../testing/released-node.js";
+import { syncLibraryOf, unpackProgram } from "../testing/released-program.js";
+import { CORRUPT, DAY_MS, EmbeddedNode, expectSameEntries, meet, SHOP } from "./embedded-nodes.js";
 import { damageFile } from "./file-damage.js";
-
-usePreviousLibrary();
 
 const { CONCORDAT_REPAIR_SEED = 1, CONCORDAT_REPAIR_TRIALS } = process.env;
 
@@ -61,8 +64,8 @@ const sell = async ({ db }: EmbeddedNode, first: number, count: number): Promise
 
 /** Returns a closed hub, and two closed partners that have only the first half of its sales. */
 const prepareChain = async (sales = 20) => {
-  const hub = await new EmbeddedNode("hub", "current", OPTIONS).open();
-  const partners = [new EmbeddedNode("full", "current", OPTIONS), new EmbeddedNode("shop", "current", OPTIONS, SHOP)];
+  const hub = await new EmbeddedNode("hub", OPTIONS).open();
+  const partners = [new EmbeddedNode("full", OPTIONS), new EmbeddedNode("shop", OPTIONS, SHOP)];
   await sell(hub, 0, sales);
   for (const partner of partners) await meet(await partner.open(), hub);
   // The restart leaves older versions of many pages in the file.
@@ -131,7 +134,7 @@ it("serves again without a partner after damage to each type of derived row", as
 });
 
 it("removes intact derived rows whose deletion a damaged key has misdirected", async () => {
-  const node = await new EmbeddedNode("node", "current", OPTIONS).open();
+  const node = await new EmbeddedNode("node", OPTIONS).open();
   await sell(node, 0, 4);
   await node.db.close();
   const operations = [
@@ -214,15 +217,30 @@ it("waits for a partner if new damage hits an unfinished repair", async () => {
 });
 
 it("repairs a directory that the previous release has salvaged", async () => {
-  const [hub, node] = [
-    await new EmbeddedNode("hub", "previous").open(),
-    await new EmbeddedNode("node", "previous").open(),
-  ];
+  const program = await unpackProgram(PREVIOUS_RELEASE);
+  onTestFinished(() => rmSync(program, { recursive: true }));
+  const { lmdb, replica } = await syncLibraryOf(program);
+  const [hub, node] = [new EmbeddedNode("hub"), new EmbeddedNode("node")];
+  const { library } = hub;
+  for (const one of [hub, node]) {
+    one.library = { openReplica: replica.openReplica, lmdbStorage: lmdb.lmdbStorage };
+    await one.open();
+  }
   await hub.fill("shared");
   await meet(node, hub);
   await node.fill("own");
   await node.disable("shared-7.");
-  for (const one of [hub, node]) one.version = "current";
+  for (const one of [hub, node]) await Object.assign(one, { library }).open();
+  expect(node.db.status().damage).toBeDefined();
+  await meet(node, hub);
+  expect(await hub.db.count()).toBe(40);
+  await expectSameEntries(hub, node);
+});
+
+it("repairs a directory that version 0.7.0 has salvaged", async () => {
+  const recorded = await useReleasedFolder("bc1cb67", "salvaged-nodes");
+  const [hub, node] = [new EmbeddedNode("hub"), new EmbeddedNode("node")];
+  for (const { name, directory } of [hub, node]) cpSync(join(recorded, name), directory, { recursive: true });
   await hub.open();
   expect((await node.open()).db.status().damage).toBeDefined();
   await meet(node, hub);

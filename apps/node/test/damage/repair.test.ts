@@ -11,8 +11,8 @@ import { collect, DAY_MS, EmbeddedNode, expectSameEntries, meet, SHOP, until } f
 
 /** Sets up a node with 20 unsent entries, 20 unsent increments and an unsent deletion. Its hub has also written. */
 const withUnsentWrites = async (site?: SiteOptions, aheadMs = 0) => {
-  const hub = await new EmbeddedNode("hub", "current", { history: true }).open();
-  const node = await new EmbeddedNode("node", "current", {}, site).open();
+  const hub = await new EmbeddedNode("hub", { history: true }).open();
+  const node = await new EmbeddedNode("node", {}, site).open();
   const [counter, deletedHere, deletedThere] = (await hub.fill("shared")) as [Uuid, Uuid, Uuid];
   await meet(node, hub);
   node.aheadMs = aheadMs;
@@ -192,7 +192,7 @@ it("a repair keeps no history record of a lost increment, which a revert would s
 
 it("a site delivers again the sale that its hub had acknowledged and then lost", async () => {
   const other = await new EmbeddedNode("other").open();
-  const shop = await new EmbeddedNode("shop", "current", {}, SHOP).open();
+  const shop = await new EmbeddedNode("shop", {}, SHOP).open();
   const hub = await new EmbeddedNode("hub").open();
   await other.fill("shared");
   await meet(hub, other);
@@ -234,7 +234,7 @@ it("a node waits for an operator after the second damage within a day", async ()
 
 it("a node does not repair itself from another cluster, and a restore hands over its later entries", async () => {
   const discarded: unknown[] = [];
-  const node = await new EmbeddedNode("node", "current", {
+  const node = await new EmbeddedNode("node", {
     onDiscard: async (entries) => void discarded.push(...(await collect(entries))),
   }).open();
   const stranger = await new EmbeddedNode("stranger").open();

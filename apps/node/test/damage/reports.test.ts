@@ -66,7 +66,7 @@ it("reports an entry that another node changed after an unsent write, as present
 });
 
 it("reports no loss for an entry that a site can only read", async () => {
-  const { hub, node } = await startPair(new EmbeddedNode("shop", "current", {}, { ...SHOP, reads: ["all", "north"] }));
+  const { hub, node } = await startPair(new EmbeddedNode("shop", {}, { ...SHOP, reads: ["all", "north"] }));
   await node.fill("own");
   await hub.db.create({ area: "all", name: "paprika" });
   await receive(node, hub);
@@ -78,7 +78,7 @@ it("reports no loss for an entry that a site can only read", async () => {
 
 it("ends a loss when a site has delivered the write again", async () => {
   const { hub, node } = await startPair();
-  const shop = await new EmbeddedNode("shop", "current", {}, SHOP).open();
+  const shop = await new EmbeddedNode("shop", {}, SHOP).open();
   await meet(shop, node);
   const sales = await shop.fill("sale");
   await meet(shop, node);
@@ -93,7 +93,7 @@ it("ends a loss when a site has delivered the write again", async () => {
 
 it("ends a site's loss on the site and on its hub, once another hub has delivered the write", async () => {
   const { hub, node: other } = await startPair();
-  const shop = await new EmbeddedNode("shop", "current", {}, SHOP).open();
+  const shop = await new EmbeddedNode("shop", {}, SHOP).open();
   await meet(shop, other);
   await shop.fill("sale");
   await meet(shop, other);
@@ -134,7 +134,7 @@ it("does not call a repair automatic while the only partner is damaged too", asy
 });
 
 it("a site reports a hub that is waiting for a repair", async () => {
-  const { hub, node } = await startPair(new EmbeddedNode("shop", "current", {}, SHOP));
+  const { hub, node } = await startPair(new EmbeddedNode("shop", {}, SHOP));
   await hub.disable("shared-7.");
   hub.link(node);
   node.link(hub);
@@ -145,7 +145,7 @@ it("a site reports a hub that is waiting for a repair", async () => {
 it("clears a failure of retention with the repair", async () => {
   const kinds = defineKinds({ order: { placedAt: { type: "date", ordered: true } } });
   const retention = { order: { by: "placedAt", keepMs: DAY_MS } };
-  const { hub, node } = await startPair(new EmbeddedNode("node", "current", { kinds, retention }));
+  const { hub, node } = await startPair(new EmbeddedNode("node", { kinds, retention }));
   await node.spoil("shared-7.");
   await until(() => node.db.status().retention?.[0]?.state === "failed");
   await meet(node, hub);
@@ -162,7 +162,7 @@ it("keeps the node ID by which retention recognizes a supplier", async () => {
 });
 
 it("names the newest database if CURRENT is damaged", async () => {
-  const { node } = await startPair(new EmbeddedNode("node", "current", { keepReplacedDatabase: true }));
+  const { node } = await startPair(new EmbeddedNode("node", { keepReplacedDatabase: true }));
   await node.fill("own");
   const name = basename(databaseFile(node.directory), ".mdb");
   const zero = (directory: string) => writeFileSync(join(directory, "CURRENT"), Buffer.alloc(32));
@@ -171,7 +171,7 @@ it("names the newest database if CURRENT is damaged", async () => {
 
 it("logs the damage of a database that it does not use", async () => {
   const log = { debug: vi.fn(), info: vi.fn(), warn: vi.fn(), error: vi.fn() };
-  const { hub, node } = await startPair(new EmbeddedNode("node", "current", { log }));
+  const { hub, node } = await startPair(new EmbeddedNode("node", { log }));
   await hub.db.close();
   flipBitIn(hub.directory, "shared-7.");
   cpSync(databaseFile(hub.directory), join(node.directory, "db-copy.mdb"));

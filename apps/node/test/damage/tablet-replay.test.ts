@@ -20,8 +20,8 @@ it.each([
 ] as const)(
   "a tablet replays the writes that a repair has lost with %s, and each counts once (%s)",
   async (text, harm) => {
-    const hub = await new EmbeddedNode("hub", "current", { kinds, attributes: {} }).open();
-    const node = await new EmbeddedNode("node", "current", { kinds, attributes: {}, partialResults: true }).open();
+    const hub = await new EmbeddedNode("hub", { kinds, attributes: {} }).open();
+    const node = await new EmbeddedNode("node", { kinds, attributes: {}, partialResults: true }).open();
     const typed = ({ db }: EmbeddedNode) => db as unknown as KindReplica<typeof kinds>;
     const tea = await typed(hub).kinds.product.create({ area: "north", name: "green tea", sold: 0 });
     await typed(hub).kinds.product.create({ area: "north", name: "coffee", sold: 0 });

@@ -9,20 +9,16 @@ import { PREVIOUS_RELEASE } from "./releases.js";
 /** A bundle that contains this module must be as deep in the repository as this file. */
 const ROOT = fileURLToPath(new URL("../../../../", import.meta.url));
 
-/** The dependencies that are not bundled, and the workspace packages from which they are linked. */
-const INSTALLED = { lmdb: "storage-lmdb", pg: "storage-postgres" };
+/** The dependencies that are not bundled, and where they are installed. Version 1.5.0 needs lmdb 3. */
+const INSTALLED = { lmdb: "storage-lmdb/node_modules/lmdb-3", pg: "storage-postgres/node_modules/pg" };
 
 /** Unpacks the command and the libraries of a release into a temporary directory, which the caller must remove. */
 export const unpackProgram = async (release: string = PREVIOUS_RELEASE): Promise<string> => {
   const directory = await mkdtemp(join(tmpdir(), "concordat-test-"));
   unpackFolder(join(ROOT, "apps/node/test/released", release, "program.br"), directory);
   await mkdir(join(directory, "node_modules"));
-  for (const [name, owner] of Object.entries(INSTALLED))
-    await symlink(
-      join(ROOT, "packages", owner, "node_modules", name),
-      join(directory, "node_modules", name),
-      "junction",
-    );
+  for (const [name, path] of Object.entries(INSTALLED))
+    await symlink(join(ROOT, "packages", path), join(directory, "node_modules", name), "junction");
   return directory;
 };
 

@@ -6,11 +6,12 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import type { Examination, FINDINGS } from "@concordat/cli/testing";
 import type { CONDITION_KINDS } from "@concordat/http-api/json";
+import { hasDataChecksums } from "@concordat/storage-postgres";
 import { startPostgres } from "@concordat/storage-postgres/testing";
 import { expect, onTestFinished } from "vitest";
 import { smallDisk } from "../chaos/small-disk.js";
 import { CLI, runProcess, startCommand } from "../testing/command.js";
-import { createWithoutChecksums, dataOf } from "../testing/damaged-files.js";
+import { dataOf } from "../testing/damaged-files.js";
 import { eventually } from "../testing/eventually.js";
 import type { TestNode } from "../testing/node.js";
 import { createNode, createPair } from "../testing/nodes.js";
@@ -288,10 +289,29 @@ export const FILE_SITUATIONS: Readonly<Record<FileCode, Plants>> = {
   ],
   "checksums-off": [
     async () => {
+      const server = await startPostgres({ fsync: false });
+      if (server === undefined) return undefined;
+      const switchChecksums = async (option: string): Promise<void> => {
+        await server.runProgram("pg_ctl", "-D", "data", "-m", "fast", "stop");
+        await server.runProgram("pg_checksums", "-D", "data", "--no-sync", option);
+        await server.restart();
+      };
+      // PostgreSQL 18 and later turn checksums on by default.
+      if (await hasDataChecksums(server.url)) await switchChecksums("--disable");
       const node = await createNode();
-      await createWithoutChecksums(node);
+      await node.writeConfig(`${await node.config()}\n[storage]\ntype = "postgres"\nurl = "${server.url}"\n`);
       await node.start();
-      return { node, precious: [await node.put({ title: "precious" })] };
+      const precious = [await node.put({ title: "precious" })];
+      const enable = async (): Promise<void> => {
+        await node.stop();
+        await switchChecksums("--enable");
+        await node.start();
+      };
+      const release = async () => {
+        await node.stop();
+        await server.stop();
+      };
+      return { node, precious, acts: { "edit-configuration": enable }, release };
     },
   ],
   "database-denied": [

@@ -89,7 +89,12 @@ it("the configuration page lists every key in its table", () => {
 const EXTERNAL_NAMES = [
   "hot_standby_feedback",
   "jsonb_strip_nulls",
+  "maxFreeSpaceToLoad",
+  "maxFreeSpaceToRetain",
   "max_standby_streaming_delay",
+  "mdb_freelist_save",
+  "mdb_ovpage_free",
+  "mdb_page_alloc",
   "pg_stat_wal",
   "pg_statistic",
   "pg_stats",

@@ -1,12 +1,8 @@
 import { readFileSync, writeFileSync } from "node:fs";
-import { rm } from "node:fs/promises";
 import { join } from "node:path";
-import { expect, onTestFinished } from "vitest";
+import { open } from "lmdb";
+import { expect } from "vitest";
 import type { TestNode } from "./node.js";
-import { commandLineOf, unpackProgram } from "./released-program.js";
-
-/** Version 0.6.0, the last release whose files have no checksums. */
-export const WITHOUT_CHECKSUMS = "262a7a6";
 
 export const dataOf = ({ directory }: Pick<TestNode, "directory">): string => join(directory, "data");
 
@@ -43,12 +39,19 @@ export const zeroSectorOf = (directory: string, text: string): void =>
     for (const at of offsetsOf(bytes, text)) bytes.fill(0, at - (at % 512), at - (at % 512) + 512);
   });
 
-/** Lets version 0.6.0 create the database of a new node, and leaves the node stopped. */
-export const createWithoutChecksums = async (node: TestNode): Promise<void> => {
-  const [current, released] = [node.program, await unpackProgram(WITHOUT_CHECKSUMS)];
-  onTestFinished(() => rm(released, { recursive: true }));
-  node.program = commandLineOf(released);
-  await node.start();
-  await node.stop();
-  node.program = current;
+/** Gives a closed database the rows of a file that version 0.6 or earlier has created. */
+export const removeChecksums = async (directory: string): Promise<void> => {
+  const file = open<Buffer, Buffer>(databaseFile(directory), {
+    encoding: "binary",
+    keyEncoding: "binary",
+    overlappingSync: false,
+  });
+  const rows = Array.from(
+    file.getRange({ start: Buffer.alloc(0) }),
+    ({ key, value }) => [Buffer.from(key), Buffer.from(value)] as const,
+  );
+  file.transactionSync(() => {
+    for (const [key, value] of rows) file.putSync(key, value.subarray(0, -4));
+  });
+  await file.close();
 };

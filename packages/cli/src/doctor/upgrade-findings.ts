@@ -1,3 +1,5 @@
+import { readdir, stat } from "node:fs/promises";
+import { join } from "node:path";
 import type { Config } from "@concordat/config";
 import type { NodeStatus } from "@concordat/daemon";
 import { freeBytesAt } from "@concordat/daemon/files";
@@ -35,10 +37,10 @@ export const isNewer = (one: string, other: string): boolean => {
   return at >= 0 && (ours?.[at] ?? 0) > (theirs?.[at] ?? 0);
 };
 
-/** Checks the free disk space, because the first start after an upgrade may rebuild all indexes. */
+/** Checks the free disk space, because the first start after an upgrade may copy the database, or rebuild all indexes. */
 const diskSpaceFindings = async (
   { attributes, dbPath, storage }: Config,
-  { totals }: RunningNode,
+  { totals, version }: RunningNode,
 ): Promise<Found[]> => {
   const freeBytes = storage.type === "lmdb" ? await freeBytesAt(dbPath) : undefined;
   if (freeBytes === undefined) return [];
@@ -46,11 +48,19 @@ const diskSpaceFindings = async (
     [index, ordered, unique, reference].filter(Boolean),
   ).length;
   const indexBytes = indexes === 0 ? 0 : 1.5 * (totals.recordBytes + indexes * INDEX_ROW_BYTES * totals.liveEntries);
-  const neededBytes = LOG_BYTES + indexBytes;
+  const copyBytes = isNewer("2.0.0", version) ? await largestDatabaseBytes(dbPath) : 0;
+  const neededBytes = LOG_BYTES + Math.max(copyBytes, indexBytes);
   if (freeBytes >= neededBytes) return [];
   const message = `An upgrade may need ${formatBytes(neededBytes)}, but only ${formatBytes(freeBytes)} is free.`;
-  const words = `free up another ${formatBytes(neededBytes - freeBytes)} (until then, the upgraded node runs without indexes)`;
+  const effect = freeBytes < LOG_BYTES + copyBytes ? "rejects writes" : "runs without indexes";
+  const words = `free up another ${formatBytes(neededBytes - freeBytes)} (until then, the upgraded node ${effect})`;
   return [found("disk-low", dbPath, message, oneWay(doing("make-room", words)))];
+};
+
+const largestDatabaseBytes = async (dbPath: string): Promise<number> => {
+  const files = (await readdir(dbPath).catch(() => [])).filter((file) => file.endsWith(".mdb"));
+  const found = await Promise.all(files.map((file) => stat(join(dbPath, file)).catch(() => undefined)));
+  return Math.max(0, ...found.map((stats) => stats?.size ?? 0));
 };
 
 const backupFindings = async ({ backup, dbPath }: Config, { domainUuid, totals }: RunningNode): Promise<Found[]> => {

@@ -27,9 +27,7 @@ export const intactStateOf = ({ limits, store, table }: RecordSource, record: Ui
   try {
     const state = readEntry(record, { length: table.length, at });
     // Version 0.6.0 stored some restored entries with an invalid causal context, which their next write corrects.
-    return store.integrity?.hasChecksums || wellFormedEntry(state) !== state
-      ? state
-      : decodeEntry(record, table, limits);
+    return store.integrity || wellFormedEntry(state) !== state ? state : decodeEntry(record, table, limits);
   } catch (error) {
     if (isProcessFault(error)) throw error;
     return undefined;

@@ -13,7 +13,7 @@ import { pagesIn } from "./snapshot-reads.js";
  * rows are a second copy of that table and of the identity. They sort before the entries, and the originals sort after
  * the entries, so the two copies are on different pages.
  *
- * Only a store with checksums has spare rows. Released versions can open other stores, and report unknown keys.
+ * Only a store that checks its own files has spare rows, because no other store is salvaged.
  */
 
 export interface SpareIdentity {
@@ -30,7 +30,7 @@ const ROWS_PER_COMMIT = 1_024;
 export const spareOperations = (database: Database, size: number): Operation[] => {
   const { state, store, table, writerUuid } = database;
   const stored = state.ruv.size;
-  if (size === stored || !store.integrity?.hasChecksums) return [];
+  if (size === stored || !store.integrity) return [];
   // A new server UUID enters the table with the node's next write.
   const operations = table.find(writerUuid) >= stored ? [identityOperation(database)] : [];
   for (let start = stored - (stored % SERVERS_PER_ROW); start < size; start += SERVERS_PER_ROW)
@@ -38,10 +38,10 @@ export const spareOperations = (database: Database, size: number): Operation[] =
   return operations;
 };
 
-/** Writes the identity and all missing spare rows into a copy that is about to become the current database. */
+/** Writes the identity and all missing spare rows into a database that has been copied. */
 export const completeSpareRows = async (database: Database): Promise<void> => {
   const { state, store } = database;
-  if (!store.integrity?.hasChecksums) return;
+  if (!store.integrity) return;
   const { size } = state.ruv;
   let operations = [identityOperation(database)];
   for (let start = 0; start < size; start += SERVERS_PER_ROW) {

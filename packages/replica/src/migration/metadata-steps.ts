@@ -6,6 +6,7 @@ import { KNOWN_SUPPLIERS, supplierKey } from "../database/known-suppliers.js";
 import { PURGED_SEQUENCE } from "../database/meta.js";
 import { PULL_TIMES } from "../database/pull-times.js";
 import { firstRowOf, withSnapshot } from "../database/snapshot-reads.js";
+import { completeSpareRows } from "../database/spare-rows.js";
 import type { MigrationStep } from "./migration-step.js";
 
 /** Version 0.7 and earlier stored no list of suppliers, so every partner that the node has pulled from counts as one. */
@@ -76,4 +77,10 @@ export const REMOVE_OBSOLETE_ROWS: MigrationStep = {
     await store.commit({ operations: OBSOLETE_ROWS.map((name) => ({ key: metaKey(name), value: undefined })) });
     return undefined;
   },
+};
+
+/** A file without checksums has no spare rows, and its conversion by the storage copies the rows as they are. */
+export const ADD_SPARE_ROWS: MigrationStep = {
+  name: "spare-rows",
+  run: async (database) => void (await completeSpareRows(database)),
 };

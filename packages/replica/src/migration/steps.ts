@@ -1,4 +1,10 @@
-import { DISTRUST_ORIGINS, FIND_PURGED_SEQUENCE, PRESUME_SUPPLIERS, REMOVE_OBSOLETE_ROWS } from "./metadata-steps.js";
+import {
+  ADD_SPARE_ROWS,
+  DISTRUST_ORIGINS,
+  FIND_PURGED_SEQUENCE,
+  PRESUME_SUPPLIERS,
+  REMOVE_OBSOLETE_ROWS,
+} from "./metadata-steps.js";
 import type { MigrationStep } from "./migration-step.js";
 import { REPAIR_COMBINED_ENTRIES, REPAIR_DERIVED_ENTRIES } from "./repair-copies.js";
 
@@ -11,4 +17,5 @@ export const MIGRATION_STEPS: readonly MigrationStep[] = [
   REPAIR_COMBINED_ENTRIES,
   REPAIR_DERIVED_ENTRIES,
   REMOVE_OBSOLETE_ROWS,
+  ADD_SPARE_ROWS,
 ];

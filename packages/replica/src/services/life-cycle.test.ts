@@ -73,17 +73,6 @@ test("closing ends the retries of an index build", async () => {
   await expectCloseToEnd(2);
 });
 
-test("closing ends the retries of the conversion to checksums", async () => {
-  const { disk, expectCloseToEnd, node, storage, stores } = await observedNode();
-  for (const store of stores) Object.assign(store, { integrity: { hasChecksums: false } });
-  const enableChecksums = () => {
-    disk.isFull = true;
-  };
-  Object.assign(storage, { recovery: { enableChecksums } });
-  await node.replica.enableChecksums();
-  await expectCloseToEnd(1);
-});
-
 test("closing ends the recounts of waiting writes", async () => {
   const { expectCloseToEnd, node: hq } = await observedNode();
   const site = await testNode("s1", { attributes: {} });

@@ -60,12 +60,6 @@ const CASES: Record<string, (node: TestNode, round: number, job: BackgroundJob) 
     databaseOf(node).holes = { ...holes, isRepeated: false, ...(round > 0 && { isAcknowledged: true }) };
     node.replica.adjust({});
   },
-  "the conversion to checksums": async (node) => {
-    Object.assign(databaseOf(node).store, { integrity: { hasChecksums: false, check: () => undefined } });
-    Object.assign(node.options.storage, { recovery: { enableChecksums: () => undefined } });
-    await node.replica.enableChecksums();
-    node.replica.adjust({});
-  },
   "the trial commit after a storage failure": (_node, _round, job) => {
     (job as StorageFailures).observe("repl://partner", new StorageError("store_full", "The disk is full."));
     (job as StorageFailures).observe("repl://partner");

@@ -6,6 +6,9 @@ import { onTestFinished } from "vitest";
 import { formatCurrent } from "../current-file.js";
 import { lmdbStorage } from "../lmdb-storage.js";
 import { ALL_KEYS } from "../tree-walk.js";
+import { writeWithLmdb3 } from "./lmdb-3-file.js";
+
+export type SampleFormat = "converted" | "checksums" | "plain";
 
 export const DAMAGED = { code: "store_corrupt", isDamage: true, isFinal: true };
 
@@ -41,12 +44,13 @@ export class SampleDatabase {
     onTestFinished(() => this.remove());
   }
 
-  /** Creates a closed database with `rows`. */
-  static async of(rows: readonly Row[], format: "checksums" | "plain" = "checksums"): Promise<SampleDatabase> {
+  /** Creates a closed database with `rows`. The formats `checksums` and `plain` are those of versions 1.5 and 0.6. */
+  static async of(rows: readonly Row[], format: SampleFormat = "converted"): Promise<SampleDatabase> {
     const database = new SampleDatabase();
     writeFileSync(database.file, "");
     writeFileSync(join(database.directory, "CURRENT"), formatCurrent("main", format));
-    await (await database.open()).commit({ operations: rows });
+    if (format === "converted") await (await database.open()).commit({ operations: rows });
+    else await writeWithLmdb3(database.file, rows, format === "checksums");
     await database.storage.close();
     return database;
   }

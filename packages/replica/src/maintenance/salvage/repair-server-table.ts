@@ -18,7 +18,7 @@ export interface MendedTable {
 
 /** Rebuilds the server table of a salvaged database from its surviving rows and its spare rows. */
 export const repairServerTable = async (store: Store, random: Random): Promise<MendedTable> => {
-  const table = store.integrity?.hasChecksums ? await readSpareServers(store) : [];
+  const table = await readSpareServers(store);
   const operations: Operation[] = [];
   const stored = new Set<ServerUuid>();
   const packed = newPackedRow();

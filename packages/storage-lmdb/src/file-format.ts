@@ -1,12 +1,13 @@
 import type { Row } from "@concordat/storage";
 import { uncheckedRows } from "./checked-rows.js";
-import { openEnvironment } from "./environment.js";
+import { openReadOnlyEnvironment } from "./environment.js";
 import { readableRuns } from "./leaf-rows.js";
 import { PageFile } from "./page-file.js";
-import { isLayoutKnown, META_PAGES } from "./page-layout.js";
+import { isLayoutKnown, isOriginalFreeList, META_PAGES } from "./page-layout.js";
 import { EMPTY } from "./row-bytes.js";
 import { hasValidChecksum } from "./row-checksum.js";
 import { withSectorFile } from "./sector-file.js";
+import { yieldIfBusy } from "./thread-share.js";
 import { TreeWalk } from "./tree-walk.js";
 
 /** The number of rows without a valid checksum that prove that a file has no checksums. */
@@ -23,12 +24,27 @@ export const detectChecksums = (path: string, areExpected = false): Promise<bool
   withSectorFile(path, async (file) => {
     if (file.size() === 0) return undefined;
     if (isLayoutKnown()) return haveChecksums(someRowsOf(new PageFile(file)), areExpected);
-    const environment = await openEnvironment(path);
+    const environment = await openReadOnlyEnvironment(path);
     try {
       return haveChecksums(uncheckedRows(environment, EMPTY), areExpected);
     } finally {
       await environment.close();
     }
+  });
+
+/**
+ * Returns whether lmdb 3 has written the free list of a closed LMDB file with a known layout, in a form that lmdb 2.9
+ * cannot use. Damage is left to the page check.
+ */
+export const hasForeignFreeList = (path: string): Promise<boolean> =>
+  withSectorFile(path, async (file) => {
+    const pages = new PageFile(file);
+    const meta = pages.newestMeta();
+    for (const step of meta ? new TreeWalk(pages, meta, false).freeList() : []) {
+      if (step.kind === "rows" && !step.rows.every(({ value }) => isOriginalFreeList(value))) return true;
+      await yieldIfBusy();
+    }
+    return false;
   });
 
 const haveChecksums = (rows: Iterable<Row>, areExpected: boolean): boolean | undefined => {

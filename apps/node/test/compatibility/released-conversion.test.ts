@@ -1,0 +1,129 @@
+// Converts the LMDB directory of every fixture, and compares its rows with those that version 1.5.0 reads from it.
+// The killed nodes and the rotated logs have commits that are only in the write-ahead log.
+import { spawnSync } from "node:child_process";
+import { createHash } from "node:crypto";
+import { cpSync, existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { openReplica } from "@concordat/replica";
+import type { Storage } from "@concordat/storage";
+import { lmdbStorage } from "@concordat/storage-lmdb";
+import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
+import { PREVIOUS_RELEASE, RELEASES } from "../released/releases.js";
+import { databaseFile } from "../testing/damaged-files.js";
+import { unpackReleased, useReleasedFolder } from "../testing/released-node.js";
+import { type ReleasedSyncLibrary, syncLibraryOf, unpackProgram } from "../testing/released-program.js";
+
+const KILLED_CONVERSION = fileURLToPath(new URL("killed-conversion.mjs", import.meta.url));
+/** A commit that starts the conversion, and changes no row. */
+const REMOVAL = { operations: [{ key: Buffer.from([0xff, 0xff, 0xff]), value: undefined }] };
+
+let program: string;
+let previous: ReleasedSyncLibrary;
+
+beforeAll(async () => {
+  program = await unpackProgram(PREVIOUS_RELEASE);
+  previous = await syncLibraryOf(program);
+});
+
+afterAll(() => rmSync(program, { recursive: true }));
+
+const fixturesOf = (release: string): string[] =>
+  readdirSync(new URL(`../released/${release}`, import.meta.url))
+    .filter((file) => file.endsWith(".br") && !["program.br", "declarations.br"].includes(file))
+    .map((file) => file.slice(0, -".br".length));
+
+/** Unpacks a fixture, and returns its LMDB directories, without the originals that a salvage has kept. */
+const directoriesOf = async (release: string, fixture: string): Promise<string[]> => {
+  const folder = await unpackReleased(release, fixture);
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const files = readdirSync(folder, { recursive: true, encoding: "utf8" }).filter(
+    (file) => file.endsWith(".mdb") && !file.includes(".damaged-"),
+  );
+  return [...new Set(files.map((file) => dirname(join(folder, file))))];
+};
+
+const copyOf = (directory: string): string => {
+  const copy = join(program, "copy");
+  rmSync(copy, { recursive: true, force: true });
+  cpSync(directory, copy, { recursive: true });
+  return copy;
+};
+
+/** Returns a hash of the rows of all databases, and closes the storage. */
+const hashRows = async (storage: Storage, commitsFirst = false): Promise<string> => {
+  const hash = createHash("sha256");
+  try {
+    await storage.open();
+    for (const name of [...(await storage.names())].sort()) {
+      const store = await storage.openStore(name);
+      if (commitsFirst) await store.commit(REMOVAL);
+      await store.integrity?.check();
+      const { rows } = await (await store.snapshot()).scan({ from: Buffer.alloc(0) }, { rowsMax: 1e9, bytesMax: 1e9 });
+      for (const { key, value } of rows) hash.update(`${key.length} ${value.length} `).update(key).update(value);
+    }
+    return hash.digest("hex");
+  } finally {
+    await storage.close();
+  }
+};
+
+it.each(RELEASES)("converts every fixture of release %s, which version 1.5.0 then rejects", async (release) => {
+  let count = 0;
+  for (const fixture of fixturesOf(release))
+    for (const directory of await directoriesOf(release, fixture)) {
+      const expected = await hashRows(previous.lmdb.lmdbStorage(copyOf(directory)));
+      expect(await hashRows(lmdbStorage(directory)), `${fixture}, unconverted`).toBe(expected);
+      expect(await hashRows(lmdbStorage(directory), true), `${fixture}, converted`).toBe(expected);
+      expect(await hashRows(lmdbStorage(directory)), `${fixture}, reopened`).toBe(expected);
+      if (!existsSync(join(directory, "CURRENT"))) continue;
+      await expect(hashRows(previous.lmdb.lmdbStorage(directory)), fixture).rejects.toMatchObject({ isNewer: true });
+      count += 1;
+    }
+  expect(count).toBeGreaterThan(1);
+});
+
+it.each(
+  [RELEASES[0], PREVIOUS_RELEASE].flatMap(
+    (release) =>
+      [
+        [release, "killed-node"],
+        [release, "rotated-log"],
+      ] as const,
+  ),
+)(
+  "loses nothing if the conversion of %s/%s is killed at any step",
+  async (release, fixture) => {
+    const [original = ""] = await directoriesOf(release, fixture);
+    expect(readdirSync(original).join()).toContain(".journal");
+    const expected = await hashRows(previous.lmdb.lmdbStorage(copyOf(original)));
+    let step = 1;
+    for (; ; step += 1) {
+      const directory = copyOf(original);
+      const { signal, stderr } = spawnSync(process.execPath, [KILLED_CONVERSION, directory, String(step)]);
+      expect(stderr.toString()).toBe("");
+      if (signal === null) break;
+      // Version 1.5.0 may use the directory only for as long as the conversion has not committed.
+      if (readdirSync(directory).some((file) => file.endsWith(".converted")))
+        expect(readFileSync(join(directory, "CURRENT"), "utf8")).toContain("lmdb 2.9");
+      expect(await hashRows(lmdbStorage(directory), true), `step ${step}`).toBe(expected);
+      expect(readdirSync(directory).join()).not.toContain(".convert");
+    }
+    expect(step).toBeGreaterThan(8);
+  },
+  120_000,
+);
+
+it("gives a database without checksums the spare copy of its identity", async () => {
+  const folder = await useReleasedFolder("262a7a6", "sync-node");
+  const directory = dirname(
+    join(
+      folder,
+      readdirSync(folder, { recursive: true, encoding: "utf8" }).find((file) => file.endsWith(".mdb")) ?? "",
+    ),
+  );
+  const hasSpareIdentity = (): boolean => readFileSync(databaseFile(directory)).includes('{"domainUuid"');
+  expect(hasSpareIdentity()).toBe(false);
+  await (await openReplica({ storage: lmdbStorage(directory) })).close();
+  expect(hasSpareIdentity()).toBe(true);
+});
