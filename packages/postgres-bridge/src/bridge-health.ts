@@ -2,8 +2,8 @@ import type { Replica } from "@concordat/replica";
 import { type BridgeFacts, type BridgeProblem, bridgeReportsOf, internalsOf } from "@concordat/replica/internal";
 import { readExpiryRules } from "./to-postgres/expiry-rules.js";
 import type { PostgresBridgeOptions } from "./turn/bridge-options.js";
-import { findLastTurnMs, isOwnerMissing, type Standby } from "./turn/standby.js";
-import type { Findings, Progress, TurnOutcome } from "./turn/turn.js";
+import { isOwnerMissing, type Standby } from "./turn/standby.js";
+import { type Findings, IncompleteInstallation, type Progress, type TurnOutcome } from "./turn/turn.js";
 
 /** A bridge is stalled if a direction has failed this often in a row, or has tried for this long without success. */
 const STALLED_FAILURES = 3;
@@ -24,6 +24,8 @@ export class BridgeHealth {
   readonly #attempts: Record<Direction, Attempts> = { toConcordat: { failures: 0 }, toPostgres: { failures: 0 } };
   #findings: Findings | undefined;
   #standby: (Standby & Pick<Progress, "home">) | undefined;
+  /** The schema in which the SQL must be run again, if the last turn has found it outdated. */
+  #outdatedHome: string | undefined;
   #isRunning = false;
   #loggedCodes = new Set<string>();
 
@@ -74,6 +76,7 @@ export class BridgeHealth {
     try {
       const outcome = await turn();
       const { findings, standby } = outcome;
+      this.#outdatedHome = undefined;
       this.observeStandby(standby);
       this.#findings = findings && { ...this.#findings, ...findings };
       for (const one of findings ? [direction] : (["toConcordat", "toPostgres"] as const))
@@ -81,6 +84,7 @@ export class BridgeHealth {
       return outcome;
     } catch (error) {
       if (signal?.aborted) throw error;
+      if (error instanceof IncompleteInstallation) this.#outdatedHome = error.home;
       this.#attempts[direction].failures += 1;
       this.lastError = { at: new Date(clock.wallMicros() / 1_000), message: describeError(error) };
       throw error;
@@ -93,7 +97,6 @@ export class BridgeHealth {
       home: progress.home,
       owner: progress.owner,
       heartbeat: progress.viewChecks?.heartbeat,
-      maintainedAtMs: progress.viewChecks?.maintainedAtMs,
       isFromOwnersBackup: progress.owner !== null && internalsOf(this.db).isFormerServer(progress.owner),
       nowMs: progress.nowMs,
       sinceMs: this.#standby?.sinceMs ?? progress.nowMs,
@@ -123,10 +126,8 @@ export class BridgeHealth {
   *#checkOwner(): Generator<BridgeProblem> {
     const standby = this.#standby;
     if (standby === undefined || !isOwnerMissing(standby, this.db.status().partners)) return;
-    const { home, owner } = standby;
-    const lastTurnMs = findLastTurnMs(standby);
-    const lastTurn =
-      lastTurnMs === undefined ? "" : ` The last recorded turn was at ${new Date(lastTurnMs).toISOString()}.`;
+    const { heartbeat, home, owner } = standby;
+    const lastTurn = heartbeat ? ` The last recorded turn was at ${new Date(heartbeat.atMs).toISOString()}.` : "";
     yield {
       code: "bridge-standby",
       message: `The PostgreSQL bridge stands by, and no node is known to run it. Its owner is server ${owner}.${lastTurn}`,
@@ -135,6 +136,12 @@ export class BridgeHealth {
   }
 
   *#checkProgress(): Generator<BridgeProblem> {
+    if (this.#outdatedHome !== undefined)
+      return yield {
+        code: "bridge-misconfigured",
+        message: "The PostgreSQL bridge copies nothing, because its SQL is outdated.",
+        remedy: `Run POSTGRES_BRIDGE_SQL again in the schema ${this.#outdatedHome}.`,
+      };
     const nowMs = internalsOf(this.db).clock.monotonicMs();
     const isStalled = ({ failures, sinceMs = nowMs }: Attempts): boolean =>
       failures >= STALLED_FAILURES || nowMs - sinceMs >= STALLED_MS;
@@ -159,7 +166,7 @@ export class BridgeHealth {
 }
 
 function* checkDatabase(findings: Findings): Generator<BridgeProblem> {
-  const { home, isInstalled, setAside, unwatched = [], viewChecks } = findings;
+  const { home, setAside, unwatched = [], viewChecks } = findings;
   if (setAside > 0)
     yield {
       code: "bridge-rows-rejected",
@@ -174,13 +181,6 @@ function* checkDatabase(findings: Findings): Generator<BridgeProblem> {
     };
   for (const { remedy, table } of unwatched)
     yield { code: "bridge-unwatched", message: `The PostgreSQL bridge may miss the changes of ${table}.`, remedy };
-  if (!isInstalled)
-    yield {
-      code: "bridge-misconfigured",
-      message:
-        "An earlier release has installed the bridge's SQL. The function bridge_decide is missing, deletions are slow, and one locked row delays all other rows.",
-      remedy: `Run POSTGRES_BRIDGE_SQL again in the schema ${home}.`,
-    };
 }
 
 const countRows = (count: number): string => (count === 1 ? "1 row" : `${count.toLocaleString("en")} rows`);

@@ -24,8 +24,8 @@ export interface PostgresBridgeStatus {
   };
   /** The number of rows that are set aside in the table `bridge_rejected`. They are not part of the backlog. */
   readonly setAside: number;
-  /** The tables behind the view whose changes the bridge may not see. `status` always sets this field. */
-  readonly unwatched?: readonly UnwatchedTable[];
+  /** The tables behind the view whose changes the bridge may not see. */
+  readonly unwatched: readonly UnwatchedTable[];
   /** The last completed comparison of all rows of the view. */
   readonly lastComparison?: {
     readonly startedAt: Date;
@@ -36,8 +36,8 @@ export interface PostgresBridgeStatus {
   readonly lastSuccessAt?: Date;
   /** The last error of a turn on this node. The bridge has recovered if `lastSuccessAt` is later. */
   readonly lastError?: { readonly at: Date; readonly message: string };
-  /** Everything that needs an operator's attention, as in the node's health. `status` always sets this field. */
-  readonly problems?: readonly BridgeProblem[];
+  /** Everything that needs an operator's attention, as in the node's health. */
+  readonly problems: readonly BridgeProblem[];
   /** On standby, how to make this node's bridge the active one. */
   readonly remedy?: string;
 }
@@ -46,7 +46,7 @@ export interface PostgresBridgeStatus {
 export const readStatus = async (db: Replica, options: PostgresBridgeOptions): Promise<PostgresBridgeStatus> => {
   const { published, tables } = options;
   const { progress, toConcordat, unwatched } = await withoutLock(options, async (sql) => {
-    const stored = await readProgress(sql, options);
+    const stored = await readProgress(sql);
     const [outbox] = await sql.select<{ count: number }>(`select count(*) from ${stored.home}.outbox`);
     return {
       progress: stored,

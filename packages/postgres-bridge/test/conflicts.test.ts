@@ -40,7 +40,8 @@ const startPair = async (library = OWN_LIBRARY) => {
 
 /** Leaves the attribute `sku` to the shops. */
 const VIEW_WITHOUT_SKU = `create or replace view bridge.published as
-  select uuid, 'product' as kind, jsonb_build_object('area', 'all', 'cents', cents) as attributes from products`;
+  select uuid, 'product' as kind, jsonb_build_object('area', 'all', 'cents', cents) as attributes from products;
+  update bridge.bridge_position set view_checks = view_checks #- '{publishedKeys,product}'`;
 
 describe.skipIf(!server)("the bridge", () => {
   it("leaves no conflict if a lost price returns after a new price", async () => {
@@ -73,7 +74,9 @@ describe.skipIf(!server)("the bridge", () => {
     await (place === "in SQL" ? publish("delete from products") : db.delete(tea));
     await settle();
     const { conflicts } = await partner.conflicts();
-    expect(conflicts).toMatchObject([{ kind: "deletion", losers: [{ attributes: { sku: "green" } }] }]);
+    if (place === "in SQL")
+      expect(conflicts).toMatchObject([{ kind: "deletion", losers: [{ attributes: { sku: "green" } }] }]);
+    else expect([(await partner.get(tea))?.attributes.sku, conflicts]).toEqual(["green", []]);
   });
 
   it("keeps a shop's value that arrives while the bridge decides on a deletion's conflict", async () => {
@@ -101,8 +104,7 @@ describe.skipIf(!server)("the bridge", () => {
     });
     await bridge.catchUp(db);
     await meetShop();
-    const { conflicts } = await db.conflicts();
-    expect(conflicts).toMatchObject([{ kind: "deletion", losers: [{ attributes: { sku: "green" } }] }]);
+    expect((await db.get(tea))?.attributes).toMatchObject({ cents: 300, sku: "green" });
   });
 
   it.for([true, false])("keeps a deletion's conflict if it has deleted orders (mapped: %s)", async (isMapped) => {

@@ -65,8 +65,7 @@ const start = async (options: Partial<PostgresBridgeOptions> = {}, encoding?: st
 
 /** Returns the statement that moves the traces of the bridge's last turn into the past. */
 const backDate = (ageMs: number): string =>
-  `update bridge_position set view_checks = jsonb_set(view_checks, '{heartbeat,atMs}', '${Date.now() - ageMs}')
-     || '{"maintainedAtMs": ${Date.now() - ageMs}}'`;
+  `update bridge_position set view_checks = jsonb_set(view_checks, '{heartbeat,atMs}', '${Date.now() - ageMs}')`;
 
 const withView = (attributes: string, from = "products join prices on product_id = id"): string =>
   `create or replace view published as
@@ -271,7 +270,7 @@ describe.skipIf(!server)("an existing database", () => {
     await sql(`create table log (uuid uuid, at timestamptz, utc timestamp, big bigint, exact numeric, bytes bytea,
         tags text[], details json) partition by range (at);
       create table log_rest partition of log default; grant all on log to bridge;
-      ${withView("'since', timestamptz '2020-03-04 05:06:07.089123Z'")}; insert into outbox default values`);
+      ${withView("'cents', 1, 'since', timestamptz '2020-03-04 05:06:07.089123Z'")}; insert into outbox default values`);
     await sell();
     await run();
     expect(await column("select at, utc::text, big, exact, bytes::text, tags, details from log")).toEqual([
@@ -417,13 +416,10 @@ describe.skipIf(!server)("a migration", () => {
     expect((await bridge.status(db)).unwatched).toMatchObject([{ problem, table: name.replace("Old", '"Old"') }]);
   });
 
-  it.for([
-    ["the current tables", "select"],
-    ["the tables of 0.10.0", "alter table bridge_position drop if exists view_checks"],
-  ] as const)("is followed by a comparison, at once or on schedule, with %s", async ([, installation]) => {
+  it("is followed by a comparison, at once or on schedule", async () => {
     const { bridge, db, pools, prices, run, sql } = await start();
-    await sql(`${installation}; create table offers as select 100 as percent;
-      ${withView("'cents', amount * (table offers)")}`);
+    await sql(`create table offers as select 100 as percent;
+      ${withView("'area', 'all', 'title', title, 'cents', amount * (table offers)")}`);
     await run();
     await sql(`alter table prices disable trigger bridge_changed; update prices set amount = 2;
       alter table prices enable always trigger bridge_changed`);
@@ -554,7 +550,7 @@ describe.skipIf(!server)("a running bridge", () => {
     expect(await bridge.catchUp(other)).toBe("active");
   });
 
-  it("is quiet on standby between the calls of catchUp and next to 1.2, but not once run has ended", async () => {
+  it("is quiet on standby between the calls of catchUp, but not once run has ended", async () => {
     const { bridge, db, sql } = await start();
     const other = await openReplica({ storage: memoryStorage(), kinds });
     onTestFinished(() => other.close());
@@ -573,22 +569,17 @@ describe.skipIf(!server)("a running bridge", () => {
     expect(await listProblemsAfter(backDate(600_000))).toEqual(["bridge-standby"]);
   });
 
-  it("warns once of the attributes that only a published entry has", async () => {
-    const { bridge, sql } = await start();
-    const warnings: unknown[] = [];
-    const log = {
-      ...SILENT_LOG,
-      warn: (event: string, _: string, fields?: object) => void warnings.push([event, fields]),
-    };
-    const { since: _, ...product } = kinds.product;
-    const counting = { ...kinds, product: { ...product, sold: { merge: "counter" } } } as const;
-    const db = await openReplica({ storage: memoryStorage(), kinds: counting, log });
-    onTestFinished(() => db.close());
-    await sql("insert into deliveries (shop, sku, quantity) values ('north', 'tea', 1)");
-    await bridge.takeOver(db);
-    await bridge.catchUp(db);
-    expect(warnings).toEqual([["bridge_unpublished_attributes", { kind: "product", attributes: ["sold"] }]]);
-  });
+  it.for(["alter table bridge_position drop view_checks", "drop function bridge_decide"])(
+    "copies nothing after %s, until the SQL has run again",
+    async (statement) => {
+      const { pools, prices, run, sql } = await start();
+      await sql(`${statement}; update prices set amount = 5`);
+      await expect(run()).rejects.toThrow("Run POSTGRES_BRIDGE_SQL again");
+      await pools.owner.query(POSTGRES_BRIDGE_SQL);
+      await run();
+      expect(await prices()).toEqual({ tea: 500, jam: 500 });
+    },
+  );
 
   it("rejects a mapping that does not fit the kinds or the tables", async () => {
     const { db, pools, sell } = await start();

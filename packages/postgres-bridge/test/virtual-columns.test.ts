@@ -37,6 +37,12 @@ describe.runIf(Number(version) >= 180_000)("on a table with virtual columns", ()
     "select (row_to_json(changed.*)::jsonb->>'uuid')::uuid",
     "select ((to_jsonb(changed)) ->> 'uuid')::uuid",
     "select ((row_to_json(changed)::jsonb) ->> 'uuid')::uuid",
+    "select (to_jsonb(changed) ->> 'uuid_stored')::uuid",
+    "select (jsonb_build_object('uuid', to_jsonb(changed) -> 'uuid_stored') ->> 'uuid')::uuid",
+    "select uuid from (select changed.*) as copy",
+    "select (to_jsonb(changed) #>> '{uuid}')::uuid",
+    "select ((to_jsonb(changed))['uuid'] #>> '{}')::uuid",
+    "select (changed.to_jsonb ->> 'uuid')::uuid",
     "select /* the row's key */ changed.uuid where 'a' <> '--'",
   ])("bridge_watch rejects %s", async (query) => {
     const { pool, watch } = await start();
@@ -48,12 +54,10 @@ describe.runIf(Number(version) >= 180_000)("on a table with virtual columns", ()
     "select changed.uuid_stored",
     "select md5(changed.id::text)::uuid",
     "select products.uuid from public.products where id = changed.id",
-    "select (to_jsonb(changed) ->> 'uuid_stored')::uuid",
     "select changed.uuid_stored -- changed.uuid is virtual\n",
     "select /* not changed.uuid */ changed.uuid_stored",
     "select changed.uuid_stored where 'changed.uuid' <> ''",
     "select (changed).uuid_stored where 'uuid' <> ''",
-    "select (jsonb_build_object('uuid', to_jsonb(changed) -> 'uuid_stored') ->> 'uuid')::uuid",
     null,
   ])("bridge_watch accepts %s", async (query) => {
     const { pool, watch } = await start();

@@ -29,14 +29,13 @@ const openFixture = async (release: string, fixture: string, { onTestFinished, s
 };
 
 describe.each(BRIDGE_RELEASES)("the bridge's tables of release %s", (release) => {
-  it.for(["before", "after"])("keep working %s the SQL is run again", async (when, context) => {
+  it("keep working once the SQL has run again", async (context) => {
     const { server, db, bridge } = await openFixture(release, "bridge-node", context);
-    if (when === "after") await server.query(`${POSTGRES_BRIDGE_SQL}; call bridge_watch('public.products')`);
+    if (!COMPACT_COUNTER_RELEASES.includes(release)) await expect(bridge.catchUp(db)).rejects.toThrow("outdated");
+    await server.query(`${POSTGRES_BRIDGE_SQL}; call bridge_watch('public.products')`);
 
     expect(await bridge.catchUp(db)).toBe("active");
     expect(await bridge.status(db)).toMatchObject({ backlog: { toConcordat: 0, toPostgres: 0 }, setAside: 1 });
-    const isTold = (await bridge.status(db)).problems?.some(({ code }) => code === "bridge-misconfigured");
-    expect(isTold).toBe(when === "before" && !COMPACT_COUNTER_RELEASES.includes(release));
     expect(await server.query("select cents from orders order by cents")).toEqual([{ cents: 280 }, { cents: 450 }]);
     expect((await db.kinds.product.first({ where: { sku: "tea" } }))?.attributes.cents).toBe(300);
   });

@@ -45,7 +45,7 @@ export const BRIDGE_SITUATIONS = {
   ],
   "bridge-standby": [
     withFault(
-      `update bridge_position set owner = gen_random_uuid(), view_checks = '{"maintainedAtMs": 0}'`,
+      `update bridge_position set owner = gen_random_uuid(), view_checks = '{"heartbeat": {"atMs": 0}}'`,
       "active 0",
     ),
   ],
@@ -57,5 +57,5 @@ export const BRIDGE_SITUATIONS = {
     ),
   ],
   "bridge-unwatched": [withFault("drop trigger bridge_changed on sales", "unwatched_tables 1")],
-  "bridge-misconfigured": [withFault("drop function bridge_decide", "active 1", POSTGRES_BRIDGE_SQL)],
+  "bridge-misconfigured": [withFault("drop function bridge_decide", "active 0", POSTGRES_BRIDGE_SQL)],
 } as const;

@@ -68,14 +68,11 @@ const parseRow = ({ changed_micros, created: { server, stamps, ts, ...facts }, .
 });
 
 /** Returns the recorded children of `parents`. The node cannot list the children that it has deleted or lost. */
-export const readStoredChildren = async ({ progress, sql }: Turn, parents: readonly Uuid[]): Promise<Uuid[]> => {
+export const readStoredChildren = async ({ sql }: Turn, parents: readonly Uuid[]): Promise<Uuid[]> => {
   if (parents.length === 0) return [];
   const children = "select uuid from bridge_rows where not archived and (created ->> 'parent')::uuid";
-  // A partial index has no statistics, so PostgreSQL would scan the table for a long list of parents. One scan is best
-  // only while the index has not been installed.
-  const query = progress.isInstalled
-    ? `select uuid from unnest($1::uuid[]) as parent, lateral (${children} = parent offset 0) as children`
-    : `${children} = any($1)`;
+  // A partial index has no statistics, so PostgreSQL would scan the table for a long list of parents.
+  const query = `select uuid from unnest($1::uuid[]) as parent, lateral (${children} = parent offset 0) as children`;
   const rows = await sql.select<{ uuid: Uuid }>(query, uuidArray(parents));
   return rows.map(({ uuid }) => uuid);
 };

@@ -134,7 +134,7 @@ declare
 begin
   if virtual_column is not null then
     raise feature_not_supported using message = format(
-      'Cannot watch %s: the query reads the virtual column %s, which is NULL in a trigger. Declare that column as stored.',
+      'Cannot watch %s: the query may read the virtual column %s, which is NULL in a trigger. Use only changed.NAME with the names of other columns, or declare that column as stored.',
       source, virtual_column);
   end if;
   -- A query that does not qualify its tables fails here, instead of in the trigger.

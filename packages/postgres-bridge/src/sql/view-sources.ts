@@ -33,7 +33,7 @@ interface Source {
   readonly problem: Exclude<UnwatchedTable["problem"], "missing-view"> | null;
   readonly call: string;
   readonly version: string | null;
-  /** A virtual column that the trigger reads. `bridge_watch` accepted such a column up to version 1.3. */
+  /** A virtual column that the trigger may read. The column may have been added after the call of `bridge_watch`. */
   readonly virtualColumn: string | null;
 }
 
@@ -101,7 +101,7 @@ const describeRemedy = (
       return `The view reads a table that was renamed to ${table}. If another table has replaced it, create the view again and watch that table. Otherwise, use the new name in ${watch}`;
     case "unwatchable":
       if (virtualColumn !== null)
-        return `The bridge's trigger on ${table} reads the virtual column ${virtualColumn}, which is NULL in a trigger. Declare that column as stored. Then repeat ${watch}`;
+        return `The bridge's trigger on ${table} may read the virtual column ${virtualColumn}, which is NULL in a trigger. Use only changed.NAME with the names of other columns, or declare that column as stored. Then repeat ${watch}`;
       return `No trigger sees the changes of ${table}, because its rows are in a materialized view or a foreign table. Let the view read ordinary tables, or rely on the scheduled comparison.`;
   }
 };

@@ -45,7 +45,7 @@ export const archiveRows = async (
       uuidArray(rows.map(({ uuid }) => uuid)),
     ),
   );
-  const destination = { sql, tables: options.tables, progress: await readProgress(sql, options) };
+  const destination = { sql, tables: options.tables, progress: await readProgress(sql) };
   const members = await readMembers(sql, options.tables, undefined, await readEntries(rows));
   const tables = await readTables(sql, options.tables);
   const unlinked = await findUnlinked(destination, tables, members);

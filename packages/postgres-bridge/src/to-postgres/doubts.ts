@@ -57,12 +57,11 @@ export const describeBlockedDeletion = (progress: Progress, uuid: Uuid, error: s
     keep: "To keep the row instead",
   });
 
-const describe = ({ home, isInstalled }: Progress, uuid: Uuid, explanation: Explanation): string => {
+const describe = ({ home }: Progress, uuid: Uuid, explanation: Explanation): string => {
   const choices = (["keep", "follow"] as const).flatMap((decision) =>
     explanation[decision]
       ? `${explanation[decision]}, run: select ${home}.bridge_decide('${uuid}', '${decision}');`
       : [],
   );
-  const installation = isInstalled ? [] : ["Run POSTGRES_BRIDGE_SQL again before you decide."];
-  return [explanation.cause, ...installation, ...choices].join(" ");
+  return [explanation.cause, ...choices].join(" ");
 };

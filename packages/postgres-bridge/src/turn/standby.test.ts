@@ -20,7 +20,6 @@ const caughtUp = (seconds: number): Heartbeat => ({ ...ran(seconds), isContinuou
 const STANDBY: Standby = {
   owner,
   heartbeat: undefined,
-  maintainedAtMs: undefined,
   nowMs: NOW_MS,
   sinceMs: ago(10),
   isFromOwnersBackup: false,
@@ -28,14 +27,11 @@ const STANDBY: Standby = {
 
 it.for<[string, Partial<Standby>, boolean]>([
   ["runs the bridge", { heartbeat: ran(15) }, false],
-  ["has stopped its bridge", { heartbeat: ran(75), maintainedAtMs: ago(70) }, true],
+  ["has stopped its bridge", { heartbeat: ran(75) }, true],
   ["calls catchUp every few minutes", { heartbeat: caughtUp(600) }, false],
   ["no longer calls catchUp", { heartbeat: caughtUp(26 * HOUR) }, true],
   ["has just taken over", { heartbeat: ran(600, other) }, false],
-  ["runs 1.1", {}, false],
-  ["runs 1.2", { maintainedAtMs: ago(HOUR) }, false],
-  ["has gone back to 1.2", { heartbeat: ran(48 * HOUR), maintainedAtMs: ago(HOUR) }, false],
-  ["ran 1.2, and is lost", { maintainedAtMs: ago(26 * HOUR) }, true],
+  ["has recorded no turn", {}, false],
 ])("judges an owner that %s, whether or not it is a partner", ([, read, isMissing]) => {
   for (const partners of [[linkTo(owner)], [linkTo(other)], [unmet], []])
     expect(isOwnerMissing({ ...STANDBY, ...read }, partners)).toBe(isMissing);

@@ -11,7 +11,7 @@ const SILENCE_MS_MAX = 60_000;
 /** The limit for any other owner. Its application may call `catchUp` only once a day. */
 const OCCASIONAL_SILENCE_MS_MAX = 25 * 3_600_000;
 
-/** A recent turn of the active bridge, on PostgreSQL's clock. Bridges before 1.3 record none. */
+/** A recent turn of the active bridge, on PostgreSQL's clock. */
 export interface Heartbeat {
   readonly server: ServerUuid;
   readonly atMs: number;
@@ -23,8 +23,6 @@ export interface Heartbeat {
 export interface Standby {
   readonly owner: ServerUuid | null;
   readonly heartbeat: Heartbeat | undefined;
-  /** The time of the hourly maintenance, which is the only regular trace of a 1.2 bridge. */
-  readonly maintainedAtMs: number | undefined;
   readonly nowMs: number;
   /** When this node first found itself on standby. */
   readonly sinceMs: number;
@@ -38,23 +36,16 @@ export const nextHeartbeat = (last: Heartbeat | undefined, turn: Heartbeat): Hea
   return isSameKind && Math.abs(turn.atMs - last.atMs) < HEARTBEAT_MS ? last : turn;
 };
 
-/** Returns the time of the last turn that any bridge has recorded. Bridges before 1.2 record none. */
-export const findLastTurnMs = ({ heartbeat, maintainedAtMs }: Standby): number | undefined =>
-  heartbeat ? Math.max(heartbeat.atMs, maintainedAtMs ?? 0) : maintainedAtMs;
-
 /** Returns whether there is evidence that the owner no longer runs the bridge. */
 export const isOwnerMissing = (
   standby: Standby,
   partners: readonly Pick<PartnerStatus, "peer" | "site">[],
 ): boolean => {
   const { heartbeat, isFromOwnersBackup, nowMs, owner, sinceMs } = standby;
-  const lastTurnMs = findLastTurnMs(standby);
-  if (lastTurnMs !== undefined) {
-    // After a downgrade, a 1.2 bridge leaves the old heartbeat in place while it works.
-    const isContinuous =
-      heartbeat?.server === owner && heartbeat.isContinuous && lastTurnMs - heartbeat.atMs < HEARTBEAT_MS;
-    if (nowMs - lastTurnMs > (isContinuous ? SILENCE_MS_MAX : OCCASIONAL_SILENCE_MS_MAX)) return true;
-    if (lastTurnMs > sinceMs) return false;
+  if (heartbeat) {
+    const isContinuous = heartbeat.server === owner && heartbeat.isContinuous;
+    if (nowMs - heartbeat.atMs > (isContinuous ? SILENCE_MS_MAX : OCCASIONAL_SILENCE_MS_MAX)) return true;
+    if (heartbeat.atMs > sinceMs) return false;
   }
   // The last turn may be that of the node that this node has replaced. However, a backup can also seed a second node.
   const mayBePartner = partners.some(({ peer, site }) => !site && (peer === undefined || peer.serverUuid === owner));

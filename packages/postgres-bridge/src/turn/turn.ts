@@ -26,14 +26,10 @@ export interface Progress {
     readonly isUpgrade?: true;
   } | null;
   viewChecks: ViewChecks | null;
-  /** Whether the table has the column `view_checks`, which the SQL of 0.10.0 did not create. */
-  readonly storesViewChecks: boolean;
   /** The bridge's schema. The application may have its own tables named `outbox` or `published` in another schema. */
   readonly home: string;
   /** The name of the view `published`. */
   readonly view: string;
-  /** Whether the SQL of this release has been installed. */
-  readonly isInstalled: boolean;
   /** The number of rows in `bridge_rejected`. */
   readonly setAside: number;
   /** The time on PostgreSQL's clock. */
@@ -47,10 +43,10 @@ interface ViewChecks {
   /** Whether another comparison must follow the running comparison. */
   readonly isRequested?: boolean;
   readonly last?: ViewComparison;
-  /**
-   * When the records of old deletions were last removed. A 1.1 bridge drops this field, which shows that it has run.
-   */
+  /** When the records of old deletions were last removed. Without it, the records may lack their stamps. */
   readonly maintainedAtMs?: number;
+  /** For each kind, the attributes that any row of the view has ever had. */
+  readonly publishedKeys?: Readonly<Record<string, readonly string[]>>;
   readonly heartbeat?: Heartbeat;
 }
 
@@ -61,8 +57,12 @@ interface ViewComparison {
   readonly withoutUuid?: number;
 }
 
-/** Stands in for the column `view_checks`. Losing this memory only causes an additional comparison. */
-const unstoredViewChecks = new WeakMap<PostgresBridgeOptions["pool"], ViewChecks | null>();
+/** Thrown if the bridge's tables lack something that `POSTGRES_BRIDGE_SQL` installs. */
+export class IncompleteInstallation extends ReplicaError {
+  constructor(readonly home: string) {
+    super("invalid_argument", `The bridge's SQL is outdated. Run POSTGRES_BRIDGE_SQL again in the schema ${home}.`);
+  }
+}
 
 /** One SQL transaction in one direction. Changes to `progress` are committed with it. */
 export interface Turn extends PostgresBridgeOptions {
@@ -76,7 +76,7 @@ export interface Turn extends PostgresBridgeOptions {
 }
 
 /** What a turn has learned about the health of the database. */
-export type Findings = Pick<Progress, "home" | "isInstalled" | "setAside" | "viewChecks"> & Pick<Turn, "unwatched">;
+export type Findings = Pick<Progress, "home" | "setAside" | "viewChecks"> & Pick<Turn, "unwatched">;
 
 export interface TurnOutcome {
   readonly kind: "more" | "done" | "standby";
@@ -97,7 +97,7 @@ export const takeTurn = (
 ): Promise<TurnOutcome> =>
   inTransaction(options, async (sql) => {
     const { serverUuid } = db;
-    const stored = await readProgress(sql, options);
+    const stored = await readProgress(sql);
     if (!(await isOwner(db, stored))) return { kind: "standby", standby: stored };
     // An operator can name the owner in SQL, and the node must then recognize itself after a restore too.
     if (stored.owner !== serverUuid || stored.viewChecks?.heartbeat?.server !== serverUuid) await becomeOwner(db, sql);
@@ -114,8 +114,7 @@ export const takeTurn = (
     const current = { server: serverUuid, atMs: stored.nowMs, isContinuous: options.isContinuous };
     const heartbeat = nextHeartbeat(stored.viewChecks?.heartbeat, current);
     progress.viewChecks = { ...progress.viewChecks, heartbeat };
-    if (!progress.storesViewChecks) unstoredViewChecks.set(options.pool, progress.viewChecks);
-    else if (!isDeepStrictEqual(progress.viewChecks, stored.viewChecks))
+    if (!isDeepStrictEqual(progress.viewChecks, stored.viewChecks))
       await sql.run("update bridge_position set view_checks = $1", progress.viewChecks);
     if (!isDeepStrictEqual({ ...progress, viewChecks: stored.viewChecks }, stored))
       await sql.run(
@@ -125,25 +124,25 @@ export const takeTurn = (
         progress.comparison,
       );
     const { hasOutcomes, unwatched } = turn;
-    const { setAside } = hasOutcomes ? await readProgress(sql, options) : stored;
+    const { setAside } = hasOutcomes ? await readProgress(sql) : stored;
     return { kind: hasMore ? "more" : "done", findings: { ...progress, setAside, ...(unwatched && { unwatched }) } };
   });
 
-export const readProgress = async (sql: Sql, { pool }: Pick<PostgresBridgeOptions, "pool">): Promise<Progress> => {
-  const [progress] = await sql.select<Progress>(
+export const readProgress = async (sql: Sql): Promise<Progress> => {
+  const [progress] = await sql.select<Progress & { readonly isInstalled: boolean }>(
     `select owner, position, checkpoint, comparison, home,
        coalesce(to_regclass(home || '.published')::text, 'published') as view,
-       to_regprocedure(home || '.bridge_decide(uuid, text)') is not null as "isInstalled",
+       to_regprocedure(home || '.bridge_decide(uuid, text)') is not null
+         and to_jsonb(bridge_position) ? 'view_checks' as "isInstalled",
        (select count(*) from bridge_rejected) as "setAside",
        to_jsonb(bridge_position) -> 'view_checks' as "viewChecks",
-       to_jsonb(bridge_position) ? 'view_checks' as "storesViewChecks",
        floor(1000 * date_part('epoch', clock_timestamp())) as "nowMs"
      from bridge_position,
        (select relnamespace::regnamespace::text from pg_class where oid = 'bridge_position'::regclass) as own (home)
      limit 1`,
   );
-  if (progress)
-    return progress.storesViewChecks ? progress : { ...progress, viewChecks: unstoredViewChecks.get(pool) ?? null };
+  if (progress?.isInstalled) return progress;
+  if (progress) throw new IncompleteInstallation(progress.home);
   throw new ReplicaError(
     "invalid_argument",
     "The table bridge_position is empty. Run: insert into bridge_position default values",
