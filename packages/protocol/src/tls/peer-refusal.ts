@@ -3,7 +3,7 @@ import { isIP } from "node:net";
 import { ProtocolError } from "../protocol-error.js";
 import type { PeerVerdict } from "./check-peer.js";
 import { type Pin, type PinSet, publicKeyOf } from "./pin.js";
-import { APPLICATION_PROTOCOL } from "./tls-identity.js";
+import { APPLICATION_PROTOCOL, MEETING_PROTOCOL } from "./tls-identity.js";
 
 export type Refusal = Exclude<PeerVerdict, { readonly kind: "trusted" }>;
 
@@ -67,7 +67,7 @@ export const noLongerPinned = (pin: Pin): ProtocolError =>
 export const versionMismatch = (peerVersion: string, cause?: unknown): ProtocolError =>
   new ProtocolError(
     "version",
-    `${peerVersion}, but this node supports only ${APPLICATION_PROTOCOL} over TLS 1.3. Check the host and port, check that no firewall or proxy terminates TLS between the nodes, and run the same major version on both.`,
+    `${peerVersion}, but this node supports only ${APPLICATION_PROTOCOL} over TLS 1.3, and ${MEETING_PROTOCOL} for membership. Run the same major version of Concordat on both nodes. If you already do, check the host and port, and that no firewall or proxy terminates TLS between the nodes.`,
     { blame: "peer", cause },
   );
 
