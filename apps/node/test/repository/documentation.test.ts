@@ -1,6 +1,7 @@
-import { existsSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { access, readFile } from "node:fs/promises";
 import { posix } from "node:path";
+import { brotliDecompressSync } from "node:zlib";
 import { allCommands, commandTree, createProgram, ERRORS_WITH_PAGE, FINDINGS } from "@concordat/cli/testing";
 import { knownKeys } from "@concordat/config";
 import { describe, expect, it } from "vitest";
@@ -115,8 +116,13 @@ const namesInCode = new Set([
   ...findNames("docs/reference/metrics.md").filter((name) => name.startsWith("concordat_")),
 ]);
 
-/** The names that the manual of 1.5.0 shows. The changelog must name those that have been removed. */
-const formerNames = new Set(findNames("apps/node/test/released/bbf25d1/documented-names.json"));
+/** The names in the manual and the program of 1.5.0. The changelog names those that have been removed. */
+const formerNames = new Set([
+  ...findNames("apps/node/test/released/bbf25d1/documented-names.json"),
+  ...brotliDecompressSync(readFileSync(new URL("../released/bbf25d1/program.br", import.meta.url)))
+    .toString("latin1")
+    .split(/\W+/),
+]);
 
 const npmScripts = new Set(
   ["package.json", ...REPOSITORY_FILES.filter((file) => file.endsWith("/package.json"))].flatMap((file) =>
