@@ -231,7 +231,6 @@ test("a stale node decides nothing, but accepts a revocation, and its purge wait
   const readiness = async ({ monitor }: DirectoryNode) =>
     (await monitor(new Request("http://localhost/readyz"))).status;
   expect([await readiness(a), await readiness(c)]).toEqual([200, 503]);
-  expect(new Set(c.db.status().purgeWaitsFor?.map(({ origin }) => origin))).toEqual(new Set([a.origin, b.origin]));
 
   await c.admin.disable(ivy);
   c.db.adjust({ stalenessMaxMs: STALENESS_MAX_MS });

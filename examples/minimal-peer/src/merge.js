@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { bytesOf, hexOf, Refused } from "./message-pack.js";
+import { bytesOf, hexOf, integer, Refused, text } from "./message-pack.js";
 import { isWrong } from "./wrong.js";
 
 /*
@@ -144,24 +144,66 @@ export function* changesInState(kind, state) {
 /** Returns whether a change from `changesIn` is a deletion, or the removal of a value or an element. */
 export const isRemoval = (change) => change.present === false || ("value" in change && change.value === undefined);
 
+const TRACES = "x.concordat/traces";
+const MARKERS = { set: hexOf(text(TRACES)), map: TRACES };
+
+const isWithholding = ({ server }) => server.endsWith("1a7e1a7e1a7e");
+
+/** Returns the removals of a set element or a map key, except those that have to stay for a conflict. */
+const removalsOf = (kind, state) => {
+  const isPurgeable = (change) => isRemoval(change) && !isWithholding(change);
+  if (kind === "set") return [state].filter(isPurgeable);
+  if (state.length === 1) return state.filter(isRemoval);
+  return state.some(isWithholding) ? state.slice(1).filter(isPurgeable) : [];
+};
+
+const traceOf = ({ conflictOf, uuid }, name, kind, key) => {
+  const part = kind === "set" ? bytesOf(key) : key;
+  const hash = createHash("sha1")
+    .update(bytesOf(conflictOf ?? uuid))
+    .update(`${name}\0`)
+    .update(part);
+  return hexOf(integer(hash.digest()[0]));
+};
+
+/** Yields the element tombstones of an entry. */
+function* elementTombstonesIn({ attributes }) {
+  for (const [name, kinds] of attributes) {
+    const [kind, ...others] = [...kinds.keys()].filter((one) => !one.startsWith("x.concordat/"));
+    if (name === TRACES || others.length > 0 || !Object.hasOwn(MARKERS, kind)) continue;
+    for (const [key, state] of kinds.get(kind))
+      for (const { server, ts } of key === MARKERS[kind] ? [] : removalsOf(kind, state))
+        yield { name, kind, key, server, ts };
+  }
+}
+
 /** Removes the tombstones for which `isDue` is true. Returns `undefined` if the whole entry is purged. */
 export const purged = (entry, isDue) => {
   const { deletion } = entry;
   const isLost = (change) => !isRemoval(change) && !deletion.some((one) => knows(one, change));
   const [, ...held] = changesIn({ ...entry, deletion: undefined });
   if (deletion?.every(isDue) && !held.some(isLost)) return undefined;
-  const isMark = (versions) => versions.length === 1 && versions[0].value === undefined && isDue(versions[0]);
-  const attributes = new Map();
-  for (const [name, kinds] of entry.attributes) {
-    const [[kind, state]] = kinds;
-    const isRegister = !["set", "map", "counter"].includes(kind);
-    let rest = state;
-    if (kinds.size === 1 && isRegister && isMark(state)) continue;
-    if (kinds.size === 1 && kind === "map") rest = new Map([...state].filter(([, versions]) => !isMark(versions)));
-    if (kinds.size === 1 && kind === "set")
-      rest = new Map([...state].filter(([, element]) => element.present || !isDue(element)));
-    if (kinds.size > 1) attributes.set(name, kinds);
-    else if (isRegister || rest.size > 0) attributes.set(name, new Map([[kind, rest]]));
+  const due = [...elementTombstonesIn(entry)].filter(isDue);
+  if (due.length === 0) return entry;
+  const attributes = structuredClone(entry.attributes);
+  if (!attributes.has(TRACES)) attributes.set(TRACES, new Map([["set", new Map()]]));
+  for (const { name, kind, key, server, ts } of due) {
+    const parts = attributes.get(name).get(kind);
+    const others = kind === "map" ? parts.get(key).filter((version) => version.server !== server) : [];
+    if (others.length > 0) parts.set(key, others);
+    else parts.delete(key);
+    recordRemoval(parts, kind, MARKERS[kind], { server, ts });
+    recordRemoval(attributes.get(TRACES).get("set"), "set", traceOf(entry, name, kind, key), { server, ts });
   }
   return { ...entry, attributes };
+};
+
+/** Stores the removal of an element or a key, unless a later one is stored. */
+const recordRemoval = (parts, kind, key, change) => {
+  const [stored] = [parts.get(key)].flat();
+  if (stored && compareChanges(stored, change) >= 0) return;
+  parts.set(
+    key,
+    kind === "set" ? { ...change, present: false } : [{ ...change, value: undefined, context: new Map() }],
+  );
 };

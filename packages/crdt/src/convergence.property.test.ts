@@ -67,7 +67,7 @@ describe("replicas with arbitrary clocks that relay changes in any order", () =>
         for (const other of others) expect(other).toBe(first);
         for (const { lateChanges } of replicas) late += lateChanges;
       }),
-      { numRuns: 5_000 },
+      { numRuns: 6_000 },
     );
     expect(late).toBeGreaterThan(1_000);
   });

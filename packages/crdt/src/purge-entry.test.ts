@@ -4,6 +4,9 @@ import {
   type ChangeId,
   deletedEntry,
   type EntryState,
+  type Field,
+  findTrace,
+  JOINT,
   type LiveEntry,
   lostUpdates,
   mergeEntry,
@@ -12,8 +15,12 @@ import {
   randomUuid,
   type ServerUuid,
   type Tombstone,
+  TRACES,
+  traceByteOf,
   type Uuid,
+  visibleKind,
   withoutMarks,
+  withoutTraces,
   writtenRegister,
 } from "./index.js";
 
@@ -32,7 +39,11 @@ const live = (attributes: Record<string, AttributeState>): LiveEntry => ({
 const through = (micros: number) => (change: ChangeId) => change.ts <= micros;
 const always = () => true;
 
-test("purges expired element tombstones and reports them by server, but keeps later tombstones and values", () => {
+const removedElements = (keys: readonly string[], changeId: ChangeId): AttributeState => ({
+  set: { elements: new Map(keys.map((key) => [key, { changeId, present: false }])) },
+});
+
+test("purges expired element tombstones and reports them by server, but keeps values and removed registers", () => {
   const entry = live({
     gone: { register: writtenRegister(undefined, at(3), undefined) },
     young: { register: writtenRegister(undefined, at(9), undefined) },
@@ -57,12 +68,13 @@ test("purges expired element tombstones and reports them by server, but keeps la
     hits: { counter: { totals: new Map([[a, { ts: 2, increments: 0, decrements: 0 }]]) } },
   });
   const purged = purgeEntry(entry, through(5));
-  expect([...(purged?.entry?.attributes.keys() ?? [])]).toEqual(["young", "kept", "tags", "phones", "hits"]);
-  expect([...(purged?.entry?.attributes.get("tags")?.set?.elements.keys() ?? [])]).toEqual(["y"]);
-  expect([...(purged?.entry?.attributes.get("phones")?.map?.keys.keys() ?? [])]).toEqual(["work"]);
+  const { attributes } = withoutTraces(purged?.entry as EntryState);
+  expect([...attributes.keys()]).toEqual(["gone", "young", "kept", "tags", "phones", "hits"]);
+  expect([...(attributes.get("tags")?.set?.elements.keys() ?? [])]).toEqual(["y"]);
+  expect([...(attributes.get("phones")?.map?.keys.keys() ?? [])]).toEqual(["work"]);
   expect(purged?.purged).toEqual(
     new Map([
-      [a, 3],
+      [a, 2],
       [b, 5],
     ]),
   );
@@ -143,7 +155,7 @@ test("keeps an element tombstone that won over a concurrent write or may be hidi
 
 test("purges element tombstones inside a deleted entry, and does not count removals as lost updates", () => {
   const removed = live({
-    known: { register: writtenRegister(undefined, at(3), undefined) },
+    known: removedElements(["x"], at(3)),
     lost: { register: writtenRegister(undefined, at(4, b), undefined) },
   });
   const deleted = mergeEntry(removed, deletedEntry(live({ known: removed.attributes.get("known") ?? {} }), at(5)));
@@ -159,19 +171,50 @@ test("purges element tombstones inside a deleted entry, and does not count remov
   expect([...(withoutMarks(updated)?.attributes.keys() ?? [])]).toEqual(["new"]);
 });
 
-test("purges a removed custom-type value only if the attribute has no concurrent versions and no other merge type", () => {
+test("never purges the removal of a register or of a custom merge type, which readers ignore", () => {
   const removed = writtenRegister(undefined, at(3), undefined);
-  const other = mergeEntry(
-    live({ high: { named: new Map([["example.com/max", writtenRegister(undefined, at(2, b), value)]]) } }),
-    live({ high: { named: new Map([["example.com/max", removed]]) } }),
-  );
-  expect(purgeableSince(other)).toBeUndefined();
-  expect(purgeEntry(other, always)).toBeUndefined();
-  const two = live({ high: { named: new Map([["example.com/max", removed]]), register: removed } });
-  expect(purgeEntry(two, always)).toBeUndefined();
-  const alone = live({ high: { named: new Map([["example.com/max", removed]]) } });
-  expect(purgeableSince(alone)).toBe(3);
-  expect(purgeEntry(alone, through(2))).toBeUndefined();
-  expect(purgeEntry(alone, through(3))?.purged).toEqual(new Map([[a, 3]]));
-  expect([...(withoutMarks(alone)?.attributes.keys() ?? [])]).toEqual([]);
+  const entry = live({ high: { named: new Map([["example.com/max", removed]]) }, name: { register: removed } });
+  expect(purgeableSince(entry)).toBeUndefined();
+  expect(purgeEntry(entry, always)).toBeUndefined();
+  expect([...(withoutMarks(entry)?.attributes.keys() ?? [])]).toEqual([]);
+});
+
+const element = (key: string, attribute = "tags"): Field => ({ attribute, type: "set", key });
+const purgedAll = (entry: EntryState): EntryState => purgeEntry(entry, always)?.entry as EntryState;
+
+test("a purged element leaves a trace that matches only in its own attribute, and is never purged", () => {
+  const entry = purgedAll(live({ tags: removedElements(["x"], at(4, b)) }));
+  expect(findTrace(entry, element("x"))).toEqual(at(4, b));
+  const others = Array.from({ length: 2_000 }, (_, index) => `other ${index}`);
+  expect(others.filter((key) => findTrace(entry, element(key))).length).toBeLessThan(20);
+  expect(others.filter((key) => findTrace(entry, element(key, "roles")))).toEqual([]);
+  expect(purgeableSince(entry)).toBeUndefined();
+  expect(withoutMarks(entry)?.attributes.size).toBe(0);
+});
+
+test("an entry has at most 256 traces, each with its newest removal", () => {
+  const keys = Array.from({ length: 5_000 }, (_, index) => `element ${index}`);
+  const entry = purgedAll(live({ tags: removedElements(keys, at(4)) }));
+  expect(entry.attributes.get(TRACES)?.set?.elements.size).toBe(256);
+  expect(entry.attributes.get("tags")?.set?.elements.size).toBe(1);
+  const again = purgedAll(mergeEntry(entry, live({ tags: removedElements(["x"], at(9)) })));
+  expect(findTrace(again, element("x"))).toEqual(at(9));
+});
+
+test("a trace is the first byte of a SHA-1 hash of the UUID, the attribute and the element or key", () => {
+  const uuid = "00000000-0000-4000-8000-000000000001" as Uuid;
+  expect(traceByteOf(uuid, element("\xa7payroll", "roles"))).toBe(109);
+  expect(traceByteOf(uuid, { attribute: "keys", type: "map", key: "büro" })).toBe(108);
+});
+
+test("the purge does not change which merge type is the newest", () => {
+  const late = live({ tags: { register: writtenRegister(undefined, at(3, b), value) } });
+  const purged = purgedAll(live({ tags: removedElements(["x"], at(4)) }));
+  expect(visibleKind(mergeEntry(purged, late).attributes.get("tags") ?? {})).toBe("set");
+});
+
+test("purges the elements of a set that has a hidden note", () => {
+  const named = new Map([[JOINT, writtenRegister(undefined, at(1), value)]]);
+  const entry = purgedAll(live({ tags: { ...removedElements(["x"], at(4)), named } }));
+  expect(entry.attributes.get("tags")?.set?.elements.has("x")).toBe(false);
 });

@@ -19,6 +19,7 @@ import { drawActions, drawLastActions } from "./schedule/draw-actions.js";
 import type { FaultKind, FaultProbabilities } from "./schedule/fault-profile.js";
 import { withHistory } from "./schedule/history-plan.js";
 import { drawPlan, type Plan } from "./schedule/plan.js";
+import { withRemovalRaces } from "./schedule/removal-races.js";
 import { withRushes } from "./schedule/rushes.js";
 import { withFaultySite, withSites } from "./schedule/site-plan.js";
 import { SeededRandom } from "./seeded-random.js";
@@ -198,7 +199,8 @@ const planOf = (options: SimulationOptions): Plan => {
   const askedProbability = drawn.faults.reverted ?? 0;
   const raced = withDeletionRaces(plan, isPlain, drawn.faults["deletion-raced"] ?? 0, SeededRandom.of(seed, 24));
   const rushed = withRushes(raced, options.rushes ?? isPlain, drawn.faults.rush ?? 0, SeededRandom.of(seed, 81));
-  return withHistory(rushed, { history, isPlain, askedProbability }, SeededRandom.of(seed, 22));
+  const revoked = withRemovalRaces(rushed, isPlain, drawn.faults["removal-raced"] ?? 0, SeededRandom.of(seed, 91));
+  return withHistory(revoked, { history, isPlain, askedProbability }, SeededRandom.of(seed, 22));
 };
 
 /** A given schedule says itself whether it writes through kinds, so that recorded schedules keep their meaning. */

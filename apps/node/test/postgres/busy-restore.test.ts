@@ -56,7 +56,7 @@ const startCluster = async (url: string) => {
   };
   const log: Log = { debug: observe, info: observe, warn: observe, error: observe };
   const open = async (storage = memoryStorage()): Promise<Node> => {
-    const db = await openReplica({ storage, kinds: KINDS, area: "area", purgeWaitsForPartners: true, clock, log });
+    const db = await openReplica({ storage, kinds: KINDS, area: "area", clock, log });
     onTestFinished(() => db.close());
     return db;
   };

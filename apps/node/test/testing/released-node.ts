@@ -3,6 +3,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { EntryJson } from "@concordat/http-api/json";
+import type { Conflict } from "@concordat/replica";
 import { onTestFinished } from "vitest";
 import { unpackFolder } from "../released/folder-archive.js";
 import type { MadeDatabase } from "../released/make-database.js";
@@ -39,9 +40,19 @@ export interface Shown {
 const withoutWording = (key: string, value: unknown): unknown =>
   key === "violations" && Array.isArray(value) ? value.map(withoutMessage) : value;
 
+/** The reference conflict of each fixture now lists the action that restores its target. */
+const withBringBack = (value: unknown): unknown => {
+  const { kind, resolutions } = (value ?? {}) as Partial<Conflict>;
+  return kind === "reference" && resolutions
+    ? { ...(value as object), resolutions: [...new Set([...resolutions, "bring-back"])] }
+    : value;
+};
+
 /** Reads a release's recorded output, converted to the form that this version returns. */
 export const readShown = (release: string): Shown => {
-  const shown: Shown = JSON.parse(readFileSync(new URL("shown.json", folderOf(release)), "utf8"), withoutWording);
+  const shown: Shown = JSON.parse(readFileSync(new URL("shown.json", folderOf(release)), "utf8"), (key, value) =>
+    withBringBack(withoutWording(key, value)),
+  );
   return { ...shown, node: withOneEntryPerUuid(shown.node), content: withOneEntryPerUuid(shown.content) };
 };
 

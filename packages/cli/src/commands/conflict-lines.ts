@@ -61,7 +61,8 @@ const summaryOf = (conflict: ConflictJson, entryNames: EntryNames): string => {
     return `${nameOf(uuid)}: kept ${valueOfSide(winner)}, lost ${losers.map(valueOfSide).join(" and ")}`;
   if (kind === "unique" && winner && loser)
     return `${[winner, ...losers].map((side) => nameOf(side.uuid)).join(" and ")} have ${valueOfSide(loser)}`;
-  if (kind === "deletion") return `${nameOf(uuid)}: edited and deleted`;
+  if (kind === "deletion")
+    return `${nameOf(uuid)}: ${loser?.deleted ? "created twice, and deleted once" : "edited and deleted"}`;
   if (kind === "reference" && target) return `${nameOf(uuid)}: refers to the deleted ${nameOf(target.uuid)}`;
   const reasons = conflict.violations?.map((one) => `${one.attribute} ${one.message}`).join(", ");
   return `${nameOf(uuid)}: ${printable(reasons ?? message)}`;
@@ -102,7 +103,7 @@ export const conflictLines = (
     printable(withNames(message, entryNames)),
     "",
     ...formatTable([["", "WRITTEN AT", "ON", "ENTRY", "VALUE"], ...sides], style.width),
-    ...resolutionLines("To resolve it:", { id, kind }, actionsOf(conflict), several, file, style),
+    ...resolutionLines("To resolve it:", { id, kind }, conflict.resolutions, several, file, style),
   ];
 };
 
@@ -115,7 +116,7 @@ export const causeLines = (
   entryNames: EntryNames = new Map(),
 ): string[] => {
   const [{ kind, message, target }] = conflicts;
-  const resolutions = [...new Set(conflicts.flatMap(actionsOf))];
+  const resolutions = [...new Set(conflicts.flatMap((one) => one.resolutions))];
   const shown = conflicts
     .slice(0, SHOWN_MAX)
     .map(({ id, uuid, losers: [loser] }) => [id, nameText(uuid, entryNames) ?? "", loser ? whatOf(loser) : ""]);
@@ -132,9 +133,6 @@ export const causeLines = (
 };
 
 const SHOWN_MAX = 20;
-
-const actionsOf = ({ resolutions, target }: ConflictJson): readonly string[] =>
-  target ? [...resolutions, "bring-back"] : resolutions;
 
 const resolutionLines = (
   title: string,
@@ -160,6 +158,7 @@ const FLAGS: Readonly<Record<string, readonly string[]>> = {
   "keep-loser": ["--keep", "loser"],
   restore: ["--restore"],
   "bring-back": ["--bring-back"],
+  delete: ["--delete"],
   discard: ["--discard"],
   merge: ["--merge"],
   "merge-into-loser": ["--merge"],
@@ -170,6 +169,7 @@ const MEANINGS: Readonly<Record<string, string>> = {
   "keep-loser": "Replace the winner with the loser (restores a deleted entry).",
   restore: "Keep the winner, and save the loser as a new entry.",
   "bring-back": "Restore the deleted entry with its last values.",
+  delete: "Delete the entry and its descendants.",
   merge: "Merge the entries, in the winner's area.",
   "merge-into-loser": "Merge the entries, in the loser's area.",
 };

@@ -81,6 +81,9 @@ export const mirrorRequirements: readonly Requirement[] = [
     [custom(a(0), 1), custom(b(1), null, a(0))],
     [{}, element(b(1), "x", false), element(late(2), "x")],
   ]),
+  mirrors("mirror.traces", "supplies the traces and markers of purged removals in incremental pulls", ({ a, b }) => [
+    [element(a(0), "x"), traced(b(1), 7), traced(a(2), 200), traced(b(3), 7)],
+  ]),
   mirrors(
     "mirror.deletions",
     "supplies deletions, and later changes to tombstones, in incremental pulls",
@@ -225,6 +228,16 @@ const key = (name: string, ...write: Write): PartialRecord => attribute({ map: {
 
 const element = (change: ChangeText, value: Item, present = true): PartialRecord =>
   attribute({ set: [{ change, present, element: bytesToHex(encoded(value)) }] });
+
+const TRACES = "x.concordat/traces";
+
+/** Returns what a purge leaves of a set element whose trace is `byte`. */
+const traced = (change: ChangeText, byte: number): PartialRecord => ({
+  attributes: {
+    ...element(change, TRACES, false).attributes,
+    [TRACES]: { set: [{ change, present: false, element: bytesToHex(encoded(byte)) }] },
+  },
+});
 
 const total = (change: ChangeText, ...totals: [increments: number, decrements: number]): PartialRecord =>
   attribute({ counter: [{ change, totals }] });

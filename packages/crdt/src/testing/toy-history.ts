@@ -132,11 +132,34 @@ export const contendedHistory: fc.Arbitrary<ToyStep[]> = fc
   )
   .map((steps) => [...SHARED_START, ...steps]);
 
+/** Writes one of two fields that leave traces, so that late writes often meet them. */
+const partWrite: fc.Arbitrary<ToyStep> = fc.record({
+  kind: fc.constant("write" as const),
+  at: replica,
+  entry: fc.constant(0),
+  write: fc.oneof(
+    fc.record({
+      kind: fc.constant("element" as const),
+      name: fc.constant("c"),
+      element: fc.constant("x"),
+      present: fc.boolean(),
+    }),
+    fc.record({
+      kind: fc.constant("key" as const),
+      name: fc.constant("d"),
+      key: fc.constant("k"),
+      value: fc.constantFrom(1, undefined),
+    }),
+  ),
+  wallMicros: fc.nat(30),
+});
+
 /** Generates histories in which replicas purge at random times, so that other replicas have to rejoin. */
 export const purgedHistory: fc.Arbitrary<ToyStep[]> = fc
   .array(
     fc.oneof(
       { weight: 5, arbitrary: step },
+      { weight: 2, arbitrary: partWrite },
       { weight: 1, arbitrary: fc.record({ kind: fc.constant("purge" as const), at: replica }) },
     ),
     { minLength: 10, maxLength: 80, size: "max" },

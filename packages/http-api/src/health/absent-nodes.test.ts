@@ -41,12 +41,12 @@ const conditionsOf = (
 const link = (origin: string, state: PartnerStatus["state"], more: Partial<PartnerStatus> = {}) =>
   partner(state, { origin, hasOwnChanges: true, ...more });
 
-const WAITS_FOR_A = { purgeWaitsFor: [{ origin: A, sinceMs: 0, isOverdue: true }] };
+const QUOTA_OF_A = { siteQuotas: [{ origin: A, isReached: true, message: "", remedy: "", writers: 8, writersMax: 8 }] };
 
 const removalOfA = (...links: PartnerStatus[]): string =>
   remedyText(
-    conditionsOf(links, WAITS_FOR_A)
-      .find(({ code }) => code === "purge-waiting")
+    conditionsOf(links, QUOTA_OF_A)
+      .find(({ code }) => code === "site-quota-reached")
       ?.remedy.slice(1) ?? [],
   );
 
@@ -70,7 +70,6 @@ const MANY_PROBLEMS: Partial<NodeFacts> = {
   isCopied: true,
   copiedCallers: ["laptop"],
   removal: { atMs: NOW_MS, by: A },
-  purgingEarly: [A],
   topologyBackups: { isKnown: true },
   routeFaults: [{ message: "An area is missing.", remedy: ["members", "areas", "shop"], severity: "degraded" }],
   sites: [{ name: "shop", isOnline: false, isOverdue: true, lastSeenAtMs: 0, follows: A, expectEveryMs: DAY_MS }],
@@ -97,7 +96,7 @@ it.for<[string, PartnerStatus[], Partial<ReplicaStatus>, Partial<NodeFacts>, str
   ["a member that it only supplies", [link(A, "supply-only", behind)], {}, { unresponsive: [A] }, [A]],
   ["its hub", [link(A, "unreachable")], SITE, { unresponsive: [A, B] }, [A, B]],
 ])("runs no command of any remedy on a lost node, after losing %s", ([, links, more, facts, lost]) => {
-  const conditions = conditionsOf(links, { ...WAITS_FOR_A, readOnly: true, ...more }, { ...MANY_PROBLEMS, ...facts });
+  const conditions = conditionsOf(links, { ...QUOTA_OF_A, readOnly: true, ...more }, { ...MANY_PROBLEMS, ...facts });
   expect(new Set(conditions.map(({ code }) => code)).size).toBeGreaterThan(8);
   const steps = conditions.flatMap(({ remedy }) => remedy.flatMap((way) => way.steps));
   expect(steps.filter(({ act, on = "" }) => act === "run" && lost.includes(on))).toEqual([]);

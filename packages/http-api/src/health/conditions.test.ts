@@ -55,13 +55,6 @@ it("reports a single remedy for a cloned node, instead of one for each member th
   ]);
 });
 
-it("reports a member without purge_waits_for_partners only on a node that has the setting", () => {
-  const codesOn = (more: Partial<ReplicaStatus>) =>
-    reportedOf(status([heard(B, "in-sync", 1)], more), node({ purgingEarly: [B] })).map(([code]) => code);
-  expect(codesOn({ purgeWaitsFor: [] })).toEqual(["purge-setting-missing"]);
-  expect(codesOn({})).toEqual([]);
-});
-
 describe("a node that is no longer a member", () => {
   const again = "to rejoin the cluster, on";
   const alone = `to keep running it as a standalone node, concordat members remove ${A}`;

@@ -65,7 +65,7 @@ describe("references to a deleted entry", () => {
     await meet(a, b);
     const [first, second] = await listed(a);
     const target = { uuid: tea, server: b.replica.serverUuid, attributes: ASSAM };
-    expect(first).toMatchObject({ target, resolutions: ["keep-winner"] });
+    expect(first).toMatchObject({ target, resolutions: ["keep-winner", "bring-back"] });
     expect(second).not.toHaveProperty("target");
     expect(await (await a.send("GET", `/v1/conflicts/${second?.id}`)).json()).toMatchObject({ target });
     expect(await (await bringBack(a)).json()).toEqual({ resolved: `reference.${tea}`, uuid: tea });

@@ -5,7 +5,7 @@ import { decodeMessage, encodeMessage } from "./message.js";
 import type { NodeReport } from "./node-report.js";
 
 const key = memberSecret(new Uint8Array(32)).key;
-const settings = { purgeWaitsForPartners: false, stalenessMaxMs: 300_000 };
+const settings = { stalenessMaxMs: 300_000 };
 const report = (atMs: number, more: Partial<NodeReport> = {}): NodeReport => ({
   key,
   atMs,

@@ -64,11 +64,3 @@ test("an outbound-only node expects its partners in a ring to pull, but no node 
   expect(laptop.service.partners([]).members.map(({ isOccasional }) => isOccasional)).toEqual([false, false]);
   expect(nodes.flatMap(consumersOf)).not.toContain(laptop.origin);
 });
-
-test("only a member that may write counts as purging early", async () => {
-  const { network, first, nodes } = await createCluster(2);
-  const others = [...nodes.slice(1), await join(first, network.node("reader"), "reader")];
-  for (const node of others) node.reported = { settings: { purgeWaitsForPartners: false, stalenessMaxMs: 0 } };
-  await runRounds([first, ...others], 3);
-  expect(first.service.peerFacts?.().purgingEarly).toEqual([others[0]?.origin]);
-});

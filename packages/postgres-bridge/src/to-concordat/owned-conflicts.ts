@@ -43,6 +43,8 @@ const isOwned = (db: Replica, { attributes, kind }: ViewRow, conflict: Conflict)
     Object.keys(attributes).some((name) => declared?.get(name)?.stored === stored);
   if (conflict.kind === "overwrite") return isInView(conflict.attribute);
   if (conflict.kind !== "deletion") return false;
+  // The entry has outlived the deletion of another creation, and its row says that it exists.
+  if (conflict.resolutions.includes("delete")) return true;
   // `keep-loser` also undeletes the children.
   if ([...byName.keys()].some((name) => listAncestorKinds(db, name, "cascade").includes(kind))) return false;
   // A shop's write can join the conflict until the resolution has the write lock, so the listed values are not enough.

@@ -3,10 +3,12 @@ import {
   type ChangeId,
   type ServerList,
   type ServerUuid,
+  TRACES,
   type Uuid,
   uuidFromBytes,
   type Value,
 } from "@concordat/crdt";
+import { itemEnd } from "../messagepack/item-end.js";
 import { malformed } from "../messagepack/malformed.js";
 import { takeValue } from "../messagepack/read-value.js";
 import { isText } from "../messagepack/token.js";
@@ -103,7 +105,10 @@ export const readPlainEntryTo = (
       if (name) entry.end();
       else if (!readRemovalStampTo(sink, servers, reader)) {
         if (sink.state === undefined) return false;
-        sink.state(entry.otherName(), takeAttribute(reader, servers));
+        const other = entry.otherName();
+        // Readers never see the traces. Their name usually sorts last, and finding their end then costs nothing.
+        if (other === TRACES) reader.at = left === 1 ? end : itemEnd(bytes, reader.at, end);
+        else sink.state(other, takeAttribute(reader, servers));
       }
       continue;
     }

@@ -97,33 +97,59 @@ const danglingReferences: ConflictsAt = async ({ database, stored, visible }, ke
   const referrers = dangling.map(({ referrer }) => referrer);
   const states = await readStates(database, referrers, visible);
   const missing = [...new Set(dangling.map(({ target }) => target))];
-  const deleted = new Map<Uuid | undefined, { readonly target: ConflictSide }>();
+  const deleted = new Set<Uuid | undefined>();
+  const restorable = new Map<Uuid | undefined, { readonly target: ConflictSide }>();
   for (const [at, state] of (await readStates(database, missing, visible)).entries()) {
-    // An erased target counts as purged, because it has no values to bring back.
-    if (state?.kind !== "tombstone" || isErased(database, state, seenIn(database.state.ruv))) continue;
+    if (state?.kind !== "tombstone") continue;
+    deleted.add(missing[at]);
+    // An erased target has no values to bring back.
+    if (isErased(database, state, seenIn(database.state.ruv))) continue;
     const content = contentView((await deletedEntryOf(database, stored, state)).entry.attributes, constraints.merges);
-    deleted.set(missing[at], { target: { uuid: state.uuid, changeId: deletedAtOf(state), ...content } });
+    restorable.set(missing[at], { target: { uuid: state.uuid, changeId: deletedAtOf(state), ...content } });
   }
   return dangling.flatMap(({ target, referrer }, at) =>
     referencesOf(states[at], constraints).flatMap(({ attribute, bytes, changeId, target: named }): Conflict | [] => {
       const { name, isHidden } = ruledAttribute(attribute, constraints);
-      if (named !== target || isAccepted(states[at]?.attributes.get(name), target)) return [];
-      const remedy = isHidden
-        ? "The reference is hidden until that entry exists."
-        : "Change the reference, or wait for that entry to arrive.";
+      const parent = parentOf(database, states[at]);
+      // Nobody can choose to keep a child that should have been deleted with its parent.
+      const cascades = parent?.attribute === name && parent.cascades;
+      if (named !== target || (!cascades && isAccepted(states[at]?.attributes.get(name), target))) return [];
+      const isDeleted = deleted.has(target);
+      const fate = isDeleted
+        ? "which has been deleted"
+        : "which this node does not have. That entry has been deleted and purged, or has not been replicated yet";
+      const remedy = danglingRemedy({ cascades, isDeleted, isHidden, isRestorable: restorable.has(target) });
       return {
         ...conflictNames("reference", [target, referrer, name], [target]),
         uuid: referrer,
         attribute: name,
         key: undefined,
-        message: `${JSON.stringify(name)} of entry ${referrer} refers to ${target}, which was deleted or has not been replicated yet. ${remedy}`,
+        message: `${JSON.stringify(name)} of entry ${referrer} refers to ${target}, ${fate}. ${remedy}`,
         winner: undefined,
         losers: [{ uuid: referrer, changeId, value: readValue(bytes) }],
-        ...deleted.get(target),
-        resolutions: ["keep-winner"],
+        ...restorable.get(target),
+        resolutions: [
+          cascades ? "delete" : "keep-winner",
+          ...(restorable.has(target) ? (["bring-back"] as const) : []),
+        ],
       };
     }),
   );
+};
+
+const danglingRemedy = ({
+  cascades,
+  isDeleted,
+  isHidden,
+  isRestorable,
+}: Readonly<Record<"cascades" | "isDeleted" | "isHidden" | "isRestorable", boolean>>): string => {
+  const restore = isRestorable ? ", or bring that entry back" : "";
+  if (cascades && isDeleted)
+    return `To complete the cascade, delete this child. To keep the child, give it another parent${restore}.`;
+  if (cascades)
+    return "If the parent is still missing once all nodes are in sync, delete this child, or give it another parent.";
+  if (isHidden) return "The reference is hidden until that entry exists.";
+  return `Change the reference${isDeleted ? restore : ", or wait for that entry to arrive"}.`;
 };
 
 /** Returns whether a conflict resolution has decided to keep the dangling reference to `target`. */

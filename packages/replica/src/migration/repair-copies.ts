@@ -1,25 +1,21 @@
-import { sameBytes, type Uuid, uuidFromBytes, wellFormedEntry } from "@concordat/crdt";
-import { encodeEntry } from "@concordat/protocol";
+import { type Uuid, uuidFromBytes, wellFormedEntry } from "@concordat/crdt";
 import type { KeyRange, Row } from "@concordat/storage";
 import type { Log } from "../api/ports.js";
 import { WriteBatch } from "../batch/write-batch.js";
-import { combinedRowOf } from "../database/combined-rows.js";
 import type { Database } from "../database/database.js";
 import { isInHole } from "../database/holes.js";
-import { combinedKey, SPACES, uuidAtEnd } from "../database/key-space.js";
+import { SPACES, uuidAtEnd } from "../database/key-space.js";
 import { jsonRow } from "../database/meta.js";
-import { storedEntryOf } from "../database/rows.js";
 import { invalidateIndexes } from "./invalidate-indexes.js";
 import type { MigrationStep } from "./migration-step.js";
 import { stepOverRows } from "./step-over-rows.js";
 
 /*
  * Version 0.6.0 stored some restored copies with an invalid causal context. Partners reject such a record, so no other
- * node has it, and its change IDs can stay. Version 1.1 and earlier also left a part of a counter out of some combined
- * entries. Both faults affect only the entries that have had several creations.
+ * node has it, and its change IDs can stay. The fault affects only the entries that have had several creations.
  */
 
-/** Versions 1.2 to 1.5 stored 2 in this row once they had made both repairs. */
+/** Versions 1.2 to 1.5 stored 2 in this row once they had made the repair. */
 const COPIES_CHECKED = jsonRow<unknown>("copies-checked");
 
 const repairStep = (name: string, range: KeyRange, uuidOf: (row: Row) => Uuid): MigrationStep => ({
@@ -48,13 +44,7 @@ const repairEntries = async (database: Database, uuids: readonly Uuid[], log: Lo
   const malformed = uuids
     .flatMap((uuid) => batch.creationsOf(uuid))
     .filter((state) => wellFormedEntry(state) !== state);
-  const rows = await database.store.getMany(uuids.map(combinedKey));
-  const isOutdated = (uuid: Uuid, at: number): boolean => {
-    const [row, visible] = [rows[at], batch.visible(uuid)];
-    if (!row || !visible) return false;
-    return !sameBytes(storedEntryOf(combinedRowOf(row).visible).record, encodeEntry(visible, database.table.indexOf));
-  };
-  if (malformed.length === 0 && !uuids.some(isOutdated)) return;
+  if (malformed.length === 0) return;
   await invalidateIndexes(database);
   // Staging a state makes it well-formed.
   for (const state of malformed) batch.stage(state);

@@ -6,6 +6,7 @@ import {
   REMOVE_OBSOLETE_ROWS,
 } from "./metadata-steps.js";
 import type { MigrationStep } from "./migration-step.js";
+import { ADD_PURGE_ROWS, CHECK_COMBINED_ROWS, REMOVE_PURGE_ROWS } from "./removal-rows.js";
 import { REPAIR_COMBINED_ENTRIES, REPAIR_DERIVED_ENTRIES } from "./repair-copies.js";
 
 /** The steps that convert a database of format 3 or 4 to format 5, in the order in which they run. */
@@ -16,6 +17,9 @@ export const MIGRATION_STEPS: readonly MigrationStep[] = [
   DISTRUST_ORIGINS,
   REPAIR_COMBINED_ENTRIES,
   REPAIR_DERIVED_ENTRIES,
+  CHECK_COMBINED_ROWS,
+  ADD_PURGE_ROWS,
+  REMOVE_PURGE_ROWS,
   REMOVE_OBSOLETE_ROWS,
   ADD_SPARE_ROWS,
 ];

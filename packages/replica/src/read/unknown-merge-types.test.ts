@@ -126,13 +126,13 @@ describe("an attribute of an unknown merge type", () => {
     await closeAll([copy, restored]);
   });
 
-  test("a removed attribute of an unknown merge type is absent, and its tombstone is purged", async () => {
+  test("a removed attribute of an unknown merge type is absent, and the purge keeps its removal", async () => {
     await supply(entryOf({ high: high(version(at(2), undefined, version(at(1), 9))) }));
     expect(await shown(near)).toEqual({ attributes: {}, unread: {} });
     await pullOnce(far, near);
     for (const node of [near, far]) {
       node.clock.advance(8 * DAY_MS);
-      expect(await node.replica.purge()).toMatchObject({ kind: "purged", entries: 1 });
+      expect(await node.replica.purge()).toMatchObject({ kind: "purged", entries: 0 });
     }
   });
 

@@ -125,7 +125,7 @@ describe.each(["restore", "refresh"] as const)("a %s", (how) => {
       await a.replica.modify(uuids[1], { title: undefined });
       await a.replica.delete(uuids[2]);
       expected.push(await a.replica.create({}));
-      if (isPurged) expect(await purge()).toMatchObject({ entries: 2 });
+      if (isPurged) expect(await purge()).toMatchObject({ entries: 1 });
     });
     await replace(true);
     expect(new Set(discarded)).toEqual(new Set(expected));

@@ -676,7 +676,7 @@ describe("a disk that was rolled back", () => {
     await refreshFrom(c, a, { discardLocalChanges: true });
     await heal([a, b, c]);
     for (const node of [a, b, c])
-      expect(await shown(node, entry), node.name).toEqual({ note: "unknown to C", tags: ["y"], settings: { l: 2 } });
+      expect(await shown(node, entry), node.name).toEqual({ tags: ["y"], settings: { l: 2 } });
   });
 
   test("a node accepts a partner's new changes, but ignores its own withdrawn changes if the partner resends them", async () => {

@@ -87,9 +87,10 @@ describe("a purge", () => {
     await expectConverged([a, b, c]);
   });
 
-  test("a purge removes the tombstones of attributes, elements and keys, without moving the entry in the feed", async () => {
-    const uuid = await a.replica.create({ title: "stays", note: "goes", tags: ["x", "y"], settings: { k: 1, l: 2 } });
-    await a.replica.modify(uuid, { note: undefined, tags: { remove: ["x"] }, settings: { remove: ["k"] } });
+  test("a purge removes the tombstones of elements and keys, without moving the entry in the feed", async () => {
+    const [x, k] = ["x".repeat(100), "k".repeat(100)];
+    const uuid = await a.replica.create({ title: "stays", note: "goes", tags: [x, "y"], settings: { [k]: 1, l: 2 } });
+    await a.replica.modify(uuid, { note: undefined, tags: { remove: [x] }, settings: { remove: [k] } });
     await heal([a, b, c]);
     const before = await a.replica.get(uuid);
     const { recordBytes } = a.replica.status().totals;
@@ -164,7 +165,8 @@ describe("a purge", () => {
     expect(await pullOnce(c, a, { afterFrames: 5 })).toBe("cut");
     const [early] = (await c.replica.list()).entries;
     if (early === undefined) throw new Error("nothing came before the cut");
-    await c.replica.modify(early.uuid, { title: undefined, note: "new" });
+    await c.replica.modify(early.uuid, { title: undefined, note: "new", tags: ["x"] });
+    await c.replica.modify(early.uuid, { tags: [] });
     pass(WEEK_MS + 1);
     expect(await purged(c)).toBe(0);
     await pullOnce(c, a);

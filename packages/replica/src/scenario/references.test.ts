@@ -80,7 +80,7 @@ describe("a reference to an entry that another node deletes concurrently", () =>
         attribute: "parent",
         winner: undefined,
         losers: [{ uuid: referrer, value: target, changeId: { server: b.replica.serverUuid } }],
-        resolutions: ["keep-winner"],
+        resolutions: ["keep-winner", "bring-back"],
       });
       expect(await c.replica.conflict(conflict.id)).toEqual(conflict);
     },

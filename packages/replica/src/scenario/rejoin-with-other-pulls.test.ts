@@ -92,15 +92,18 @@ describe.each([
 ])("a pull from an outdated partner while a rejoin %s", (_, pullFromOutdated) => {
   test.each([
     ["a deleted entry", () => supplier.replica.delete(DELETED)],
-    ["a removed value", () => supplier.replica.modify(EDITED, { title: undefined })],
+    ["a removed value", () => supplier.replica.modify(EDITED, { title: undefined, settings: { remove: ["l"] } })],
     ["a removed set element", () => supplier.replica.modify(EDITED, { tags: { remove: ["x"] } })],
     ["a removed map key", () => supplier.replica.modify(EDITED, { settings: { remove: ["k"] } })],
   ])("pulling from an outdated partner during a rejoin does not revive %s", async (_, remove) => {
     await missRemoval(remove);
-    const expected = await supplier.replica.getMany([DELETED, EDITED]);
+    // The returning node may withhold the element, which changes the entry's version.
+    const read = async ({ replica }: TestNode) =>
+      (await replica.getMany([DELETED, EDITED])).map((entry) => entry?.attributes);
+    const expected = await read(supplier);
     await pullFromOutdated();
     await pullOnce(returning, supplier);
-    expect(await returning.replica.getMany([DELETED, EDITED])).toEqual(expected);
+    expect(await read(returning)).toEqual(expected);
     await heal(nodes);
     await expectConverged(nodes);
   });

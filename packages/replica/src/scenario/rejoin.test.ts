@@ -83,7 +83,7 @@ test("a node that was offline past the retention period rejoins without losing w
   await expectEqual();
 });
 
-test("after a rejoin, an offline write is visible on all nodes, even if one node has not yet purged a later removal", async () => {
+test("after a rejoin, an offline write loses on all nodes, even if only one node has purged the later removal", async () => {
   const [a, b, c] = await begin();
   const uuid = await a.replica.create({ title: "old", tags: ["x"], settings: { k: 1 } });
   await heal(nodes);
@@ -100,12 +100,13 @@ test("after a rejoin, an offline write is visible on all nodes, even if one node
   expect(await b.replica.purge()).toMatchObject({ kind: "purged", entries: 1 });
   await pullOnce(c, b);
   await heal(nodes);
-  for (const node of nodes)
-    expect(await shownAt(node, uuid)).toEqual({ title: "late", tags: ["x"], settings: { k: 2 } });
+  for (const node of nodes) expect(await shownAt(node, uuid)).toEqual({});
+  for (const node of nodes) expect(await shown(node)).toEqual(await shown(a));
+  for (const { replica } of nodes) await replica.purge();
   await expectEqual();
 });
 
-test("if a rewritten value wins over a later value in another creation, all nodes list the later value as a conflict", async () => {
+test("a late value loses to a later value in another creation, and all nodes list it as a conflict", async () => {
   const [a, b, c] = await begin();
   const uuid = "00000000-0000-4000-8000-000000000013" as Uuid;
   const other = await b.replica.create({ title: "to be removed" });
@@ -117,7 +118,7 @@ test("if a rewritten value wins over a later value in another creation, all node
   pass(1_000);
   await a.replica.create({ title: "later" }, { uuid });
   pass(1_000);
-  await b.replica.modify(other, { title: undefined });
+  await b.replica.delete(other);
   await both(a, b);
   await both(a, b);
   pass(3 * WEEK_MS);
@@ -125,9 +126,9 @@ test("if a rewritten value wins over a later value in another creation, all node
   await pullOnce(c, b);
   await heal(nodes);
   for (const node of nodes) {
-    expect(await shownAt(node, uuid)).toEqual({ title: "earlier" });
+    expect(await shownAt(node, uuid)).toEqual({ title: "later" });
     const { conflicts } = await node.replica.conflicts();
-    expect(conflicts).toMatchObject([{ uuid, attribute: "title", losers: [{ value: "later" }] }]);
+    expect(conflicts).toMatchObject([{ uuid, attribute: "title", losers: [{ value: "earlier" }] }]);
   }
   await expectEqual();
 });

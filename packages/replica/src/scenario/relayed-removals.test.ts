@@ -132,15 +132,14 @@ describe.each(Object.entries(CASES))("a lost hub's value in %s", (_, [write, ...
     await chain.expectRemoved(hub, other);
   });
 
-  it("has its removal purged once the hub has returned", async () => {
+  it("stays removed when the hub returns after the purge of its removal", async () => {
     const { hub, lost, site, ...chain } = await openChain(write);
     await chain.meet(site);
     await chain.modify(hub, removals);
     await chain.outlastPurge();
-    expect(await countEntriesWithRemovals(hub)).toBe(1);
+    expect(await countEntriesWithRemovals(hub)).toBe(0);
     await heal([hub, lost]);
     await chain.purge();
-    expect(await countEntriesWithRemovals(hub)).toBe(0);
     await chain.expectRemoved(hub, lost);
   });
 });

@@ -46,7 +46,7 @@ test("a revert that only removes a value advances modifiedAt", async () => {
   expect((await a.replica.get(uuid))?.modifiedAt.ts).toBeGreaterThanOrEqual(a.clock.micros);
 });
 
-test("known limitation: a late write outlives a purged removal, but not a written value", async () => {
+test("a late write loses to a removal and to a written value, even after the purge", async () => {
   const [a, offline] = await historyNodes(2, { history: false });
   const uuid = await a.replica.create({ phone: "111", email: "a@example.com", role: "user" });
   await heal([a, offline]);
@@ -55,6 +55,5 @@ test("known limitation: a late write outlives a purged removal, but not a writte
   await a.replica.modify(uuid, { phone: undefined, email: undefined, role: false });
   await elapseAndPurge([a, offline], 12 * DAY_MS);
   await heal([a, offline]);
-  for (const { replica } of [a, offline])
-    expect((await replica.get(uuid))?.attributes).toEqual({ phone: "222", role: false });
+  for (const { replica } of [a, offline]) expect((await replica.get(uuid))?.attributes).toEqual({ role: false });
 });

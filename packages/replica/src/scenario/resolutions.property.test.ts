@@ -140,7 +140,7 @@ const shownOn = async (node: TestNode) => ({
 const settle = async (node: TestNode, [which = 0, how = 0, whom = 0]: readonly number[]): Promise<unknown> => {
   const conflicts = await conflictsOf(node);
   const conflict = conflicts[which % conflicts.length];
-  const actions = [...(conflict?.resolutions ?? []), ...(conflict?.target ? ["bring-back" as const] : [])];
+  const actions = conflict?.resolutions ?? [];
   const action = actions[how % actions.length];
   if (conflict === undefined || action === undefined) return undefined;
   const before = await viewsOf(node);

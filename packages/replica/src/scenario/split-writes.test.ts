@@ -86,5 +86,5 @@ test("a required value returns even if the deletion arrives after the purge", as
   const [a, b, c] = await splitWrite();
   await elapseAndPurge([a, b], 30 * DAY_MS);
   c.clock.micros = a.clock.micros;
-  await expectAtRest([a, b, c], { price: 500 });
+  await expectAtRest([a, b, c], { price: 500, note: "new", tags: ["new"] });
 });

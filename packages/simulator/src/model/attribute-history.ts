@@ -1,3 +1,4 @@
+import type { Value } from "@concordat/crdt";
 import type { ExemptionName } from "./exemptions.js";
 import type { AttributeOperation, Creation, RecordedChange } from "./history.js";
 
@@ -20,15 +21,10 @@ export interface Claimed {
   readonly isCertain: (change: RecordedChange) => boolean;
   /** Returns whether the replica is guaranteed to have the change, but with a corrected timestamp. */
   readonly hasRestamped: (change: RecordedChange) => boolean;
-  /**
-   * Returns whether the replica has purged the change. A purged removal no longer hides writes that its writer had not
-   * seen.
-   */
+  /** Returns whether the replica has purged the change. Only the traces of a purged removal remain. */
   readonly isPurged: (change: RecordedChange) => boolean;
-  /** A rejoin may have rewritten values with a timestamp just after this time, in microseconds. */
-  readonly rewrittenAfterMicros: number;
-  /** Returns whether some node lacked the change when a rejoin began. */
-  readonly wasMissingAtRejoin: (change: RecordedChange) => boolean;
+  /** Returns whether two set elements or map keys of the attribute that is being checked have the same trace. */
+  readonly haveSameTrace: (type: "set" | "map", one: Value, other: Value) => boolean;
   /** Counts an exemption for the attribute that is being checked. */
   readonly exempt: (name: ExemptionName) => true;
 }

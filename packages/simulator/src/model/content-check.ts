@@ -14,6 +14,7 @@ import {
   nameOfCreation,
   type RecordedChange,
 } from "./history.js";
+import { traceOf } from "./traces.js";
 import { whyNotWritten } from "./written-values.js";
 
 /** The recorded history of one UUID, and the changes that the replica has. */
@@ -23,7 +24,7 @@ interface Expected {
   /** The creation that the replica returns, which is the earliest live one. */
   readonly first: ChangeId | undefined;
   readonly history: History;
-  readonly claimed: Omit<Claimed, "exempt">;
+  readonly claimed: Omit<Claimed, "exempt" | "haveSameTrace">;
 }
 
 /**
@@ -43,8 +44,6 @@ export const contentProblem = (
     hasRestamped: ({ restampedAs }) =>
       restampedAs !== undefined && !history.restamps.mayRepeat(uuid) && claims(ruv, { server: restampedAs, ts: 1 }),
     isPurged: ({ server, ts }) => (ruv.get(server)?.purged ?? 0) >= ts,
-    rewrittenAfterMicros: history.rewrittenAfterMicros,
-    wasMissingAtRejoin: (change) => [...history.ruvsAtRejoins].some((one) => !claims(one, change)),
   };
   const expected = { uuid, creations: history.creationsOf(uuid), first: entry?.createdAt, history, claimed };
   const why = entry ? whyNotLive(entry, expected) : whyNotMissing(expected);
@@ -59,8 +58,6 @@ export const inventedValueProblem = (entry: Entry, history: History): string | u
     isCertain: never,
     hasRestamped: never,
     isPurged: never,
-    rewrittenAfterMicros: 0,
-    wasMissingAtRejoin: never,
   };
   const expected = { uuid, creations: history.creationsOf(uuid), first: undefined, history, claimed };
   const why = whyNotAttributes(entry, expected, true);
@@ -120,6 +117,7 @@ const whyNotAttribute = (
   const { exemptions, rewrites } = history;
   const claimed: Claimed = {
     ...expected.claimed,
+    haveSameTrace: (type, one, other) => traceOf(uuid, name, type, one) === traceOf(uuid, name, type, other),
     exempt: (exemption) => exemptions.grant(exemption, `${uuid} ${name}`),
   };
   // An entry that no writer has created is a copy of some other entry.

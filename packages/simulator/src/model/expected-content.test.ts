@@ -22,8 +22,7 @@ const claimed: Claimed = {
   isCertain: ({ mayBeMissing }) => !mayBeMissing,
   hasRestamped: () => false,
   isPurged: () => false,
-  rewrittenAfterMicros: 0,
-  wasMissingAtRejoin: () => false,
+  haveSameTrace: () => false,
   exempt: () => true,
 };
 const purged = { ...claimed, isPurged: () => true };
@@ -53,10 +52,10 @@ describe("a register", () => {
   });
 });
 
-test("a purged removal hides only the writes that its writer had seen", () => {
+test("a purged removal hides the earlier writes that its writer had not seen", () => {
   const first = at(1, title("a"));
   const writes = [first, at(2, title("b")), knowing(at(3, title(undefined)), first)];
-  expect(whyNot("b", writes, purged)).toBeUndefined();
+  expect(whyNot("b", writes, purged)).toContain("the newest write was");
   expect(whyNot("b", writes)).toContain("the newest write was");
   expect(whyNot("a", writes, purged)).toContain("the newest write was");
   expect(whyNot(undefined, writes, purged)).toBeUndefined();
@@ -77,16 +76,10 @@ describe("a UUID with several creations", () => {
   const emptied = creation([newer, { ...write, effect: title(undefined) }]);
   const { change: deletion } = knowing(at(4, title(undefined)), older);
 
-  test("an older value may win only if a rejoin could have rewritten it", () => {
-    const both = [creation([older]), creation([newer])];
-    const rejoined = { ...claimed, rewrittenAfterMicros: 2 };
-    expect(whyNotShown("a", both, rejoined)).toBeUndefined();
-    expect(whyNotShown("a", both, { ...rejoined, rewrittenAfterMicros: 1 })).toBeDefined();
-    expect(whyNotShown(undefined, both, rejoined)).toBeDefined();
-    expect(whyNot("a", [older, newer], rejoined)).toBeDefined();
-    const missing = { ...rejoined, wasMissingAtRejoin: () => true };
-    expect(whyNot("a", [older, newer], missing)).toBeUndefined();
-    expect(whyNot("a", [older, newer], { ...missing, rewrittenAfterMicros: 1 })).toBeDefined();
+  test("the newest write wins among the creations, even if it is a removal", () => {
+    expect(whyNotShown("a", [creation([older]), creation([newer])], purged)).toBeDefined();
+    const revoked = [creation([older]), creation([newer, at(3, title(undefined))])];
+    expect([undefined, "a", "b"].filter((value) => !whyNotShown(value, revoked, claimed))).toEqual([undefined]);
   });
 
   test.each([
@@ -101,6 +94,17 @@ describe("a UUID with several creations", () => {
     const creations = [creation([two], deletion), creation([five])];
     expect([2, 5, 7].filter((value) => !whyNotShown(value, creations, claimed))).toEqual([5]);
   });
+});
+
+test("an element may be missing if it has the same trace as a later removal that has been purged", () => {
+  const writes = [
+    at(1, { kind: "set", present: ["x"], absent: [] }),
+    at(2, { kind: "set", present: [], absent: ["y"] }),
+  ];
+  const haveSameTrace = () => true;
+  expect(whyNot(undefined, writes, { ...purged, haveSameTrace })).toBeUndefined();
+  expect(whyNot(undefined, writes, { ...claimed, haveSameTrace })).toBeDefined();
+  expect(whyNot(undefined, writes, purged)).toBeDefined();
 });
 
 test("each element of a set is checked separately", () => {

@@ -95,13 +95,15 @@ const whyNotElements: Check = (shown, creations, claimed) => {
   if (shown !== undefined && !Array.isArray(shown)) return `has the value ${valueName(shown)}, but is a set`;
   const elements: readonly Value[] = shown ?? [];
   const added = operationsIn(creations).flatMap(({ effect }) => (effect.kind === "set" ? effect.present : []));
-  for (const name of new Set([...elements, ...added].map(valueName))) {
+  for (const [name, meant] of new Map([...elements, ...added].map((element) => [valueName(element), element]))) {
     const isMeant = (element: Value): boolean => valueName(element) === name;
-    const why = whyNotField(elements.find(isMeant), creations, claimed, (effect) =>
+    const valuesOf = (effect: Effect): (Value | undefined)[] =>
       effect.kind === "set"
         ? [...(effect.absent.some(isMeant) ? [undefined] : []), ...effect.present.filter(isMeant)]
-        : [],
-    );
+        : [];
+    const collides = (effect: Effect): boolean =>
+      effect.kind === "set" && effect.absent.some((one) => !isMeant(one) && claimed.haveSameTrace("set", one, meant));
+    const why = whyNotField(elements.find(isMeant), creations, claimed, valuesOf, collides);
     if (why) return `element ${name} ${why}`;
   }
   return undefined;
@@ -115,11 +117,14 @@ const whyNotKeys: Check = (shown, creations, claimed) => {
     effect.kind === "map" ? Object.keys(effect.values) : [],
   );
   for (const key of new Set([...values.keys(), ...written])) {
-    const why = whyNotField(values.get(key), creations, claimed, (effect) => {
+    const valuesOf = (effect: Effect): (Value | undefined)[] => {
       if (effect.kind !== "map") return [];
       if (Object.hasOwn(effect.values, key)) return [effect.values[key]];
       return effect.removed.includes(key) ? [undefined] : [];
-    });
+    };
+    const collides = (effect: Effect): boolean =>
+      effect.kind === "map" && effect.removed.some((one) => one !== key && claimed.haveSameTrace("map", one, key));
+    const why = whyNotField(values.get(key), creations, claimed, valuesOf, collides);
     if (why) return `key ${key} ${why}`;
   }
   return undefined;

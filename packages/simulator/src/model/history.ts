@@ -169,22 +169,6 @@ export class History {
    */
   untoldCopies = 0;
 
-  /**
-   * The newest timestamp that any node had purged when a rejoin began, in microseconds. A rejoin may rewrite a value
-   * with the next timestamp.
-   */
-  rewrittenAfterMicros = 0;
-  /** The version vectors that the nodes had when a rejoin began. */
-  readonly ruvsAtRejoins = new Set<Ruv>();
-
-  /** Records that a rejoin has begun while the nodes had the version vectors `ruvs`. */
-  noteRejoin(ruvs: readonly Ruv[]): void {
-    for (const ruv of ruvs) {
-      this.ruvsAtRejoins.add(ruv);
-      for (const [, { purged }] of ruv) this.rewrittenAfterMicros = Math.max(this.rewrittenAfterMicros, purged);
-    }
-  }
-
   creationsOf(uuid: string): CreationHistory[] {
     return [...this.creations.values()].filter(({ creation }) => creation.uuid === uuid);
   }

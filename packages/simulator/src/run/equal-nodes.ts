@@ -124,17 +124,23 @@ const comparableText = (world: World, view: View, other: View): string => {
   };
   const removalsIn = ({ conflicts }: View, id: string): string =>
     JSON.stringify(conflicts.find((one) => one.id === id)?.losers.filter(({ value }) => value === undefined) ?? []);
-  const isExempt = ({ id, kind, uuid }: Conflict): boolean => {
+  const isExempt = ({ id, kind, resolutions, uuid }: Conflict): boolean => {
     if (forked.has(uuid) || constrained.includes(uuid)) return true;
-    const differsInRemovals = kind === "overwrite" && left.has(uuid) && removalsIn(view, id) !== removalsIn(other, id);
+    const hasLosingRemoval = kind === "overwrite" || (kind === "deletion" && resolutions.includes("delete"));
+    const differsInRemovals = hasLosingRemoval && left.has(uuid) && removalsIn(view, id) !== removalsIn(other, id);
     return differsInRemovals && world.exempt("removal-conflict", id);
   };
   return JSON.stringify({
     entries: view.entries.filter(({ uuid }) => !forked.has(uuid)).map(comparable),
-    // A conflict includes its deleted target only until the target is purged.
-    conflicts: view.conflicts.filter((one) => !isExempt(one)).map(({ target: _, ...rest }) => rest),
+    conflicts: view.conflicts.filter((one) => !isExempt(one)).map(withoutTarget),
   });
 };
+
+/** A conflict includes its deleted target, describes it and offers to restore it only until the target is purged. */
+const withoutTarget = ({ target: _, ...conflict }: Conflict): Conflict =>
+  conflict.kind === "reference"
+    ? { ...conflict, message: "", resolutions: conflict.resolutions.filter((action) => action !== "bring-back") }
+    : conflict;
 
 const conflictsOf = async (replica: Replica): Promise<Conflict[]> => {
   const all: Conflict[] = [];

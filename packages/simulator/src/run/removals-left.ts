@@ -3,13 +3,15 @@ import { type AttributeState, type EntryState, REMOVED, type RegisterState, with
 /**
  * Returns a state without the leftover data that may exist on only some of the nodes. Such data does not affect any
  * value and is never purged. It consists of removals that lost to a newer value or removal, of values retained by a
- * deletion that no version vector covers any more, and of the removal stamps of deleted entries.
+ * deletion that no version vector covers any more, of the removal stamps of deleted entries, and of a deletion that has
+ * missed a creation.
  */
 export const lastingState = (state: EntryState): EntryState | undefined => {
   const attributes = mapValues(state.attributes, withoutLostRemovals);
   // A node that had purged the entry when the removal arrived has dropped the removal's stamp.
   if (state.kind === "tombstone") attributes.delete(REMOVED);
-  return withoutMarks({ ...state, attributes });
+  // The UUID under which a creation is stored depends on the deleted creations that the node still has.
+  return withoutMarks({ ...state, uuid: state.conflictOf ?? state.uuid, conflictOf: undefined, attributes });
 };
 
 const withoutLostRemovals = ({ register, set, map, counter, named }: AttributeState): AttributeState => {

@@ -1,4 +1,4 @@
-import type { EntryState } from "@concordat/crdt";
+import { compareChangeIds, type EntryState, withoutTraces } from "@concordat/crdt";
 import { storedRecords, storedStates } from "../disk/stored-states.js";
 import type { SimulatedNode } from "../node/simulated-node.js";
 
@@ -15,7 +15,8 @@ export const stateDifferences = (
   const held = nodes.map(({ index, disk }) => {
     const states = [...storedStates(disk), ...storedRecords(disk).map(({ state }) => state)];
     const texts = new Map<string, string>();
-    for (const state of states.flatMap((one) => compared(one) ?? [])) {
+    states.sort((one, other) => compareChangeIds(one.createdAt, other.createdAt));
+    for (const state of states.flatMap((one) => compared(withoutTraces(one)) ?? [])) {
       const uuid = state.conflictOf ?? state.uuid;
       texts.set(uuid, (texts.get(uuid) ?? "") + JSON.stringify(state, readable));
     }

@@ -3,6 +3,7 @@ import type { ActionKind, LaterAction } from "./action.js";
 import { drawDeletionRace } from "./deletion-races.js";
 import type { ActKind } from "./fault-profile.js";
 import type { Plan } from "./plan.js";
+import { drawRemovalRace } from "./removal-races.js";
 import { drawRush } from "./rushes.js";
 
 /** The maximum time that a procedure keeps a node offline. Runs are too short for longer outages. */
@@ -46,6 +47,8 @@ export const drawAct = (kind: ActKind, plan: Plan, random: SeededRandom): readon
       return drawReverted(node, plan, random);
     case "deletion-raced":
       return drawDeletionRace(plan, random);
+    case "removal-raced":
+      return drawRemovalRace(plan, random);
     case "rush":
       return drawRush(plan, random);
     case "written-back":

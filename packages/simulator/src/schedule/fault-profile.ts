@@ -74,6 +74,9 @@ const DELETION_RACED = "deletion-raced";
 /** The procedure in which the streams of several sites wait together. Its probability is set in `rushes.ts`. */
 const RUSH = "rush";
 
+/** The procedure in which a removal races with a write. Its probability is set in `removal-races.ts`. */
+const REMOVAL_RACED = "removal-raced";
+
 type KindsOf<Table extends readonly (readonly [string, ...number[]])[]> = {
   readonly [Row in keyof Table]: Table[Row][0];
 };
@@ -88,7 +91,8 @@ export type ActKind =
   | (typeof IMPORTED)[0]
   | typeof REVERTED
   | typeof DELETION_RACED
-  | typeof RUSH;
+  | typeof RUSH
+  | typeof REMOVAL_RACED;
 
 /** The name of a fault class. Each class has its own probability. */
 export type FaultKind = TroubleKind | ActKind;
@@ -99,6 +103,7 @@ export const ALL_ACTS: readonly ActKind[] = [
   REVERTED,
   DELETION_RACED,
   RUSH,
+  REMOVAL_RACED,
 ];
 export const ALL_KINDS: readonly FaultKind[] = [...FAULT_KINDS, ...ALL_ACTS];
 

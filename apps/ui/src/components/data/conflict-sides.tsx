@@ -45,7 +45,10 @@ export const ConflictSides = ({ decision, entries }: ConflictSidesProps) => {
       return [link, <Values attributes={entries.get(side.uuid)?.attributes ?? {}} />];
     }
     const values = side.attributes ? <Values attributes={side.attributes} /> : <p>The entry is deleted.</p>;
-    return [isWinner ? "Current state" : kind === "deletion" ? "With the edit" : "Other version", values];
+    return [
+      isWinner ? "Current state" : kind === "deletion" && side.attributes ? "With the edit" : "Other version",
+      values,
+    ];
   };
   return (
     <div class="versions">

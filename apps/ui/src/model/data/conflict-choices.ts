@@ -22,6 +22,7 @@ const FLAGS: Readonly<Record<string, readonly string[]>> = {
   "keep-loser": ["--keep", "loser"],
   restore: ["--restore"],
   "bring-back": ["--bring-back"],
+  delete: ["--delete"],
   discard: ["--discard"],
   merge: ["--merge"],
 };
@@ -29,9 +30,9 @@ const FLAGS: Readonly<Record<string, readonly string[]>> = {
 /** Returns the available resolutions. The list is empty if the conflict can be resolved only by editing the entries. */
 export const choicesOf = (decision: Decision, entries: Entries, schema: SchemaJson): readonly Choice[] => {
   const { id, conflicts } = decision;
-  const [{ kind, losers, target, resolutions }] = conflicts;
+  const [{ kind, losers, resolutions }] = conflicts;
   const hasSeveral = conflicts.length === 1 && losers.length > 1;
-  return [...resolutions, ...(target ? ["bring-back"] : [])].flatMap((action) => {
+  return resolutions.flatMap((action) => {
     const ofLosers = hasSeveral && action !== "keep-winner" ? [...losers.keys()] : [undefined];
     const places = action === "merge" ? [undefined, ...losers.keys()] : ofLosers;
     return places.flatMap((loser) => {
@@ -108,6 +109,11 @@ const overwriteOutcomes: Outcomes = ({ decision: { conflicts }, entries, loser }
 const deletionOutcomes: Outcomes = ({ decision, entries }) => {
   const [uuid = "", ...others] = uuidsOf(decision);
   const what = others.length === 0 ? nameIn(decision, uuid, entries) : formatEntries(others.length + 1);
+  if (decision.conflicts[0].resolutions.includes("delete"))
+    return {
+      "keep-winner": { label: `Keep ${what}`, meaning: "Discards the deletion." },
+      delete: { label: `Delete ${what}`, meaning: "Completes the deletion." },
+    };
   return {
     "keep-winner": { label: `Keep ${what} deleted`, meaning: "Discards the edit." },
     "keep-loser": { label: `Restore ${what}`, meaning: "Undoes the deletion, and keeps the edit." },
@@ -145,6 +151,10 @@ const referenceOutcomes: Outcomes = ({ decision: { conflicts }, entries, schema 
     "keep-winner": {
       label: stays ? `Keep the broken ${references}` : `Remove the ${references}`,
       meaning: name === undefined ? "The missing entry is not restored." : `${name} stays deleted.`,
+    },
+    delete: {
+      label: `Delete ${conflicts.length === 1 ? "this entry" : formatEntries(conflicts.length)}`,
+      meaning: "Completes the deletion of the parent, and deletes any descendants too.",
     },
     "bring-back": { label: `Restore ${name}`, meaning: `Undoes the deletion, which repairs the ${references}.` },
   };

@@ -116,6 +116,8 @@ export const decisionText = (decision: Decision, entries: Entries): string => {
       // A child whose parent is in another area has no resolution, and its message says what to do.
       return first.resolutions.length === 0 ? named : referenceText(conflicts, entries);
     case "deletion":
+      if (first.resolutions.includes("delete"))
+        return `${subject} ${isOne ? "was" : "were"} created on several nodes, and deleted on one of them before they had synced. The deletion is not in effect.`;
       return `${subject} ${isOne ? "was" : "were"} edited on one node and deleted on another. The deletion is in effect.`;
     case "waiting":
       return `${senderOf(first)} made changes to ${subject} without permission, so the changes have not been applied.${FIXED_AREA_NOTE.exec(message)?.[0] ?? ""}${restoreText(conflicts)}`;

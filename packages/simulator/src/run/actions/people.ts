@@ -76,6 +76,9 @@ export const deleteEntry = (world: World, node: SimulatedNode, { entry: at }: Ac
     return { write: (transaction) => transaction.delete(entry.uuid) };
   });
 
+const GRANT = { tags: { add: ["role"] }, settings: { set: { key: "secret" } }, admin: true };
+const REVOCATION = { tags: { remove: ["role"] }, settings: { remove: ["key"] }, admin: undefined };
+
 export const writeEntry = (world: World, node: SimulatedNode, { entry, step }: ActionOf<"write-entry">): boolean => {
   if (!world.hasOwnWorkload) return false;
   world.turns += 1;
@@ -84,6 +87,8 @@ export const writeEntry = (world: World, node: SimulatedNode, { entry, step }: A
   const write = async (transaction: Transaction): Promise<unknown> => {
     if (step === "create") return transaction.create(values, { uuid });
     if (step === "change") return transaction.modify(uuid, values);
+    if (step === "grant") return transaction.modify(uuid, GRANT);
+    if (step === "revoke") return transaction.modify(uuid, REVOCATION).then(() => world.count("removal-raced"));
     await transaction.delete(uuid);
     return world.count("deletion-raced");
   };

@@ -21,14 +21,12 @@ export const settle = (world: World, node: SimulatedNode, { seed }: ActionOf<"se
   process.writes += 1;
   const settling = async (): Promise<void> => {
     const { conflicts } = await replica.conflicts({ limit: 1_000 });
-    const offering = conflicts.filter(
-      ({ resolutions, target, uuid }) => (resolutions.length > 0 || target) && !isProduct(uuid),
-    );
+    const offering = conflicts.filter(({ resolutions, uuid }) => resolutions.length > 0 && !isProduct(uuid));
     if (offering.length === 0) return;
-    const { id, cause = id, losers, resolutions, target } = random.pick(offering);
+    const { id, cause = id, losers, resolutions } = random.pick(offering);
     const asked = random.chance(0.3) ? cause : id;
     history.untoldCopies += 1;
-    const action = random.pick(target ? [...resolutions, "bring-back" as const] : resolutions);
+    const action = random.pick(resolutions);
     for (const one of conflicts)
       if (one.id === asked || one.cause === asked) addRewrites(history.rewrites, one, action);
     const resolving = replica.resolveConflict(asked, { action, loser: random.below(losers.length) });

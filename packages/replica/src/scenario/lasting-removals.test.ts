@@ -1,0 +1,239 @@
+// A removal wins over an earlier write, even if the removal has been purged before the two meet, or if the two are in
+// different creations of the entry.
+import { TRACES, type Uuid } from "@concordat/crdt";
+import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { type AttributeChanges, type Attributes, type DiscardedEntry, recoverDiscarded } from "../index.js";
+import { backupOf } from "../testing/backups.js";
+import {
+  closeAll,
+  expectConverged,
+  heal,
+  pullOnce,
+  refreshFrom,
+  restart,
+  type TestNode,
+  topology,
+} from "../testing/test-topology.js";
+
+const DAY_MICROS = 86_400_000_000;
+const ANN = "00000000-0000-4000-8000-000000000001" as Uuid;
+
+let nodes: TestNode[];
+let a: TestNode;
+let b: TestNode;
+let c: TestNode;
+
+beforeEach(async () => {
+  nodes = await topology(["a", "b", "c"]);
+  [a, b, c] = nodes as [TestNode, TestNode, TestNode];
+});
+afterEach(() => closeAll(nodes));
+
+const pass = (days: number): void => {
+  for (const { clock } of nodes) clock.micros += days * DAY_MICROS;
+};
+
+const create = (node: TestNode, attributes: Attributes, defaults = false): Promise<Uuid> => {
+  pass(1 / 64);
+  return node.replica.create(attributes, { uuid: ANN, defaults });
+};
+
+const write = (node: TestNode, changes: AttributeChanges): Promise<void> => {
+  pass(1 / 64);
+  return node.replica.modify(ANN, changes);
+};
+
+const purgeAfterMonth = async (...connected: TestNode[]): Promise<void> => {
+  await heal(connected);
+  pass(30);
+  await heal(connected);
+  for (const { replica } of connected) await replica.purge();
+};
+
+const conflictsOf = async ({ replica }: TestNode) => (await replica.conflicts()).conflicts;
+
+/** Lets all nodes meet, and checks Ann's attributes and the values that have lost a conflict. */
+const expectEverywhere = async (attributes: Attributes | undefined, lost: readonly unknown[]): Promise<void> => {
+  await heal(nodes);
+  await heal(nodes);
+  for (const node of nodes) {
+    expect((await node.replica.get(ANN))?.attributes, node.name).toEqual(attributes);
+    expect(
+      (await conflictsOf(node)).map(({ losers }) => losers[0]?.value),
+      node.name,
+    ).toEqual(lost);
+  }
+};
+
+const isStored = async (node: TestNode, text: string): Promise<boolean> =>
+  Buffer.from(await backupOf(node)).includes(text);
+
+const RIGHTS = [
+  {
+    field: "a set element",
+    grant: { tags: { add: ["payroll"] } },
+    revoke: { tags: { remove: ["payroll"] } },
+    value: "payroll",
+    granted: { tags: ["payroll"] },
+  },
+  {
+    field: "a map key",
+    grant: { settings: { set: { door: 7 } } },
+    revoke: { settings: { remove: ["door"] } },
+    value: 7,
+    granted: { settings: { door: 7 } },
+  },
+  { field: "a register", grant: { admin: true }, revoke: { admin: undefined }, value: true, granted: { admin: true } },
+];
+
+describe.each(RIGHTS)("the removal of $field", ({ grant, granted, revoke, value }) => {
+  const revokeWhileOffline = async (): Promise<void> => {
+    await create(a, {});
+    await heal(nodes);
+    await write(c, grant);
+    await write(a, grant);
+    await write(a, revoke);
+    await purgeAfterMonth(a, b);
+  };
+
+  it.each(["the late node", "another node"])("holds after the purge, if %s pulls first", async (first) => {
+    await revokeWhileOffline();
+    await (first === "the late node" ? pullOnce(c, a) : pullOnce(b, c));
+    await expectEverywhere({}, [value]);
+  });
+
+  it.each([
+    ["keep-winner", {}],
+    ["keep-loser", granted],
+  ] as const)("stays listed until it is resolved with %s", async (action, attributes) => {
+    await revokeWhileOffline();
+    await heal(nodes);
+    await purgeAfterMonth(...nodes);
+    const [conflict] = await conflictsOf(b);
+    await b.replica.resolveConflict(conflict?.id ?? "", { action });
+    await purgeAfterMonth(...nodes);
+    await expectEverywhere(attributes, []);
+    await expectConverged(nodes);
+  });
+
+  it("loses to a later grant from the offline node", async () => {
+    await create(a, granted);
+    await heal(nodes);
+    await write(a, revoke);
+    await write(c, revoke);
+    await write(c, grant);
+    await purgeAfterMonth(a, b);
+    await heal(nodes);
+    expect((await a.replica.get(ANN))?.attributes).toEqual(granted);
+  });
+
+  it("holds when a discarded grant is recovered", async () => {
+    await revokeWhileOffline();
+    const discarded: DiscardedEntry[] = [];
+    const onDiscard = async (entries: AsyncIterable<DiscardedEntry>) => {
+      for await (const entry of entries) discarded.push(entry);
+    };
+    await restart(c, { onDiscard });
+    await refreshFrom(c, a, { discardLocalChanges: true });
+    for (const { state } of discarded) await a.replica.transact((transaction) => recoverDiscarded(transaction, state));
+    expect((await a.replica.get(ANN))?.attributes).toEqual({});
+    await expectEverywhere({}, [value]);
+  });
+
+  it.each(["before", "after"])("holds in another creation that arrives %s the purge", async (when) => {
+    await create(c, granted);
+    await create(a, granted);
+    await write(a, revoke);
+    if (when === "after") await purgeAfterMonth(a, b);
+    await expectEverywhere({}, [value]);
+  });
+
+  it("holds in a third creation, after a write to the combined entry", async () => {
+    await create(a, {});
+    await create(c, granted);
+    await create(b, { ...granted, title: "old" });
+    await write(b, revoke);
+    await heal([a, b]);
+    await write(b, { title: "new" });
+    await expectEverywhere({ title: "new" }, [value]);
+  });
+
+  it("hides a default of another creation without a conflict, even after the purge", async () => {
+    await create(a, granted, true);
+    await create(b, granted, true);
+    await write(a, revoke);
+    await expectEverywhere({}, []);
+    await purgeAfterMonth(...nodes);
+    await expectEverywhere({}, []);
+    expect([await isStored(a, "payroll"), await isStored(b, "door")]).toEqual([false, false]);
+  });
+});
+
+describe("a late write", () => {
+  it("is kept with its timestamp if it matches no trace", async () => {
+    await create(a, { tags: ["payroll"], price: 1 });
+    await heal(nodes);
+    await write(c, { tags: { add: ["canteen"] }, price: 2 });
+    await write(b, { price: 3 });
+    await write(a, { tags: { remove: ["payroll"] } });
+    await purgeAfterMonth(a);
+    await pullOnce(c, a);
+    await expectEverywhere({ tags: ["canteen"], price: 3 }, [2]);
+  });
+
+  it("is withheld if it was written under another merge type", async () => {
+    await create(a, {});
+    await heal(nodes);
+    await restart(c, { attributes: {} });
+    await c.replica.setSchema({ tags: { merge: "register" } });
+    await write(c, { tags: ["canteen", "payroll"] });
+    await write(a, { tags: { add: ["payroll"] } });
+    await write(a, { tags: { remove: ["payroll"] } });
+    await purgeAfterMonth(a, b);
+    await expectEverywhere({ tags: ["canteen"] }, ["payroll"]);
+  });
+});
+
+describe("the traces", () => {
+  it("change nothing that readers see, and go with their entry", async () => {
+    await create(a, { tags: ["kept", "payroll"] });
+    await write(a, { tags: { remove: ["payroll"] } });
+    const before = await a.replica.get(ANN);
+    await purgeAfterMonth(...nodes);
+    expect([await a.replica.get(ANN), ...(await a.replica.query()).entries]).toEqual([before, before]);
+    expect([await isStored(a, "payroll"), await isStored(a, TRACES)]).toEqual([false, true]);
+    await a.replica.delete(ANN);
+    await purgeAfterMonth(...nodes);
+    expect(await isStored(a, TRACES)).toBe(false);
+  });
+});
+
+describe("a deletion that has missed an earlier creation", () => {
+  it.each([
+    ["keep-winner", { title: "first" }],
+    ["delete", undefined],
+  ] as const)("is listed until it is resolved with %s", async (action, attributes) => {
+    await create(a, { title: "first" });
+    await create(b, { title: "second" });
+    await b.replica.delete(ANN);
+    await purgeAfterMonth(...nodes);
+    await expectConverged(nodes);
+    const [conflict, ...others] = await conflictsOf(c);
+    expect([conflict, others]).toMatchObject([
+      { kind: "deletion", uuid: ANN, resolutions: ["keep-winner", "delete"] },
+      [],
+    ]);
+    await c.replica.resolveConflict(conflict?.id ?? "", { action });
+    await expectEverywhere(attributes, []);
+    await purgeAfterMonth(...nodes);
+    await expectEverywhere(attributes, []);
+    expect(await isStored(a, "second")).toBe(false);
+  });
+
+  it("is no conflict if the other creation is later", async () => {
+    await create(b, { title: "first" });
+    await b.replica.delete(ANN);
+    await create(a, { title: "second" });
+    await expectEverywhere({ title: "second" }, []);
+  });
+});
