@@ -6,14 +6,12 @@ import { build } from "esbuild";
 import { importedBuiltins } from "../bundle/imported-builtins.mjs";
 import { root, workspaceSources } from "../bundle/workspace-sources.mjs";
 import { newestNode } from "../lib/newest-node.mjs";
-import { writeReleasedStarter } from "../testing/released-starter.mjs";
 
 /** A seed allocates much, and keeps little. */
 const V8_OPTIONS = ["--max-semi-space-size=64", "--single-threaded-gc"];
 
 const modules = join(root, "packages/concordat/node_modules");
-const [released, outfile] = ["released", "cli.mjs"].map((name) => join(modules, ".cache/starter-ledger", name));
-writeReleasedStarter(released);
+const outfile = join(modules, ".cache/starter-ledger/cli.mjs");
 
 const library = {
   name: "library",
@@ -21,7 +19,6 @@ const library = {
     onResolve({ filter: /^concordat(\/|$)/ }, () => ({
       path: join(root, "scripts/testing/starter-ledger/library.mjs"),
     }));
-    onResolve({ filter: /^released-starter\// }, ({ path }) => ({ path: join(released, path.replace(/^[^/]+/, "")) }));
   },
 };
 

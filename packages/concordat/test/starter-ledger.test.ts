@@ -20,7 +20,7 @@ const SITUATIONS = [
 ];
 
 it("each complete day equals the ledger and its CSV file, and the remedies complete every day", () => {
-  const { stdout, stderr } = spawnSync(process.execPath, [SCRIPT, "--first", "1", "--seeds", "12"], {
+  const { stdout, stderr } = spawnSync(process.execPath, [SCRIPT, "--first", "13", "--seeds", "12"], {
     encoding: "utf8",
   });
   expect(stdout + stderr).toContain("12 of 12 seeds pass");

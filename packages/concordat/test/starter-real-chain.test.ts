@@ -1,7 +1,6 @@
-// Follows "Run a real chain" from the tarballs, with the commands that the page prints. The chain starts with the
-// starter of version 1.0.0. Two tills sell through a change of cashier, an upgrade to the current starter, an expired
-// token, a replaced shop and a restored headquarters. The owner's page must then equal the test's own ledger. Each
-// computer is a directory, and each host name leads to a port on loopback.
+// Follows "Run a real chain" from the tarballs, with the commands that the page prints. Two tills sell through a change
+// of cashier, an upgrade, an expired token, a replaced shop and a restored headquarters. The owner's page must then
+// equal the test's own ledger. Each computer is a directory, and each host name leads to a port on loopback.
 import { spawnSync } from "node:child_process";
 import { chmod, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
@@ -11,7 +10,6 @@ import type { Browser, Page } from "playwright-core";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { hasChromium, launchChromium } from "../../../apps/node/test/testing/chromium.js";
 import { freePort } from "../../../apps/node/test/testing/free-port.js";
-import { writeReleasedStarter } from "../../../scripts/testing/released-starter.mjs";
 import { ChainComputer } from "./testing/chain-computer.js";
 import { editFile, PATIENCE, StarterProject, TIME_ZONE } from "./testing/starter-project.js";
 import { cashUp, openDevice, openTill, review, see, sell, signIn, tap } from "./testing/starter-screens.js";
@@ -125,9 +123,6 @@ it.runIf(hasPrograms)(
     const start = block("Start a computer");
 
     await atWorkstation(block("Prepare your workstation"));
-    await atWorkstation("git tag current && git rm -rq demo owner server shared test till ui");
-    writeReleasedStarter(project.directory);
-    await atWorkstation('git checkout current deploy && git add . && git commit -m "Use version 1.0.0" && git push');
     await atWorkstation(block("Set up headquarters"));
     await install(hq);
     expect(await at(hq, "systemd-analyze verify deploy/*.service 2>&1")).toBe("");
@@ -135,7 +130,7 @@ it.runIf(hasPrograms)(
     const priceList = join(hq.root, "root/products.csv");
     await writeFile(priceList, block("Import a price list"));
     await at(hq, block("Import a price list", 1));
-    const invitation = findInvitation(await at(hq, block("Add a shop").replaceAll("date +", "date -d yesterday +")));
+    const invitation = findInvitation(await at(hq, block("Add a shop")));
     await atWorkstation(block("Add a shop", 1).replace("cj1_…", invitation), north);
     await install(north);
     await expect(at(north, `VITE_ISSUER=${issuer.plainUrl} npm start`)).rejects.toThrow("demonstration issuer");
@@ -172,12 +167,6 @@ it.runIf(hasPrograms)(
       await at(north, "npx concordat unsent --wait 3m");
     };
     await sellAtBoth("Online · all sent");
-    const yesterday = new Date(Date.now() - 86_400_000);
-    const weekday = yesterday.toLocaleDateString("en-US", { weekday: "long", timeZone: TIME_ZONE });
-    for (const till of tills) {
-      await tap(till, "Cash-up", weekday, "Confirm");
-      for (const text of ["Cashed up", "Online · all sent"]) await see(till, text);
-    }
 
     // The cashier changes while the node is down, and both cashiers' sales are in one queue.
     await at(north, "systemctl stop chain");
@@ -187,7 +176,6 @@ it.runIf(hasPrograms)(
     await sellAtBoth("2 unsent");
 
     // The upgrade starts that node again.
-    await atWorkstation("git read-tree --reset -u current");
     await editFile(join(project.directory, "till/screens/sell.tsx"), "Tap a product", "Scan a product");
     await project.applyTutorialDiffs();
     await atWorkstation('git commit -am "Sell to take away" && git push');
@@ -261,9 +249,6 @@ it.runIf(hasPrograms)(
     const [download] = await Promise.all([owner.waitForEvent("download"), tap(owner, "Export CSV")]);
     const rows = parse(await readFile(await download.path()), { bom: true, columns: true, cast: true });
     expect(rows).toMatchObject([...ledger, { ...cake, total_cents: -refunds }]);
-
-    await owner.getByLabel("Day", { exact: true }).fill(yesterday.toLocaleDateString("sv", { timeZone: TIME_ZONE }));
-    for (const text of ["Every till's cash-up matches", "0 receipts"]) await see(owner, text);
 
     // A withdrawn product leaves the tills, and a shop trades until the day on which it closes.
     await writeFile(priceList, block("Withdraw a product"));

@@ -6,7 +6,6 @@ import { memoryClientStorage, openClient } from "@concordat/client";
 import { channelPair } from "@concordat/protocol";
 import { openReplica } from "@concordat/replica";
 import { memoryStorage } from "@concordat/storage";
-import { kinds as releasedKinds } from "released-starter/shared/kinds.ts";
 import { turns } from "../../../apps/whole-application/src/world/test-clock.ts";
 import { createOwnerApi } from "../../../examples/starter/server/owner-api.ts";
 import { ownerRights, tillRights } from "../../../examples/starter/server/rights.ts";
@@ -83,14 +82,13 @@ export class Chain {
     assert.match(await this.#pull(this.headquarters, shop), /applied|up-to-date/);
   }
 
-  /** Opens a tablet's page. The page of version 1.0.0 is used while `tablet.isReleased` is set. */
   async openPage(tablet) {
     await tablet.db?.close();
     tablet.storage ??= memoryClientStorage();
     tablet.db = await openClient({
       url: "http://localhost/sync",
       user: tablet.till.code,
-      kinds: tablet.isReleased ? releasedKinds : NEXT_KINDS,
+      kinds: NEXT_KINDS,
       storage: tablet.storage,
       autoSync: false,
       strict: true,

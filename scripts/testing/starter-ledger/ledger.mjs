@@ -14,7 +14,7 @@ export class Ledger {
   add(receipt) {
     // The first tablet of a till cannot know that the other tills have already completed its day.
     const isLate = this.finalDays.has(receipt.day) && receipt.tablet.finalDaysAtSignIn.has(receipt.day);
-    this.receipts.push({ ...receipt, mayBeLate: receipt.mayBeLate || isLate });
+    this.receipts.push({ ...receipt, mayBeLate: isLate });
   }
 
   /** Checks one day of the page. `file` is the CSV file of a complete day. */

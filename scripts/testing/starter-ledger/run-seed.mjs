@@ -36,7 +36,7 @@ const trade = async (trading) => {
     await trading.check();
   };
   await trading.start();
-  await trading.openShop("north", 2, () => chance.is(0.3));
+  await trading.openShop("north", 2);
   await trading.openShop("south", 1);
   trading.backup = await chain.backUp();
   const [opening, closing, holiday] = [3 + chance.below(5), 4 + chance.below(3), chance.below(4)];
@@ -62,15 +62,14 @@ const trade = async (trading) => {
       // A tablet's clock is right again once the tablet is online.
       if (isLastDay || chance.is(0.4)) Object.assign(tablet, { isOnline: true, clockErrorMs: 0 });
       if (isLastDay) await leaveShop(trading, tablet);
-      else if (tablet.isReleased || chance.is(0.8)) await step("a cash-up", () => trading.cashUp(tablet), code);
+      else if (chance.is(0.8)) await step("a cash-up", () => trading.cashUp(tablet), code);
       await trading.sync(tablet);
       if (chance.is(0.1)) await step("a late customer", () => trading.sell(tablet), code);
     }
     if (chance.is(0.25)) await step("replication in the evening", () => replicate(chain));
     for (const shop of chain.shops) shop.isLinked ||= chance.is(0.3);
 
-    const isHoliday = index === holiday && !trading.tills.some(({ tablet }) => tablet.isReleased);
-    beginDay(trading, isHoliday ? chance.pick([2, 3, 9]) : 1);
+    beginDay(trading, index === holiday ? chance.pick([2, 3, 9]) : 1);
     await step("replication overnight", () => replicate(chain));
   }
 };
@@ -135,8 +134,6 @@ const writeOffAll = async (trading, isDue) => {
 const isOfGoneTablet = async (trading, { key }) =>
   key.startsWith("tablet ") && (await trading.findTablet(key.split(" ")[1]))?.isGone;
 
-const isCurrent = (_, { tablet }) => !tablet.isReleased;
-
 const STEPS = {
   "a sale": { weight: 16, run: (trading, tablet) => trading.sell(tablet) },
   "an open order": {
@@ -150,21 +147,14 @@ const STEPS = {
   "a refund": { weight: 4, run: (trading, tablet) => trading.settle(tablet, "paid") },
   "a sale that needs the rolled-back release": {
     weight: 2,
-    when: isCurrent,
     run: (trading, tablet) => trading.sell(tablet, { note: "sliced" }),
   },
   "a review of rejections": { weight: 2, run: (trading, tablet) => trading.reviewRejections(tablet) },
   "the next release": { weight: 0.5, run: releaseAgain },
-  "an upgrade from 1.0.0": {
-    weight: 4,
-    when: (_, { tablet }) => tablet.isReleased,
-    run: (trading, tablet) => trading.loadPage(Object.assign(tablet, { isReleased: false })),
-  },
   "an offline tablet": { weight: 3, run: (_, tablet) => Object.assign(tablet, { isOnline: false }) },
   "a link that fails": { weight: 1.5, run: (_, __, { shop }) => Object.assign(shop, { isLinked: false }) },
   "a sale with a wrong clock": {
     weight: 1.5,
-    when: isCurrent,
     run: async (trading, tablet) => {
       tablet.clockErrorMs = trading.chance.pick([-2_000, -2_000, -2, 1, 400]) * DAY_MS;
       tablet.isOnline = false;
@@ -174,10 +164,17 @@ const STEPS = {
   },
   "a cleared tablet": {
     weight: 0.7,
-    when: isCurrent,
     run: (trading, tablet, till) => replaceTablet(trading, till).then(() => Object.assign(tablet, { isCleared: true })),
   },
-  "a lost tablet": { weight: 0.7, when: isCurrent, run: (trading, _, till) => replaceTablet(trading, till) },
+  "a lost tablet": { weight: 0.7, run: (trading, _, till) => replaceTablet(trading, till) },
+  // If this tablet is written off and then found, its sale becomes a correction.
+  "a lost tablet with an unsent sale": {
+    weight: 1,
+    run: async (trading, tablet, till) => {
+      await trading.sell(Object.assign(tablet, { isOnline: false }));
+      await replaceTablet(trading, till);
+    },
+  },
   "a decision on the missing tablets": {
     weight: 2,
     run: (trading) => writeOffAll(trading, (problem) => isOfGoneTablet(trading, problem)),
@@ -237,7 +234,6 @@ const applyRemedies = async (trading) => {
     if (count > 0) beginDay(trading, 1);
     for (const { tablet } of trading.tills.filter(({ shop }) => isOpen(trading, shop))) {
       Object.assign(tablet, { isOnline: true, clockErrorMs: 0 });
-      if (tablet.isReleased) await trading.loadPage(Object.assign(tablet, { isReleased: false }));
       await trading.sync(tablet);
       await reviewAll(trading, tablet);
       await trading.cashUp(tablet);

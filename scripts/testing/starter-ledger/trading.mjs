@@ -1,7 +1,5 @@
 // One seed's chain, with everything that its cashiers, its owner and its administrator can do.
 import assert from "node:assert/strict";
-import * as releasedOrders from "released-starter/shared/orders.ts";
-import * as releasedTakings from "released-starter/shared/takings.ts";
 import { DAY_MS, turns } from "../../../apps/whole-application/src/world/test-clock.ts";
 import { exportLines } from "../../../examples/starter/server/export-lines.ts";
 import { reportDays } from "../../../examples/starter/server/report.ts";
@@ -49,7 +47,7 @@ export class Trading {
     this.product = await this.kinds.product.create({ ...PRODUCT, category: "Bakery", cents: 400 });
   }
 
-  async openShop(code, tillCount, isReleased = () => false) {
+  async openShop(code, tillCount) {
     const shop = { code, name: code, timeZone: TIME_ZONE };
     const tills = Array.from({ length: tillCount }, (_, at) => ({ code: `${code}-${at + 1}`, shop }));
     await this.kinds.shop.create(shop);
@@ -57,14 +55,13 @@ export class Trading {
       await this.kinds.till.create({ area: code, code: till.code, name: till.code, firstDay: this.today });
     await this.chain.addShop(shop);
     this.tills.push(...tills);
-    for (const till of tills) await this.signIn(till, isReleased());
+    for (const till of tills) await this.signIn(till);
   }
 
-  async signIn(till, isReleased = false) {
+  async signIn(till) {
     const cashier = { name: "Ann", shop: till.shop.code, till: till.code };
     const finalDaysAtSignIn = new Set(this.ledger.finalDays.keys());
-    till.tablet = { till, cashier, isReleased, isOnline: true, clockErrorMs: 0, finalDaysAtSignIn };
-    if (isReleased) till.releasedTablet = till.tablet;
+    till.tablet = { till, cashier, isOnline: true, clockErrorMs: 0, finalDaysAtSignIn };
     this.tablets.push(till.tablet);
     await this.loadPage(till.tablet);
   }
@@ -72,7 +69,7 @@ export class Trading {
   async loadPage(tablet) {
     await this.chain.openPage(tablet);
     if (!tablet.db.status().hasData) assert(await this.chain.sync(tablet), "A new tablet cannot download its data.");
-    if (!tablet.isReleased) await this.#transact(tablet, (tx) => registerTablet(tx, tablet.cashier));
+    await this.#transact(tablet, (tx) => registerTablet(tx, tablet.cashier));
     await this.sync(tablet);
   }
 
@@ -87,7 +84,7 @@ export class Trading {
   }
 
   async sell(tablet, { note, isPaid = true } = {}) {
-    const { placeOrder, payOrder, recordPayment = payOrder } = tablet.isReleased ? releasedOrders : orders;
+    const { placeOrder, recordPayment } = orders;
     const [cents, quantity] = [10 * (1 + this.chance.below(90)), 1 + this.chance.below(3)];
     const line = { ...PRODUCT, product: this.product, cents, quantity, ...(note && { note }) };
     const method = this.chance.pick(["cash", "card"]);
@@ -106,7 +103,7 @@ export class Trading {
   async settle(tablet, status, order) {
     const { entries } = await tablet.db.kinds.order.query({ where: { status }, orderBy: "changedAt" });
     const { uuid, attributes } = entries.findLast((entry) => entry.uuid === (order ?? entry.uuid)) ?? {};
-    if (!uuid || tablet.isReleased) return;
+    if (!uuid) return;
     const isDone = await this.#transact(tablet, async (tx) => {
       if (status === "open") await orders.payOrder(tx, tablet.cashier, uuid, "card");
       else await orders.refundOrder(tx, tablet.cashier, uuid);
@@ -119,10 +116,9 @@ export class Trading {
   /** Cashes up the day of the tablet's clock, and any earlier day that the till asks for. */
   async cashUp(tablet, day = dayOf(new Date(time.nowMs + tablet.clockErrorMs), TIME_ZONE)) {
     const { db, cashier, till } = tablet;
-    if (!tablet.isReleased) await withWrongClock(tablet.clockErrorMs, () => reportRejections(db, cashier));
-    const close = tablet.isReleased ? releasedTakings.cashUp : cashUp;
+    await withWrongClock(tablet.clockErrorMs, () => reportRejections(db, cashier));
     try {
-      await this.#transact(tablet, (tx) => close(tx, cashier, till.shop, day, 0));
+      await this.#transact(tablet, (tx) => cashUp(tx, cashier, till.shop, day, 0));
     } catch (error) {
       if (/has already closed/.test(error.message)) return;
       const [, earlier] = /has receipts on (\S+)\. Cash up/.exec(error.message) ?? assert.fail(error);
@@ -139,7 +135,6 @@ export class Trading {
   /** Does what the till advises for each rejected transaction. */
   async reviewRejections(tablet) {
     const { db, cashier } = tablet;
-    if (tablet.isReleased) return;
     for (const rejected of db.status().rejected) {
       const [write] = rejected.writes.filter(({ kind }) => kind === "order");
       const order = write && (await db.kinds.order.get(write.uuid))?.attributes;
@@ -184,15 +179,14 @@ export class Trading {
     const receipt = { id: `${type} ${order}`, type, order, tablet, cents, method, redatings: [] };
     receipt.takenAtMs = await this.takenAtMs(tablet.db, receipt);
     const { today } = this;
-    const day = tablet.isReleased ? today : await this.#dayOnTablet(tablet, receipt);
+    const day = await this.#dayOnTablet(tablet, receipt);
     const isClosedBy = ({ closedDays = [] }) => closedDays.some((closed) => closed >= today);
     if (tablet.clockErrorMs === 0 && !isClosedBy(tablet.till)) assert.equal(day, today, "A receipt has a wrong day.");
     if (day > today) this.log("a receipt for a later day", day);
     // After a rejection or a lost computer, a till can take the same payment again. Only one of them can count.
     for (const one of this.ledger.receipts)
       if (one.id === receipt.id && one.tablet.till === tablet.till) one.isRepeated = true;
-    // A page of version 1.0.0 does not close its day.
-    this.ledger.add({ ...receipt, day, mayBeLate: tablet.isReleased && isClosedBy(tablet) });
+    this.ledger.add({ ...receipt, day });
   }
 
   /** Returns when a database says that the till took a receipt. The time tells two payments of one order apart. */
@@ -247,10 +241,9 @@ export class Trading {
     }
   }
 
-  /** Returns the tablet that an entry stands for. A tablet that began with version 1.0.0 may never have registered. */
+  /** Returns the tablet that an entry stands for. */
   async findTablet(uuid) {
-    const { till, device } = (await this.kinds.tablet.get(uuid)).attributes;
-    if (device === "unregistered") return this.tills.find(({ code }) => code === till).releasedTablet;
+    const { device } = (await this.kinds.tablet.get(uuid)).attributes;
     return this.tablets.find(({ db }) => db.device.id === device);
   }
 

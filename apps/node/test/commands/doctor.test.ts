@@ -9,7 +9,6 @@ import { promisify } from "node:util";
 import type { Examination, Finding } from "@concordat/cli/testing";
 import { createIdentity, saveIdentity } from "@concordat/identity";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { PREVIOUS_RELEASE } from "../released/releases.js";
 import { CLI, runCommand } from "../testing/command.js";
 import { eventually } from "../testing/eventually.js";
 import { freePort } from "../testing/free-port.js";
@@ -208,7 +207,7 @@ describe("doctor", () => {
 
 describe("concordat doctor --upgrade", () => {
   it("reports whether a node running the previous release is ready to be upgraded", async () => {
-    const program = await unpackProgram(PREVIOUS_RELEASE);
+    const program = await unpackProgram();
     onTestFinished(() => rm(program, { recursive: true }));
     const node = await createNode();
     node.program = commandLineOf(program);

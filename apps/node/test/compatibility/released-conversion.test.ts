@@ -22,7 +22,7 @@ let program: string;
 let previous: ReleasedSyncLibrary;
 
 beforeAll(async () => {
-  program = await unpackProgram(PREVIOUS_RELEASE);
+  program = await unpackProgram();
   previous = await syncLibraryOf(program);
 });
 

@@ -8,7 +8,6 @@ import { lmdbStorage } from "@concordat/storage-lmdb";
 import { expect, it, onTestFinished } from "vitest";
 import { campaignTimeoutMs } from "../../../../vitest.defaults.js";
 import { Random } from "../fuzz/random.js";
-import { PREVIOUS_RELEASE } from "../released/releases.js";
 import { editDatabase } from "../testing/damaged-files.js";
 import { useReleasedFolder } from "../testing/released-node.js";
 import { syncLibraryOf, unpackProgram } from "../testing/released-program.js";
@@ -217,7 +216,7 @@ it("waits for a partner if new damage hits an unfinished repair", async () => {
 });
 
 it("repairs a directory that the previous release has salvaged", async () => {
-  const program = await unpackProgram(PREVIOUS_RELEASE);
+  const program = await unpackProgram();
   onTestFinished(() => rmSync(program, { recursive: true }));
   const { lmdb, replica } = await syncLibraryOf(program);
   const [hub, node] = [new EmbeddedNode("hub"), new EmbeddedNode("node")];

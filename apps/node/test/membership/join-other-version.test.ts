@@ -1,11 +1,10 @@
 import { rm } from "node:fs/promises";
 import { expect, it, onTestFinished } from "vitest";
-import { PREVIOUS_RELEASE } from "../released/releases.js";
 import { createPair } from "../testing/nodes.js";
 import { commandLineOf, unpackProgram } from "../testing/released-program.js";
 
 it("a join between major versions fails in both directions, says what to do, and leaves the token usable", async () => {
-  const program = await unpackProgram(PREVIOUS_RELEASE);
+  const program = await unpackProgram();
   onTestFinished(() => rm(program, { recursive: true }));
   const [current, previous] = await createPair();
   previous.program = commandLineOf(program);

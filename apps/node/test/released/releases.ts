@@ -60,8 +60,5 @@ export const REVOCATION_RELEASES = RELEASES.slice(RELEASES.indexOf("861bdba"));
 /** The releases that close a client's ID after a rejected resend. Each of them has a fixture with a closed ID. */
 export const CLOSED_ID_RELEASES = RELEASES.slice(RELEASES.indexOf("2f61733"));
 
-/** The releases from before sites, outbound-only nodes and the shared schema. */
-export const EARLY_RELEASES = RELEASES.slice(0, RELEASES.indexOf("700e82c"));
-
 /** The releases with a fixture of a shop: two full nodes, a site and a device in the middle of their work. */
 export const SHOP_RELEASES = RELEASES.slice(RELEASES.indexOf("bbf25d1"));

@@ -5,7 +5,7 @@ import { runSeed } from "./run-seed.js";
 const print = (line: string): void => void process.stdout.write(`${line}\n`);
 
 const text = { type: "string" } as const;
-const { values } = parseArgs({ options: { first: text, seeds: text, seed: text, release: text } });
+const { values } = parseArgs({ options: { first: text, seeds: text, seed: text } });
 const first = Number(values.seed ?? values.first ?? 1);
 const count = Number(values.seeds ?? 1);
 
@@ -13,7 +13,7 @@ const seedsByTopic = new Map<string, number[]>();
 const corrections = new Map<string, number>();
 const onCorrection = (name: string): unknown => corrections.set(name, (corrections.get(name) ?? 0) + 1);
 for (let seed = first; seed < first + count; seed += 1) {
-  for (const { report, topic, trace } of await runSeed(seed, { release: values.release, onCorrection })) {
+  for (const { report, topic, trace } of await runSeed(seed, { onCorrection })) {
     seedsByTopic.set(topic, [...(seedsByTopic.get(topic) ?? []), seed]);
     if (values.seed !== undefined) print(`\n${trace()}`);
     print(report);

@@ -2,7 +2,6 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { loadRelease } from "../../../../apps/node/test/released/released-bundle.js";
-import { RELEASES } from "../../../../apps/node/test/released/releases.js";
 import { Difference, Divergence, expectSame } from "./difference.js";
 import { drawSchema } from "./draw/draw-schema.js";
 import { canonical, mapValues } from "./model/values.js";
@@ -40,19 +39,17 @@ export interface Failure {
 }
 
 interface SeedOptions {
-  /** The fixture to compare with. The default is the last release. */
-  readonly release?: string | undefined;
   /** Receives the name of the correction for each intended difference from the release. */
   readonly onCorrection?: (name: string) => void;
 }
 
 /**
- * Runs every scenario with the schema of a seed, on this build and then with the same calls on a release. Each scenario
+ * Runs every scenario with the schema of a seed, on this build and then with the same calls on the last release. Each scenario
  * ends at its first difference.
  */
 export const runSeed = async (seed: number, options: SeedOptions = {}): Promise<Failure[]> => {
-  const { onCorrection, release = RELEASES.at(-1) as string } = options;
-  const released = await loadRelease<Product>(release);
+  const { onCorrection } = options;
+  const released = await loadRelease<Product>();
   const schema = drawSchema(seed);
   const describeSchema = () =>
     Object.values(schema.item).map(({ indexRules, name, rules, typeName }) => {
@@ -63,7 +60,7 @@ export const runSeed = async (seed: number, options: SeedOptions = {}): Promise<
   const failures: Failure[] = [];
   /** Returns the outcomes of the scenario's calls, or `undefined` if it has failed. */
   const run = async (name: string, scenario: Scenario, product: Product, expected?: readonly string[]) => {
-    const title = product === THIS_BUILD ? name : `${name} on ${release}`;
+    const title = product === THIS_BUILD ? name : `${name} on the last release`;
     const lines: (() => string)[] = [];
     const world = new World(`${seed} ${name}`, schema, folder, (line) => lines.push(line), product);
     try {

@@ -1,1 +1,0 @@
-export declare const writeReleasedStarter: (directory: string) => void;
