@@ -197,19 +197,21 @@ declare
   routine text;
   part regclass;
   virtual_column text := (
-    select min(quote_ident(attname)) from pg_attribute
-    where attrelid = source and attgenerated = 'v' and not attisdropped and attname in (
-      select coalesce((parse_ident(captures[1], false))[1], captures[2])
-      from regexp_matches(query, concat_ws('|',
-        $re$--[^\n]*|/\*(?:[^*]|\*+[^*/])*\*+/|'[^']*'$re$,
+    select min(quote_ident(generated.attname)) from pg_attribute as generated
+    where generated.attrelid = source and generated.attgenerated = 'v' and not generated.attisdropped and exists (
+      select from regexp_matches(query, concat_ws('|',
+        $re$--[^\n]*|/\*(?:[^*]|\*+[^*/])*\*+/|'[^']*'|changed record;|changed :=$re$,
         $re$\mchanged["\s)]*\.\s*("(?:[^"]|"")+"|[[:alpha:]_][\w$]*)$re$,
-        $re$\(\s*changed(?:\.\*)?\s*\)(?:::jsonb?|[\s)])*->>?\s*'([^']*)'$re$), 'gi') as captures
+        $re$(?<!\.)\m(changed)\M$re$), 'gi') as captures
+        left join pg_attribute as named
+          on named.attrelid = generated.attrelid and named.attname = (parse_ident(captures[1], false))[1]
+      where coalesce(captures[1], captures[2]) is not null and (named.attnum is null or named.attnum = generated.attnum)
     )
   );
 begin
   if virtual_column is not null then
     raise feature_not_supported using message = format(
-      'Cannot watch %s: the query reads the virtual column %s, which is NULL in a trigger. Declare that column as stored.',
+      'Cannot watch %s: the query may read the virtual column %s, which is NULL in a trigger. Use only changed.NAME with the names of other columns, or declare that column as stored.',
       source, virtual_column);
   end if;
   -- A query that does not qualify its tables fails here, instead of in the trigger.

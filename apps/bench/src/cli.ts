@@ -98,6 +98,13 @@ bench
   });
 
 bench
+  .command("everyday")
+  .description("Compare imports, exports, backups and bulk writes with SQLite. Needs Linux and Node.js 24.")
+  .action(async () => {
+    await import(new URL("../scripts/everyday.mjs", import.meta.url).href);
+  });
+
+bench
   .command("startup")
   .description("Measure the CPU time of short commands, with and without their code cache.")
   .argument(

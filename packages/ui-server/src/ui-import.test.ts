@@ -78,7 +78,7 @@ it("importing an unedited export reverts the entries only if the replace option 
   const exported = await (await source.data(new Request("http://localhost/v1/export"))).text();
   await replica.modify(uuid, { price: 2 });
   const plan = await upload("name=all.ndjson&dry-run=true", exported);
-  expect(plan.outcome).toMatchObject({ needsReplace: true, updated: 1 });
+  expect(plan.outcome).toMatchObject({ updated: 0, skipped: { changed: 1 } });
   await upload("name=all.ndjson", exported);
   expect(await prices()).toEqual([2]);
   await upload("name=all.ndjson&replace=true", exported);

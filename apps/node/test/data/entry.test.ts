@@ -174,38 +174,36 @@ describe("concordat import and export", () => {
     expect(await titles("--filter", 'kind eq "task"')).toEqual(["two"]);
   });
 
-  it("stops importing at an invalid line, keeps the entries imported so far, and explains how to resume", async () => {
+  it("imports nothing from a file with an invalid line", async () => {
     const node = await startedNode();
     const text = [...lines(700), "{oops", ...lines(50)].join("\n");
     await writeFile(join(node.directory, "data.ndjson"), text);
     const { exitCode, stdout, stderr } = await node.run("import", "data.ndjson");
     expect({ exitCode, stdout }).toEqual({ exitCode: 1, stdout: "" });
-    expect(stderr).toContain("Imported 700 entries. No line after 700 was imported.\n");
     expect(stderr).toContain("data.ndjson: line 701 is not valid JSON at column 2");
-    expect(stderr).toContain("resume at line 701 without creating duplicates");
-    expect((await node.run("digest")).stdout).toContain("700 entries");
+    expect(stderr).toContain("Nothing was imported.");
+    expect(await node.export()).toBe("");
 
     await writeFile(join(node.directory, "data.ndjson"), text.replace("{oops", '{"attributes": {"mended": true}}'));
     const mended = await node.run("import", "data.ndjson");
     expect(mended).toMatchObject({ exitCode: 0 });
-    expect(mended.stderr).toContain("51 created, 0 updated, 700 unchanged, 0 skipped\n");
+    expect(mended.stderr).toContain("751 created, 0 updated, 0 unchanged, 0 skipped\n");
     expect((await node.run("digest")).stdout).toContain("751 entries");
     expect(await readdir(node.directory)).not.toContain("data.ndjson.import");
   });
 
-  it("reports the line that the daemon rejected, and all lines that were not imported", async () => {
+  it("reports the line that the daemon rejected, and imports none of the earlier batches", async () => {
     const refused = JSON.stringify({ attributes: { "": "an attribute without a name" } });
     const node = await startedNode();
     const text = [...lines(600), refused, ...lines(10)].join("\n");
     const { exitCode, stderr } = await node.runWith(text, "import", "-");
     expect(exitCode).toBe(1);
-    expect(stderr).toContain("Imported 500 entries. Lines 501 to 611 were not imported");
     expect(stderr).toContain("-: line 601 was rejected: ");
-    expect(stderr).toContain("resume at line 501 without creating duplicates");
+    expect(stderr).toContain("Nothing was imported.");
 
     const mended = await node.runWith(text.replace('"":', '"title":'), "import", "-");
     expect(mended.exitCode).toBe(0);
-    expect(mended.stderr).toContain("111 created, 0 updated, 500 unchanged, 0 skipped\n");
+    expect(mended.stderr).toContain("611 created, 0 updated, 0 unchanged, 0 skipped\n");
     expect((await node.run("digest")).stdout).toContain("611 entries");
   });
 

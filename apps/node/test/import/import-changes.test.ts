@@ -34,7 +34,7 @@ describe("importing an edited export", () => {
     const { desk, ann, text } = await exported(format);
     await (change ? desk.node.patch(ann, change) : desk.node.remove(ann));
     const before = await desk.content();
-    await desk.import(text.replace("Bern", town));
+    await desk.import(text.replace("Bern", town), "--keep-changes");
     expect(await desk.content()).toEqual(before);
   });
 
@@ -66,15 +66,13 @@ describe("an edit that does not match its column's type", () => {
 });
 
 describe("importing an unedited export", () => {
-  it("an unedited export reverts entries only on the first import, regardless of row order, as the dry run predicts", async () => {
+  it("reverts entries only with --replace, as the dry run predicts", async () => {
     const { desk, text, phone } = await exported();
-    expect(await desk.import(text, "--dry-run")).toMatch(/would revert.*phone new → old/s);
-    await desk.import(text);
+    expect(await desk.import(text)).toContain("--replace");
+    expect(await desk.import(text, "--dry-run", "--replace")).toContain("phone new → old");
+    expect(await phone()).toBe("new");
+    await desk.import(text, "--replace");
     expect(await phone()).toBe("old");
-    await desk.node.patch(await desk.uuidOf("Bob"), { phone: "newer" });
-    const [names, one, other] = text.split("\r\n");
-    expect(await desk.import([names, other, one].join("\n"))).toContain("--replace");
-    expect(await phone()).toBe("newer");
   });
 
   it.each(["changed", "deleted"])(
@@ -84,8 +82,8 @@ describe("importing an unedited export", () => {
       const bob = await desk.uuidOf("Bob");
       for (const uuid of [ann, bob])
         await (what === "changed" ? desk.node.patch(uuid, { x: 1, name: "?" }) : desk.node.remove(uuid));
-      await desk.import(text, "--uuid", ann);
-      await desk.import(text);
+      await desk.import(text, "--uuid", ann, "--replace");
+      await desk.import(text, "--replace");
       expect(await desk.content()).toEqual([
         { name: "Ann Łąka-Müller", town: "Bern" },
         { name: "Bob", phone: "old" },
@@ -113,9 +111,9 @@ describe("importing an unedited export", () => {
     const { desk, ann, text } = await exported("lines");
     const newer = await desk.node.export();
     const content = await desk.content();
-    await desk.importAs("older", text);
+    await desk.importAs("older", text, "--replace");
     await desk.node.remove(ann);
-    await desk.import(newer);
+    await desk.import(newer, "--replace");
     expect(await desk.content()).toEqual(content);
   });
 
@@ -137,7 +135,7 @@ describe("importing an unedited export", () => {
     const before = await desk.content();
     expect(await desk.import(text)).toContain("5 entries were already up to date");
     for (const line of text.split("\r\n").slice(1, -1)) await desk.node.remove(line.slice(0, 36));
-    await desk.import(text);
+    await desk.import(text, "--replace");
     expect(await desk.content()).toEqual(before);
   });
 });
@@ -161,9 +159,10 @@ describe.each(["table", "lines"] as const)("a cell that was edited in an export 
   it("keeps an imported edit when another copy of the export with different edits is imported", async () => {
     const { desk, text } = await exported(format);
     await desk.import(text.replace("Bern", "Zug"));
-    await desk.import(text.replace("Bob", "Bobby"));
-    expect((await desk.importAs("copy", text.replace("Bern", "Sion"))).stderr).toContain('town keeps the value "Zug"');
-    expect(await desk.content()).toMatchObject([{ town: "Zug" }, { name: "Bobby", phone: "new" }]);
+    const copy = text.replace("Bern", "Sion");
+    expect((await desk.importAs("copy", copy)).stderr).toContain('town has "Sion" in the file, but "Zug"');
+    expect((await desk.importAs("copy", copy, "--keep-changes")).stderr).toContain('town keeps the value "Zug"');
+    expect(await desk.content()).toMatchObject([{ town: "Zug" }, { phone: "new" }]);
   });
 });
 

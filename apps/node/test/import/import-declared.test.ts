@@ -46,8 +46,8 @@ describe.for(Object.entries(INTERFACES))("an import through %s", ([, connect]) =
     expect(await desk.content()).toEqual([
       { kind: "product", code: "012345678905", name: '"Why?"', price: 0.5 },
       { kind: "product", code: "4006381333931", name: "2.5", price: 1250 },
-      { kind: "product", code: "7", name: "NULL" },
       { kind: "product", code: "1.10" },
+      { kind: "product", code: "7" },
     ]);
   });
 

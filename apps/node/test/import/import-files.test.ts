@@ -139,20 +139,20 @@ it("importing an export restores deleted entries with their original UUIDs", asy
   const { uuid } = JSON.parse(stdout.split("\n")[0] ?? "") as { uuid: string };
   await node.run("entry", "delete", uuid);
   for (let time = 0; time < 2; time += 1) {
-    const { exitCode, stderr } = await node.run("import", "export");
+    const { exitCode, stderr } = await node.run("import", "export", "--replace");
     expect({ exitCode, stderr }).toMatchObject({ exitCode: 0 });
     expect((await node.run("export")).stdout).toContain(uuid);
     expect(await titles()).toEqual(["a", "new", "ü"]);
   }
 });
 
-it("importing an exported CSV file reverts later changes, but an edited file applies only its edits", async () => {
+it("importing an exported CSV file reverts later changes with --replace, but an edited file applies only its edits", async () => {
   const { uuid } = JSON.parse((await node.run("entry", "put", '{"title":"a","town":"Bern"}')).stdout) as {
     uuid: string;
   };
   await writeFile(path("table.csv"), (await node.run("export", "--csv")).stdout);
   await node.run("entry", "patch", uuid, '{"town":"Zug"}');
-  expect((await node.run("import", "table.csv")).stderr).toContain("0 created, 1 updated");
+  expect((await node.run("import", "table.csv", "--replace")).stderr).toContain("0 created, 1 updated");
   expect((await node.run("export")).stdout).toContain('"town":"Bern"');
   await node.run("entry", "patch", uuid, '{"town":"Zug"}');
   await writeFile(path("table.csv"), (await readFile(path("table.csv"), "utf8")).replace(/,a,/, ",b,"));

@@ -81,7 +81,7 @@ it("prints the command with all inferred options, the number of entries missing 
   expect(lastLine(await desk.import(february, "--dry-run"))).toContain(summary);
   const report = await desk.import(february);
   expect(report).toContain("concordat import file --key sku --encoding utf-8 --separator ");
-  expect(report).toContain("1 entry was created by an earlier import and is no longer in the file");
+  expect(report).toContain("1 entry was not in the file");
   expect(lastLine(report)).toBe(summary);
 });
 

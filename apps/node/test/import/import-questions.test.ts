@@ -53,13 +53,12 @@ describe.skipIf(!hasTerminal)("import prompts on a terminal", () => {
     expect((await desk.content()).map(({ town }) => town)).toEqual(towns);
   });
 
-  it("asks before inserting new entries after the user has declined to revert changes", async () => {
+  it("asks before inserting the new entries of an export", async () => {
     const desk = await ImportingNode.start();
     const ann = await desk.node.put({ name: "Ann" });
     const text = await desk.node.export();
     await desk.node.patch(ann, { name: "Anna" });
     const command = await importing(desk, `${text}{"attributes":{"name":"Bob"}}\n`);
-    await command.answer("made since the export?", "n");
     await command.answer("Import this file?", "n");
     expect(await command.ended).not.toBe(0);
     expect(await desk.content()).toEqual([{ name: "Anna" }]);

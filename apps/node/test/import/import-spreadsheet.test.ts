@@ -103,7 +103,7 @@ it.skipIf(!soffice)(
 
     for (const { file } of edits) {
       expect(await readFile(file, "utf8")).toContain("Malmö");
-      const { exitCode, stderr } = await node.run("import", file);
+      const { exitCode, stderr } = await node.run("import", file, "--keep-changes");
       expect(exitCode, stderr).toBe(0);
       expect(await content()).toEqual({
         ...before,

@@ -39,21 +39,20 @@ describe("import preserves values as written", () => {
     expect(await attributesOf(`put ${literal}`)).toEqual({ name: `put ${literal}`, value });
   });
 
-  it("creates no attribute for a null value", async () => {
-    const line = '{"uuid":null,"attributes":{"name":"empty","city":null,"home":{"street":null,"$bytes":"aGk="}}}\n';
+  it("creates no attribute for a null value, but keeps a null inside a value", async () => {
+    const line = '{"uuid":null,"attributes":{"name":"empty","city":null,"home":{"street":null}}}\n';
     expect(await importing(line)).toMatchObject({ exitCode: 0 });
-    expect(await attributesOf("empty")).toEqual({ name: "empty", home: { $object: { $bytes: "aGk=" } } });
+    expect(await attributesOf("empty")).toEqual({ name: "empty", home: { street: { $object: null } } });
   });
 
-  it("accepts an uppercase UUID in braces, and reports a later line with the same UUID", async () => {
+  it("accepts an uppercase UUID in braces, and rejects a later line with the same UUID", async () => {
     const uuid = "7b0e4f0e-55a6-4b8c-9d0a-0c5a9be0a001";
     const lines = [uuid, `{${uuid.toUpperCase()}}`].map(
       (typed) => `{"uuid":"${typed}","attributes":{"name":"same"}}\n`,
     );
     const { exitCode, stderr } = await importing(lines.join(""));
-    expect({ exitCode, stderr }).toMatchObject({ exitCode: 0 });
-    expect(stderr).toContain("1 line has the same uuid as an earlier line and replaced that entry, starting at line 2");
-    expect((await node.run("entry", "get", uuid)).exitCode).toBe(0);
+    expect({ exitCode, stderr }).toMatchObject({ exitCode: 1 });
+    expect(stderr).toContain("line 2 has the same uuid as an earlier line");
   });
 });
 
@@ -62,7 +61,6 @@ describe("import errors", () => {
     ["a truncated line", '{"attributes":{"city":"Os', "column 23: unterminated string"],
     ["an integer beyond 64 bits", '{"attributes":{"size":12345678901234567890123}}', "exceeds 64 bits"],
     ["an invalid tagged value", '{"attributes":{"size":{"$integer":"seven"}}}', "size/$integer: $integer must be"],
-    ["a null in a list", '{"attributes":{"sizes":[1,null]}}', "sizes/1: null is not a valid value"],
     ["an invalid UUID", '{"uuid":"7","attributes":{}}', 'has the invalid "uuid" "7"'],
     [
       "a line that is too long",

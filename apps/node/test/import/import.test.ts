@@ -184,7 +184,7 @@ describe("import previews and safeguards", () => {
     expect(await entries()).toBe(2);
   });
 
-  it("applies only the edits of an edited export, and applies an unedited export in full only once", async () => {
+  it("applies only the edits of an edited export, even if a cell is corrected back", async () => {
     const file = join(node.directory, "entries.ndjson");
     const entry = (attributes: object) => `${JSON.stringify({ attributes })}\n`;
     await writeFile(file, entry({ name: "tea", price: 1 }) + entry({ name: "cup", price: 2 }));
@@ -198,10 +198,7 @@ describe("import previews and safeguards", () => {
     expect(await shown()).toEqual(['"name":"cup","price":3', '"name":"tea","price":5']);
     await writeFile(file, exported);
     expect((await node.run("import", "entries.ndjson")).exitCode).toBe(0);
-    expect(await shown()).toEqual(['"name":"cup","price":2', '"name":"tea","price":1']);
-    expect((await node.run("entry", "patch", tea, '{"price":6}')).exitCode).toBe(0);
-    expect((await node.run("import", "entries.ndjson")).stderr).toContain("To revert the entries again, add --replace");
-    expect(await shown()).toEqual(['"name":"cup","price":2', '"name":"tea","price":6']);
+    expect(await shown()).toEqual(['"name":"cup","price":2', '"name":"tea","price":5']);
   });
 
   it("preserves an attribute's existing type", async () => {

@@ -59,8 +59,6 @@ class PlainModel {
   /** The create events that stay in effect even though their import was undone. */
   readonly whole = new Set<number>();
   readonly said = new Map<Uuid, { run: string; names: JsonObject; values: Values }[]>();
-  /** The counter values that edited exports contained. */
-  readonly edits: { run: string; was: string | undefined; hits: number }[] = [];
 
   #lives(skips: (run: string | undefined, life: Life) => boolean): Life[] {
     const [lives, all] = [new Map<Uuid, Life>(), [] as Life[]];
@@ -145,18 +143,15 @@ class PlainModel {
 
   /** Models an import as a three-way merge that uses the actual previous values instead of hashes. */
   import(run: string, rows: readonly Row[], replaces: boolean) {
-    for (const { uuid, attributes, isListed, was, base: prints } of rows) {
+    for (const { uuid, attributes, isListed, was } of rows) {
       const here = this.state().get(uuid);
       const file: Values = new Map(allPlaces(SCHEMA, attributes));
       const next: Values = new Map(file);
       const maker = this.events.findLast((one) => one.uuid === uuid && one.op === "make")?.run;
       const counts = (one: string) => !this.undone.has(one) || (here !== undefined && one === maker);
       const standing = (this.said.get(uuid) ?? []).filter((one) => counts(one.run));
-      const edit = this.edits.findLast((one) => one.was === prints && !this.undone.has(one.run));
       const isCounted = was && file.has("hits") && file.get("hits") !== was.get("hits");
       const say = () => {
-        if (isCounted && edit?.hits !== file.get("hits"))
-          this.edits.push({ run, was: prints, hits: Number(file.get("hits")) });
         const last = standing.at(-1);
         const isSame = last && textOf(last.names) === textOf(attributes) && shown(last.values) === shown(next);
         if (isListed && !isSame)
@@ -180,8 +175,7 @@ class PlainModel {
         if (f === h) continue;
         const put = (more: Partial<Event>) => this.events.push({ run, op: "put", uuid, place, ...more });
         if (place === "hits" && was) {
-          const from = h === b ? was.get(place) : (edit?.hits ?? was.get(place));
-          if (isCounted) put({ by: Number(file.get(place)) - Number(from ?? 0) });
+          if (isCounted) put({ by: Number(file.get(place)) - Number(was.get(place) ?? 0) });
         } else if (place === "hits") {
           const by = Number(file.get(place) ?? 0) - Number((base ?? here).get(place) ?? 0);
           if (by !== 0 && attributes.hits !== null) put({ by, isListed, addedBy: run });
@@ -302,7 +296,7 @@ const runHistory = async (seed: number): Promise<void> => {
       const rows: Row[] = [];
       for await (const { uuid, attributes, hiddenValues } of node.entries()) {
         const cells = Object.entries(attributesToJson(attributes));
-        const base = cells.flatMap(([name, json]) => printsOfColumn(uuid, [name], json)).join(" ");
+        const base = [`s=${step}`, ...cells.flatMap(([name, json]) => printsOfColumn(uuid, [name], json))].join(" ");
         const was = new Map(state.get(uuid));
         for (const name of Object.keys(hiddenValues ?? {})) was.delete(name);
         const whole = cells.map(([name, json]) => [name, name === "meta" ? { $object: json } : json]);
@@ -311,7 +305,9 @@ const runHistory = async (seed: number): Promise<void> => {
       exports.push(rows);
     } else if (act < 0.6 && exports.length > 0) {
       const edited = (row: Row): JsonObject => (chance(0.6) ? some(String(row.attributes.number)) : {});
-      const rows = pick(exports).map((row) => ({
+      // The import package has a generated test for repeated imports of one export.
+      const [exported = []] = exports.splice(random.below(exports.length), 1);
+      const rows = exported.map((row) => ({
         ...row,
         attributes: { ...row.attributes, ...edited(row) },
         isPart: true,

@@ -50,7 +50,7 @@ describe("a declared name", () => {
     const bun = (await replica.list()).entries.find(({ attributes }) => attributes.sku === "B");
     await replica.delete(bun?.uuid as Uuid);
     const result = await load("code,name,cents\nA,Assam,\nB,Bun,2\n", BY_CODE);
-    expect(result).toMatchObject({ updated: 1, skipped: { deleted: 1 }, missing: 1 });
+    expect(result).toMatchObject({ updated: 1, skipped: { deleted: 1 }, missing: 2 });
     expect(await values("sku", "price")).toEqual(["A ", "C 3", "T1 280"]);
   });
 
@@ -145,7 +145,7 @@ describe("an undeclared column", () => {
       const file = await shop.exported(format);
       await shop.replica.modify(shop.tea, { note: undefined, cents: undefined });
       for (const { content, load } of [shop, empty]) {
-        expect(await load(file, {})).not.toHaveProperty("warnings");
+        expect(await load(file, { replace: true })).not.toHaveProperty("warnings");
         expect(await content()).toEqual(shop.before);
       }
     });

@@ -33,8 +33,8 @@ export interface Column extends CellRules {
    * this column has a decimal comma of its own.
    */
   borrowedDecimal?: DecimalEvidence | undefined;
-  /** Whether quotation marks around a cell belong to its value, unless an export would have added them. */
-  readonly keepsQuotes?: boolean | undefined;
+  /** Whether quotation marks around a cell belong to its value. `true` excepts those that an export would have added. */
+  readonly keepsQuotes?: boolean | "always" | undefined;
   /** Returns whether a cell such as `[1]` is a string, because the schema does not accept the parsed value. */
   readonly keepsBrackets?: ((json: Json) => boolean) | undefined;
 }
@@ -46,17 +46,26 @@ export const inColumn = (column: Column, written: string, cell: Cell): Cell => {
     type !== "json"
       ? column.type === "text" && (type === "number" || type === "boolean" || type === "ambiguous")
       : typeof json === "string"
-        ? column.keepsQuotes && (column.type ?? "text") === "text" && !isAtRisk(json)
+        ? column.keepsQuotes &&
+          (column.type ?? "text") === "text" &&
+          (column.keepsQuotes === "always" || !isAtRisk(json))
         : column.keepsBrackets?.(json);
   return isString ? { type: "text", json: written } : cell;
 };
 
 /** Removes the currency from a cell of a declared number. A second currency stays, and `cellFault` rejects it. */
 export const withoutCurrency = (column: Pick<Column, "currency" | "declaredType" | "isText">, cell: string): string => {
-  const price = column.declaredType === "number" && !column.isText ? parsePrice(cell) : undefined;
-  if (price === undefined) return cell;
+  if (column.declaredType !== "number" || column.isText) return cell;
+  const price = parsePrice(cell);
+  if (price === undefined) return withoutPadding(cell);
   column.currency ??= price.currency;
   return price.currency === column.currency ? price.amount : cell;
+};
+
+/** A declared number is no code, so +30, 07 and .5 have only one meaning. */
+const withoutPadding = (cell: string): string => {
+  const [, minus, digits] = /^(?:\+|([-−]))?0*(\d[\d.,'’\u00a0\u202f]*|[.,]\d+)$/.exec(cell) ?? [];
+  return digits === undefined ? cell : `${minus ? "-" : ""}${digits.replace(/^[.,]/, "0$&")}`;
 };
 
 export type CellFault = readonly [message: string, remedy: string];
@@ -76,6 +85,11 @@ export const cellFault = (column: Column, cell: string, { type }: Cell): CellFau
     return [
       `has ${quoted(cell)}, a number whose last digits were lost when a spreadsheet rounded it`,
       `Format the column as "0" or "Text" in the spreadsheet and save it again${orAsText(column)}.`,
+    ];
+  if (column.isSet && (found === "text" ? /^\{.*\}$/s.test(cell) : cell === "{}"))
+    return [
+      `has ${quoted(cell)}, which looks like a PostgreSQL array`,
+      `Export the column as a JSON array, as in to_json(${column.name}) as ${column.name}. If the braces belong to the element, write ["{…}"].`,
     ];
   if (column.isSet && found === "text" && /[;,|\n]/.test(cell))
     return [

@@ -4,6 +4,7 @@ import { findEarlierRows } from "./earlier-rows.js";
 import { describeReading } from "./file-reading.js";
 import type { ImportTarget } from "./import-target.js";
 import type { OpenedImport } from "./open-import.js";
+import { expectAccepted } from "./refusals.js";
 import { type SendOptions, sendRows } from "./send.js";
 import type { SentRows } from "./sent-rows.js";
 
@@ -39,6 +40,22 @@ export const compareFile = async (
   return compareFile(target, respelled, { request: { ...request, ...key, reading, attempt: randomUUID() }, only });
 };
 
+/**
+ * Writes the rows of a compared file in transactions that are rolled back, so that a faulty row stops the import before
+ * its first write.
+ *
+ * @throws CommandError if the node rejects a row
+ */
+export const tryFile = async (name: string, { opened, sending, sent }: ComparedFile): Promise<void> => {
+  // A single batch is written completely or not at all.
+  if (sent.batches < 2 || sent.written === 0) return;
+  const request = { ...sending.request, isPlan: true, isTrial: true };
+  const lines = request.references ? undefined : sent.writingLines;
+  const tried = await sendRows(opened.rowsBefore(), { ...sending, request, lines });
+  tried.suggestedKey ??= sent.suggestedKey;
+  expectAccepted(name, tried);
+};
+
 const compareOnce = async (
   target: Pick<ImportTarget, "sender">,
   opened: OpenedImport,
@@ -54,10 +71,9 @@ const compareOnce = async (
 /** Repeats the comparison as a new attempt if some of the new rows have entries from an earlier reading. */
 const withEarlierRows = async (target: Pick<ImportTarget, "sender">, compared: ComparedFile): Promise<ComparedFile> => {
   const { opened, sending, sent } = compared;
-  const { entries, mayHaveMore, uncertain } = await findEarlierRows(opened, sending, sent);
+  const { entries, uncertain } = await findEarlierRows(opened, sending, sent);
   sent.uncertainRow = uncertain;
-  sent.mayDoubleRows = mayHaveMore;
-  if (uncertain || mayHaveMore || entries.size === 0) return compared;
+  if (uncertain || entries.size === 0) return compared;
   const request = { ...sending.request, attempt: randomUUID() };
   return compareOnce(target, opened, { ...sending, request, earlierEntries: entries });
 };

@@ -27,7 +27,7 @@ describe("a column that is declared as a string", () => {
 
   it.each([
     [{}, ["7"]],
-    [{ text: ["code"] }, ["7", "NULL"]],
+    [{ text: ["code"] }, ["7"]],
     [{ null: [""] }, ["7", "NULL"]],
   ])("reads an unquoted NULL with %j", async (options, expected) => {
     const { load, values } = await openImporting(KINDS);

@@ -84,9 +84,9 @@ describe("a known dn with another key", () => {
     expect(await values(key)).toEqual(["E200"]);
   });
 
-  it("updates the entry without --key", async () => {
+  it("stops the import without --key too", async () => {
     const { load } = await openWithSmith();
-    expect(await load(smith("E200", "CN=John Smith, DC=test"))).toMatchObject({ created: 0, updated: 1 });
+    await expect(load(smith("E200", "CN=John Smith, DC=test"))).rejects.toThrow("has the same dn");
   });
 });
 

@@ -20,8 +20,6 @@ export interface EarlierRows {
   /** The entries to update, by the UUIDs that the current reading derives for their rows. */
   readonly entries: ReadonlyMap<Uuid, Uuid>;
   readonly uncertain?: UncertainRow;
-  /** Whether the rows that the comparison did not reach may have entries from an earlier reading. */
-  readonly mayHaveMore?: boolean;
 }
 
 /**
@@ -50,10 +48,6 @@ export const findEarlierRows = async (
     if (isTrusted && JSON.stringify(aligned) !== ownText) trusted.push(aligned ?? reading);
     if ((!isTrusted || aligned) && restarts !== "all") doubtful.push(reading);
   }
-  // Only the start of a long pipe is compared, but all of its rows would be written.
-  const isPartial = sent.badRow?.line === 0;
-  if (isPartial && [...trusted, ...doubtful].some((reading) => recorded.includes(JSON.stringify(reading))))
-    return { entries: new Map(), mayHaveMore: true };
   if (sharedRow && trusted.length > 0 && counts.changed > 0) return { entries: new Map(), uncertain: sharedRow };
   if (counts.created === 0) return { entries: new Map() };
 
@@ -70,7 +64,7 @@ export const findEarlierRows = async (
       const cause = withOppositeDecimal(own, reading) ? "decimal" : "unrecorded";
       return { entries, uncertain: { line, entry, cause: haveSameAttributes(own, reading) ? cause : "renamed" } };
     }
-  return { entries, mayHaveMore: isPartial && entries.size > 0 };
+  return { entries };
 };
 
 /** Yields the entries that some of the rows have in one reading. */

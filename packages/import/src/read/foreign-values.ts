@@ -19,6 +19,15 @@ const present = (json: Json): Json => {
   return isTagged(members) ? { $object: members } : members;
 };
 
+/** Writes the nulls inside a JSON document in the tagged form, so that they are stored. */
+export const withNulls = (json: Json): Json => {
+  if (json === null) return { $object: null };
+  if (Array.isArray(json)) return (json as readonly Json[]).map(withNulls);
+  if (!isJsonObject(json)) return json;
+  if (!isTagged(json)) return mapMembers(json, withNulls);
+  return isJsonObject(json.$object) ? { $object: mapMembers(json.$object, withNulls) } : json;
+};
+
 /** Converts the typed wrapper objects of MongoDB Extended JSON and DynamoDB to plain values. */
 export const plainValues = (object: JsonObject): JsonObject => {
   // A DynamoDB export to S3 wraps each entry in `Item`.

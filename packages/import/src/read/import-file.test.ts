@@ -97,12 +97,12 @@ describe("an LDIF import with a key other than dn", () => {
     expect(Object.keys(await people())).toEqual(["uid=ann"]);
   });
 
-  it("keeps an entry's UUID if either its key or its dn changes", async () => {
+  it("keeps an entry's UUID if it loses or gains its key, or if its dn changes", async () => {
     const { people, load } = await openDirectory();
     const bob = person("bob", "b@x");
     await load(person("ann", "a@x") + bob);
     const before = await people();
-    for (const [uid, mail] of [["ann", "new@x"], ["ann"], ["ann", "a@x"], ["anna", "a@x"]]) {
+    for (const [uid, mail] of [["ann"], ["ann", "a@x"], ["anna", "a@x"]]) {
       expect(await load(person(uid ?? "", mail) + bob)).toMatchObject({ created: 0, updated: 1 });
       expect(await people()).toEqual({ [`uid=${uid}`]: [before["uid=ann"][0], mail], "uid=bob": before["uid=bob"] });
     }

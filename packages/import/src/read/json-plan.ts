@@ -13,6 +13,8 @@ export interface JsonPlan {
   readonly isBare: boolean;
   /** The path of the array of rows, followed by the path to the attributes within each row. */
   readonly rows: readonly string[];
+  /** The attributes that are declared as something else than a JSON document. A null property is absent in them. */
+  readonly typedNames?: readonly string[] | undefined;
 }
 
 /** Matches an array, or an object that continues past its first line. */

@@ -6,13 +6,14 @@ import {
   JsonError,
   type JsonObject,
   jsonDocuments,
+  mapMembers,
   parseTypedJson,
 } from "@concordat/json";
 import { optionValue, textLines } from "@concordat/system";
-import { plainValues, presentMembers } from "./foreign-values.js";
+import { plainValues, presentMembers, withNulls } from "./foreign-values.js";
 import { CORRECT, UnclearFile } from "./import-options.js";
 import { type JsonPlan, listInMember } from "./json-plan.js";
-import { ENTRY_BYTES_MAX, inLine, NO_UUID, type Row, typedUuid } from "./row.js";
+import { ENTRY_BYTES_MAX, inLine, NO_UUID, parseMicros, type Row, typedUuid } from "./row.js";
 
 /**
  * Reads rows of the form `{"uuid": "…", "attributes": {…}}`, including the lines of an export. The UUID is optional.
@@ -44,7 +45,7 @@ export async function* jsonRows(pieces: AsyncIterable<string>, plan: JsonPlan): 
  */
 export const jsonRow = (text: string, plan: JsonPlan, line: number, columnsBefore = 0): Row => {
   try {
-    return inLine(line, () => rowOf(entryIn(parseTypedJson(text), plan), text, line));
+    return inLine(line, () => rowOf(entryIn(parseTypedJson(text), plan), text, line, plan));
   } catch (error) {
     if (!(error instanceof JsonError)) throw error;
     const column = error.line === 1 ? columnsBefore + error.column : error.column;
@@ -62,7 +63,7 @@ const entryIn = (document: Json, { isBare, rows }: JsonPlan): JsonObject => {
   return isUuid ? { uuid, attributes: plainValues(attributes) } : { attributes: plainValues(json) };
 };
 
-const rowOf = (json: JsonObject, text: string, line: number): Row => {
+const rowOf = (json: JsonObject, text: string, line: number, { typedNames }: JsonPlan): Row => {
   const { attributes, hiddenValues, createdAt, modifiedAt, state, conflictOf, uuid: typed = null } = json;
   const stray = strayMember(json);
   if (stray !== undefined) throw unknownProperty(json, JSON.stringify(stray));
@@ -75,18 +76,22 @@ const rowOf = (json: JsonObject, text: string, line: number): Row => {
   if (state !== undefined && (uuid === undefined || typeof state !== "string"))
     throw new UnclearFile('has a "state" that is not a string or is not accompanied by a "uuid"');
   const formerOf = state === undefined && typeof conflictOf === "string" ? typedUuid(conflictOf) : undefined;
-  const isWhole = uuid !== undefined && state === undefined && hiddenValues === undefined && !formerOf;
-  const [, seconds, micros] = (isWhole && /^(.*)\.(\d{6})Z$/.exec(String(modifiedAt))) || [];
+  const isWhole = uuid !== undefined && state === undefined && !formerOf;
   // Most lines contain no null, so their attributes do not need to be copied.
   const present = /null|undefined/i.test(text) ? presentMembers(attributes) : attributes;
+  const isDocument = (name: string): boolean => !typedNames?.includes(name);
+  const values =
+    present === attributes
+      ? attributes
+      : mapMembers(present, (value, name) => (isDocument(name) ? withNulls(attributes[name] as Json) : value));
   const isEmptied = uuid === undefined && present !== attributes;
-  const since = micros === undefined ? undefined : Date.parse(`${seconds}Z`) * 1_000 + Number(micros);
+  const since = isWhole ? parseMicros(modifiedAt) : undefined;
   return {
     line,
     uuid: formerOf ?? uuid,
     isAddition: formerOf && true,
     // In a row without a UUID, null is treated like an empty CSV cell.
-    attributes: isEmptied ? { ...attributes, ...present } : present,
+    attributes: isEmptied ? { ...attributes, ...values } : values,
     identity: isEmptied ? JSON.stringify(present) : undefined,
     hiddenValues,
     exported: createdAt !== undefined && text.length >= LARGE_CHARACTERS_MIN ? true : undefined,

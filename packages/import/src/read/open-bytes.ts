@@ -1,4 +1,8 @@
+import { randomUUID } from "node:crypto";
 import type { ReadStream } from "node:fs";
+import { open, rm, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { createGunzip } from "node:zlib";
@@ -52,6 +56,43 @@ export const headOf = async (chunks: AsyncIterable<Uint8Array>, length: number):
     }
   }
   return { first, isWhole: bytes < length, all: all() };
+};
+
+/** The maximum number of bytes from a pipe that are held in memory. */
+const HELD_BYTES_MAX = 64 * 1024 * 1024;
+
+/** Reads a pipe to its end, so that it can be read several times. Long input is stored in a temporary file. */
+export const copyOf = async (
+  chunks: AsyncIterable<Uint8Array>,
+): Promise<{ read(): AsyncIterable<Uint8Array>; close(): void }> => {
+  const { first, isWhole, all } = await headOf(chunks, HELD_BYTES_MAX);
+  if (isWhole) return { read: () => Readable.from(first), close: () => undefined };
+  const path = join(tmpdir(), `concordat-import-${randomUUID()}`);
+  const file = await open(path, "wx+", 0o600);
+  const close = (): void => void file.close().catch(() => undefined);
+  try {
+    // Without a name, the file disappears even if the process is killed.
+    await rm(path);
+    await writeFile(file, all);
+  } catch (cause) {
+    close();
+    if (cause instanceof CommandError) throw cause;
+    const remedy = "Set TMPDIR to a directory with more disk space, or import a file instead.";
+    throw new CommandError(`Cannot store the piped input: ${systemReason(cause)}.`, {
+      code: "unreadable",
+      remedy,
+      cause,
+    });
+  }
+  async function* read(): AsyncGenerator<Uint8Array> {
+    for (let position = 0; ; ) {
+      const { buffer, bytesRead } = await file.read({ buffer: Buffer.allocUnsafe(64 * 1024), position });
+      if (bytesRead === 0) return;
+      position += bytesRead;
+      yield buffer.subarray(0, bytesRead);
+    }
+  }
+  return { read, close };
 };
 
 export const isGzip = (head: Uint8Array): boolean => head[0] === 0x1f && head[1] === 0x8b;

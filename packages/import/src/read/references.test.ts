@@ -167,12 +167,15 @@ it.each([
   ["1", "9"],
   ["1", "10"],
   ["0190f6e4-7d2a-7c3e-9f00-3a5b8c1d2e4f", "9"],
-])("warns about the raw key %s in invoice %s if --reference is forgotten", async (key, invoice) => {
+])("stops at the raw key %s in invoice %s if --reference is forgotten", async (key, invoice) => {
   const { load } = await open();
   await load(`id,name\n${key},Ada\n`, CUSTOMERS);
   await load(`id,to\n9,${key}\n`, INVOICES);
   const file = `id,to\n${invoice},${key}\n`;
   expect((await load(file, { ...INVOICES, dryRun: true })).warnings).toBeUndefined();
-  const { warnings } = await load(file, { kind: "invoice", dryRun: true });
-  expect(warnings).toEqual([expect.stringContaining("to=customer.")]);
+  await expect(load(file, { kind: "invoice" })).rejects.toHaveProperty(
+    "remedy",
+    expect.stringContaining("to=customer."),
+  );
+  await load(file, { kind: "invoice", text: ["to"], dryRun: true });
 });

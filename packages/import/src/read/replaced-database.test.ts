@@ -46,7 +46,7 @@ const openNode = async () => {
     };
     const opened = await openImport(file, { ...OPTIONS, textsAmong: async () => [] }, await target.schema());
     onTestFinished(() => opened.close());
-    return runImport({ ...target, sender }, opened, { ...OPTIONS, name: file, file, putsBack: true });
+    return runImport({ ...target, sender }, opened, { ...OPTIONS, name: file, file });
   };
   const countEntries = () => replica.status().totals.liveEntries;
   return { backUp, countEntries, importAround, importAll: () => importFile(replica, file, OPTIONS), writeRows };

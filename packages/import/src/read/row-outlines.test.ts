@@ -58,6 +58,8 @@ test.each<[JsonObject, true | undefined]>([
 ])("outlines find the same problem as whole rows in %o (CSV: %s)", async (unusual, isPart) => {
   const [outlined, whole] = [await compare(unusual, false, isPart), await compare(unusual, true, isPart)];
   expect(whole.textsSent.slice(0, 2)).toEqual([500, 500]);
-  expect(whole.sent.misfits.size + whole.sent.warnings.size + (whole.sent.failure ? 1 : 0)).toBe(1);
+  expect(
+    whole.sent.misfits.size + whole.sent.warnings.size + whole.sent.rawKeys.size + (whole.sent.failure ? 1 : 0),
+  ).toBe(1);
   expect(outlined.sent).toEqual(whole.sent);
 });

@@ -8,7 +8,7 @@ export type PostRows = (texts: readonly string[], areOutlines?: true) => Promise
 
 /**
  * Returns whether the node can tell from a row's UUID that the row is new. Rows without a UUID are matched by their
- * values, and the cells of an exported CSV row show whether the export was edited.
+ * values, and the edits in an exported CSV row are validated.
  */
 export const mayOutline = (row: Row, { isPlan, isTrial, references, timeZone }: Partial<ImportRequest>): boolean =>
   isPlan === true &&

@@ -11,10 +11,8 @@ it.each([2, 5, 30])("names the first line with an unquoted separator, if one in 
   expect(await values("id")).toEqual([]);
 });
 
-it.each([
-  ["the last column is empty", "id,street,town,note\n1,Lane,Porto,\n2,Quay, north,Porto,\n"],
-  ["a name was added to the header row", "id,street,town,extra\n1,Lane,Porto\n2,Quay, north,Porto\n"],
-])("warns about rows of unequal width if %s", async (_, file) => {
+it("warns about rows of unequal width if a name was added to the header row", async () => {
+  const file = "id,street,town,extra\n1,Lane,Porto\n2,Quay, north,Porto\n";
   const { load } = await openImporting();
   await expect(load(file.replaceAll("Porto", "4000"), {})).rejects.toThrow(/line 3 has more cells/);
   expect((await load(file, {})).warnings).toEqual([expect.stringMatching(/line 3 .*unquoted separator/)]);

@@ -75,7 +75,7 @@ describe.for(["CSV", "NDJSON"] as const)("an export as %s", (format) => {
     const { before, content, exported, load, replica, tea } = await openShop();
     const file = await exported(format);
     await replica.modify(tea, { price: 9, kilos: 9_000, tags: ["x"], prices: { small: 1 }, offer: undefined });
-    await load(file, {});
+    await load(file, { replace: true });
     expect(await content()).toEqual(before);
   });
 

@@ -29,7 +29,7 @@ export const verdictOf = (cell: Cell, base: Base | undefined, keepsEmpty: boolea
  * Returns the other representations that the same value may have in the merge base. A cell adopts the type of the
  * stored value, and LDIF turns a single value into an array once another entry has several values for that attribute.
  */
-const otherForms = (json: Json): readonly Json[] =>
+export const otherForms = (json: Json): readonly Json[] =>
   Array.isArray(json) ? json.slice(0, json.length === 1 ? 1 : 0) : [otherReading(json) ?? json, [json]];
 
 /** The maximum length of a spreadsheet cell. */

@@ -27,11 +27,3 @@ export const counterEdits = (schema: Schema, { uuid, base, attributes }: ImportR
     const from = Number(number);
     return Number.isNaN(from) ? [] : { name, cell: cellHashOf(uuid, name, base), from, to };
   });
-
-/**
- * Returns the baseline for calculating the increment of an edited counter, so that the edit is applied only once. The
- * baseline is the exported value if the cell or the counter still equals it. Otherwise, the baseline is the last
- * imported value.
- */
-export const countedFrom = ({ from, to }: CounterEdit, here: number, last = from): number =>
-  from === to || from === here ? from : last;

@@ -17,6 +17,8 @@ export interface ImportedLine {
   readonly since: number;
   /** Whether only the line's edits were written, rather than all of its values. */
   readonly isEdit: boolean;
+  /** Whether the values are a new write, as opposed to a copy of the values that the entry had at `since`. */
+  readonly isNewWrite?: boolean | undefined;
 }
 
 /**
@@ -53,7 +55,7 @@ export interface EntryNote {
    * cells. `isKeyless` is set if the row matched the existing entry without a key.
    */
   listed: (OfChange & { readonly prints: Readonly<Record<string, string>>; readonly isKeyless?: true })[];
-  /** The counter values imported from edited exports, so that importing the same file again adds nothing. */
+  /** The counter values from edited exports. Only old notes have them, because receipts have replaced them. */
   edits?: (OfChange & { readonly cell: string; readonly to: number })[] | undefined;
   /** The lines from export files that were applied to the entry, keyed by import. */
   lines?: Record<string, ImportedLine> | undefined;

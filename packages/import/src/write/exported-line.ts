@@ -1,8 +1,5 @@
-import type { Json } from "@concordat/json";
 import type { Verdict } from "./cell-verdict.js";
-import type { Cell } from "./cells.js";
 import type { ImportedLine } from "./entry-life.js";
-import { isEqual } from "./print.js";
 
 /** The write that produced the current value of an attribute, set element or map key. */
 export interface LastWrite {
@@ -10,9 +7,9 @@ export interface LastWrite {
   readonly isCreation: boolean;
   /** Whether an earlier import of the same file made the write. */
   readonly isOfFile: boolean;
-  /** The exported line from which the value was imported. `replaced` is the value that the import overwrote. */
+  readonly isOfRun: boolean;
+  /** The exported line from which the value was imported. */
   readonly line: ImportedLine | undefined;
-  readonly replaced: Json | undefined;
 }
 
 /**
@@ -20,24 +17,13 @@ export interface LastWrite {
  * in the database. A value's timestamp is normally the time at which it was written. For an imported value, the
  * timestamp of the exported line is used instead.
  */
-export const verdictByTime = (since: number, { file }: Cell, write: LastWrite): Verdict => {
-  const { micros, isCreation, line, replaced, isOfFile } = write;
+export const verdictByTime = (since: number, write: LastWrite): Verdict => {
+  const { micros, isCreation, line, isOfFile, isOfRun } = write;
   if (!(micros > since)) return "taken";
-  // A value that was written when the entry was created on this node also came from an export.
-  if (line === undefined) return isCreation ? "taken" : "kept";
-  if (line.since > since) return "kept";
-  if (line.since < since || !line.isEdit) return "taken";
-  if (isEqual(file, replaced)) return "kept";
-  return isOfFile ? "taken" : "contested";
-};
-
-/**
- * Returns whether a cell indicates that the export was edited. This is the case if the cell differs from a stored value
- * that either predates the export or was imported from another edited copy of it. It is also the case if the cell
- * equals a value that was written after the export, unless a revert wrote that value.
- */
-export const showsEdit = (since: number, { file, here }: Cell, write: LastWrite): boolean => {
-  const { micros, isCreation, line, replaced } = write;
-  if (isEqual(file, here)) return file !== undefined && micros > since && !isCreation && line?.isEdit !== false;
-  return !(micros > since) || (line?.since === since && !(line.isEdit && isEqual(file, replaced)));
+  // An entry that was created after the export is a copy, whose values may be older or newer than the line.
+  if (line === undefined) return isCreation ? "contested" : "kept";
+  if (line.since === since) return !line.isEdit || isOfFile ? "taken" : "contested";
+  if (isOfRun) return line.since < since ? "taken" : "kept";
+  // A later line is no proof of a later value, because its node may not have had this line's write.
+  return line.since < since && !line.isNewWrite ? "taken" : "contested";
 };

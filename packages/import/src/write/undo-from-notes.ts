@@ -16,6 +16,7 @@ import { type ImportNotes, withNotes } from "./import-notes.js";
 import { noteRevertedCounts, noteSubtracted } from "./noted-counts.js";
 import { changesOf, isCounter, placeOf } from "./places.js";
 import { isEqual } from "./print.js";
+import { readReceipts, writeReceipts } from "./receipts.js";
 
 type IsUndone = (run: string) => boolean;
 
@@ -114,6 +115,9 @@ class Undo {
     }
     if (isLeft) this.left.add(uuid);
     if (writes.size === 0) return;
+    const receipts = await readReceipts(transaction, uuid);
+    const standing = receipts.filter(({ run }) => !this.isUndone(run));
+    if (standing.length < receipts.length) await writeReceipts(transaction, uuid, standing);
     await transaction.modify(uuid, changesOf(life.schema, writes), { transform: "none" });
     this.restored.add(uuid);
   }

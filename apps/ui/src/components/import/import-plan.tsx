@@ -10,7 +10,6 @@ import {
   importCommand,
   outcomeNotes,
   remediesIn,
-  withChoice,
   withRemedy,
 } from "../../model/data/import-choices.js";
 import { formatCount } from "../../model/quantity.js";
@@ -45,7 +44,6 @@ export const ImportPlan = ({ file, choices, report, isStale, isRunning, onChoice
     if (document.activeElement === document.body) heading.current?.focus();
   }, [report]);
   const { format, outcome, rejection } = report ?? {};
-  const confirmed = outcome?.needsReplace ? withChoice(choices, "replace", "true") : choices;
   const action = outcome && importAction(outcome);
   const remedies = remediesIn(rejection?.remedy);
   const isBusy = isStale || isRunning;
@@ -76,10 +74,10 @@ export const ImportPlan = ({ file, choices, report, isStale, isRunning, onChoice
       {format && <Format format={format} isOpen={rejection !== undefined || outcome?.edits.length === 0} />}
       {action !== undefined && (
         <div class="import-confirm">
-          <Button variant="primary" aria-disabled={isBusy} onClick={() => isBusy || onConfirm(confirmed)}>
+          <Button variant="primary" aria-disabled={isBusy} onClick={() => isBusy || onConfirm(choices)}>
             {action}
           </Button>
-          {!command.isProgram && <CommandLine command={importCommand(file, confirmed, command.suffix)} />}
+          {!command.isProgram && <CommandLine command={importCommand(file, choices, command.suffix)} />}
         </div>
       )}
     </section>
@@ -107,11 +105,6 @@ const Summary = ({ outcome, format, choices }: SummaryProps) => {
       <Figures
         counts={{ New: created, Updated: updated, Unchanged: unchanged, Skipped: skipped.changed + skipped.deleted }}
       />
-      {outcome.needsReplace && (
-        <Callout tone="warning">
-          This export has not been edited, so importing it reverts the changes that were made since the export.
-        </Callout>
-      )}
       {outcome.undeclaredWarnings?.map((warning) => (
         <Callout key={warning} tone="warning">
           {warning}

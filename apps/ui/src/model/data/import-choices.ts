@@ -8,7 +8,7 @@ import { formatCount, formatEntries } from "../quantity.js";
  */
 export type ImportChoices = readonly (readonly [flag: string, value: string])[];
 
-const SWITCHES = ["no-key", "no-kind", "no-area", "restart", "replace", "bare"];
+const SWITCHES = ["no-key", "no-kind", "no-area", "restart", "replace", "keep-changes", "bare"];
 
 /** The groups of mutually exclusive flags. */
 const ALTERNATIVES = [
@@ -87,8 +87,8 @@ export const importAction = ({ created, updated }: Pick<UploadOutcome, "created"
 
 /** Returns whether two import plans for the same file would write the same rows and overwrite the same values. */
 export const isSamePlan = (one: UploadOutcome | undefined, other: UploadOutcome | undefined): boolean => {
-  const effectOf = ({ created, updated, needsReplace, replacedHash }: UploadOutcome): string =>
-    JSON.stringify([created, updated, needsReplace, replacedHash]);
+  const effectOf = ({ created, updated, replacedHash }: UploadOutcome): string =>
+    JSON.stringify([created, updated, replacedHash]);
   return one !== undefined && other !== undefined && effectOf(one) === effectOf(other);
 };
 
@@ -102,6 +102,6 @@ export const outcomeNotes = (outcome: UploadOutcome): readonly string[] => {
     key !== undefined && updated + unchanged > 0 && `Rows are matched to entries by ${key}.`,
     skipped.changed > 0 && `${were(skipped.changed)} changed in the database in the meantime. ${overwrite}`,
     skipped.deleted > 0 && `${were(skipped.deleted)} deleted in the meantime. ${overwrite}`,
-    missing > 0 && `${were(missing)} in an earlier import, but not in this file. An import never deletes entries.`,
+    missing > 0 && `${were(missing)} not in this file. An import never deletes entries.`,
   ].filter((note) => note !== false);
 };

@@ -56,7 +56,9 @@ export const isSubtracted = async (
 ): Promise<boolean> => {
   const state = await ownTransaction(transaction).stateOf(uuid);
   const rows = countedRowsOf(state?.attributes.get(attribute) ?? {});
-  const name = countNameOf(transactionIdOf(changeId));
+  // An import's running total has the time of its change as the step.
+  const ofTotal = [...rows.keys()].find((key) => key.startsWith("+revert ") && key.endsWith(` ${changeId.ts} 1`));
+  const name = ofTotal?.slice(1, -" 1".length) ?? countNameOf(transactionIdOf(changeId));
   let turn = 0;
   while (rows.has(`+${name} ${turn + 1}`)) turn += 1;
   return isUndoneAt(turn);

@@ -1,0 +1,82 @@
+// An import writes only what the file says, or writes nothing.
+import { defineKinds } from "@concordat/replica";
+import { memoryStorage } from "@concordat/storage";
+import { expect, test } from "vitest";
+import { openImporting } from "./testing/importing-replica.js";
+
+const kinds = defineKinds({
+  item: {
+    id: { type: "integer", unique: true },
+    name: { type: "string", unique: true },
+    amount: { type: "number" },
+    tags: { type: "string", merge: "set" },
+    details: { type: "json" },
+  },
+});
+const ITEMS = { kind: "item", key: "id" };
+
+/** Returns a file with more rows than one batch has. */
+const longFile = (nameOf: (id: number) => string): string =>
+  `id,name\n${Array.from({ length: 520 }, (_, id) => `${id},${nameOf(id)}\n`).join("")}`;
+
+test.for([
+  ["a first table", "id,name\n1,Ann\n2,Bob\n\nid,name,amount\n3,Cy,1\n4,Di,2\n", "look like another table"],
+  ["a row that is too wide", "id,name,amount\n1,Ann,\n2,Bob, Jr,\n", "line 3 has 4 cells"],
+  ["a repeated key", '[{"attributes":{"id":1,"name":"a"}},\n{"attributes":{"id":1,"name":"b"}}]', "same id"],
+  ["a PostgreSQL array", "id,tags\n1,{vip}\n", "PostgreSQL array"],
+  [
+    "a stray quotation mark",
+    'id\tname\tamount\n1\t"Mug\t1\n2\tTray 12"\t2\n3\tCup\t3\n',
+    "line 2 has a quotation mark",
+  ],
+  ["a duplicate in a later batch", longFile((id) => `n${id % 510}`), "line 512 was rejected"],
+] as const)("%s stops the import before its first write", async ([, text, message]) => {
+  const { content, load } = await openImporting(kinds);
+  await expect(load(text, ITEMS)).rejects.toThrow(message);
+  expect(await content()).toEqual([]);
+});
+
+test("a unique value can pass to a row in a later batch", async () => {
+  const { load } = await openImporting(kinds);
+  await load(
+    longFile((id) => `n${id}`),
+    ITEMS,
+  );
+  const shifted = longFile((id) => (id === 0 ? "new" : `n${id - 1}`));
+  for (const dryRun of [true, false]) expect(await load(shifted, { ...ITEMS, dryRun })).toMatchObject({ updated: 520 });
+});
+
+test("a declaration beats a guess", async () => {
+  const { load, values } = await openImporting(kinds);
+  await load('id;name;amount\n01;"""1984""";+30,99\n2;NULL;,5\n3;="";07\n4;--;−2\n', { ...ITEMS, decimal: "comma" });
+  expect(await values("id", "name", "amount")).toEqual(['1 "1984" 30.99', "2  0.5", "3  7", "4 -- -2"]);
+});
+
+test.for(['id,details\n1,"{""limit"":null}"\n', '[{"attributes":{"id":1,"amount":null,"details":{"limit":null}}}]'])(
+  "a null inside a document is kept: %j",
+  async (text) => {
+    const { load, replica } = await openImporting(kinds);
+    await load(text, ITEMS);
+    expect((await replica.list()).entries[0]?.attributes).toEqual({ kind: "item", id: 1, details: { limit: null } });
+  },
+);
+
+test("the reads of a small import do not grow with the database", async () => {
+  const countReads = async (entries: number): Promise<number> => {
+    const { load, replica } = await openImporting(kinds, memoryStorage());
+    await replica.transact(async (tx) => {
+      for (let id = 0; id < entries; id += 1) await tx.create({ kind: "item", id, name: `n${id}` });
+    });
+    let count = 0;
+    const { entries: scan } = replica;
+    replica.entries = async function* (...given) {
+      for await (const entry of scan.apply(replica, given)) {
+        count += 1;
+        yield entry;
+      }
+    };
+    expect(await load("id,name\n1,one\n2,two\n", ITEMS)).toMatchObject({ updated: 2, missing: entries - 2 });
+    return count;
+  };
+  expect(await countReads(3_000)).toBe(await countReads(1_500));
+});
