@@ -3,6 +3,7 @@ import { type Replica, type ReplicaSource, SILENT_LOG } from "@concordat/replica
 import { findInternals } from "@concordat/replica/internal";
 import { Hono } from "hono";
 import { HTTP_LIMITS } from "./request/http-limits.js";
+import { largeBodiesInTurn } from "./request/large-bodies.js";
 import { expectWholeAddress } from "./request/request-address.js";
 import { requestTiming } from "./request/request-timing.js";
 import type { ApiContext, ApiOptions } from "./routes/api-context.js";
@@ -89,6 +90,7 @@ const createRoutes = (options: ApiOptions, stopping?: AbortSignal): Hono => {
     await next();
   });
   registerTokenWait(app, context);
+  app.use(largeBodiesInTurn);
   registerEntriesRoutes(app, context);
   registerEntryRoutes(app, context);
   registerTransactionsRoute(app, context);

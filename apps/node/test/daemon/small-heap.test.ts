@@ -15,7 +15,7 @@ it("a daemon with the smallest supported heap rejects a transaction with too man
       body: JSON.stringify({ operations: Array.from({ length: count }, () => ({ op: "create", attributes })) }),
     });
   const { status, body } = await send(10_000);
-  expect([status, JSON.parse(body).type]).toEqual([413, "urn:concordat:error:body_too_large"]);
+  expect([status, JSON.parse(body).type]).toEqual([413, "urn:concordat:error:entry_too_large"]);
   expect((await send(100)).status).toBe(200);
   expect((await node.status()).totals.liveEntries).toBe(100);
 });

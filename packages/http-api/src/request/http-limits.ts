@@ -6,6 +6,12 @@ export const HTTP_LIMITS = {
    * in the body. A single value may contain 262,144 arrays and objects.
    */
   bodyContainersMax: 524_288,
+  /** A larger body waits for its turn. */
+  smallBodyBytesMax: 64 * 1024,
+  /** The number of large bodies that a process holds at once. */
+  largeBodiesMax: 4,
+  /** A large body is rejected if no byte of it arrives for this long, so that a stalled upload frees its place. */
+  bodyIdleMsMax: 10_000,
   /** The default number of seconds that a request waits for the write identified by its consistency token. */
   waitDefaultS: 10,
   waitMaxS: 60,

@@ -1,10 +1,9 @@
 import { problemOfError } from "@concordat/json";
 import { ReplicaError, readAhead, type Transaction } from "@concordat/replica";
-import { heapLimitBytes, prepareUndelete } from "@concordat/replica/internal";
+import { prepareUndelete } from "@concordat/replica/internal";
 import type { Hono } from "hono";
 import { writerOf } from "../actor/request-actor.js";
 import type { EntryOperation } from "../entry/entry-operation.js";
-import { expectFitsInHeap } from "../entry/memory-budget.js";
 import { applyOperation, type OperationResult, writeHeaders } from "../entry/write-entry.js";
 import { readJsonBody } from "../request/request-body.js";
 import type { ApiContext } from "./api-context.js";
@@ -41,7 +40,6 @@ const applyAll = async (
     transaction,
     operations.flatMap(({ uuid }) => uuid ?? []),
   );
-  await expectFitsInHeap(transaction, operations, heapLimitBytes());
   for (const [index, operation] of operations.entries()) results.push(await applyAt(transaction, operation, index));
 };
 

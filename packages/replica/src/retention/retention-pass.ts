@@ -86,7 +86,7 @@ export class RetentionPass {
     for (const { deletions } of batch.transactions) {
       await pause();
       const bytesBefore = historyBytes(database());
-      const options = { actor: ACTOR, readsStore: true };
+      const options = { actor: ACTOR, readsStore: true, isBounded: true };
       const { result } = await writable().transact((transaction) => this.#delete(transaction, deletions), options);
       for (const { rule } of result) this.deleted.set(rule.kind, (this.deleted.get(rule.kind) ?? 0) + 1);
       spendHistory(job, historyBytes(database()) - bytesBefore);

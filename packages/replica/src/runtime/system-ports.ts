@@ -3,7 +3,6 @@ import { performance } from "node:perf_hooks";
 import process from "node:process";
 import zlib from "node:zlib";
 import type { Clock, Crc32, CreateHash, Log, Random } from "../api/ports.js";
-import { type HeapFacts, oldSpaceBytes } from "./old-space.js";
 import { onAbort } from "./on-abort.js";
 
 /** Prints warnings for an application that has no log. */
@@ -64,26 +63,12 @@ export const systemHash: CreateHash = Object.assign(
 
 export const systemCrc32: Crc32 = zlib.crc32;
 
-let knownHeapBytes: number | undefined;
-
 /**
- * Returns how many bytes of long-lived objects the JavaScript heap can hold, or infinity if there is no limit. The
- * module `node:v8` is loaded on the first call, because most processes never need it.
+ * Returns the limit of the JavaScript heap, or infinity if there is none. The module `node:v8` is loaded on the first
+ * call, because most processes never need it.
  */
-export const heapLimitBytes = (): number => {
+export const heapLimitBytes = (): number =>
   // Bun's heap has no limit, and the number that Bun reports depends on the memory that it has used so far.
-  knownHeapBytes ??= process.versions.bun ? Number.POSITIVE_INFINITY : oldSpaceBytes(readHeapFacts());
-  return knownHeapBytes;
-};
-
-const readHeapFacts = (): HeapFacts => ({
-  reportedBytes: process.getBuiltinModule("node:v8").getHeapStatistics().heap_size_limit,
-  options: [process.env.NODE_OPTIONS ?? "", ...process.execArgv],
-  get memoryBytes() {
-    // Deno asks for a permission to read the size of the memory, so it is read only if an option needs it.
-    const totalBytes = process.getBuiltinModule("node:os").totalmem();
-    return Math.min(totalBytes, process.constrainedMemory() || totalBytes);
-  },
-  workerYoungMib: process.getBuiltinModule("node:worker_threads").resourceLimits?.maxYoungGenerationSizeMb,
-  v8Major: Number.parseInt(process.versions.v8, 10),
-});
+  process.versions.bun
+    ? Number.POSITIVE_INFINITY
+    : process.getBuiltinModule("node:v8").getHeapStatistics().heap_size_limit;

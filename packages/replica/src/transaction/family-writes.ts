@@ -41,19 +41,26 @@ export const placeChild = async (transaction: FamilyTransaction, uuid: Uuid, nam
  * Applies the `belongs` rules at the end of a transaction. If the transaction has set a child's parent, the child moves
  * to that parent's area. A cascading deletion removes the children that are stored on this node.
  *
+ * @returns the entries that refer to a deleted entry, if a cascade had to load them.
  * @throws ReplicaError `invalid_change` if the transaction puts a child in a different area from its parent.
  */
-export const completeFamilies = async (transaction: FamilyTransaction): Promise<void> => {
+export const completeFamilies = async (transaction: FamilyTransaction): Promise<ReadonlySet<Uuid> | undefined> => {
   const { area, batch, written } = transaction;
   if (area !== undefined) for (const uuid of [...written.keys()]) await followParent(transaction, uuid, area);
+  const deleted = deletedBy(transaction);
+  const mayCascade = deleted.size > 0 && [...parentRulesOf(batch.database).values()].some(({ cascades }) => cascades);
+  return mayCascade ? deleteChildren(transaction, deleted) : undefined;
+};
+
+/** Returns the entries that a transaction has deleted so far. */
+export const deletedBy = ({ batch, written }: FamilyTransaction): Set<Uuid> => {
   const deleted = new Set<Uuid>();
   for (const state of written.values()) {
     // A receipt is a tombstone that was never live, so it has no children.
-    const isNewReceipt = isBookkeeping(state) && batch.visible(state.uuid) === undefined;
-    if (state.kind === "tombstone" && !isNewReceipt) deleted.add(state.uuid);
+    if (state.kind === "tombstone" && !(isBookkeeping(state) && batch.visible(state.uuid) === undefined))
+      deleted.add(state.uuid);
   }
-  if (deleted.size > 0 && [...parentRulesOf(batch.database).values()].some(({ cascades }) => cascades))
-    await deleteChildren(transaction, deleted);
+  return deleted;
 };
 
 const followParent = async (transaction: FamilyTransaction, uuid: Uuid, attribute: string): Promise<void> => {
@@ -91,8 +98,11 @@ const topmostAncestor = async (transaction: FamilyTransaction, entry: EntryState
   return topmost;
 };
 
-/** Deletes descendants level by level. A site skips the children that it is not allowed to write. */
-const deleteChildren = async (transaction: FamilyTransaction, roots: Set<Uuid>): Promise<void> => {
+/**
+ * Deletes descendants level by level, and returns all referrers that it has found. A site skips the children that it is
+ * not allowed to write.
+ */
+const deleteChildren = async (transaction: FamilyTransaction, roots: Set<Uuid>): Promise<Set<Uuid>> => {
   const { batch, changeId, written } = transaction;
   const { database } = batch;
   // A lost child would survive its parent.
@@ -101,9 +111,12 @@ const deleteChildren = async (transaction: FamilyTransaction, roots: Set<Uuid>):
   let deleted = roots;
   // The reference rows do not yet reflect this transaction, or earlier transactions in the same commit.
   const uncommitted = [...batch.staged().keys(), ...written.keys()];
+  const referrers = new Set<Uuid>();
   while (deleted.size > 0) {
     const parents = deleted;
-    const candidates = [...new Set([...(await batch.referrersOf([...parents])), ...uncommitted])];
+    const found = await batch.referrersOf([...parents]);
+    for (const uuid of found) referrers.add(uuid);
+    const candidates = [...new Set([...found, ...uncommitted])];
     await batch.load(candidates);
     deleted = new Set();
     for (const uuid of candidates) {
@@ -115,6 +128,7 @@ const deleteChildren = async (transaction: FamilyTransaction, roots: Set<Uuid>):
       deleted.add(uuid);
     }
   }
+  return referrers;
 };
 
 const isWrittenBy = (value: { readonly changeId: ChangeId } | undefined, changeId: ChangeId): boolean =>

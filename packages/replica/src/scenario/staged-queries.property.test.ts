@@ -1,0 +1,88 @@
+// Repeats queries between the writes of one large transaction, which makes it follow them instead of starting again.
+import { memoryStorage } from "@concordat/storage";
+import fc from "fast-check";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { defineKinds, type KindReplica, openReplica, type Uuid } from "../index.js";
+import { WrittenEntries } from "../query/written-entries.js";
+import { countingStorage, readsOf } from "../testing/counted-reads.js";
+
+const kinds = defineKinds({
+  task: {
+    area: { type: "string", index: true },
+    code: { type: "string", index: true },
+    points: { type: "integer", ordered: true },
+  },
+});
+
+interface Task {
+  readonly area: string;
+  readonly points: number;
+}
+
+const times = <T>(length: number, make: (at: number) => T): T[] => Array.from({ length }, (_, at) => make(at));
+const task = fc.record({ area: fc.constantFrom("north", "south"), points: fc.nat(9) });
+
+test("counts and pages agree with a plain list after each write", async () => {
+  const step = fc.record({ write: fc.constantFrom("create", "modify", "modify", "delete"), at: fc.nat(), task });
+  const tasks = fc.array(task, { maxLength: 40, size: "max" });
+  const steps = fc.array(step, { minLength: 30, maxLength: 50 });
+  await fc.assert(
+    fc.asyncProperty(tasks, steps, async (stored, writes) => {
+      const db = await openReplica({ storage: memoryStorage(), kinds });
+      const model = new Map<Uuid, Task>();
+      for (const one of stored) model.set(await db.kinds.task.create({ ...one }), one);
+      await db.transact(async ({ kinds }) => {
+        for (const [number, { write, at, task }] of writes.entries()) {
+          const uuid = write === "create" ? undefined : [...model.keys()][at % model.size];
+          if (uuid === undefined) model.set(await kinds.task.create({ ...task }), task);
+          else if (write === "delete") await kinds.task.delete(uuid).then(() => model.delete(uuid));
+          else await kinds.task.modify(uuid, { ...task }).then(() => model.set(uuid, task));
+          if (number % 3 === 1) continue;
+
+          const high = [...model].filter(([, { points }]) => points >= 3);
+          expect(await kinds.task.count({ points: { gte: 3 } })).toBe(high.length);
+          const equal = [...model.values()].filter(({ points }) => points === task.points);
+          expect(await kinds.task.count({ points: task.points })).toBe(equal.length);
+          const sorted = high.sort(([a, one], [b, other]) => one.points - other.points || (a < b ? -1 : 1));
+          const options = { where: { points: { gte: 3 } }, orderBy: "points", limit: 3 } as const;
+          const first = await kinds.task.query(options);
+          const second = first.next ? await kinds.task.query({ ...options, after: first.next }) : { entries: [] };
+          const found = [...first.entries, ...second.entries].map((entry) => entry.uuid);
+          expect(found).toEqual(sorted.slice(0, 6).map(([one]) => one));
+          const lowest = await kinds.task.query({ limit: 2 });
+          expect(lowest.entries.map((entry) => entry.uuid)).toEqual([...model.keys()].sort().slice(0, 2));
+        }
+      });
+      await db.close();
+    }),
+    { numRuns: 30 },
+  );
+}, 120_000);
+
+type Tasks = KindReplica<typeof kinds>["kinds"]["task"];
+
+test.for<[string, (tasks: Pick<Tasks, "count" | "first">, at: number) => Promise<unknown>]>([
+  [
+    "a lookup whose first condition matches every entry",
+    (tasks, at) => tasks.first({ where: { area: "north", code: `c${at}` } }),
+  ],
+  ["a count of one value", (tasks, at) => tasks.count({ code: `c${at}` })],
+  ["a count of all entries", (tasks) => tasks.count({ area: "north" })],
+  ["a sorted query", (tasks) => tasks.first({ orderBy: "points", reverse: true })],
+])("%s examines only a few of the transaction's writes", async ([, read]) => {
+  const db = await openReplica({ storage: countingStorage(), kinds });
+  onTestFinished(() => db.close());
+  await Promise.all(times(300, (at) => db.kinds.task.create({ area: "north", code: `c${at}`, points: at })));
+  const examine = vi.spyOn(WrittenEntries.prototype, "stateOf");
+  onTestFinished(() => examine.mockRestore());
+  const { entries } = await readsOf(() =>
+    db.transact(async ({ kinds }) => {
+      for (let at = 0; at < 300; at += 1) {
+        await read(kinds.task, at);
+        await kinds.task.create({ area: "north", code: `c${at}`, points: at });
+      }
+    }),
+  );
+  // Examining every write in each call would take 45,000 steps.
+  expect(examine.mock.calls.length + entries).toBeLessThan(9_000);
+});
