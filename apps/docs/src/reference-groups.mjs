@@ -27,8 +27,6 @@ export const REPLICA_MEMBERS = {
     "retention",
     "runRetention",
     "renewServerUuid",
-    "raiseServerLimit",
-    "enableCompactCounters",
     "acknowledgeLoss",
     "close",
   ],

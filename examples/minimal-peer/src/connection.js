@@ -1,7 +1,7 @@
 import { constants, X509Certificate } from "node:crypto";
 import { connect, createServer } from "node:tls";
 import { Refused } from "./message-pack.js";
-import { error, hello, REPLY_BYTES_MAX, REQUEST_BYTES_MAX, readMessage, TYPE } from "./messages.js";
+import { error, hello, MINOR, REPLY_BYTES_MAX, REQUEST_BYTES_MAX, readMessage, TYPE } from "./messages.js";
 import { isWrong } from "./wrong.js";
 
 /* Transport and frames: docs/internals/protocol.md, sections 1 and 2. */
@@ -106,6 +106,8 @@ class Connection {
     if (theirs === undefined)
       throw new Error("The peer closed the connection before Hello. It may not accept this certificate.");
     if (waits) await this.send(hello(replica));
+    if (theirs.minor < MINOR && !isWrong("any-minor"))
+      throw new Refused("version", `Protocol 1.${theirs.minor} is not supported. Upgrade to protocol 1.${MINOR}.`);
     if (theirs.server === replica.server) throw new Error("The peer has the same server UUID as this replica.");
     return theirs;
   }

@@ -42,7 +42,13 @@ const mergeElements = (left, right) => {
   return left.present ? left : right;
 };
 
+const mergeClientRows = (left, right) => {
+  const order = isWrong("latest-client-row") ? 0 : left.step - right.step || left.total - right.total;
+  return (order || compareChanges(left, right)) > 0 ? left : right;
+};
+
 const mergeTotals = (left, right, server) => {
+  if ("client" in left) return mergeClientRows(left, right);
   if (left.ts !== right.ts) return left.ts > right.ts ? left : right;
   const isSame = left.increments === right.increments && left.decrements === right.decrements;
   return isSame ? left : duplicate({ server, ts: left.ts });

@@ -30,13 +30,24 @@ const READ = {
     return Object.keys(visible).length > 0 ? visible : undefined;
   },
   counter: (totals, states) => {
-    const own = [...totals.values()].map(({ increments, decrements }) => increments - decrements);
-    const rows = decodeVersions(states.get("x.concordat/counted"))
-      .flat()
-      .sort(([, leftStep, leftAmount], [, rightStep, rightAmount]) => leftStep - rightStep || leftAmount - rightAmount);
+    const own = [...totals.values()].filter((row) => !("client" in row)).map((row) => row.increments - row.decrements);
+    const clients = [...totals.values()].filter((row) => "client" in row);
+    const rows = [...readCountedRows(states), ...clients.map(({ client, step, total }) => [`+${client}`, step, total])];
+    rows.sort(
+      ([, leftStep, leftAmount], [, rightStep, rightAmount]) => leftStep - rightStep || leftAmount - rightAmount,
+    );
     const counted = new Map(rows.map(([key, , amount]) => [key, amount]));
     return [...own, ...counted.values()].reduce((sum, amount) => sum + amount, readCounterStart(states));
   },
+};
+
+/** Returns the rows of `x.concordat/counted`. The rows that cancel clients' totals all come from one version (8.4). */
+const readCountedRows = (states) => {
+  const versions = decodeVersions(states.get("x.concordat/counted"));
+  if (!versions.flat().some(([key]) => key.startsWith("!"))) return versions.flat();
+  const stepOf = (rows) => rows.find(([key]) => key === "")?.[1] ?? 0;
+  const [chosen] = versions.toSorted((left, right) => stepOf(right) - stepOf(left));
+  return versions.flatMap((rows) => rows.filter(([key]) => rows === chosen || (key !== "" && !key.startsWith("!"))));
 };
 
 /** Returns the integer that was last assigned to a counter, minus the increments that the assignment replaced. */

@@ -1,5 +1,5 @@
 import { compareChanges, knows } from "./merge.js";
-import { array, boolean, bytesOf, integer, map, nil, Reader, Refused, uuid } from "./message-pack.js";
+import { array, boolean, bytesOf, hexOf, integer, map, nil, Reader, Refused, text, uuid } from "./message-pack.js";
 
 /*
  * Entry records: docs/internals/protocol.md, section 5.
@@ -9,7 +9,9 @@ import { array, boolean, bytesOf, integer, map, nil, Reader, Refused, uuid } fro
  *
  *     entry   { uuid, created: { server, ts }, conflictOf, deletion: versions or undefined, attributes: Map }
  *     states  a Map from merge type to state: versions (register), a Map by element (set),
- *             a Map from key to versions (map), or a Map by server (counter)
+ *             a Map from key to versions (map), or a Map of rows (counter)
+ *     row     { ts, increments, decrements } under its server, or { server, ts, client, step, total } under "~" and the
+ *             client's name in hex, which sorts after every server
  *
  * This peer treats a merge type that an application defines as a register.
  */
@@ -74,6 +76,15 @@ export const readRecord = (bytes, servers, latest) => {
     }
     return versions;
   };
+  const counterRow = () => {
+    const parts = reader.array();
+    if (parts !== 4 && parts !== 6) shape("Expected a counter's row.");
+    const [whose, ts] = [server(), time()];
+    if (parts === 4) return [whose, { ts, increments: reader.integer(), decrements: reader.integer() }];
+    const [client, step, isNegative, amount] = [reader.text(), reader.integer(), reader.boolean(), reader.integer()];
+    if (client === "" || (isNegative && amount === 0)) shape("A client's row has an empty name or a negative zero.");
+    return [`~${hexOf(client)}`, { server: whose, ts, client, step, total: isNegative ? -amount : amount }];
+  };
   const some = (count) => count || shape("An attribute state is empty.");
   const READ = {
     register,
@@ -103,11 +114,10 @@ export const readRecord = (bytes, servers, latest) => {
       const totals = new Map();
       let before = "";
       for (let count = some(reader.array()); count > 0; count -= 1) {
-        reader.arrayOf(4);
-        const whose = server();
-        if (whose <= before) shape("A counter's servers are out of order.");
-        totals.set(whose, { ts: time(), increments: reader.integer(), decrements: reader.integer() });
-        before = whose;
+        const [key, row] = counterRow();
+        if (key <= before) shape("A counter's rows are out of order.");
+        totals.set(key, row);
+        before = key;
       }
       return totals;
     },
@@ -154,6 +164,11 @@ export const readRecord = (bytes, servers, latest) => {
 
 const sorted = (entries) => [...entries].sort(([left], [right]) => (left < right ? -1 : 1));
 
+const counterCells = ({ increments, decrements, client, step, total }) =>
+  client === undefined
+    ? [integer(increments), integer(decrements)]
+    : [text(client), integer(step), boolean(total < 0), integer(Math.abs(total))];
+
 /** Encodes an entry record. `indexOf` returns the index of a server in the stream's server table. */
 export const writeRecord = ({ uuid: id, created, conflictOf, deletion, attributes }, indexOf) => {
   const change = ({ server, ts }) => array(integer(indexOf(server)), integer(ts));
@@ -176,8 +191,8 @@ export const writeRecord = ({ uuid: id, created, conflictOf, deletion, attribute
     map: (keys) => map([...keys].map(([key, versions]) => [key, register(versions)])),
     counter: (totals) =>
       array(
-        ...sorted(totals).map(([server, { ts, increments, decrements }]) =>
-          array(integer(indexOf(server)), integer(ts), integer(increments), integer(decrements)),
+        ...sorted(totals).map(([key, { server = key, ts, ...row }]) =>
+          array(integer(indexOf(server)), integer(ts), ...counterCells(row)),
         ),
       ),
   };
@@ -205,7 +220,7 @@ export const serversIn = ({ created, deletion, attributes }) => {
     for (const [kind, state] of kinds) {
       if (kind === "map") for (const some of state.values()) versions(some);
       else if (kind === "set") for (const { server } of state.values()) found.add(server);
-      else if (kind === "counter") for (const server of state.keys()) found.add(server);
+      else if (kind === "counter") for (const [key, { server = key }] of state) found.add(server);
       else versions(state);
     }
   }

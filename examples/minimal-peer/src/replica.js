@@ -185,6 +185,7 @@ export class Replica {
 
 /** Returns whether a simulated bug makes the supplier overlook a change. */
 const isOverlooked = (entry, change) => {
+  if ("client" in change) return isWrong("omits-clients");
   if (entry.deletion?.includes(change)) return isWrong("omits-deletions");
   return isRemoval(change) ? isWrong("omits-removals") : "increments" in change && isWrong("omits-counters");
 };

@@ -72,6 +72,14 @@ describe.each(Object.entries(CHECKS))("%s", (name, check) => {
   test.each(file(name).vectors)("$name: $meaning", check);
 });
 
+describe("rows of clients", () => {
+  const clients = file("compact-counters");
+  test.each(clients.vectors)("entry $name: $meaning", (vector) => expectOutcome(vector, READ.entry, true));
+  describe.each(["merges", "selections", "reads"])("%s", (name) => {
+    test.each(clients[name])("$name: $meaning", CHECKS[name]);
+  });
+});
+
 test.each(Object.entries(FAILS_VECTORS))("the simulated bug %s fails a vector in %s.json", async (wrong, name) => {
   beWrong(wrong);
   onTestFinished(() => beWrong(undefined));

@@ -24,7 +24,6 @@ export {
 export {
   type AnnouncedLimits,
   type AnnouncedSuccessor,
-  type AttributeRules,
   type Begin,
   type Blame,
   type Changed,

@@ -20,7 +20,7 @@ import { readStream, type Stream } from "./stream.js";
 import { violation } from "./violation.js";
 import type { Connection } from "./wire.js";
 
-export type AskingOptions = Partial<Pick<OwnHello, "domain" | "features" | "replyFrameBytesMax" | "more">>;
+export type AskingOptions = Partial<Pick<OwnHello, "minor" | "domain" | "features" | "replyFrameBytesMax" | "more">>;
 
 /** A connection on which the runner is the consumer and the peer under test is the supplier. */
 export class Asking {

@@ -34,7 +34,7 @@ export interface Part {
   readonly present?: boolean;
   readonly element?: string;
   readonly totals?: readonly number[];
-  /** Set in a client's row of a compact counter. See section 13.16 of the protocol. */
+  /** Set in a client's row of a counter. See section 8.4 of the protocol. */
   readonly client?: { readonly name: string; readonly step: number; readonly total: number };
 }
 

@@ -32,15 +32,16 @@ export const TYPE = {
   error: 31,
 } as const;
 
+/** The minor version of the protocol, from section 12. */
+export const MINOR = 1;
+
 /** The features that a `Hello` can announce, from section 13 of the protocol. */
 export const FEATURE = {
   ahead: "ahead",
-  compactCounters: "compact-counters",
   crc32: "crc32",
   deflate: "deflate",
   follow: "follow",
   progress: "progress",
-  quiet: "quiet",
   site: "site",
   vectorPages: "vector-pages",
 } as const;
@@ -76,6 +77,7 @@ export const expectType = (said: ReceivedMessage | undefined, type: number, afte
 };
 
 export interface ReceivedHello {
+  readonly minor: number;
   readonly domain: string;
   readonly server: string;
   readonly features: readonly string[];
@@ -91,13 +93,13 @@ export const helloOf = (said: ReceivedMessage): ReceivedHello => {
     said,
     7,
   );
-  integerOf(minor, "hello.minor");
   textOf(software, "hello.software", 255);
   integerOf(clock, "hello.clock");
   const announced = elementsOf(features, 0, "hello.features").map((item) => textOf(item, "a feature", 255));
   must(announced.length <= 64, `the peer announced ${announced.length} features, but the limit is 64`);
   const [requestFrameBytesMax = 0] = elementsOf(limits, 3, "hello.limits").map((item) => integerOf(item, "a limit"));
   return {
+    minor: integerOf(minor, "hello.minor"),
     domain: hexOfLength(domain, 16, "hello.domain"),
     server: hexOfLength(server, 16, "hello.server"),
     features: announced,
@@ -108,6 +110,7 @@ export const helloOf = (said: ReceivedMessage): ReceivedHello => {
 };
 
 export interface OwnHello {
+  readonly minor?: number;
   readonly domain: string;
   readonly server: string;
   readonly clockMicros: number;
@@ -121,9 +124,16 @@ export const helloMessage = (hello: OwnHello): Uint8Array => {
   const { domain, server, clockMicros, features = [], replyFrameBytesMax = 8 * 1024 * 1024, more = [] } = hello;
   const limits = [64 * 1024, replyFrameBytesMax, 4 * 1024 * 1024];
   const identity = [hexToBytes(domain), hexToBytes(server)];
-  // A node with compact counters rejects a partner that does not announce them.
-  const announced = [...features, FEATURE.compactCounters];
-  return message(TYPE.hello, 0, "concordat conformance", ...identity, clockMicros, announced, limits, ...more);
+  return message(
+    TYPE.hello,
+    hello.minor ?? MINOR,
+    "concordat conformance",
+    ...identity,
+    clockMicros,
+    features,
+    limits,
+    ...more,
+  );
 };
 
 export interface VectorRow {

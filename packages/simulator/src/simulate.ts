@@ -62,7 +62,7 @@ export interface SimulationOptions {
   readonly fixedAreas?: boolean | undefined;
   /**
    * Whether the seed may add the fault class `rush` to a run with sites, so that sites share commits. The default is
-   * true, unless other options specify what to run. Pass false to replay a seed from version 1.2.
+   * true, unless other options specify what to run.
    */
   readonly rushes?: boolean | undefined;
   /**
@@ -283,7 +283,7 @@ const reportOf = (world: World, actions: readonly Action[], siteWrites?: SiteWri
   virtualMs: world.time.nowMs,
 });
 
-/** The exemptions that `faults` also counts, because released versions report them there. */
+/** The exemptions that `faults` also counts. */
 const COUNTED_AS_FAULTS = ["child-left-behind", "fork-hidden", "removal-forgotten", "removal-left"];
 
 const faultCountsOf = ({ counts, history }: World): Record<string, number> => {

@@ -65,15 +65,12 @@ const SHAPES: Readonly<Record<string, Shape>> = {
  */
 export const measureRepeats = async (): Promise<string> => {
   const rows: string[][] = [];
-  for (const [name, shape] of Object.entries(SHAPES))
-    for (const isCompact of [false, true])
-      rows.push([name, isCompact ? "yes" : "no", ...(await measureShape(shape, isCompact))]);
-  return markdownTable(["Request", "Compact counters", "The request", "Sales meanwhile", "Slowest sale"], rows);
+  for (const [name, shape] of Object.entries(SHAPES)) rows.push([name, ...(await measureShape(shape))]);
+  return markdownTable(["Request", "The request", "Sales meanwhile", "Slowest sale"], rows);
 };
 
-const measureShape = async ({ before, measured }: Shape, isCompact: boolean): Promise<string[]> => {
+const measureShape = async ({ before, measured }: Shape): Promise<string[]> => {
   const db = await openReplica({ storage: memoryStorage(), kinds });
-  if (isCompact) await db.enableCompactCounters();
   const uuids: Uuid[] = [];
   while (uuids.length < COUNTER_COUNT) uuids.push(await db.kinds.stock.create({ area: "north", left: 1_000_000 }));
   const route = createSync(db, {

@@ -27,7 +27,6 @@ const open = (storage: Storage): Promise<Replica> => openReplica({ storage, kind
 export const startHub = async (boots: number, directory: string, origin: string): Promise<string> => {
   const hub = await open(memoryStorage());
   nodesByBoots.set(boots, hub);
-  await hub.enableCompactCounters();
   await hub.create({ kind: "stock", area: SHOP, quantity: 100_000 }, { uuid: STOCK });
   const { members } = await serve(hub, { directory, origin });
   return members.invite({ name: SHOP, reads: [SHOP], writes: [SHOP] });

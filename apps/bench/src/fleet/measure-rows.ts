@@ -95,7 +95,6 @@ export const measureRows = async (sizes: readonly number[]): Promise<string> => 
 const measureSize = async (directory: string, rows: number, withBackup: boolean): Promise<RowFigures> => {
   const hubPath = join(directory, "hub");
   const empty = await openReplica({ storage: lmdbStorage(hubPath) });
-  await empty.raiseServerLimit();
   await empty.create({ area: "all" });
   await empty.close();
   const baseline = await measureStart(hubPath);

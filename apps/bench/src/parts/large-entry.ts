@@ -68,7 +68,6 @@ export const openLargeEntry = async (shape: Shape, size: number): Promise<Step[]
   /** A counter gets a part from each client, so it cannot be created with its parts. */
   const countClients = async (): Promise<void> => {
     if (shape.rules.merge !== "counter") return;
-    await hub.db.enableCompactCounters({ force: true });
     await hub.db.transact(async (transaction) => {
       for (const part of range(0, size)) await transaction.kinds.group?.modify(own, { parts: shape.add?.(part) });
     });

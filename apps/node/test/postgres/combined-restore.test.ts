@@ -37,7 +37,6 @@ const startNodes = async (): Promise<{ hub: Node; site: Node }> => {
     return { db, members: (await serve(db, { directory: join(directory, name), origin })).members };
   };
   const [hub, site] = [await start("hub", `repl://127.0.0.1:${await freePort()}`), await start("north")];
-  await hub.db.enableCompactCounters();
   const rights = { name: "north", reads: ["all", "north"], writes: ["north"], gives: ["south"] };
   await site.members.join(await hub.members.invite(rights));
   return { hub: hub.db, site: site.db };

@@ -14,6 +14,7 @@ import {
   type Hello,
   joinedBytes,
   openConversation,
+  PROTOCOL_MINOR,
   type WireRuvRow,
 } from "@concordat/protocol";
 import { connectTls, listenTls } from "@concordat/protocol/tls";
@@ -89,7 +90,7 @@ const dialTcp = (node: TestNode): Socket => {
 
 const helloOf = (domainUuid: DomainUuid): Hello => ({
   type: "hello",
-  minor: 0,
+  minor: PROTOCOL_MINOR,
   software: "hostile/1",
   domainUuid,
   serverUuid: LIAR,

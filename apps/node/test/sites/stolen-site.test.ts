@@ -21,6 +21,7 @@ import {
   exchangeHello,
   openConversation,
   PackedRecords,
+  PROTOCOL_MINOR,
 } from "@concordat/protocol";
 import { expect, it } from "vitest";
 import { runCommand } from "../testing/command.js";
@@ -63,7 +64,13 @@ const supply = async (
   const shop = openConversation(far, { role: "supplier", limits: DEFAULT_LIMITS });
   const { domainUuid } = hub;
   const identity = { domainUuid, serverUuid: server, software: "stolen", features: ["site"] };
-  await exchangeHello(shop, { type: "hello", minor: 0, clockMicros: ts, limits: DEFAULT_LIMITS, ...identity });
+  await exchangeHello(shop, {
+    type: "hello",
+    minor: PROTOCOL_MINOR,
+    clockMicros: ts,
+    limits: DEFAULT_LIMITS,
+    ...identity,
+  });
   await shop.receive();
   const table = new ServerTable(claims.map((claim) => claim.server));
   const records = PackedRecords.of(states.map((state) => encodeEntry(state, table.indexOf)));

@@ -1,5 +1,5 @@
 import { isCaller, type Origin, parseCallerName } from "@concordat/config";
-import { Calls, type Channel, DEFAULT_LIMITS, supplierLimits } from "@concordat/protocol";
+import { Calls, type Channel, DEFAULT_LIMITS } from "@concordat/protocol";
 import { connectTls } from "@concordat/protocol/tls";
 import { memberLinksOf, type Replica } from "@concordat/replica";
 import { tlsIdentity } from "../certificates/tls-identity.js";
@@ -67,6 +67,6 @@ export const connectTo = (
     port,
     partner,
     identity: tlsIdentity(certificates.identity),
-    limits: supplies ? DEFAULT_LIMITS : supplierLimits(DEFAULT_LIMITS),
+    limits: DEFAULT_LIMITS,
     supplies,
   });

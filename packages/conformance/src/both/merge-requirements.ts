@@ -1,3 +1,4 @@
+import clientVectors from "@concordat/protocol/vectors/compact-counters.json" with { type: "json" };
 import mergeVectors from "@concordat/protocol/vectors/merges.json" with { type: "json" };
 import { bytesToHex, hexToBytes } from "@noble/hashes/utils.js";
 import { derivedUuid } from "../derived-uuid.js";
@@ -18,6 +19,9 @@ export const mergeRequirements: readonly Requirement[] = [
   merges("merge.set", "keeps the most recent change to each set element", ["set"]),
   merges("merge.map", "merges the keys of a map as registers", ["map"]),
   merges("merge.counter", "keeps the most recent counter total from each server", ["counter"]),
+  merging("merge.clients", "keeps the counter total with the highest step from each client", (trial) =>
+    mergesAll(trial, clientVectors.merges, "compact-counters.json"),
+  ),
   merges("merge.kinds", "keeps the states of different merge types for the same attribute", ["kinds"]),
   merges("merge.users-kinds", "stores and supplies the states of unknown merge types unchanged", ["named"]),
   merges("merge.deletion", "lets a tombstone win, and keeps the changes that the deletion had not seen", ["deleted"]),
@@ -57,7 +61,7 @@ function merges(id: string, sentence: string, prefixes: readonly string[]): Requ
     ({ name, error }) =>
       error === undefined && prefixes.some((prefix) => name === prefix || name.startsWith(`${prefix}-`)),
   );
-  return merging(id, sentence, (trial) => mergesAll(trial, vectors));
+  return merging(id, sentence, (trial) => mergesAll(trial, vectors, "merges.json"));
 }
 
 interface MergeVector {
@@ -69,7 +73,7 @@ interface MergeVector {
 }
 
 /** Tests each merge vector in both orders, using a separate entry for each case. */
-const mergesAll = async (trial: Trial, vectors: readonly MergeVector[]): Promise<void> => {
+const mergesAll = async (trial: Trial, vectors: readonly MergeVector[], file: string): Promise<void> => {
   const { runner, consumer } = trial;
   const [lowest = "", middle = "", highest = ""] = [runner.uuid(), runner.uuid(), runner.uuid()].sort();
   // The server table in the test vectors lists its UUIDs in this order.
@@ -95,7 +99,7 @@ const mergesAll = async (trial: Trial, vectors: readonly MergeVector[]): Promise
     for (const record of expected) {
       const difference = findDifference(records.get(record.uuid), record);
       const order = isReversed ? "right before left" : "left before right";
-      if (difference) violation(`${vector.name} in merges.json (${vector.meaning}), ${order}: ${difference}`);
+      if (difference) violation(`${vector.name} in ${file} (${vector.meaning}), ${order}: ${difference}`);
     }
   }
 };

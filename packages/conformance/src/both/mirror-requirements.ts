@@ -70,6 +70,9 @@ export const mirrorRequirements: readonly Requirement[] = [
   mirrors("mirror.counters", "supplies changed counter totals in incremental pulls", ({ a, late }) => [
     [total(a(0), 5, 0), total(a(1), 7, 0), total(late(2), 0, 3), total(a(3), 8, 1)],
   ]),
+  mirrors("mirror.clients", "supplies the changed totals of clients in incremental pulls", ({ a, b, late }) => [
+    [clientTotal(a(0), "x", 1, -1), clientTotal(b(1), "y", 1, 2), clientTotal(late(2), "x", 3, -4), total(a(3), 1, 0)],
+  ]),
   mirrors("mirror.custom-types", "supplies unknown and mixed merge types in incremental pulls", ({ a, b, late }) => [
     [custom(a(0), 1), custom(b(1), 2, a(0)), custom(late(2), 3)],
     [register(a(0), 1), total(b(1), 2, 0), element(late(2), "x"), custom(a(3), 4)],
@@ -241,6 +244,9 @@ const traced = (change: ChangeText, byte: number): PartialRecord => ({
 
 const total = (change: ChangeText, ...totals: [increments: number, decrements: number]): PartialRecord =>
   attribute({ counter: [{ change, totals }] });
+
+const clientTotal = (change: ChangeText, name: string, step: number, amount: number): PartialRecord =>
+  attribute({ counter: [{ change, client: { name, step, total: amount } }] });
 
 const deletion = (change: ChangeText, ...context: ChangeText[]): PartialRecord => ({
   deletion: versions(change, null, ...context),

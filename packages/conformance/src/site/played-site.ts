@@ -23,11 +23,6 @@ export class PlayedSite {
   readonly writes: readonly string[];
   /** The other areas to which the site may move entries; `undefined` if it may move them anywhere. */
   readonly gives: readonly string[] | undefined;
-  /**
-   * Whether the peer announces support for waiting writes. These are disallowed writes that the peer stores until an
-   * operator accepts them. Version 0.4.0 does not support them.
-   */
-  readonly #keepsWaiting: boolean;
 
   /** @param rights the elements of the `site` field in the peer's `Hello`. */
   private constructor(
@@ -42,25 +37,16 @@ export class PlayedSite {
     this.reads = areas(reads);
     this.writes = areas(writes);
     this.gives = gives ? areas(gives) : undefined;
-    this.#keepsWaiting = gives !== undefined;
   }
 
   /** Reads the site's rights from the peer. Throws `NotTested` unless the runner's certificate belongs to a site. */
   static async of(trial: Trial): Promise<PlayedSite> {
     const { site, domainRules } = await withAsking(trial, async ({ hello }) => hello, AS_SITE);
     if (!(site instanceof Uint8Array)) throw new NotTested("the peer does not recognise this node as a site");
-    const rights = elementsOf(decoded(site), 4, "hello.site");
+    const rights = elementsOf(decoded(site), 5, "hello.site");
     const { runner } = trial;
     runner.server = `${runner.server.slice(0, 20)}${textOf(rights[0], "the tag of a site", 12)}`;
     return new PlayedSite(trial, rights, domainRules);
-  }
-
-  /**
-   * Throws `NotTested` if the peer does not support waiting writes. Such a peer also predates the rules for fixed UUIDs
-   * and parent entries.
-   */
-  expectWaitingWrites(): void {
-    if (!this.#keepsWaiting) throw new NotTested("the peer does not announce support for waiting writes");
   }
 
   /** Whether the site may move an entry to `area`. */

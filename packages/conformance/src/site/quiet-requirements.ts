@@ -3,7 +3,7 @@ import { expectType, FEATURE, message, nameOfType, pullMessage, type ReceivedMes
 import { type Requirement, requirementsOf } from "../requirement.js";
 import type { Stream } from "../stream.js";
 import { type Trial, withAsking } from "../trial.js";
-import { must, NotTested, violation } from "../violation.js";
+import { must, violation } from "../violation.js";
 import { Silence } from "../wire.js";
 import { PlayedSite } from "./played-site.js";
 
@@ -51,14 +51,7 @@ export const quietRequirements: readonly Requirement[] = [
 ];
 
 const asQuietSite = (trial: Trial, use: (asking: Asking) => Promise<void>): Promise<void> =>
-  withAsking(
-    trial,
-    async (asking) => {
-      if (!asking.hello.features.includes(FEATURE.quiet)) throw new NotTested("the peer does not announce `quiet`");
-      await use(asking);
-    },
-    { features: [FEATURE.site, FEATURE.quiet] },
-  );
+  withAsking(trial, use, { features: [FEATURE.site] });
 
 /** Sends quiet `Follow` requests, starting from the end of `copy`, until a request gets no reply. */
 const rest = async (asking: Asking, copy: Stream): Promise<void> => {

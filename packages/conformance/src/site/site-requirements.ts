@@ -165,7 +165,6 @@ async function limitedParents(played: PlayedSite): Promise<void> {
 }
 
 async function fixedUuid(played: PlayedSite): Promise<void> {
-  played.expectWaitingWrites();
   const first = played.created(played.ownArea);
   await giveAway(played, first);
   const second = played.created(played.ownArea, first.uuid);
@@ -179,7 +178,6 @@ async function fixedUuid(played: PlayedSite): Promise<void> {
 }
 
 async function otherParent(played: PlayedSite, { runner }: Trial): Promise<void> {
-  played.expectWaitingWrites();
   const [child, parent] = [played.child(runner.uuid()), played.created(played.ownArea)];
   await giveAway(played, child);
   await played.give([parent]);
@@ -192,7 +190,6 @@ async function otherParent(played: PlayedSite, { runner }: Trial): Promise<void>
 }
 
 async function missingParent(played: PlayedSite, { runner }: Trial): Promise<void> {
-  played.expectWaitingWrites();
   const uuid = runner.uuid();
   const child = played.child(uuid);
   await giveAway(played, child);

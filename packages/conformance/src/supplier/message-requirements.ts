@@ -1,13 +1,14 @@
 import vectors from "@concordat/protocol/vectors/messages.json" with { type: "json" };
 import { hexToBytes } from "@noble/hashes/utils.js";
-import { expectType, helloMessage, message, readReceived, TYPE } from "../message.js";
+import { expectType, helloMessage, MINOR, message, readReceived, TYPE } from "../message.js";
 import { framed, type Item } from "../message-pack.js";
 import { type Requirement, requirementsOf } from "../requirement.js";
 import { expectRefused, type Trial, withAsking, withConnection } from "../trial.js";
-import { NotTested } from "../violation.js";
+import { must, NotTested } from "../violation.js";
 
 const encoding = requirementsOf("supplier", "3. MessagePack, restricted");
 const messages = requirementsOf("supplier", "6. Messages");
+const versions = requirementsOf("supplier", "12. Versions");
 const session = requirementsOf("supplier", "7. A session");
 
 /** Fields that a later protocol version may add. */
@@ -38,6 +39,14 @@ export const messageRequirements: readonly Requirement[] = [
         void expectType(await asking.ask(message(TYPE.ping)), TYPE.pong, "a Ping after a Hello with extra fields"),
       { features: ["x-unknown"], more: [null, ...LATER] },
     ),
+  ),
+  versions("hello.minor", `announces minor version ${MINOR} or later`, (trial) =>
+    withAsking(trial, async ({ hello }) =>
+      must(hello.minor >= MINOR, `the peer announces minor version ${hello.minor}`),
+    ),
+  ),
+  versions("hello.outdated", "rejects a partner with minor version 0 with `version`", (trial) =>
+    withAsking(trial, (asking) => asking.expectRefusal("a Hello with minor version 0", "version"), { minor: 0 }),
   ),
   session("hello.once", "rejects a second Hello with `unexpected_message`", async (trial) => {
     const { runner } = trial;

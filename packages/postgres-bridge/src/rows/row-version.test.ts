@@ -50,10 +50,9 @@ it.for<[string, AttributeChanges, AttributeChanges, boolean]>([
   expect(mayBeOlder(await read(), version, nowMicros)).toBe(isOlder);
 });
 
-it.for([false, true])("follows a counter once its client's total has returned, if compact is %s", async (isCompact) => {
+it("follows a counter once its client's total has returned", async () => {
   const db = await openReplica({ storage: memoryStorage(), kinds });
   onTestFinished(() => db.close());
-  if (isCompact) await db.enableCompactCounters();
   const uuid = await db.kinds.order.create({ paid: 1 });
   const read = async () =>
     (await withEntrySnapshot(internalsOf(db).queries, (snapshot) => snapshot.read([uuid])))[0] as KnownEntry;

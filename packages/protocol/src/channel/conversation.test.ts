@@ -166,8 +166,8 @@ describe("features", () => {
   };
 
   test("drops a feature that needs both sides unless this side has announced it", async () => {
-    const { consumer, hello } = await meet(["quiet", "digest"], ["vector-pages", "follow", "quiet", "lasting-digest"]);
-    expect(consumer.negotiate(hello).features).toEqual(["follow", "quiet"]);
+    const { consumer, hello } = await meet(["crc32"], ["vector-pages", "follow", "crc32", "digest"]);
+    expect(consumer.negotiate(hello).features).toEqual(["follow", "crc32"]);
   });
 
   test.each([
@@ -194,9 +194,9 @@ describe("features", () => {
     const [near, far] = channelPair();
     const consumer = openConversation(near, { role: "consumer", limits });
     const supplier = openConversation(far, { role: "supplier", limits: { ...limits, serversMax: 1 } });
-    await consumer.send({ ...helloOf(1), features: ["vector-parts"] });
+    await consumer.send({ ...helloOf(1), features: ["vector-pages"] });
     await supplier.receiveHello();
-    await supplier.send({ ...helloOf(2), features: ["vector-parts"] });
+    await supplier.send({ ...helloOf(2), features: ["vector-pages"] });
     const rows = [1, 2].map((byte) => ({
       server: helloOf(byte).serverUuid,
       seen: 1,

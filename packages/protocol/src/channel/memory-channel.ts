@@ -1,4 +1,4 @@
-import { DEFAULT_LIMITS, supplierLimits } from "../limits.js";
+import { DEFAULT_LIMITS } from "../limits.js";
 import { joinedBytes } from "../messagepack/joined-bytes.js";
 import { ProtocolError } from "../protocol-error.js";
 import type { Channel, Traffic } from "./channel.js";
@@ -21,7 +21,7 @@ export interface ChannelPairOptions {
  */
 export const channelPair = (options: ChannelPairOptions = {}): readonly [Channel, Channel] => {
   const { partners = ["memory://second", "memory://first"], queueFramesMax = 4 } = options;
-  const { frameBytesMax = supplierLimits(DEFAULT_LIMITS).replyFrameBytesMax } = options;
+  const { frameBytesMax = DEFAULT_LIMITS.replyFrameBytesMax } = options;
   const there = new FrameQueue(queueFramesMax);
   const back = new FrameQueue(queueFramesMax);
   return [

@@ -18,7 +18,7 @@ export type Shape =
   | { readonly kind: "scalar"; readonly isLenient?: boolean }
   | { readonly kind: "optional"; readonly of: Shape }
   | { readonly kind: "list"; readonly of: Shape; readonly countMax: Bound; readonly what: string }
-  /** `elements` lists the fields that this version knows. Earlier versions may send only the first `countMin`. */
+  /** `elements` lists the fields that this version knows. A peer may send only the first `countMin`. */
   | { readonly kind: "array"; readonly elements: readonly Shape[]; readonly countMin: number };
 
 export interface Field<T, S extends Shape = Shape> {
@@ -125,7 +125,6 @@ export const binaryOrAbsent = (bytesMax: number): Field<Uint8Array | undefined> 
     decoded instanceof Uint8Array && decoded.length <= bytesMax && decoded.length > 0
       ? new Uint8Array(decoded)
       : undefined,
-  // Write empty binary data for an absent value, because released versions reject nil here.
   write: (writer, value) => writer.binary(value ?? new Uint8Array(0)),
 });
 
@@ -207,7 +206,7 @@ export interface ArrayField<T> extends Field<T, ArrayShape> {
 /**
  * Defines an array with one element for each of `fields`, in order. Elements added by a later version are ignored.
  *
- * @param countMin The number of elements that earlier versions send. Any missing elements after these are `undefined`.
+ * @param countMin The number of elements that every peer sends. Any missing elements after these are `undefined`.
  */
 export const array = <T extends object>(
   fields: { readonly [K in keyof T]-?: Field<T[K]> },

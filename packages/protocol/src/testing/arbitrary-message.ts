@@ -137,11 +137,8 @@ export const arbitraryEitherWay: fc.Arbitrary<Message> = fc.oneof(
         accepted: fc.array(bytesOf(32), { maxLength: 3 }),
       }),
     ),
-    rules: optional(fc.dictionary(text, fc.array(text, { maxLength: 3 }), { maxKeys: 3, noNullPrototype: true })),
+    reserved: fc.constant(undefined),
     domainRules: optional(bytesOf(5)),
-    limitedBy: optional(
-      fc.record({ origin: text, serversMax: fc.integer({ min: 1 }), via: fc.array(text, { maxLength: 3 }) }),
-    ),
     site: optional(
       fc.record({
         tag: fc.stringMatching(/^[0-9a-f]{12}$/),

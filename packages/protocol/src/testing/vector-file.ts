@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { ProtocolError } from "../protocol-error.js";
 
 /*
- * Reads a file of test vectors. The vectors belong to the protocol specification, and released ones must never change.
+ * Reads a file of test vectors. The vectors belong to the protocol specification, and change only together with it.
  */
 
 export const vectorFile = <T>(name: string): T =>

@@ -1,7 +1,7 @@
 import type { AddressInfo, Socket } from "node:net";
 import { createServer, type Server, type TLSSocket } from "node:tls";
 import type { Channel } from "../channel/channel.js";
-import { type ProtocolLimits, supplierLimits } from "../limits.js";
+import type { ProtocolLimits } from "../limits.js";
 import { ProtocolError } from "../protocol-error.js";
 import { checkPeer, peerFacts } from "./check-peer.js";
 import { endSocket } from "./end-socket.js";
@@ -233,8 +233,7 @@ class Listener implements TlsListener {
       return;
     }
     const { limits, onCall, onChannel } = this.#options;
-    if (socket.alpnProtocol === SUPPLY_PROTOCOL)
-      onCall?.(this.#openChannel(socket, pin, supplierLimits(limits), "reply"));
+    if (socket.alpnProtocol === SUPPLY_PROTOCOL) onCall?.(this.#openChannel(socket, pin, limits, "reply"));
     else onChannel(this.#openChannel(socket, pin, limits, "request"));
   }
 

@@ -46,7 +46,10 @@ export interface Entry<A = Attributes> extends EntryContent<A> {
    * values are ignored.
    */
   readonly modifiedAt: ChangeId;
-  /** @deprecated Always `undefined`. A UUID identifies one entry, even if several nodes created it. */
+  /**
+   * The original UUID of a discarded creation that was stored under a derived UUID. It is `undefined` in the result of a
+   * read, because a UUID identifies one entry, even if several nodes created it.
+   */
   readonly conflictOf: Uuid | undefined;
   /** The names of the attributes whose values are hidden by a constraint. The list of conflicts explains why. */
   readonly hidden: readonly string[];

@@ -193,7 +193,7 @@ export interface PastEntry<A = Attributes> {
   readonly attributes: A;
   /**
    * False if a later change to the entry has no history record. Some values may then be missing or too new. A record is
-   * missing if history was off, if the record has expired, or if an older version of Concordat made the change. The
+   * missing if history was off, if the record has expired, or if another implementation made the change. The
    * flag is also false for an earlier state of an entry that several nodes created at the same time.
    */
   readonly isComplete: boolean;

@@ -12,7 +12,7 @@ const ROWS_PER_COMMIT = 1_024;
 
 /**
  * Builds a full node's area feed in the background. A build is needed when the node first uses areas, after a refresh,
- * and after an older version has written to the database. An interrupted build continues where it stopped.
+ * and after a repair. An interrupted build continues where it stopped.
  */
 export const areaFeedBuild = (
   { database, log }: ReplicaContext,

@@ -23,7 +23,7 @@ const CACHE = new WeakMap<RuleList, { readonly declared: EntryKinds; readonly fi
 
 /**
  * Returns the kinds whose area is fixed on this node. The application's own declarations count as well as the shared
- * schema, so that neither an older node nor an old backup can lift a rule on which the application relies.
+ * schema, so that an old backup cannot lift a rule on which the application relies.
  */
 export const fixedKindsOf = ({ index, rules }: Pick<Database, "index" | "rules">): FixedKinds => {
   const { declared } = index.constraints;

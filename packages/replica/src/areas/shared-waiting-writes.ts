@@ -31,7 +31,7 @@ import {
  */
 const WITNESSES_MAX = 8;
 
-/** The most notes of one entry that are compared with a site's changes. Version 1.3 stored one note for each site. */
+/** The most notes of one entry that are compared with a site's changes. Stored entries may have one for each site. */
 const COMPARED_NOTES_MAX = 64;
 
 export interface NamedWrite {

@@ -4,7 +4,7 @@ import { jsonRow } from "./meta.js";
 /**
  * The time up to which this node's history may lack records, in microseconds. That is the time of the newest removed
  * record, or of the last change before history was turned on. The row is absent if neither event has happened in this
- * database. For example, it is absent if the database was filled by a refresh, a restore or a released version.
+ * database. For example, it is absent if the database was filled by a refresh or a restore.
  */
 export const HISTORY_FLOOR = jsonRow<number>("history-floor");
 

@@ -20,7 +20,7 @@ import { rememberedByContent } from "./remembered-by-content.js";
  *     @WRITER   the time of the newest change to the counter that the assignment has seen from that writer
  *     @=SUM     the sum of the compensations that it has seen for those changes, with its own time as the step
  *
- * Their amounts are 0, so released versions ignore them.
+ * Their amounts are 0, so they do not change the counter's value.
  */
 
 const SEEN = "@";
@@ -59,7 +59,7 @@ export const seenRowsOf = (state: AttributeState, { ts }: ChangeId): Rows => {
 
 /**
  * Returns the total amount that was cancelled twice: once by the assignment, and once by a concurrent revert. The
- * result is 0 if the assignment has itself been reverted, or if a released version made the assignment.
+ * result is 0 if the assignment has itself been reverted, or if it does not record what it has seen.
  */
 export const missedCompensations = ({ named }: AttributeState, assignment: ValueBytes): number =>
   missedIn([assignment, ...valuesIn(named?.get(COUNTED))]);

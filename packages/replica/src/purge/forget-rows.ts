@@ -77,12 +77,11 @@ const forgetFormerHistory = async (
 };
 
 /**
- * Returns whether the commits of `server` are still needed to detect a fork or to correct timestamps. Commits under the
- * server UUID are always needed, because an older version that opens this database writes under that UUID again.
+ * Returns whether the commits of `server` are still needed to detect a fork or to correct timestamps.
  */
 const isHistoryInUse = (database: Database, server: ServerUuid, throughMicros: number): boolean => {
   const { inherited, serverUuid, writerUuid } = database;
-  if (server === writerUuid || server === serverUuid) return true;
+  if (server === writerUuid) return true;
   const newestMicros = newestChangeBy(database, server);
   if (inherited?.writers.includes(server)) return newestMicros > Math.min(throughMicros, newestShared(database));
   return isWriterOf(serverUuid, server) && newestMicros > throughMicros;

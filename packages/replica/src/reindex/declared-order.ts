@@ -1,6 +1,5 @@
 // The rule list is a map with sorted keys, so it does not preserve the declaration order. That order is used only for
-// display. The order is replicated in the fourth element of a rule statement, which older versions store and forward
-// without reading.
+// display. The order is replicated in the fourth element of a rule statement.
 import { KIND, type StoredSchema } from "../api/entry-kinds.js";
 import { isRecord } from "../api/is-record.js";
 import { nameOfRule, type RuleList, type Statement } from "../database/rule-list.js";

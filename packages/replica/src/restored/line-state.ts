@@ -52,7 +52,7 @@ const deletionOf = (line: Line, marks: readonly Version[]): RegisterState | unde
   const marked = marks.map(
     (mark) => all.find(({ changeId }) => compareChangeIds(changeId, mark.changeId) === 0) ?? mark,
   );
-  // Older versions delete a restored copy without setting the deletion flag in its metadata.
+  // A restored copy may have been deleted without the deletion flag in its metadata.
   const last = deletionsOf(members.filter((member) => !isSource(member, line)));
   const deletions = [marked, last].find((some) => some.length > 0) ?? all;
   return mergedVersions(deletions.map((one) => registerOf([{ ...one, value: undefined }])));

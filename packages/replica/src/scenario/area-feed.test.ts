@@ -261,10 +261,4 @@ describe("an interrupted copy of a site", () => {
     expect((await readsOf(() => follow(s1, hq))).entries).toBe(39);
     expect(await shownAt(s1)).toEqual(await shownAt(hq, ["all", "s1"]));
   });
-
-  test("starts over if the hub cannot resume copies", async () => {
-    const { hq, s1 } = await interrupt();
-    const over = withoutFeatures(dial(s1, hq), "site-resume");
-    expect((await readsOf(() => refreshFrom(s1, hq, { over }))).entries).toBe(40);
-  });
 });

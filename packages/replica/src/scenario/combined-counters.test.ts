@@ -1,27 +1,31 @@
 // These tests assign and remove a counter in an entry that two nodes have created.
 import { describe, expect, onTestFinished, test } from "vitest";
 import { defineKinds, type KindReplica } from "../index.js";
+import { writeNotedTotal } from "../testing/noted-total.js";
 import { closeAll, expectConverged, heal, pullOnce, type TestNode, topology } from "../testing/test-topology.js";
 
 const kinds = defineKinds({ stock: { quantity: { merge: "counter" } } });
 
 const stockOf = ({ replica }: TestNode) => (replica as unknown as KindReplica<typeof kinds>).kinds.stock;
 
-describe.each([false, true])("an entry that was created twice (compact counters: %s)", (isCompact) => {
+describe.each(["note", "row"])("an entry that was created twice (totals in the %s)", (form) => {
   /** Both creations start at 70, and both store totals of the same till, which has sold 6 items. */
   const createTwice = async () => {
     const nodes = await topology(["a", "b"], { attributes: {}, history: true, kinds });
     onTestFinished(() => closeAll(nodes));
     const [a, b] = nodes as [TestNode, TestNode];
-    if (isCompact) await a.replica.enableCompactCounters();
     const uuid = await stockOf(a).create({});
     await stockOf(a).delete(uuid);
     await heal(nodes);
     const sell = (node: TestNode, count: number) =>
       stockOf(node).modify(uuid, { quantity: { by: "till", step: count, total: -count } });
     for (const node of nodes) await stockOf(node).create({ quantity: 70 }, { uuid, again: true });
-    await sell(a, 2);
-    await sell(b, 6);
+    const sellBefore = (node: TestNode, count: number) =>
+      form === "row"
+        ? sell(node, count)
+        : writeNotedTotal(node, uuid, "quantity", { by: "till", step: count, total: -count });
+    await sellBefore(a, 2);
+    await sellBefore(b, 6);
     const expectStock = async (quantity: number | undefined): Promise<void> => {
       await heal(nodes);
       for (const node of nodes)
@@ -86,17 +90,18 @@ describe.each([false, true])("an entry that was created twice (compact counters:
   });
 });
 
-describe.each(["off", "on", "halfway"])("concurrent stocktakes (compact counters: %s)", (compact) => {
+describe.each(["note", "row", "note, and then row"])("concurrent stocktakes (totals in the %s)", (form) => {
   const openDeleted = async () => {
     const nodes = await topology(["a", "b"], { attributes: {}, kinds });
     onTestFinished(() => closeAll(nodes));
     const [a, b] = nodes as [TestNode, TestNode];
-    if (compact === "on") await a.replica.enableCompactCounters();
     const uuid = await stockOf(a).create({});
     await stockOf(a).delete(uuid);
     await heal(nodes);
-    const sell = (node: TestNode, count: number) =>
-      stockOf(node).modify(uuid, { quantity: { by: node.name, step: count, total: -count } });
+    const sell = (node: TestNode, count: number, isNoted = form === "note") => {
+      const quantity = { by: node.name, step: count, total: -count };
+      return isNoted ? writeNotedTotal(node, uuid, "quantity", quantity) : stockOf(node).modify(uuid, { quantity });
+    };
     const quantities = () =>
       Promise.all(nodes.map(async (node) => (await stockOf(node).get(uuid))?.attributes.quantity));
     return { a, b, nodes, quantities, sell, uuid };
@@ -112,9 +117,8 @@ describe.each(["off", "on", "halfway"])("concurrent stocktakes (compact counters
     const { a, b, nodes, quantities, sell, uuid } = await openDeleted();
     for (const node of nodes.slice(0, creations)) await stockOf(node).create({ quantity: 700 }, { uuid, again: true });
     await heal(nodes);
-    await sell(a, 90);
-    await sell(b, 1);
-    if (compact === "halfway") await a.replica.enableCompactCounters();
+    await sell(a, 90, form !== "row");
+    await sell(b, 1, form !== "row");
     await heal(nodes);
     await sell(a, 100);
     await sell(b, 11);
@@ -132,9 +136,8 @@ describe.each(["off", "on", "halfway"])("concurrent stocktakes (compact counters
     for (const [at, node] of nodes.entries()) {
       node.clock.advance(1_000 * at);
       await stockOf(node).create({ quantity: 700 }, { uuid, again: true });
-      await sell(node, 20);
+      await sell(node, 20, form !== "row");
       await stockOf(node).modify(uuid, { quantity: 500 });
-      if (compact === "halfway") await node.replica.enableCompactCounters();
       await sell(node, 21);
     }
     await heal(nodes);

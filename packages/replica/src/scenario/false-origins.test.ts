@@ -166,7 +166,7 @@ describe("a site that names a parent", () => {
 });
 
 describe("a false origin that no full node has checked", () => {
-  /** Sends `state` as a full node. Without `features`, it is a full node of version 0.8. */
+  /** Sends `state` as a full node. Without `features`, it checks no origins. */
   const relay = async (hub: TestNode, state: EntryState, features: string[] = []): Promise<void> => {
     const { server } = state.createdAt;
     const begin = { servers: [server], rows: [claimOf(server, hub.clock.micros)] };
@@ -188,7 +188,7 @@ describe("a false origin that no full node has checked", () => {
     cluster.pass(1_000);
   };
 
-  test("is erased when it arrives from an older full node", async () => {
+  test("is erased when it arrives from a full node that checks no origins", async () => {
     const cluster = await openFaultySite();
     await relay(cluster.hq, movedNow(cluster, "south"));
     await cluster.hq2.replica.create({ area: "south", secret: SECRET }, { uuid });

@@ -1,5 +1,5 @@
 import type { DomainUuid, ServerUuid } from "@concordat/crdt";
-import { channelPair, DEFAULT_LIMITS, exchangeHello, openConversation } from "@concordat/protocol";
+import { channelPair, DEFAULT_LIMITS, exchangeHello, openConversation, PROTOCOL_MINOR } from "@concordat/protocol";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { becomes, eventually } from "../testing/links.js";
 import { addGoneServers } from "../testing/many-servers.js";
@@ -68,15 +68,15 @@ describe("a domain that has had thousands of servers", () => {
     await expectConverged([a, b]);
   });
 
-  test("an older node is rejected with a suggested remedy if the domain has more servers than it supports", async () => {
+  test("a peer without vector-pages is rejected with a suggested remedy if the domain has more servers than it supports", async () => {
     const [near, far] = channelPair({ partners: ["repl://a", "repl://old"] });
     void a.replica.accept(far);
     const conversation = openConversation(near, { role: "consumer", limits: DEFAULT_LIMITS });
     const { domainUuid } = a.replica;
     await exchangeHello(conversation, {
       type: "hello",
-      minor: 0,
-      software: "concordat 0.1.0",
+      minor: PROTOCOL_MINOR,
+      software: "small peer",
       domainUuid: domainUuid as DomainUuid,
       serverUuid: "00000000-0000-4000-8000-000000000001" as ServerUuid,
       clockMicros: a.clock.micros,
@@ -84,7 +84,7 @@ describe("a domain that has had thousands of servers", () => {
       limits: DEFAULT_LIMITS,
     });
     await conversation.send({ type: "refresh", cursor: undefined });
-    await expect(conversation.receive()).rejects.toThrow(/2501 servers, but concordat 0.1.0 supports only 1000/);
+    await expect(conversation.receive()).rejects.toThrow(/2501 servers, but small peer supports only 1000/);
   });
 });
 

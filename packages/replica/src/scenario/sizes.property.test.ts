@@ -32,8 +32,8 @@ type Step =
       readonly kind: "pull" | "refresh";
       readonly at: number;
       readonly from: number;
-      /** Whether the consumer runs a version that does not support multi-part entries. */
-      readonly isReleased: boolean;
+      /** Whether the consumer announces no features. */
+      readonly isCore: boolean;
       readonly afterFrames: number | undefined;
     };
 
@@ -52,7 +52,7 @@ const meeting = fc.record({
   kind: fc.constantFrom("pull" as const, "pull" as const, "pull" as const, "pull" as const, "refresh" as const),
   at: node,
   from: node,
-  isReleased: fc.boolean(),
+  isCore: fc.boolean(),
   afterFrames: fc.option(fc.integer({ min: 2, max: 7 }), { nil: undefined }),
 });
 const step: fc.Arbitrary<Step> = fc.oneof(
@@ -96,14 +96,10 @@ const play = async (nodes: readonly TestNode[], uuids: readonly Uuid[], item: St
 
 type Meeting = Omit<Extract<Step, { readonly from: number }>, "at" | "from">;
 
-const meet = async (
-  consumer: TestNode,
-  supplier: TestNode,
-  { kind, isReleased, afterFrames }: Meeting,
-): Promise<void> => {
+const meet = async (consumer: TestNode, supplier: TestNode, { kind, isCore, afterFrames }: Meeting): Promise<void> => {
   if (consumer === supplier) return;
   const line = dial(consumer, supplier, { ...(afterFrames === undefined ? {} : { afterFrames }) });
-  const over = isReleased ? withoutFeatures(line) : line;
+  const over = isCore ? withoutFeatures(line) : line;
   try {
     if (kind === "refresh") await refreshFrom(consumer, supplier, { over, discardLocalChanges: true });
     else await consumer.replica.pullFrom(over);
@@ -113,19 +109,19 @@ const meet = async (
 };
 
 const add = (at: number, place: Place, name: number, of = 0): Step => ({ kind: "add", at, entry: of, place, name });
-const whole = { isReleased: false, afterFrames: undefined } as const;
+const whole = { isCore: false, afterFrames: undefined } as const;
 
-/** An older node cannot receive the second part of an entry. */
+/** A peer without features refreshes an entry of two parts. */
 const REFRESHED_WITHOUT_A_PART: Step[] = [
   add(0, "tags", 1),
   add(1, "tags", 0),
   add(0, "tags", 0),
   { kind: "pull", at: 1, from: 0, ...whole },
   { kind: "pull", at: 2, from: 1, ...whole },
-  { kind: "refresh", at: 1, from: 2, isReleased: true, afterFrames: undefined },
+  { kind: "refresh", at: 1, from: 2, isCore: true, afterFrames: undefined },
   add(1, "hits", 4),
-  { kind: "pull", at: 0, from: 2, isReleased: true, afterFrames: 7 },
-  { kind: "pull", at: 2, from: 1, isReleased: true, afterFrames: 4 },
+  { kind: "pull", at: 0, from: 2, isCore: true, afterFrames: 7 },
+  { kind: "pull", at: 2, from: 1, isCore: true, afterFrames: 4 },
 ];
 
 const REFRESHED_IN_PARTS: Step[] = [
@@ -146,7 +142,7 @@ const REFRESH_CUT_AMONG_PARTS: Step[] = [
   add(0, "tags", 1),
   { kind: "pull", at: 1, from: 0, ...whole },
   { kind: "pull", at: 2, from: 1, ...whole },
-  { kind: "refresh", at: 1, from: 2, isReleased: false, afterFrames: 5 },
+  { kind: "refresh", at: 1, from: 2, isCore: false, afterFrames: 5 },
   { kind: "refresh", at: 1, from: 2, ...whole },
 ];
 
@@ -160,16 +156,16 @@ const DELETED_WHEN_TOO_LARGE: Step[] = [
 
 const ROUNDS = Number(process.env.CONCORDAT_PROPERTY_RUNS ?? 20);
 
-test("entries that become oversized through merging can be modified, deleted, pulled and copied, even by older nodes", async () => {
+test("entries that become oversized through merging can be modified, deleted, pulled and copied, even by peers without features", async () => {
   let largest = 0;
   await fc.assert(
     fc.asyncProperty(
       fc.array(step, { minLength: 10, maxLength: 60, size: "max" }),
       fc.boolean(),
-      async (steps, isReleased) => {
+      async (steps, isCore) => {
         const nodes = await topology(NODES, { limits: LIMITS });
         const uuids = await createEntries(nodes[0] as TestNode, ENTRIES);
-        const healed = { kind: "pull", isReleased, afterFrames: undefined } as const;
+        const healed = { kind: "pull", isCore, afterFrames: undefined } as const;
         const heal = async (): Promise<void> => {
           for (const _ of nodes) for (const at of nodes) for (const from of nodes) await meet(at, from, healed);
         };

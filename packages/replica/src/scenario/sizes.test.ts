@@ -84,23 +84,19 @@ describe.each(Object.entries(FILLING))("an entry that merging makes too large by
   });
 
   test.each([
-    ["this version", false],
-    ["the released version, which keeps one record of each entry", true],
-  ])(
-    "an oversized merged entry replicates to a third node through a new node that runs %s",
-    async (_version, isReleased) => {
-      const [c, d] = [await testNode("c", OPTIONS), await testNode("d", OPTIONS)];
-      const line = (consumer: TestNode, supplier: TestNode) =>
-        isReleased ? withoutFeatures(dial(consumer, supplier)) : dial(consumer, supplier);
-      expect(await refreshFrom(c, a, { over: line(c, a) })).toMatchObject({ kind: "refreshed", entries: 2 });
-      // The other node copies the partial entry before the rest arrives.
-      expect(await refreshFrom(d, c, { over: line(d, c) })).toMatchObject({ kind: "refreshed", entries: 2 });
-      await c.replica.pullFrom(line(c, a));
-      await d.replica.pullFrom(line(d, c));
-      await expectConverged([a, b, c, d]);
-      await closeAll([c, d]);
-    },
-  );
+    ["Concordat", false],
+    ["only the core protocol", true],
+  ])("an oversized merged entry replicates to a third node through a new node that runs %s", async (_peer, isCore) => {
+    const [c, d] = [await testNode("c", OPTIONS), await testNode("d", OPTIONS)];
+    const line = (consumer: TestNode, supplier: TestNode) =>
+      isCore ? withoutFeatures(dial(consumer, supplier)) : dial(consumer, supplier);
+    expect(await refreshFrom(c, a, { over: line(c, a) })).toMatchObject({ kind: "refreshed", entries: 2 });
+    expect(await refreshFrom(d, c, { over: line(d, c) })).toMatchObject({ kind: "refreshed", entries: 2 });
+    await c.replica.pullFrom(line(c, a));
+    await d.replica.pullFrom(line(d, c));
+    await expectConverged([a, b, c, d]);
+    await closeAll([c, d]);
+  });
 
   test("an oversized merged entry survives a backup and restore", async () => {
     const backup = await backupOf(a);
@@ -111,7 +107,7 @@ describe.each(Object.entries(FILLING))("an entry that merging makes too large by
   });
 });
 
-test("a node on an older version receives an oversized entry that was written before its supplier's last purge", async () => {
+test("a peer without features receives an oversized entry that was written before its supplier's last purge", async () => {
   await fill(FILLING["a set"] as (node: TestNode) => AttributeChanges);
   const mark = await b.replica.create({ title: "gone" });
   await heal([a, b]);
@@ -126,7 +122,6 @@ test("a node on an older version receives an oversized entry that was written be
   const c = await testNode("c", OPTIONS);
   c.clock.micros = a.clock.micros;
   await refreshFrom(c, a, { over: withoutFeatures(dial(c, a)) });
-  expect(await c.replica.pullFrom(withoutFeatures(dial(c, a)))).toMatchObject({ kind: "applied" });
   await expectConverged([a, b, c]);
   await closeAll([c]);
 });
@@ -196,7 +191,7 @@ describe("the tombstones of removed values", () => {
   });
 });
 
-test("a value that is too large for an older node does not block other entries, and replicates once it shrinks", async () => {
+test("a value that is too large for a peer without features does not block other entries, and replicates once it shrinks", async () => {
   const c = await testNode("c", { limits: { ...DEFAULT_LIMITS, entryBytesMax: 1_000 } });
   await refreshFrom(c, a, { over: withoutFeatures(dial(c, a)) });
   await a.replica.modify(entry, { text: text("large", 1_500) });

@@ -12,6 +12,7 @@ import {
   type Hello,
   openConversation,
   PackedRecords,
+  PROTOCOL_MINOR,
   type Reply,
   type Request,
   type WireRuvRow,
@@ -94,7 +95,7 @@ export const dialScript = (
 
 export const honestHello = ({ replica, clock }: TestNode): Hello => ({
   type: "hello",
-  minor: 0,
+  minor: PROTOCOL_MINOR,
   software: "liar/1",
   domainUuid: replica.domainUuid,
   serverUuid: LIAR,

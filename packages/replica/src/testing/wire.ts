@@ -46,15 +46,15 @@ export const held = (channel: Channel, until: (message: Message) => Promise<void
   });
 
 /**
- * Removes the feature `removed`, or all features, from both hellos, so that each side treats the other as an older
- * version.
+ * Removes the feature `removed`, or all features, from both hellos, so that each side treats the other as a peer
+ * that lacks them.
  */
 export const withoutFeatures = (channel: Channel, removed?: string): Channel => {
   const isKept = (feature: string): boolean => removed !== undefined && feature !== removed;
-  const older = (message: Message): Message =>
+  const reduced = (message: Message): Message =>
     message.type === "hello" ? { ...message, features: message.features.filter(isKept) } : message;
-  return wrapped(tampered(channel, older), {
-    send: (parts) => channel.send(encodeMessage(older(decodeMessage(joined(parts), "request", DEFAULT_LIMITS)))),
+  return wrapped(tampered(channel, reduced), {
+    send: (parts) => channel.send(encodeMessage(reduced(decodeMessage(joined(parts), "request", DEFAULT_LIMITS)))),
   });
 };
 

@@ -25,7 +25,7 @@ const ACTIONS: readonly EntryAction[] = ["changed", "created", "returned", "dele
 const TYPES: readonly AttributeType[] = ["register", "set", "map", "counter", "custom"];
 const [FIELD_CELLS, COUNT_CELLS] = [8, 9];
 
-/** The attribute name of an empty marker row that encodes `hasUnrecordedChildren`. Version 0.5 ignores such a row. */
+/** The attribute name of an empty marker row that encodes `hasUnrecordedChildren`. */
 const UNRECORDED_CHILDREN = "x.concordat/children";
 
 export interface RecordDetails {

@@ -42,7 +42,7 @@ export const plannedCounts = (
     Math.max(recreatedMicros, unrecordedAssignment(entry, attribute)),
   );
   const assignments = mergedRows(valuesIn(state.named?.get(ASSIGNED)));
-  // Released versions do not record which increments an assignment has seen, so timestamp order is used instead.
+  // A stored assignment may not say which increments it has seen. Timestamp order is then used instead.
   const saysWhatWasSeen = [...assignments.keys()].some(isSeenRow);
   // Only an assignment, a creation or a deletion decides whether other transactions' increments count.
   const affectsOthers =

@@ -25,28 +25,21 @@ interface DigestAnswer {
 
 /**
  * Answers a `Digest` request from one snapshot, with a bounded amount of work. See section 13.6 of the protocol.
- *
- * @param isLasting whether to hash only the data that would remain after a purge.
  */
-export const answerDigest = (
-  database: Database,
-  request: Digest,
-  createHash: CreateHash,
-  isLasting: boolean,
-): Promise<DigestAnswer> =>
+export const answerDigest = (database: Database, request: Digest, createHash: CreateHash): Promise<DigestAnswer> =>
   withStatedSnapshot(database, async ({ snapshot, ruv }) => {
     if (request.entriesPerRange > 0) {
-      const states = statesBetween(database, snapshot, request, isLasting);
+      const states = statesBetween(database, snapshot, request);
       const { ranges, more } = await digestRanges(states, request.entriesPerRange, createHash, BOUND);
       return { answer: { type: "digests", ranges, entries: [], more } };
     }
     const entries: DigestEntry[] = [];
     const answer = { type: "digests", ranges: [], entries } as const;
     let total = 0;
-    for await (const { state, bytes } of statesBetween(database, snapshot, request, false)) {
+    for await (const { state, bytes } of statesBetween(database, snapshot, request)) {
       if (entries.length >= DIGEST_ENTRIES_MAX || total >= REPLICA_LIMITS.pageBytesMax)
         return { answer: { ...answer, more: true }, ruv };
-      entries.push(digestEntryOf(state, createHash, isLasting));
+      entries.push(digestEntryOf(state, createHash));
       total += bytes;
     }
     return { answer: { ...answer, more: false }, ruv };
@@ -58,7 +51,10 @@ const BOUND = {
   bytesMax: REPLICA_LIMITS.digestedBytesMax,
 };
 
-/** Hashes consecutive ranges of `entriesPerRange` entries. The last range may be shorter. */
+/**
+ * Hashes consecutive ranges of `entriesPerRange` entries, without the data that a purge would remove. The last range
+ * may be shorter.
+ */
 export const digestRanges = async (
   states: AsyncIterable<SizedState>,
   entriesPerRange: number,
@@ -72,7 +68,9 @@ export const digestRanges = async (
     run = undefined;
   };
   let [entries, sum] = [0, 0];
-  for await (const { state, bytes } of states) {
+  for await (const { state: stored, bytes } of states) {
+    const state = withoutMarks(stored);
+    if (state === undefined) continue;
     if (entries >= entriesMax || sum >= bytesMax || ranges.length >= rangesMax) {
       endRun();
       return { ranges, more: true };
@@ -102,20 +100,13 @@ export interface UuidRange {
 
 /**
  * Yields the entries in a range, sorted by UUID. Entries are read in small pages, because callers hash each entry.
- *
- * @param isLasting whether to omit the data that a purge would remove.
  */
 export async function* statesBetween(
   database: Database,
   snapshot: Snapshot,
   { after, through }: UuidRange,
-  isLasting: boolean,
 ): AsyncGenerator<SizedState> {
   for await (const rows of pagesOf(snapshot, entriesBetween(after, through), REPLICA_LIMITS.digestedTogether)) {
-    for (const { value } of rows) {
-      const stored = stateOf(database, value);
-      const state = isLasting ? withoutMarks(stored) : stored;
-      if (state) yield { state, bytes: value.length };
-    }
+    for (const { value } of rows) yield { state: stateOf(database, value), bytes: value.length };
   }
 }

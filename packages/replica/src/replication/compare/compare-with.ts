@@ -26,7 +26,6 @@ export const compareWith = (
     const how = {
       conversation,
       remembered,
-      isLasting: hasFeature(supplier, "lasting-digest"),
       differencesMax,
       onProgress,
     };

@@ -1,5 +1,5 @@
 import { type Uuid, uuidFromBytes } from "@concordat/crdt";
-import { type Channel, channelPair, DEFAULT_LIMITS, openConversation } from "@concordat/protocol";
+import { type Channel, channelPair, DEFAULT_LIMITS, openConversation, PROTOCOL_MINOR } from "@concordat/protocol";
 import { afterEach, expect, test } from "vitest";
 import { entryKey } from "../../database/key-space.js";
 import type { ComparisonOutcome, ReplicaOptions } from "../../index.js";
@@ -191,7 +191,7 @@ test("a comparison reports a partner that is unknown, is in another domain, or d
     const conversation = openConversation(far, { role: "supplier", limits: DEFAULT_LIMITS });
     const { domainUuid, serverUuid } = (nodes[1] as TestNode).replica;
     const clockMicros = a.node.clock.wallMicros();
-    const rest = { minor: 0, features: [], limits: DEFAULT_LIMITS, clockMicros };
+    const rest = { minor: PROTOCOL_MINOR, features: [], limits: DEFAULT_LIMITS, clockMicros };
     void conversation.send({ type: "hello", software: "old", domainUuid, serverUuid, ...rest });
     return near;
   };
@@ -210,7 +210,7 @@ test("a comparison bounds the work per request, and rejects a contradictory repl
   await conversation.send({
     ...{
       type: "hello",
-      minor: 0,
+      minor: PROTOCOL_MINOR,
       software: "",
       domainUuid,
       serverUuid,
@@ -236,7 +236,7 @@ test("a comparison bounds the work per request, and rejects a contradictory repl
     const liar = openConversation(far, { role: "supplier", limits: DEFAULT_LIMITS });
     const hello = {
       type: "hello",
-      minor: 0,
+      minor: PROTOCOL_MINOR,
       software: "liar",
       domainUuid,
       serverUuid: b.node.replica.serverUuid,

@@ -15,11 +15,11 @@ export const entryDigest = (state: EntryState, createHash: CreateHash): Uint8Arr
 export const truncatedDigest = (digest: Uint8Array): Uint8Array => new Uint8Array(digest.subarray(0, DIGEST_BYTES));
 
 /**
- * Summarizes one entry for a comparison. If `isLasting` is set, it hashes only the data that would remain after a
+ * Summarizes one entry for a comparison. It hashes only the data that would remain after a
  * purge.
  */
-export const digestEntryOf = (state: EntryState, createHash: CreateHash, isLasting: boolean): DigestEntry => {
-  const digested = (isLasting && withoutMarks(state)) || state;
+export const digestEntryOf = (state: EntryState, createHash: CreateHash): DigestEntry => {
+  const digested = withoutMarks(state) ?? state;
   return {
     uuid: state.uuid,
     kind: state.kind,

@@ -76,7 +76,7 @@ test("relayed changes are announced rather than pushed, because they may arrive 
   await c.replica.close();
 });
 
-test("a partner on an older version is notified during a commit, and then requests the change", async () => {
+test("a partner without features is notified during a commit, and then requests the change", async () => {
   const storage = gatedCommits(memoryStorage());
   const writer = await testNode("writer", { storage });
   await refreshFrom(writer, b);

@@ -54,8 +54,8 @@ export const streamLimitsFor = (chunk: ChunkLimits, hello: Pick<Hello, "limits" 
 };
 
 /**
- * Raises the entry size limit for receiving. Merged entries can exceed the limit for writes, and older suppliers send
- * them unsplit.
+ * Raises the entry size limit for receiving. Merged entries can exceed the limit for writes, and a single value cannot
+ * be split.
  */
 export const receivingLimits = <L extends Pick<ProtocolLimits, "entryBytesMax">>(limits: L): L => ({
   ...limits,

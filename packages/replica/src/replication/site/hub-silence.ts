@@ -5,8 +5,8 @@ import type { ReplicaContext } from "../../database/replica-context.js";
 import { MissedRuns } from "./missed-runs.js";
 
 /**
- * The local note whose lines hold the copy's identity, the observed time in milliseconds, and the missed runs. Version
- * 1.4 writes and reads only the first two lines.
+ * The local note whose lines hold the copy's identity, the observed time in milliseconds, and the missed runs. The last
+ * line may be missing.
  */
 const NOTE = "x.concordat/hub-silence";
 

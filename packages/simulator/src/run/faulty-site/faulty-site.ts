@@ -7,6 +7,7 @@ import {
   exchangeHello,
   openConversation,
   PackedRecords,
+  PROTOCOL_MINOR,
   siteTagOf,
 } from "@concordat/protocol";
 import { systemHash } from "@concordat/replica";
@@ -99,7 +100,7 @@ export class FaultySite {
     const { domainUuid } = replicaOf(hub);
     await exchangeHello(conversation, {
       type: "hello",
-      minor: 0,
+      minor: PROTOCOL_MINOR,
       software: "faulty",
       domainUuid,
       serverUuid: this.#server,
