@@ -73,8 +73,8 @@ export class MemoryBudget {
     for (const [name, state] of written.attributes) {
       const stored = original?.attributes.get(name);
       const replaced = previous?.attributes.get(name) ?? stored;
-      if (state !== replaced)
-        bytes += this.#costOfChange(name, stored, state) - this.#costOfChange(name, stored, replaced);
+      if (state !== replaced && state !== stored) bytes += this.#costOfChange(name, stored, state);
+      if (state !== replaced && replaced && replaced !== stored) bytes -= this.#costOfChange(name, stored, replaced);
       if (isDeleted && stored && this.#isIndexed(name)) bytes += HEAP_BYTES.indexRow * valueCountOf(stored);
     }
     this.#addHeld(bytes);
@@ -95,10 +95,13 @@ export class MemoryBudget {
     if (this.#error) throw this.#error;
   }
 
-  #costOfChange(name: string, stored: AttributeState | undefined, state: AttributeState | undefined): number {
-    if (state === undefined || state === stored) return 0;
-    const grownBytes = Math.max(0, heapBytesOf(state) - (stored ? heapBytesOf(stored) : 0));
-    const bytes = grownBytes + BYTE_COST.held * (state.register?.value?.length ?? 0);
+  #costOfChange(name: string, stored: AttributeState | undefined, state: AttributeState): number {
+    const hasParts = state.set !== undefined || state.map !== undefined;
+    const partBytes = hasParts
+      ? Math.max(0, heapBytesOf(state) - (stored ? heapBytesOf(stored) : HEAP_BYTES.attribute))
+      : 0;
+    const bytes =
+      (stored ? 0 : HEAP_BYTES.attribute) + partBytes + BYTE_COST.held * (state.register?.value?.length ?? 0);
     if (!this.#isIndexed(name)) return bytes;
     // A removed element stays in its set until the purge, so only additions change the count.
     const rows = stored ? 2 + Math.abs(valueCountOf(state) - valueCountOf(stored)) : valueCountOf(state);
@@ -119,7 +122,7 @@ export class MemoryBudget {
     if (stepBytes > this.#largestStepBytes) this.#largestStepBytes = stepBytes;
     const bytes = this.bytes - this.#largestStepBytes;
     if (bytes > BUDGET_BYTES_MIN && bytes > this.#limit()) this.#error ??= tooLarge(this.#limit());
-    this.expectUnexceeded();
+    if (this.#error) throw this.#error;
   }
 
   #limit(): number {
