@@ -33,14 +33,14 @@ const faults = [
     name: "a late request applies a rejected transaction",
     seed: 35,
     file: `${SYNC}/exactly-once/transaction-executor.ts`,
-    find: "lateRequests.findOvertaking(this.receipts, this.request)",
+    find: "await this.receipts.readRefusal(transaction)",
     replace: "undefined",
   },
   {
     name: "a late request applies a rejected upload",
     seed: 219,
     file: `${SYNC}/files/write-file.ts`,
-    find: "if (earlier) throw earlier;",
+    find: "await expectUnrejected(transaction, rights.user, asked);",
     replace: "",
   },
   {

@@ -18,8 +18,6 @@ export const login = new Login(localStorage);
 export const openTablet = async (): Promise<Tablet | undefined> => {
   const code = (await login.resume(checkAccount))?.profile.till;
   if (typeof code !== "string") return undefined;
-  // Unsent sales exist only on this device, so ask the browser not to evict them.
-  void navigator.storage.persist();
   // The node that serves this page is the device's home node. A second node could apply a sale a second time.
   const accessToken = (options: { refresh: boolean }) => login.getToken(options);
   const db = await openClient({ url: "/sync", user: code, kinds, accessToken, strict: true });

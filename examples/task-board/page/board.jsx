@@ -23,6 +23,10 @@ export const Board = ({ db, account, onLogOut, onLogInAgain }) => {
     event.target.reset();
   };
 
+  // Only a person can know whether the database was replaced on purpose.
+  const switchDatabase = () =>
+    confirm("Replace the tasks on this device with those of the server's new database?") && report(db.switchDatabase());
+
   return (
     <>
       <header>
@@ -34,7 +38,7 @@ export const Board = ({ db, account, onLogOut, onLogInAgain }) => {
             </button>
           ))}
         </nav>
-        <Indicator status={status} onLogInAgain={onLogInAgain} />
+        <Indicator status={status} onLogInAgain={onLogInAgain} onSwitchDatabase={switchDatabase} />
         <button type="button" onClick={() => report(onLogOut())}>
           Log out {account.user}
         </button>

@@ -34,5 +34,3 @@ if (account) showBoard(account);
 else showLogin();
 
 navigator.serviceWorker?.register("/worker.js?files=/main.js,/style.css");
-// Asks the browser not to evict unsent changes when its disk is nearly full.
-navigator.storage?.persist?.();

@@ -1,11 +1,17 @@
 import { useLiveQuery } from "concordat/client/react";
 
-export const Indicator = ({ status: { hasData, problem, unsent }, onLogInAgain }) => {
+export const Indicator = ({ status: { hasData, problem, unsent }, onLogInAgain, onSwitchDatabase }) => {
   const waiting = unsent > 0 ? ` · ${unsent} unsent` : "";
   if (["unauthorized", "wrong_user", "closed"].includes(problem?.code))
     return (
       <button type="button" className="indicator warning" onClick={onLogInAgain}>
         Log in again{waiting}
+      </button>
+    );
+  if (problem?.code === "wrong_database")
+    return (
+      <button type="button" className="indicator warning" title={problem.message} onClick={onSwitchDatabase}>
+        The server has another database{waiting}
       </button>
     );
   const working = unsent > 0 || !hasData ? "Syncing" : "Up to date";

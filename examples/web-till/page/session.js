@@ -42,10 +42,8 @@ export const openSession = async ({ issuer, clientId, scope, prompt, kinds, user
       await auth.revokeTokens(["refresh_token"]).catch(() => undefined);
       await auth.removeUser();
     });
-    // Unsent writes stay on the device until their user signs in again. The token is removed in either case.
-    await db
-      .close({ erase: true })
-      .catch((error) => (error.code === "unsent_writes" ? db.close() : Promise.reject(error)));
+    // Unsent writes stay on the device until their user signs in again.
+    await db.close({ erase: true });
     // Reading the issuer's keys shows whether it is reachable, so that the browser does not end up on an error page.
     auth.metadataService.resetSigningKeys();
     await auth.metadataService

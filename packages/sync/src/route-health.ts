@@ -39,6 +39,10 @@ const SUSPECTED: Readonly<Partial<Record<RefusalReason | SyncProblem["code"], De
   no_rule: explain("no rule gives their users any rights", FIX_RULES),
   unreadable_claim: explain("a rule cannot read a claim of their tokens", FIX_RULES),
   wrong_user: explain("it knows their users by other IDs", "make the page and this node use the same user ID"),
+  wrong_database: explain(
+    "they have synced with another database",
+    "start this node with its former data directory, or restore a backup. If you have replaced the database on purpose, call switchDatabase() on each device",
+  ),
   server_error: explain("the sync route fails", "correct the error that this node's log shows"),
 };
 

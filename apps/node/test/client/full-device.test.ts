@@ -70,6 +70,20 @@ describe.runIf(hasChromium)("a full device", () => {
     );
   });
 
+  it.each(["full", "no longer full"])("that is %s erases all but its unsent writes", async (state) => {
+    const { keysOf, limit, openTab, tab, votes, votesOnNode } = await fullDevice();
+    if (state !== "full") await limit(100 * QUOTA_BYTES);
+    await tab.run((db) => db.close({ erase: true }));
+    const keys = [await keysOf(), await keysOf(tab.storeName.replace(" ", " files "))].flat() as string[];
+    expect(keys.filter((key) => !/^(outbox\/|head$|revision$|sign-out$|index$)/.test(key))).toEqual([]);
+
+    await limit(100 * QUOTA_BYTES);
+    const next = await openTab();
+    expect(await next.run((db) => db.kinds.task.count())).toBe(0);
+    await sync(next);
+    expect([await votesOnNode(), await next.run((db) => db.kinds.task.count())]).toEqual([votes, 1]);
+  });
+
   it("signs out, and keeps its unsent writes", async () => {
     const { keysOf, limit, openTab, tab, votes, votesOnNode } = await fullDevice();
     const other = await openTab();

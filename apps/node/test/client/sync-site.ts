@@ -210,7 +210,7 @@ export class Tab {
 
   /** The source code of the options for `openClient`. */
   get options(): string {
-    return JSON.stringify({ url: this.url, user: this.user, kinds });
+    return JSON.stringify({ url: this.url, name: this.url, user: this.user, kinds });
   }
 
   /** @param more the source code of further options. */

@@ -43,7 +43,12 @@ export const Notices = () => {
       {isRecovering && (
         <Notice text="The shop's computer is recovering its sales from the tills. Keep selling, and switch every till on. If headquarters is unreachable, some sales may be rejected. Keep those notices until headquarters is back." />
       )}
-      {problem && !needsSignIn && !isRecovering && problem.code !== "offline" && <Notice text={problem.message} />}
+      {problem?.code === "wrong_database" && (
+        <Notice text="The shop's computer has another database than before. Keep selling, and tell the owner. This till keeps its sales, and sends them when the database is back." />
+      )}
+      {problem && !needsSignIn && !isRecovering && !["offline", "wrong_database"].includes(problem.code) && (
+        <Notice text={problem.message} />
+      )}
       {rejected.map((transaction) => (
         <Rejection key={transaction.id} transaction={transaction} />
       ))}

@@ -13,7 +13,7 @@ export type ClientErrorCode =
   | "storage_failed"
   /** The transaction exceeds the size or the number of operations that a server accepts. */
   | "transaction_too_large"
-  /** Erasing the storage would lose transactions that are unsent or rejected. */
+  /** An earlier sign-out has closed the client, and has kept data that this call can no longer erase. */
   | "unsent_writes"
   /** The client was closed, or another tab has erased its storage. */
   | "closed";

@@ -1,10 +1,13 @@
 import { mayDependOnUnreadable } from "./dependencies.js";
 import { isTransactionKey, isUnnumberedKey, Outbox } from "./outbox.js";
 import { OUTBOX, type QueuedTransaction, REJECTED, type StoredRejection } from "./rows.js";
-import { isPlaceholder, type Progress } from "./states.js";
+import { isPlaceholder, mayHaveBeenApplied, type Progress } from "./states.js";
 import { Transitions } from "./transitions.js";
 
-/* Recovers the outbox of a store that has lost some of its rows, or that was cleared while a tab was open. */
+/*
+ * Recovers the outbox of a store that has lost some of its rows, that was cleared while a tab was open, or whose
+ * database has been replaced.
+ */
 
 type Rows = ReadonlyMap<string, unknown>;
 
@@ -80,12 +83,31 @@ export const rescueOutbox = (cleared: Rows, identity: Identity, target: RescueTa
 };
 
 /**
+ * Numbers the unsent transactions for a new client ID in another database. That database has no receipts, but may have
+ * been built from an export. Every write with an unknown outcome is therefore listed, and no confirmed write is resent.
+ */
+export const leaveDatabase = (outbox: Outbox): Transitions => {
+  const update = new Transitions(outbox).forgetConfirmed();
+  update.settleExpired(
+    outbox.unchecked,
+    outbox.unchecked.map(() => true),
+  );
+  for (const { confirmed: _, firstMicros: __, precedesDeletion: ___, token, ...upload } of outbox.uploads)
+    if (token) update.removeUpload(upload);
+    else update.putUpload(upload);
+  return update.renumber(rejectUnanswered(update, mayHaveBeenApplied));
+};
+
+/**
  * Rejects the transactions that were sent without an answer, because a server could apply them again under a new client
  * ID. Returns the transactions that remain to be sent.
  */
-const rejectUnanswered = (update: Transitions): QueuedTransaction[] => {
+const rejectUnanswered = (
+  update: Transitions,
+  isUnanswered = ({ attempts }: QueuedTransaction): boolean => attempts > 0,
+): QueuedTransaction[] => {
   const remaining = (): QueuedTransaction[] => update.pending().filter((one) => !isPlaceholder(one));
-  const unanswered = remaining().filter(({ attempts }) => attempts > 0);
+  const unanswered = remaining().filter(isUnanswered);
   update.reject(unanswered, { code: "outcome_unknown" });
   return remaining();
 };

@@ -49,7 +49,7 @@ const awaitReplication = async (context: FileContext, confirmed: ClientToken): P
   const hasArrived = await coversToken(context, confirmed, context.replicationTimeoutMs);
   context.signal.throwIfAborted();
   const rights = await context.authorize();
-  if (!hasArrived) context.resendWaits.observeVainWait(confirmed);
+  if (!hasArrived) context.resendWaits.observeVainWait();
   return rights;
 };
 

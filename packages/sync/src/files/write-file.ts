@@ -21,7 +21,7 @@ import type { ReportRejection } from "../write/rejection-reporter.js";
 import { type FileRequest, invalidFileRequest } from "./file-request.js";
 import { type FoundFile, findFile } from "./find-file.js";
 import { FIRST_ATTEMPT, planUpload, readUploadPast } from "./plan-upload.js";
-import type { RejectedUploads } from "./rejected-uploads.js";
+import { expectUnrejected } from "./rejected-uploads.js";
 import { recordUpload } from "./upload-receipt.js";
 
 export interface FileContext extends TurnContext {
@@ -33,7 +33,6 @@ export interface FileContext extends TurnContext {
   readonly authorize: () => Promise<UserRights>;
   /** Counts a file of this size against the memory limits, or throws. */
   readonly reserve: (bytes: number) => void;
-  readonly rejectedUploads: RejectedUploads;
   readonly reportRejection: ReportRejection;
   readonly onWarning: (message: string) => void;
   readonly onError: (error: unknown) => void;
@@ -122,8 +121,7 @@ const commitFile = async (
           throw new Rejection("rolled_back");
         }
         if (action === "skip") return report();
-        const earlier = context.rejectedUploads.find(rights.user, asked);
-        if (earlier) throw earlier;
+        await expectUnrejected(transaction, rights.user, asked);
         if (action === "write") await replaceFile({ rights, transaction }, found, asked, file);
         else if (await isClaimAllowed({ rights, transaction }, { before: claimedEntryOf(found), after: found.entry }))
           await restate(transaction, uuid, attribute, { merge: "register" });

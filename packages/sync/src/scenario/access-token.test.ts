@@ -114,10 +114,11 @@ test.each(["the same", "another"])("erasing in %s tab forgets the token, even du
   const [call, syncing] = [nextCall(), db.sync()];
   const finish = await call;
   accessToken.mockImplementation(unreachable);
-  await expect(closed.close({ erase: true })).rejects.toMatchObject({ code: "unsent_writes" });
+  const outcome = syncing.catch((error: unknown) => error);
+  await closed.close({ erase: true });
   finish("ann-2");
-  await expect(syncing).rejects.toMatchObject({ code: "unauthorized" });
-  expect([await stored(), db.status().unsent]).toEqual([undefined, 1]);
+  expect(await outcome).toMatchObject({ code: "closed" });
+  expect([await stored(), (await open()).status().unsent]).toEqual([undefined, 1]);
 });
 
 test("signOut forgets the token and closes the other tabs, but keeps the writes for their user", async () => {

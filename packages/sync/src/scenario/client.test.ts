@@ -306,11 +306,10 @@ describe("storage", () => {
     expect(await kept()).toEqual([]);
   });
 
-  test("erasing removes the data and closes the client in other tabs, but requires discardUnsent if writes are unsent", async () => {
+  test("erasing with discardUnsent removes all data, and closes the client in other tabs", async () => {
     const { device, id, db, task } = await withTask();
     const other = await device.openTab();
     await task.modify(id, { title: "unsent" });
-    await expect(db.close({ erase: true })).rejects.toMatchObject({ code: "unsent_writes" });
     await db.close({ erase: true, discardUnsent: true });
     expect([...(await rowsOf(device.storage)).rows.keys()].sort()).toEqual(["head", "revision"]);
     await expect(other.sync()).rejects.toMatchObject({ code: "closed" });

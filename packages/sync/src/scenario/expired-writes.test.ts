@@ -64,6 +64,7 @@ test.for([false, true])("nothing that another cluster has confirmed is listed (r
   const { world, device, db, sell, listed } = await setUp();
   await sell("Elsewhere");
   device.node = await world.addCluster();
+  await db.switchDatabase();
   if (isRestored) {
     await device.node.db.kinds.task.create({ area: "north", title: "Imported" });
     const restore = await device.node.backUp();

@@ -175,12 +175,23 @@ describe("the device", () => {
     await db.kinds.comment.putFile(id, "photo", jpeg("unsent"));
     for (const uuid of [a, b, a, c]) await db.kinds.comment.getFile(uuid, "photo");
     expect(await device.files()).toEqual(["a", "c", "unsent"]);
-    await expect(db.close({ erase: true })).rejects.toMatchObject({ code: "unsent_writes" });
     world.grant("ann", []);
     await db.sync();
     expect(await device.files()).toEqual(["unsent"]);
     await db.close({ erase: true, discardUnsent: true });
     expect(await device.files()).toEqual([]);
+  });
+
+  test("keeps only the unsent file at an erasing sign-out, and sends it later", async () => {
+    const { comments, db, device, id, task } = await photoWorld();
+    const other = await comments.create({ task, photo: storedFile("downloaded") });
+    await db.sync();
+    await db.kinds.comment.getFile(other, "photo");
+    await db.kinds.comment.putFile(id, "photo", jpeg("unsent"));
+    await db.close({ erase: true });
+    expect(await device.files()).toEqual(["unsent"]);
+    await (await device.open()).sync();
+    expect((await comments.get(id))?.attributes.photo).toBeDefined();
   });
 
   test("gives up its cache for a new file when it is full, and then fails clearly", async () => {

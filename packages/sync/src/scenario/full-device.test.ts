@@ -41,14 +41,16 @@ test("an erasure removes all rows and files, and closes the other tabs", async (
   expect([await keys(), await device.files()]).toEqual([[], []]);
 });
 
-test.for(["signOut", "refused erasure"])("a %s removes the token, and keeps the unsent writes", async (how) => {
+test.for(["signOut", "erase"])("%s removes the token, and keeps the unsent writes", async (how) => {
   const { db, device, disk, keys, node, other } = await fullDevice();
-  if (how !== "signOut") await expect(db.close({ erase: true })).rejects.toMatchObject({ code: "unsent_writes" });
-  await db.close({ signOut: how === "signOut" });
+  await db.close({ [how]: true });
   expect([other.status().problem?.code, await keys("access-token")]).toEqual(["closed", []]);
   disk.isFull = false;
-  await (await device.open()).sync();
-  expect(await node.db.kinds.task.count(SALE)).toBe(4);
+  const left = [(await keys("entries/")).length > 0, await device.files()];
+  expect(left).toEqual(how === "erase" ? [false, []] : [true, ["tea"]]);
+  const next = await device.open();
+  await next.sync();
+  expect([await node.db.kinds.task.count(SALE), await next.kinds.task.count(SALE)]).toEqual([4, 4]);
 });
 
 test("only expired transactions make room, and every tab reports them as a gap", async () => {

@@ -3,7 +3,7 @@
 import type { SyncRequest } from "@concordat/client/protocol";
 import { describe, expect, test } from "vitest";
 import { oneDevice, syncWithin } from "../testing/one-device.js";
-import { photoWorld } from "../testing/photo-world.js";
+import { kinds, photoWorld } from "../testing/photo-world.js";
 import { ask, type Members, voteFor, votesOn } from "../testing/plain-client.js";
 
 const setUp = async () => {
@@ -45,7 +45,7 @@ const setUp = async () => {
 const hasPlaceholder = ({ writes }: SyncRequest): boolean => writes.some(({ operations }) => operations?.length === 0);
 
 describe("a rejection", () => {
-  test.each(["nothing", "a restore"])("survives a duplicate that follows %s", async (event) => {
+  test.each(["nothing", "a restore", "a restart"])("survives a duplicate that follows %s", async (event) => {
     const { duplicateAll, forbid, node, retryAll, syncUntil, vote, votes } = await setUp();
     const restore = await node.backUp();
     forbid(1);
@@ -54,6 +54,7 @@ describe("a rejection", () => {
     await syncUntil(hasPlaceholder);
     forbid();
     if (event === "a restore") await restore();
+    if (event === "a restart") await node.restart();
 
     await duplicateAll();
     expect(await votes()).toBe(0);
@@ -105,8 +106,8 @@ describe("a rejection", () => {
     expect(await ask(node, request)).toMatchObject({ last: 0, rejected: { code: "not_allowed" } });
   });
 
-  test("whose response was lost is forgotten with its reason", async () => {
-    const { db, device, forbid, vote, votes } = await setUp();
+  test("whose response was lost is sent again after its reason has gone, and can be retried", async () => {
+    const { db, device, forbid, retryAll, vote, votes } = await setUp();
     forbid(1);
     await vote(1);
     device.failNextWrite("lose-response");
@@ -114,7 +115,9 @@ describe("a rejection", () => {
     forbid();
 
     await db.sync();
-    expect([await votes(), db.status().rejected]).toEqual([1, []]);
+    expect([await votes(), db.status().rejected]).toMatchObject([0, [{ code: "not_allowed" }]]);
+    await retryAll();
+    expect(await votes()).toBe(1);
   });
 });
 
@@ -148,20 +151,21 @@ describe("a transaction that needs a new client ID", () => {
     const { token } = await ask(node, { writes: [placeholder] });
     const sale = { number: 2, nonce: 2, operations: voteFor(id, 10) };
     expect(await ask(node, { last: 1, token, writes: [sale] })).toMatchObject({ last: 1, fork: "suspected" });
+    const duplicate = { last: 1, token, writes: [sale] };
     const retry = { last: 1, token, writes: [{ ...sale, isRetry: true, mayHaveCounted: false }] };
-    return { ...steps, retry };
+    return { ...steps, duplicate, retry };
   };
 
   test("is not applied under the former ID by a late request", async () => {
-    const { node, retry, votes } = await setUpFork();
-    for (const _ of ["the request", "its duplicate"]) expect(await ask(node, retry)).toMatchObject({ last: 1 });
+    const { duplicate, node, votes } = await setUpFork();
+    await node.restart();
+    expect(await ask(node, duplicate)).toMatchObject({ last: 1, fork: "suspected" });
     expect(await votes()).toBe(0);
   });
 
   test("is applied under the former ID if the client has lost the fork, because another node may have it", async () => {
     const { node, retry, votes } = await setUpFork();
-    const { token } = await ask(node, retry);
-    expect(await ask(node, { ...retry, token })).toMatchObject({ last: 2 });
+    expect(await ask(node, retry)).toMatchObject({ last: 2 });
     expect(await votes()).toBe(10);
   });
 });
@@ -181,8 +185,9 @@ describe("a rejected upload", () => {
     return { ...steps, put };
   };
 
-  test("is not stored by a late request", async () => {
-    const { onNode, put } = await setUpUpload();
+  test("is not stored by a late request, even after a restart", async () => {
+    const { node, onNode, put } = await setUpUpload();
+    await node.restart(kinds);
     expect([await put("nonce=1"), await put("nonce=1"), await onNode()]).toEqual([403, 403, undefined]);
   });
 
@@ -221,22 +226,12 @@ describe("a handwritten client", () => {
     },
   );
 
-  test.each(["the latest token", "no token"] as const)("repeats a rejected transaction, with %s", async (name) => {
-    const { send, tokens } = await setUpRejection();
-    expect(await send(tokens[name], 1)).toMatchObject({ last: 2 });
-  });
-
-  test("that ignores the token of a rejection needs one more request", async () => {
-    const { send, tokens, votes } = await setUpRejection();
-    const { token } = await send(tokens["the previous token"], 1);
-    expect(await send(token, 1)).toMatchObject({ last: 2 });
-    expect(await votes()).toBe(1);
-  });
-
-  test("that never stores a token again is served after an hour", async () => {
-    const { send, tokens, world } = await setUpRejection();
-    const laterMs = world.clock.monotonicMs() + 3_600_000;
-    Object.assign(world.clock, { monotonicMs: () => laterMs });
-    expect(await send(tokens["the previous token"], 1)).toMatchObject({ last: 2 });
-  });
+  test.each(["the latest token", "the previous token", "no token"] as const)(
+    "repeats a rejected transaction only with a new nonce, with %s",
+    async (name) => {
+      const { send, tokens } = await setUpRejection();
+      expect(await send(tokens[name], 1)).toMatchObject({ last: 1, rejected: { code: "not_allowed" } });
+      expect(await send(tokens[name], 1, { nonce: 3 })).toMatchObject({ last: 2 });
+    },
+  );
 });

@@ -7,8 +7,7 @@ import { loadClient } from "../testing/released-library.js";
 
 const TASK = { area: "north", title: "Buy tea" };
 
-const signOut = (db: Pick<Client<never>, "close">): Promise<void> =>
-  db.close({ erase: true }).catch((error) => (error.code === "unsent_writes" ? db.close() : Promise.reject(error)));
+const signOut = (db: Pick<Client<never>, "close">): Promise<void> => db.close({ erase: true });
 
 /** A tab with this storage does not hear of other tabs' writes, like a tab that is frozen. */
 const unwatched = (storage: ClientStorage): ClientStorage => ({
@@ -50,15 +49,30 @@ test("a transaction that is open in another tab during a sign-out is not stored"
   expect((await device.openTab()).status().unsent).toBe(1);
 });
 
-test("a page that writes after a refused erasure has not signed out", async () => {
-  const { device, db } = await oneDevice(0);
-  const other = await device.openTab();
+test("a sign-out removes the downloaded and the confirmed data, and an unanswered write counts once", async () => {
+  const { node, device, db, id, world } = await oneDevice(1);
+  await node.db.kinds.task.create({ area: "north", title: "secret of a colleague" });
+  await db.kinds.task.create({ area: "north", title: "secret of the user" });
+  await db.sync();
+  world.grant("ann", ["north"], { allows: ({ after }) => Object(after?.attributes).title !== TASK.title });
   await db.kinds.task.create(TASK);
-  await expect(db.close({ erase: true })).rejects.toMatchObject({ code: "unsent_writes" });
-  await db.kinds.task.create(TASK);
-  await db.close();
-  await other.kinds.task.create(TASK);
-  expect(other.status().unsent).toBe(3);
+  await db.sync();
+  await db.kinds.task.modify(id, { votes: { increment: 1 } });
+  device.failNextWrite("lose-response");
+  await expect(db.sync()).rejects.toMatchObject({ code: "offline" });
+  await signOut(db);
+  expect([...(await (await device.openStore()).read()).values()].join()).not.toContain("secret");
+
+  const next = await device.openTab();
+  expect([await next.kinds.task.count(), next.status()]).toMatchObject([
+    0,
+    { hasData: false, unsent: 1, rejected: [{}] },
+  ]);
+  device.node = await world.addCluster();
+  await expect(next.sync()).rejects.toMatchObject({ code: "wrong_database" });
+  device.node = node;
+  await next.sync();
+  expect([await next.kinds.task.count(), (await next.kinds.task.get(id))?.attributes.votes]).toEqual([3, 1]);
 });
 
 test("a tab that a sign-out has closed does not claim to erase the kept writes", async () => {
@@ -68,6 +82,13 @@ test("a tab that a sign-out has closed does not claim to erase the kept writes",
   await signOut(db);
   await expect(other.close({ erase: true, discardUnsent: true })).rejects.toMatchObject({ code: "unsent_writes" });
   await expect(signOut(other)).resolves.toBeUndefined();
+});
+
+test("a tab that a sign-out has closed does not claim to erase the kept entries", async () => {
+  const { device, db } = await oneDevice(1);
+  const other = await device.openTab();
+  await db.close({ signOut: true });
+  await expect(signOut(other)).rejects.toMatchObject({ code: "unsent_writes" });
 });
 
 test("version 1.5.0 sends the writes that a sign-out has kept", async () => {

@@ -5,7 +5,7 @@ import { KINDS } from "./board-kinds.js";
 import { Device, type Library, SyncWorld, type TestNode, type WorldOptions } from "./sync-world.js";
 
 /** The task board, with a photo in each comment. */
-const kinds = defineKinds({ ...KINDS, comment: { ...KINDS.comment, photo: { type: "file", stored: "image" } } });
+export const kinds = defineKinds({ ...KINDS, comment: { ...KINDS.comment, photo: { type: "file", stored: "image" } } });
 
 export const storedFile = (text: string, type = "image/jpeg", name = "tea.jpg") => ({
   name,

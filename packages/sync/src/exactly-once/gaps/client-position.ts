@@ -4,13 +4,12 @@ import type { TokenRow } from "@concordat/replica/internal";
 import { decodeToken, kindsInForce } from "@concordat/replica/sync";
 import { type ClientToken, encodeContent } from "../../request/client-token.js";
 import type { ReceivedRequest } from "../../request/received-request.js";
-import { isRefusalMark, type LateRequests } from "../late-requests.js";
 import type { PushOutcome } from "../push-outcome.js";
 import type { Receipts } from "../receipts/receipts.js";
 import { RejectedIncrements } from "../rejections/rejected-increments.js";
 import { isRejectionMark } from "../rejections/rejection-marks.js";
 import { issuerMarkOf, newestRowOf, readUnanswered, withUnanswered } from "../resends/order-marks.js";
-import { DomainVisits } from "../tokens/domain-visits.js";
+import { domainMarkOf, isDomainMark, isForeign } from "../tokens/domain-mark.js";
 import { isNeededMark, neededPartOf, withNeededRows } from "../tokens/needed-rows.js";
 import { coversToken } from "../tokens/replication-waits.js";
 import {
@@ -62,7 +61,6 @@ export const asksForUploads = ({ state }: Standing, fork?: PushOutcome["fork"]):
 
 export interface PositionContext extends GapContext {
   readonly clock: Clock;
-  readonly lateRequests: LateRequests;
   readonly resendWaits: ResendWaits;
   readonly warnings: ClientWarnings;
 }
@@ -72,15 +70,9 @@ type Wait = (token: ClientToken, timeoutMs: number) => Promise<boolean>;
 
 /** Checks the position that a client claims against what this node has, and records the result in the next token. */
 export class ClientPosition {
-  /**
-   * The number of the last transaction that another domain confirmed before the client first came to this domain. Such
-   * transactions are never replayed, because this domain may have been built from an export that includes them.
-   */
-  readonly declined: number;
   /** The token of the first transaction or upload that the client is resending, if there is one. */
   readonly firstResent: ClientToken | undefined;
   readonly rejections: RejectedIncrements;
-  readonly #visits: DomainVisits;
   readonly #progress: Progress | undefined;
   readonly #gaps: Gaps;
   #isForkDeferred = false;
@@ -90,15 +82,8 @@ export class ClientPosition {
     private readonly request: ReceivedRequest,
     private readonly receipts: Receipts,
   ) {
-    const { domainUuid } = context.replica;
     this.#gaps = new Gaps(context, request, receipts);
-    this.#visits = new DomainVisits(domainUuid, request.token);
-    this.#progress =
-      request.token && !this.#visits.isFromElsewhere ? readProgress(request.token, receipts.by) : undefined;
-    // The client may have left the other domain while it was resending its transactions there.
-    const resent = request.writes.findLast(({ token }) => token && new DomainVisits(domainUuid, token).isForeign);
-    const known = this.#visits.isForeign ? request.last : this.#visits.declinedOf(request.client);
-    this.declined = Math.max(known, resent?.number ?? 0);
+    this.#progress = request.token && readProgress(request.token, receipts.by);
     this.firstResent = request.writes.find(({ token }) => token)?.token ?? request.nextUpload;
     const mayBeElsewhere = (): boolean =>
       request.token !== undefined && readUnanswered(request.token, context.replica.serverUuid).isFromElsewhere;
@@ -120,13 +105,12 @@ export class ClientPosition {
     const { context, request } = this;
     const { replica, replicationTimeoutMs, resendWaits } = context;
     const { last, pageBytes, token, waitMs, writes } = request;
-    this.#warnOfDeclined();
     if (token === undefined || (await coversToken(context, token, 0))) {
       const resent = this.firstResent;
       // A client that began to resend before a second restore has a token that the node may cover.
       if (resent && !resendWaits.hasWaited && !(await coversToken(context, resent, 0))) {
         onBehind();
-        if (!(await wait(resent, replicationTimeoutMs))) resendWaits.observeVainWait(resent);
+        if (!(await wait(resent, replicationTimeoutMs))) resendWaits.observeVainWait();
       }
       return this.#checkClaim();
     }
@@ -139,10 +123,10 @@ export class ClientPosition {
     }
     if (hasMark(token, "waited", replica)) return this.#rewind("known-gap");
     if (await wait(token, replicationTimeoutMs)) return this.#checkClaim();
-    resendWaits.observeVainWait(token);
+    resendWaits.observeVainWait();
     resendWaits.observeBehind(this.receipts, token);
     const standing = await this.#rewind("new-gap");
-    if (hasGap(standing)) await this.#gaps.reportTransactions(this.declined, request.floorToken ?? token);
+    if (hasGap(standing)) await this.#gaps.reportTransactions(0, request.floorToken ?? token);
     await this.#gaps.reportUnnumbered();
     return standing;
   }
@@ -151,18 +135,17 @@ export class ClientPosition {
   issueToken(standing: Standing, outcome: PushOutcome): string {
     const { fork, last, rejected } = outcome;
     const { replica } = this.context;
-    const { client, token, writes } = this.request;
+    const { token, writes } = this.request;
     if (token && standing.state === "passing")
       return encodeContent({ rows: token.rows, marks: [...token.marks, markOf("passed", replica)] });
     const kept = hasGap(standing) && fork !== "certain" ? token : undefined;
-    const isRenewed = (mark: string): boolean => isNeededMark(mark) || isRejectionMark(mark) || isRefusalMark(mark);
+    const isRenewed = (mark: string): boolean => isNeededMark(mark) || isRejectionMark(mark) || isDomainMark(mark);
     const keptMarks = kept ? [...kept.marks.filter((mark) => !isRenewed(mark)), markOf("waited", replica)] : [];
     // A request lists all unanswered transactions, unless it is full.
     const mayResend = writes.length >= PROTOCOL_LIMITS.writesMax || writes.some(({ number }) => number > last);
     const unanswered = token && mayResend ? readUnanswered(token, replica.serverUuid) : undefined;
-    const marks = this.#visits.recordIn(withUnanswered(keptMarks, unanswered), client, this.declined);
+    const marks = [...withUnanswered(keptMarks, unanswered), domainMarkOf(replica.domainUuid)];
     marks.push(...this.rejections.marksAfter(outcome, hasGap(standing)));
-    marks.push(...this.context.lateRequests.marksAfter(this.receipts, last));
     if (this.#isForkDeferred) marks.push(timeMarkOf(this.context.clock.wallMicros()));
     const owed = Math.max(this.owed, this.request.last);
     // A rejection stays settled until its placeholder arrives.
@@ -207,16 +190,14 @@ export class ClientPosition {
     if (floorToken === undefined && (isAfterGap || floor > 1)) return undefined;
     const tokens = [...(floorToken ? [floorToken] : []), ...forgottenTokens.map((one) => neededPartOf(one, "fork"))];
     const { domainUuid } = this.context.replica;
-    if (tokens.some((token) => new DomainVisits(domainUuid, token).isFromElsewhere)) return undefined;
+    if (tokens.some((token) => isForeign(token, domainUuid))) return undefined;
     return tokens.flatMap(({ rows }) => rows);
   }
 
   /** Finds the transaction after which the client must resend to this node, which is behind the client. */
   async #rewind(stateOfGap: State): Promise<Standing> {
-    const { declined, request } = this;
-    const floor = Math.max(request.floor, Math.min(declined, request.last) + 1);
-    const last = await this.#gaps.findLastCovered(floor, request.last);
-    return { state: last <= declined || (await this.#gaps.hasAllUpTo(last)) ? "behind" : stateOfGap, last };
+    const last = await this.#gaps.findLastCovered(this.request.floor, this.request.last);
+    return { state: (await this.#gaps.hasAllUpTo(last)) ? "behind" : stateOfGap, last };
   }
 
   /**
@@ -224,10 +205,10 @@ export class ClientPosition {
    * number. For any other client, the node asks for a resend only if it has evidence that transactions are missing.
    */
   async #checkClaim(): Promise<Standing> {
-    const { context, declined, owed, request } = this;
+    const { context, owed, request } = this;
     const accepted = { state: "current", last: request.last } as const;
     const settled = request.token ? (this.#progress?.settled ?? request.last) : 0;
-    if (request.last <= Math.max(settled, declined) || (await this.#gaps.hasAllUpTo(request.last))) return accepted;
+    if (request.last <= settled || (await this.#gaps.hasAllUpTo(request.last))) return accepted;
 
     const { warnings } = context;
     const { serverUuid } = context.replica.status();
@@ -237,21 +218,12 @@ export class ClientPosition {
       warnings.reportMissingToken(request, serverUuid);
       return accepted;
     }
-    const present = await this.#gaps.findLastCovered(Math.max(known, declined) + 1, request.last);
+    const present = await this.#gaps.findLastCovered(known + 1, request.last);
     const last = Math.max(present, request.floor - 1);
     if (hasIgnoredResend && last < request.last) warnings.reportIgnoredResend(request, owed);
     // This client's token cannot remember that the gap has been reported.
     if (present < last && warnings.observe(request, `gap ${serverUuid} ${last}`))
       await this.#gaps.reportTransactions(present, request.floorToken);
     return { state: "current", last };
-  }
-
-  #warnOfDeclined(): void {
-    const { floor, user } = this.request;
-    if (!this.#visits.isForeign || this.declined < floor) return;
-    this.context.onWarning(
-      `createSync: A client of the user ${JSON.stringify(user)} comes from another cluster, with the domain ${this.#visits.issuer}. ` +
-        "The transactions that it sent there are not replayed here. If this cluster lacks them, import them from that cluster.",
-    );
   }
 }

@@ -1,5 +1,5 @@
 import type { ReceivedRequest } from "../../request/received-request.js";
-import { DomainVisits } from "../tokens/domain-visits.js";
+import { isForeign } from "../tokens/domain-mark.js";
 import { neededPartOf } from "../tokens/needed-rows.js";
 import { coversToken, type WaitContext } from "../tokens/replication-waits.js";
 import { readClientTag } from "../tokens/token-marks.js";
@@ -14,12 +14,11 @@ export const findLackedWrites = async (
 ): Promise<boolean[]> => {
   const lacks: boolean[] = [];
   for (const { changeToken, token } of expired) {
-    const { isFromElsewhere } = new DomainVisits(context.replica.domainUuid, token);
     // A gap leaves a transaction without a change token, or names the client in it. An upload's token never does that.
     const isFromGap = changeToken === undefined || readClientTag(changeToken) !== undefined;
     const needed = isFromGap ? neededPartOf(token, "confirmation") : token;
     const isCovered = (await coversToken(context, changeToken ?? needed, 0)) || (await coversToken(context, needed, 0));
-    lacks.push(!isFromElsewhere && !isCovered);
+    lacks.push(!isCovered && !isForeign(token, context.replica.domainUuid));
   }
   return lacks;
 };

@@ -1,4 +1,5 @@
-import type { Write } from "@concordat/client/protocol";
+import { ok } from "node:assert";
+import { PROTOCOL_LIMITS, type Write } from "@concordat/client/protocol";
 import { type ChangeId, notesIn, type Transaction, type Uuid } from "@concordat/replica";
 import { isOwnSiteChange } from "@concordat/replica/internal";
 import { coversChange, type Receipt, readReceipts, tokenOfChange, writeReceipt } from "@concordat/replica/sync";
@@ -6,6 +7,7 @@ import type { RepeatedIncrements } from "../../request/received-request.js";
 import { SyncProblem } from "../../request/sync-problem.js";
 import { deviceIdOf, hashedUuid } from "../../write/hashed-uuid.js";
 import type { Unknowns } from "../../write/running-total.js";
+import type { Refusal } from "./refusal.js";
 
 const DAY_MICROS = 86_400_000_000;
 
@@ -20,6 +22,7 @@ interface LastWrite extends Receipt {
   readonly isClosed?: true;
   /** The deleted entries whose increments the client's resends have skipped. */
   readonly skipped?: readonly Uuid[];
+  readonly refusal?: Refusal | undefined;
 }
 
 interface LocalRecord {
@@ -130,6 +133,10 @@ export class Receipts {
     return { hasOther, isClosed: last?.isClosed === true, skipped: last?.skipped };
   }
 
+  async readRefusal(transaction: Transaction): Promise<Refusal | undefined> {
+    return (await this.#lastWrite(transaction))?.refusal;
+  }
+
   /** Returns the receipt with this sequence number, if this node has all writes from its transaction. */
   async findCovered(transaction: Transaction, number: number): Promise<Receipt | undefined> {
     const receipts = await readReceipts(transaction, this.#uuidOf(number));
@@ -168,10 +175,7 @@ export class Receipts {
     );
   }
 
-  /**
-   * @throws SyncProblem `too_many_clients` if the user writes from too many clients. The limit exists because each
-   * client leaves a permanent row in every counter that it changes.
-   */
+  /** Writes the receipt of a transaction. */
   async record(
     transaction: Transaction,
     { number, nonce }: WriteId,
@@ -179,6 +183,31 @@ export class Receipts {
     repeated: RepeatedIncrements,
     skipped: readonly Uuid[] | undefined,
   ): Promise<void> {
+    ok(number >= 1 && Number.isSafeInteger(number), "A receipt needs a positive transaction number.");
+    const last = await this.#lastWrite(transaction);
+    const receipt = { nonce, changeId: transaction.changeId, ...(isAfterGap && { isAfterGap }) };
+    const isClosed = hasRejected || last?.isClosed;
+    // A late request can reach this far beyond the refused transaction. After that, all of its writes have receipts.
+    const refusal = number < (last?.refusal?.number ?? 0) + PROTOCOL_LIMITS.writesMax ? last?.refusal : undefined;
+    const own = { by: this.by, number, ...receipt, ...(isClosed && { isClosed }), ...(skipped && { skipped }) };
+    await this.#note(transaction, { ...own, refusal }, repeated);
+    await writeReceipt(transaction, this.#uuidOf(number), receipt);
+    this.#known.set(number, receipt);
+  }
+
+  /** Stores the refusal of a transaction that has no receipt. */
+  async recordRefusal(transaction: Transaction, refusal: Refusal): Promise<void> {
+    const none = { by: this.by, number: 0, nonce: 0, changeId: transaction.changeId };
+    const last = (await this.#lastWrite(transaction)) ?? none;
+    if (JSON.stringify(Object(last).refusal) !== JSON.stringify(refusal))
+      await this.#note(transaction, { ...last, refusal }, new Map());
+  }
+
+  /**
+   * @throws SyncProblem `too_many_clients` if the user writes from too many clients. The limit exists because each
+   * client leaves a permanent row in every counter that it changes.
+   */
+  async #note(transaction: Transaction, own: LastWrite, repeated: RepeatedIncrements): Promise<void> {
     const { by, clientsMax } = this;
     const { changeId } = transaction;
     const isYoungerThan = (micros: number) => (one: LastWrite) => one.changeId.ts > changeId.ts - micros;
@@ -193,13 +222,9 @@ export class Receipts {
         "too_many_clients",
         `This user has written from ${clientsMax} other clients within a day. The writes will be sent later.`,
       );
-    const receipt = { nonce, changeId, ...(isAfterGap && { isAfterGap }) };
-    const isClosed = hasRejected || all.some((one) => one.by === by && one.isClosed);
-    const own: LastWrite = { by, number, ...receipt, ...(isClosed && { isClosed }), ...(skipped && { skipped }) };
     const latest = [own, ...others].slice(0, clientsMax);
+    ok(new Set(latest.map((one) => one.by)).size === latest.length, "A client has only one last write.");
     notesIn(transaction).write(this.#noteName, JSON.stringify(latest));
-    await writeReceipt(transaction, this.#uuidOf(number), receipt);
-    this.#known.set(number, receipt);
   }
 
   async #lastWrite(transaction: Transaction): Promise<LastWrite | undefined> {

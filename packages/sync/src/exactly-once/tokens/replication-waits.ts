@@ -2,7 +2,7 @@ import type { Replica } from "@concordat/replica";
 import { internalsOf } from "@concordat/replica/internal";
 import type { TokenContent } from "../../request/client-token.js";
 import { SyncProblem } from "../../request/sync-problem.js";
-import { DomainVisits } from "./domain-visits.js";
+import { isForeign } from "./domain-mark.js";
 
 export interface WaitContext {
   readonly replica: Replica;
@@ -16,18 +16,16 @@ export interface WaitContext {
 }
 
 /**
- * Returns whether this node has, or receives in time, the writes that a client's token stands for. A foreign token
- * counts as covered, because this domain neither awaits nor repeats the transactions from before the client's arrival.
+ * Returns whether this node has, or receives in time, the writes that a client's token stands for. A kept write
+ * that another domain has confirmed counts as covered, because this domain may have been built from an export with it.
  */
 export const coversToken = async (
   { replica, signal }: WaitContext,
   token: TokenContent,
   timeoutMs: number,
 ): Promise<boolean> => {
-  const { isForeign, isFromElsewhere } = new DomainVisits(replica.domainUuid, token);
-  if (isForeign) return true;
-  const options = { timeoutMs: isFromElsewhere ? 0 : timeoutMs, signal };
-  return (await internalsOf(replica).waitForRows(token.rows, options)).kind === "seen";
+  if (isForeign(token, replica.domainUuid)) return true;
+  return (await internalsOf(replica).waitForRows(token.rows, { timeoutMs, signal })).kind === "seen";
 };
 
 /** Waits until another full node has stored this node's writes. */

@@ -5,7 +5,6 @@ import type { ClientToken } from "../../request/client-token.js";
 import { FairMap } from "../../request/fair-map.js";
 import { newestRowOf } from "../resends/order-marks.js";
 import { fieldsOf } from "../resends/resend-plan.js";
-import { DomainVisits } from "../tokens/domain-visits.js";
 import { clientTagOf, readClientTag } from "../tokens/token-marks.js";
 import { HoldupTracker } from "./holdup.js";
 import { ageOf, type ClientId, elapsedSince, ResendTurns, type Round, WAIT_MICROS } from "./resend-turns.js";
@@ -46,7 +45,7 @@ export class ResendWaits {
 
   constructor(
     private readonly clock: Clock,
-    private readonly node: Pick<Replica, "domainUuid" | "serverUuid">,
+    private readonly node: Pick<Replica, "serverUuid">,
   ) {}
 
   get turns(): ResendTurns {
@@ -62,10 +61,9 @@ export class ResendWaits {
     return this.#waitedAs === this.node.serverUuid;
   }
 
-  /** Records that the writes of a token have not arrived. A node does not wait for a token from another cluster. */
-  observeVainWait(token: ClientToken): void {
-    const { domainUuid, serverUuid } = this.node;
-    if (!new DomainVisits(domainUuid, token).isFromElsewhere) this.#waitedAs = serverUuid;
+  /** Records that the writes of a token have not arrived. */
+  observeVainWait(): void {
+    this.#waitedAs = this.node.serverUuid;
   }
 
   /** Records that this node lacks writes that a client's token stands for. */

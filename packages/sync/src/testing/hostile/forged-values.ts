@@ -104,13 +104,13 @@ export class ForgedValues {
         .slice(-count);
     const number = (count: number): string => formatDigits(this.number(), count);
     const time = formatDigits(this.#micros(), 14);
-    const visit = `${hash(10, "domain", dice.pick([db.status().domainUuid, "other"]))}${hash(6, "visitor", client)}`;
+    const domain = hash(10, "domain", dice.pick([db.status().domainUuid, "other"]));
     const digits = dice.pick([
       [`ffffff70${by}`],
       [`ffffffc${tag}${number(10)}${number(10)}`],
       [`ffffff6${time.padStart(25, "0")}`],
       [`ffffff${dice.pick(["8", "9", "a"])}${number(4)}${dice.hexDigits(7)}${time}`],
-      [`ffffffd${dice.between(0, 1)}${visit}${number(8)}`],
+      [`ffffffd${dice.between(0, 1)}${domain}${number(14)}`],
       [hash(32, dice.pick(["passed", "waited"]), db.status().serverUuid)],
       // Every prefix also gets arbitrary digits, including the prefixes that no mark uses.
       [`ffffff${dice.hexDigits(26)}`],

@@ -35,6 +35,8 @@ export class Connection {
   failureCount = 0;
   /** The first violation that was found during a request. The client would take it for a network error. */
   violation: unknown;
+  /** A node of another database, which answers in place of the tablet's node while it is set. */
+  stranger: TestNode | undefined;
   #failuresInRow = 0;
 
   constructor(
@@ -46,6 +48,7 @@ export class Connection {
   readonly fetch: Device["fetch"] = async (url, { signal: _, ...init }) => {
     await this.gate;
     const message = this.#read(url, init);
+    if (this.stranger) return this.stranger.handle(new Request(url, message.init));
     const { after, before, during, fault } = this.#takeIncident(message);
     if (fault) this.log(`  the network causes a ${fault} with ${describeRequest(message)}`);
     for (const action of fault ? message.actions : []) action.hasMetFault = true;

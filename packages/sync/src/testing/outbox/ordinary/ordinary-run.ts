@@ -1,8 +1,8 @@
-import { ok } from "node:assert/strict";
+import { deepStrictEqual, rejects } from "node:assert/strict";
 import type { Uuid } from "@concordat/replica";
-import type { TestNode } from "../../sync-world.js";
+import { SyncWorld, seededRandom, type TestNode } from "../../sync-world.js";
 import { type Action, describeAction, hasCallback, type Plan } from "../actions.js";
-import { type Call, callsOf, makeCall } from "../cafe.js";
+import { type Call, callsOf, makeCall, RELEASES } from "../cafe.js";
 import type { Fault, Incident } from "../connection.js";
 import { isCommitted } from "../referee.js";
 import { Stage } from "../stage.js";
@@ -31,6 +31,9 @@ const ALWAYS_USED = [
   "rights.user",
   "rights.allows",
 ];
+
+/** The server starts without its data before one in so many steps. */
+const EMPTY_SERVER_STEPS = 30;
 
 /** Plays one history of the ordinary profile. See the README in the parent folder. */
 export class OrdinaryRun {
@@ -67,6 +70,8 @@ export class OrdinaryRun {
     tablet.tab = dice.roll() % tablet.tabs.length;
     stage.world.nowMs += 1_000;
     stage.log.push(`${at}: ${type} in tab ${tablet.tab} of tablet ${stage.tablets.indexOf(tablet)}`);
+    if (new Dice(`ordinary ${this.history.seed} server ${at}`).oneIn(EMPTY_SERVER_STEPS))
+      await this.#meetEmptyServer(tablet);
     this.#changeVerdict();
     if (type === "act") await this.#act(tablet);
     else if (type === "sync") await tablet.sync([], dice.oneIn(2) ? tablet.tabs : [tablet.db]);
@@ -248,13 +253,30 @@ export class OrdinaryRun {
     for (const action of open) action.uses.add(how);
     if (how === "openClient.kinds") return this.#stage.upgrade();
     if (how === "close.signOut") await tablet.db.close({ signOut: true });
-    if (how === "close.erase")
-      await tablet.db.close({ erase: true }).then(
-        () => ok(open.length === 0, "One fate: an erasure has removed unsent or rejected actions."),
-        (error: unknown) => ok(Object(error).code === "unsent_writes", error as Error),
-      );
+    if (how === "close.erase") await tablet.db.close({ erase: true });
     await tablet.reload();
+    if (how === "close.erase")
+      deepStrictEqual((await readFixtures(tablet)).filter(Boolean), [], "An erasure has kept downloaded entries.");
     if (!tablet.db.status().hasData) await this.#replicate(tablet);
+  }
+
+  /** Lets the tablet sync with a server that has started without its data. The right server then returns. */
+  async #meetEmptyServer(tablet: Tablet): Promise<void> {
+    this.#stage.log.push("  the server is empty");
+    const world = new SyncWorld({ replica: { kinds: RELEASES[tablet.release] } });
+    // The first node of every world would otherwise get the same domain.
+    world.random = () => seededRandom("empty server");
+    world.grant("ann", ["north"], { kinds: Object.keys(RELEASES[0]) as never });
+    const read = async () => [tablet.db.status().unsent, tablet.items().length, await readFixtures(tablet)];
+    const before = await read();
+    try {
+      tablet.connection.stranger = await world.addCluster();
+      await rejects(tablet.db.sync(), { code: "wrong_database" }, "An empty server has served the tablet.");
+    } finally {
+      tablet.connection.stranger = undefined;
+      await world.close();
+    }
+    deepStrictEqual(await read(), before, "An empty server has changed the data on the tablet.");
   }
 
   async #roam(tablet: Tablet): Promise<void> {
@@ -276,6 +298,9 @@ export class OrdinaryRun {
     return String(this.#nextId);
   }
 }
+
+const readFixtures = ({ db, fixtures }: Tablet): Promise<unknown[]> =>
+  Promise.all(Object.values(fixtures).map(({ kind, uuid }) => callsOf(db, kind).get(uuid)));
 
 /** Returns the methods and options with which the application makes an action. */
 const methodsOf = ({ assigns, calls, code = calls, isUpload }: Plan): string[] => {

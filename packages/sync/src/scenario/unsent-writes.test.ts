@@ -1,0 +1,63 @@
+// Tests that neither a new URL nor the browser's eviction takes the only copy of a write by surprise.
+import type { ClientStorage } from "@concordat/client";
+import { describe, expect, test, vi } from "vitest";
+import { oneDevice } from "../testing/one-device.js";
+
+const TASK = { area: "north", title: "Buy tea" };
+const [FORMER, NEW] = ["http://localhost/sync", "http://localhost/api/sync"];
+
+describe("a new URL", () => {
+  test.each(["unsent", "rejected"])("is refused while a write is %s, until a name is passed", async (state) => {
+    const { db, device, world } = await oneDevice(0);
+    world.grant("ann", ["north"], { allows: () => false });
+    await db.kinds.task.create(TASK);
+    if (state === "rejected") await db.sync();
+    for (const _ of ["the first attempt", "a reload"])
+      await expect(device.openTab({ url: NEW })).rejects.toMatchObject({
+        code: "invalid_argument",
+        message: expect.stringContaining(`name: "${FORMER}"`),
+      });
+    const { rejected, unsent } = (await device.openTab({ url: NEW, name: FORMER })).status();
+    expect(rejected.length + unsent).toBe(1);
+  });
+
+  test("opens if everything has been sent, and its store still opens after further writes", async () => {
+    const { db, device } = await oneDevice(0);
+    await db.kinds.task.create(TASK);
+    await db.sync();
+    await (await device.openTab({ url: NEW })).sync();
+    await db.kinds.task.create(TASK);
+    expect((await device.openTab({ url: NEW })).status().unsent).toBe(0);
+  });
+
+  test.each([{ name: NEW }, { user: "bob" }])("has a separate store with %o", async (options) => {
+    const { db, device } = await oneDevice(0);
+    await db.kinds.task.create(TASK);
+    expect((await device.openTab({ url: NEW, ...options })).status().unsent).toBe(0);
+  });
+});
+
+test("the client asks for persistent storage once, and only if a write stays unsent", async () => {
+  const { device, world } = await oneDevice(0);
+  const persist = vi.fn();
+  const storage: ClientStorage = { open: async (name) => Object.assign(await device.storage.open(name), { persist }) };
+  const sleepers = new Set<() => void>();
+  const sleep = (_: number, signal?: AbortSignal): Promise<void> =>
+    new Promise((resolve) => {
+      sleepers.add(resolve);
+      signal?.addEventListener("abort", () => resolve());
+    });
+  const db = await device.openTab({ storage, ports: { clock: { sleep, wallMicros: () => world.clock.wallMicros() } } });
+  const countAfterWait = async (): Promise<number> => {
+    for (const wake of sleepers) wake();
+    await db.kinds.task.count();
+    return persist.mock.calls.length;
+  };
+  await db.kinds.task.create(TASK);
+  await db.sync();
+  expect(await countAfterWait()).toBe(0);
+  for (const _ of ["the first write", "the second write"]) {
+    await db.kinds.task.create(TASK);
+    expect(await countAfterWait()).toBe(1);
+  }
+});
