@@ -1,11 +1,14 @@
 import type { Json } from "@concordat/json/portable";
-import type { Attributes, EntryAttribute, EntryKinds, Uuid, Value } from "@concordat/replica/portable";
+import { type Attributes, type Entry, type EntryAttribute, type EntryKinds, KIND, type Uuid, type Value } from "@concordat/replica/portable";
 import type { IndexedEntries } from "@concordat/replica/portable/internal";
 import type { Mismatch } from "../api/client.js";
 import { decodeValue } from "../api/decode-value.js";
+import { entryHashesOf } from "../api/entry-hashes.js";
 import type { Operation, ValueChange } from "../api/messages.js";
 import { digestOf, isDigest } from "../api/value-digest.js";
+import { Prediction } from "../change/prediction.js";
 import { isSameValue, memberOf, storedValueOf } from "../change/value-change.js";
+import type { Rejection } from "./rows.js";
 
 /** A write to a register or to one key of a map. */
 interface FieldWrite {
@@ -53,6 +56,41 @@ export const mismatchesOf = (
     return { entry: uuid, attribute: attribute.name, key, ...values };
   });
 };
+
+/** Returns the entries that an item's deletions would remove, although they are new or changed since the user saw them. */
+export const unseenDeletionsOf = (
+  item: readonly Rejection[],
+  kinds: EntryKinds,
+  visible: IndexedEntries,
+  areaAttribute: string,
+): Mismatch[] => {
+  if (!item.some(({ operations }) => operations.some(({ seen }) => seen))) return [];
+  const earlier = new Prediction(visible, kinds, areaAttribute);
+  const unseen: Entry[] = [];
+  for (const one of item) {
+    // A deletion records the entries as they were when its transaction began.
+    const own = new Prediction(earlier, kinds, areaAttribute);
+    for (const operation of one.operations)
+      for (const uuid of own.apply(operation, one)) {
+        const entry = earlier.get(uuid);
+        if (entry && visible.get(uuid) && isUnseen(entry, operation)) unseen.push(visible.get(uuid) as Entry);
+      }
+    for (const operation of one.operations) earlier.apply(operation, one);
+  }
+  return unseen.map((entry) => {
+    const declared = [...(kinds.byName.get(entry.attributes[KIND] as string)?.attributes.values() ?? [])];
+    const values = declared.flatMap((attribute) => {
+      const value = storedValueOf(entry, attribute.stored);
+      return value === undefined ? [] : [[attribute.name, attribute.visible(value) ?? value]];
+    });
+    const nothing = { attribute: undefined, key: undefined, seen: undefined, written: undefined };
+    return { entry: entry.uuid, ...nothing, current: Object.fromEntries(values) };
+  });
+};
+
+const isUnseen = ({ attributes, uuid }: Entry, { seen }: Operation): boolean =>
+  seen !== undefined &&
+  !entryHashesOf(uuid, attributes).every((hash) => memberOf(seen, attributes[KIND] as string)?.includes(hash));
 
 /** Returns whether an operation can replace somebody else's value. A node skips the creation of an entry that it has. */
 export const mayOverwrite = ({ changes, isCondition, op }: Operation): boolean =>

@@ -8,7 +8,7 @@ import type { Item } from "../outbox/rows.js";
  */
 export const warnOfAbsentRetry = (item: Item, visible: IndexedEntries, mistakes: Mistakes): void => {
   const writes = item.flatMap(writesOf);
-  const created = new Set(writes.flatMap(({ op, uuid }) => (op === "create" ? uuid : [])));
+  const created = new Set(writes.flatMap(({ corrects, op, uuid }) => (op === "create" && !corrects ? uuid : [])));
   const mismatches = item.filter(({ code }) => code === "version_mismatch");
   for (const { kind, uuid } of writes) {
     // The server does not name the entry if the mismatch is in a child of one of several deleted entries.
@@ -17,13 +17,4 @@ export const warnOfAbsentRetry = (item: Item, visible: IndexedEntries, mistakes:
     const message = `retry() cannot overwrite the other user's change, because the ${kind} ${uuid} is not on this device. Open the entry first through a subscription, and then retry. Discarding the item would lose its writes and its files. See docs/guides/subscriptions.md.`;
     mistakes.warn({ name: "absent_retry", kind, message });
   }
-};
-
-/**
- * Warns that a retry's correction has no effect, because its item has left the list. An error would stop an application
- * in which every tab corrects the same items automatically.
- */
-export const warnOfLateCorrection = (id: string, mistakes: Mistakes): void => {
-  const message = `retry() has not applied the correction in its callback, because the item ${JSON.stringify(id)} is not in the rejected list. Another tab or an earlier call may have retried or discarded the item. Check the entries, and edit them if they still need the correction.`;
-  mistakes.warn({ name: "late_correction", message });
 };

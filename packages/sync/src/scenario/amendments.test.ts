@@ -242,28 +242,25 @@ describe.for(["retry", "discard"] as const)("if another tab is first to %s an it
     const order = await task.create({ area: "north", title: "Tea" });
     await db.sync();
     const tab = await device.openTab();
-    const warn = vi.spyOn(console, "warn").mockImplementation(() => {});
-    onTestFinished(() => warn.mockRestore());
-    return { ...all, item: firstId(db), order, tab, warn };
+    return { ...all, item: firstId(db), order, tab };
   };
 
-  test.for(["before", "during"])("%s a correction, retry resolves, writes nothing and warns", async (when) => {
-    const { db, item, onServer, order, tab, warn } = await setUp();
+  test.for(["before", "during"])("%s a correction, retry throws, and writes nothing", async (when) => {
+    const { db, item, onServer, order, tab } = await setUp();
     if (when === "before") await tab[call](item);
-    await db.retry(item, async ({ kinds }) => {
+    const retrying = db.retry(item, async ({ kinds }) => {
       await tab[call](item);
       await kinds.task.modify(order, { title: "Coffee" });
     });
+    await expect(retrying).rejects.toMatchObject({ code: "version_mismatch" });
     await db.sync();
     expect([itemSizesOf(db), (await onServer(order))?.title]).toEqual([[], call === "retry" ? "Tea" : undefined]);
-    expect(warn.mock.calls.join()).toContain("retry() has not applied the correction");
   });
 
-  test("a retry without a correction does not warn", async () => {
-    const { db, item, tab, warn } = await setUp();
+  test("a retry without a correction resolves", async () => {
+    const { db, item, tab } = await setUp();
     await db.retry(item, () => tab[call](item));
-    await db.retry(item);
-    expect(warn).not.toHaveBeenCalled();
+    await expect(db.retry(item)).resolves.toBeUndefined();
   });
 });
 
@@ -353,5 +350,64 @@ describe("if the original of a rejected new entry returns from another node", ()
     await db.sync();
     await retryAll(db);
     expect([itemSizesOf(db), (await onServer(order))?.code]).toEqual([[], "T2"]);
+  });
+});
+
+describe("if only the node knows that the original of a rejected new entry has returned", () => {
+  const setUp = async () => {
+    const all = await strictServer();
+    const { db, node, task, world } = all;
+    const [partner, restore] = [await world.addNode(), await node.backUp()];
+    const order = await task.create({ area: "north", title: "Tea", votes: 5 });
+    await db.sync();
+    await world.pull(partner, node);
+    await restore();
+    forbid(world, "Tea");
+    await db.sync();
+    forbid(world);
+    return { ...all, order, pull: () => world.pull(node, partner) };
+  };
+
+  test.for([{ title: "Coffee" }, { votes: 3 }])("the correction %o comes back, and its retry is an edit", async (edit) => {
+    const { db, onServer, order, pull } = await setUp();
+    await pull();
+    await db.retry(firstId(db), ({ kinds }) => kinds.task.modify(order, edit));
+    await db.sync();
+    expect(db.status().rejected).toMatchObject([{ code: "version_mismatch", entry: order }]);
+    await retryAll(db);
+    expect([await onServer(order), db.status().rejected]).toMatchObject([{ title: "Tea", votes: 5, ...edit }, []]);
+  });
+
+  test.for([true, false])("a deletion comes back only if the node has the entry (%s)", async (hasEntry) => {
+    const { db, onServer, order, pull } = await setUp();
+    if (hasEntry) await pull();
+    await db.retry(firstId(db), ({ kinds }) => kinds.task.delete(order));
+    await db.sync();
+    expect(db.status().rejected).toMatchObject(hasEntry ? [{ mismatches: [{ current: { title: "Tea" } }] }] : []);
+    await retryAll(db);
+    expect([await onServer(order), db.status().rejected]).toEqual([undefined, []]);
+  });
+});
+
+test("a rejected deletion lists the entries that have changed since, and no others", async () => {
+  const { db, id, node, rejectNext, task } = await strictServer();
+  const [kept, edited] = [await node.db.kinds.comment.create({ task: id }), await node.db.kinds.comment.create({ task: id })];
+  await db.sync();
+  rejectNext();
+  await db.transact(async ({ kinds }) => {
+    await kinds.comment.modify(kept, { text: "Mine" });
+    await kinds.task.modify(id, { title: "Void" });
+  });
+  await task.delete(id);
+  await db.sync();
+  expect(db.status().rejected.flatMap(({ mismatches = [] }) => mismatches)).toEqual([]);
+
+  await node.db.kinds.comment.modify(edited, { text: "Theirs" });
+  const added = await node.db.kinds.comment.create({ task: id, text: "Cake" });
+  await db.sync();
+  const listed = db.status().rejected.flatMap(({ mismatches = [] }) => mismatches);
+  expect(Object.fromEntries(listed.map(({ current, entry }) => [entry, Object(current).text]))).toEqual({
+    [edited]: "Theirs",
+    [added]: "Cake",
   });
 });

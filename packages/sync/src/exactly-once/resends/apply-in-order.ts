@@ -1,3 +1,4 @@
+import type { Operation } from "@concordat/client/protocol";
 import type { Transaction } from "@concordat/replica";
 import {
   describeUnorderedWrites,
@@ -25,6 +26,8 @@ export interface OrderContext extends ApplyContext, Pick<PlanContext, "isOwnChan
   readonly resend: Resend;
   /** Starts or continues the wait for other clients, and returns whether it still lasts. */
   readonly awaitsOthers: () => boolean;
+  /** Returns whether a partner may have later writes that this node lacks. */
+  readonly mayLackWrites: () => boolean;
 }
 
 export type OrderOutcome =
@@ -52,14 +55,24 @@ export const applyInOrder = async (context: OrderContext, write: UnpackedWrite):
   if (isEarly && !confirmed?.isArriving && context.awaitsOthers()) return { kind: "held" };
   const lateIncrements = confirmed ? await findLateIncrements(context, write, confirmed) : [];
   const unchanged = new UnchangedFields(context);
-  await applyOperations({ ...context, held: plan.held, unchanged }, { ...write, operations: plan.operations });
+  const skipped: Operation[] = [];
+  const onSkipped = (operation: Operation): void => {
+    skipped.push(operation);
+    context.onSkipped?.(operation);
+  };
+  await applyOperations({ ...context, held: plan.held, unchanged, onSkipped }, { ...write, operations: plan.operations });
   await unchanged.finish();
   await writeFieldReceipts(transaction, plan.hidden);
   if (!confirmed) await writeFieldReceipts(transaction, assignmentReceiptsOf(context, write));
   if (confirmed && write.operations.some(needsOrder)) await recordFirstCommit(transaction, confirmed.first);
   if (resend.kind === "unanswered" && resend.isFromElsewhere && write.operations.some(needsOrder))
     await recordRetry(transaction);
+  // Another database has executed the transaction, or may have. A node that has its receipt is receiving its writes.
+  const isSecond = resend.kind === "confirmed" ? !resend.isArriving : resend.isFromElsewhere;
+  const sets = isSecond ? changedSetsOf(plan) : [];
   const doubts = [
+    ...(isSecond ? skipped.flatMap((one) => declaredOf(rights, one, one.corrects ?? Object.keys(one.changes))) : []),
+    ...(sets.length > 0 && context.mayLackWrites() ? sets : []),
     ...plan.doubts,
     ...lateIncrements,
     ...context.doubts,
@@ -67,6 +80,18 @@ export const applyInOrder = async (context: OrderContext, write: UnpackedWrite):
   ];
   return { kind: "applied", repeatsHash: hashFields(unchanged.repeated), warnings: reportDoubts(context, doubts) };
 };
+
+/** A later write to a register, a map key or a file returns from a partner as a conflict, but a set has no conflicts. */
+const changedSetsOf = ({ held, operations }: ResendPlan): Counter[] =>
+  operations
+    .filter((one) => one.op === "modify" && !held.has(one))
+    .flatMap(({ changes, uuid }) =>
+      Object.entries(changes).flatMap(([attribute, { merge }]) => (merge === "set" ? { uuid, attribute } : [])),
+    );
+
+/** No check has seen the names in a skipped operation, and the client has chosen them. */
+const declaredOf = (rights: WriteContext["rights"], { kind, uuid }: Operation, names: readonly string[]): Counter[] =>
+  [...new Set(names)].flatMap((attribute) => (rights.kindNamed(kind)?.byStored.has(attribute) ? { uuid, attribute } : []));
 
 /** Stores a finding for each attribute, and returns the warnings for the log. A set or a map has many fields. */
 export const reportDoubts = (

@@ -142,8 +142,10 @@ export class OrdinaryRun {
       for (const name of uses) action.uses.add(name);
     } catch (error) {
       // A retry may refuse to correct an entry that another node, or another tab's retry, has saved after all.
-      const isSaved = isCommitted(action) || action.timesQueued > timesQueued;
-      if (Object(error).code !== "version_mismatch" || !amendment?.corrected || !isSaved) throw error;
+      // It also refuses to correct an item that another tab has retried or discarded.
+      const isSaved = amendment?.corrected && (isCommitted(action) || action.timesQueued > timesQueued);
+      const isUnlisted = !tablet.items().some(({ id }) => id === item.id);
+      if (Object(error).code !== "version_mismatch" || !(isSaved || isUnlisted)) throw error;
       this.#stage.log.push("  the retry throws");
     }
   }
