@@ -40,10 +40,12 @@ export const replaceSite = async (world: World): Promise<void> => {
   await syncTablet(run, tablet);
 };
 
-/** Lets a tablet sell at an unrelated, empty cluster, and return to its own. */
+/** Lets a tablet sell while an unrelated, empty cluster refuses it, and return to its own. */
 export const visitOtherCluster = async (world: World): Promise<void> => {
   const { hubs, run, tablets } = world;
   const tablet = run.chance.pick(tablets);
+  // A device that has never synced belongs to no database yet.
+  if (!tablet.db.status().hasData) return;
   const home = tablet.isAtWrongSite ? hubs[0] : tablet.server;
   const other = world.createNode("other-cluster", "hub", HUB_RIGHTS);
   other.isForeign = true;

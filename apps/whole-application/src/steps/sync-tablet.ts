@@ -29,6 +29,8 @@ const FAULT_CODES = [
   "request_too_large",
 ];
 
+const SERVES_STRANGER = "a node serves a device of another cluster, or a user whose areas it lacks";
+
 /** Connects a tablet to its server until it has synced or has failed, and checks the result. */
 export const syncTablet = async (
   run: RunContext,
@@ -37,7 +39,8 @@ export const syncTablet = async (
 ): Promise<void> => {
   const { network, server } = tablet;
   const { clientId } = network;
-  const isWrongSite = tablet.isAtWrongSite;
+  const siteRefusal = tablet.isAtWrongSite ? "wrong_site" : undefined;
+  const refusal = server.isForeign ? "wrong_database" : siteRefusal;
   const crashesBefore = run.events.counts.get("crashes of a node");
   const hasCrashed = (): boolean =>
     tablet.disk.hasCrashed || server.disk.hasCrashed || run.events.counts.get("crashes of a node") !== crashesBefore;
@@ -51,7 +54,7 @@ export const syncTablet = async (
   network.resume(faults);
   let failure: unknown;
   try {
-    if (tablet.autoSync) await letSync(run, tablet, () => hasFailed() || hasCrashed(), isWrongSite);
+    if (tablet.autoSync) await letSync(run, tablet, () => hasFailed() || hasCrashed(), refusal);
     else await syncTabs(run, tablet);
   } catch (error) {
     failure = error;
@@ -63,11 +66,11 @@ export const syncTablet = async (
   const code = codeOf(failure);
   const isExpected =
     hasCrashed() ||
-    (code === "wrong_site" && isWrongSite) ||
+    (refusal !== undefined && code === refusal) ||
     (code === "server_busy" && wasReplaced()) ||
     (hasFailed() && FAULT_CODES.includes(code ?? ""));
   if (failure !== undefined && !isExpected) throw failure;
-  check(!isWrongSite || failure || tablet.autoSync, "a site serves a user whose areas it lacks", () => tablet.name);
+  check(!refusal || failure || tablet.autoSync, SERVES_STRANGER, () => tablet.name);
   await tablet.recover();
   await server.recover();
 
@@ -76,7 +79,7 @@ export const syncTablet = async (
   reviewGaps(run, tablet);
   reviewRejections(run, tablet);
   await observeCache(run, tablet);
-  tablet.isUpToDate = failure === undefined && !isWrongSite && !isRacing && !(tablet.autoSync && isDisturbed);
+  tablet.isUpToDate = failure === undefined && !refusal && !isRacing && !(tablet.autoSync && isDisturbed);
   tablet.serverToken = server.db.token();
   if (tablet.isUpToDate) await checkSynced(tablet);
   if (tablet.isUpToDate && (await extraRowsOf(tablet)).length > 0) run.events.add("syncs with subscribed entries");
@@ -110,14 +113,18 @@ const syncTabs = async ({ chance }: RunContext, { db, otherTab }: Tablet): Promi
 };
 
 /** Waits until a client with `autoSync` has caught up without being asked to, or until a fault has struck. */
-const letSync = (run: RunContext, tablet: Tablet, isDisturbed: () => boolean, isWrongSite: boolean): Promise<void> =>
+const letSync = (
+  run: RunContext,
+  tablet: Tablet,
+  isDisturbed: () => boolean,
+  refusal: string | undefined,
+): Promise<void> =>
   eventually(async () => {
     const { clock, db, name, network, server } = tablet;
     clock.fire((ms) => ms < BACKOFF_MS_MAX);
     await network.quiet();
     if (isDisturbed() || run.errors.length > 0) return;
-    if (isWrongSite)
-      return check(db.status().problem?.code === "wrong_site", "a site serves a user whose areas it lacks", () => name);
+    if (refusal) return check(db.status().problem?.code === refusal, SERVES_STRANGER, () => name);
     check(network.pollingAt === server, "autoSync has stalled", () => `${name}: ${db.status().problem}`);
     if (await server.hasOutdatedList(name, tablet.subscriptions)) {
       server.endLongPolls();

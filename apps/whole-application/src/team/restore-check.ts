@@ -21,7 +21,7 @@ export class RestoreCheck {
     private readonly rows: Rows,
   ) {
     this.#listed = new Map(team.tablets.map((tablet) => [tablet, this.#rejectedKeysOf(tablet)]));
-    this.#reportCount = team.watcher.reported.size;
+    this.#reportCount = this.#countReports();
   }
 
   /** Records the state once all tablets have delivered their writes. */
@@ -57,7 +57,14 @@ export class RestoreCheck {
     );
     checkRows(withoutUpload, this.rows, "a calm restore changes the data", team.node.name);
     await team.watcher.review(team.node);
-    check(reported.size === this.#reportCount, "a calm restore causes a finding", () => [...reported.keys()].join());
+    check(this.#countReports() === this.#reportCount, "a calm restore causes a finding", () =>
+      [...reported.keys()].join(),
+    );
+  }
+
+  #countReports(): number {
+    const { node, watcher } = this.team;
+    return [...watcher.reported.keys()].filter((name) => !node.reportsEveryResendOf(name.split(" ", 1).join())).length;
   }
 
   /** Compares writes instead of items, because a new rejection joins an earlier item that writes the same field. */

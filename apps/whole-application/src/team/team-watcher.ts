@@ -92,6 +92,8 @@ export class TeamWatcher {
     for (const { attribute = "", uuid } of [...findings, ...(await node.reviewConflicts())]) {
       const name = nameOf(uuid, attribute);
       if (!this.jobsByUuid.has(uuid)) continue;
+      // Such a report says nothing about the order, so it must not excuse a wrong value either.
+      if (!this.#unproven.has(name) && node.reportsEveryResendOf(attribute)) continue;
       check(this.#unproven.has(name), "a node raises a false alarm", () => `${name} on ${node.name}`);
       if (!this.reported.has(name)) this.run.events.add("team: attributes that a node reports");
       this.reported.set(name, this.history.length);

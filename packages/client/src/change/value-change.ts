@@ -91,7 +91,11 @@ export const overwritesUnseen = (change: ValueChange, had: Value | undefined): b
 export const combinedChange = (earlier: ValueChange, later: ValueChange): ValueChange => {
   if (earlier.merge === "counter" && later.merge === "counter") {
     const repeats = earlier.repeats && later.repeats && { repeats: [...earlier.repeats, ...later.repeats] };
-    return { ...earlier, ...later, ...repeats, increment: earlier.increment + later.increment };
+    const assignment = earlier.value !== undefined && {
+      value: later.value ?? earlier.value + later.increment,
+      adjustment: earlier.adjustment,
+    };
+    return { ...earlier, ...later, ...repeats, ...assignment, increment: earlier.increment + later.increment };
   }
   if (earlier.merge === "register" && later.merge === "register")
     return { ...later, seen: earlier.seen, isDefault: earlier.isDefault && later.isDefault };

@@ -1,13 +1,24 @@
 import type { Json } from "@concordat/json/portable";
-import { type Attributes, type Entry, type EntryAttribute, type EntryKinds, KIND, type Uuid, type Value } from "@concordat/replica/portable";
+import {
+  type Attributes,
+  type Entry,
+  type EntryAttribute,
+  type EntryKinds,
+  KIND,
+  type Uuid,
+  type Value,
+} from "@concordat/replica/portable";
 import type { IndexedEntries } from "@concordat/replica/portable/internal";
 import type { Mismatch } from "../api/client.js";
+import { compareAssignment } from "../api/compare-assignment.js";
 import { decodeValue } from "../api/decode-value.js";
 import { entryHashesOf } from "../api/entry-hashes.js";
 import type { Operation, ValueChange } from "../api/messages.js";
 import { digestOf, isDigest } from "../api/value-digest.js";
-import { Prediction } from "../change/prediction.js";
-import { isSameValue, memberOf, storedValueOf } from "../change/value-change.js";
+import type { CounterChange } from "../change/counter-assignments.js";
+import { counterStateFor, Prediction } from "../change/prediction.js";
+import { combinedChange, isSameValue, memberOf, storedValueOf } from "../change/value-change.js";
+import { isAssignment } from "./dependencies.js";
 import type { Rejection } from "./rows.js";
 
 /** A write to a register or to one key of a map. */
@@ -57,6 +68,33 @@ export const mismatchesOf = (
   });
 };
 
+/** Returns the counters that an item assigns, and to which somebody else has assigned another number since. */
+export const counterMismatchesOf = (
+  item: readonly Rejection[],
+  kinds: EntryKinds,
+  visible: IndexedEntries,
+): Mismatch[] => {
+  const assignments = new Map<string, { readonly operation: Operation; stored: string; change: CounterChange }>();
+  for (const operation of item.flatMap(({ operations }) => operations.filter(mayOverwrite)))
+    for (const [stored, later] of Object.entries(operation.changes)) {
+      if (later.merge !== "counter" || later.value === undefined) continue;
+      const earlier = assignments.get(operation.uuid + stored)?.change;
+      const change = earlier ? (combinedChange(earlier, later) as CounterChange) : later;
+      assignments.set(operation.uuid + stored, { operation, stored, change });
+    }
+  const counted = item.flatMap((one) => one.counted ?? []);
+  return [...assignments.values()].flatMap(({ change, operation: { kind, uuid }, stored }) => {
+    const entry = visible.get(uuid);
+    const now = entry && counterStateFor(change, entry, stored, counted);
+    if (!now || compareAssignment(change, now) !== "mismatch") return [];
+    const [{ increment, value = 0 }, attribute] = [
+      change,
+      kinds.byName.get(kind)?.byStored.get(stored)?.name ?? stored,
+    ];
+    return { entry: uuid, attribute, key: undefined, seen: value - increment, written: value, current: now.value };
+  });
+};
+
 /** Returns the entries that an item's deletions would remove, although they are new or changed since the user saw them. */
 export const unseenDeletionsOf = (
   item: readonly Rejection[],
@@ -94,7 +132,9 @@ const isUnseen = ({ attributes, uuid }: Entry, { seen }: Operation): boolean =>
 
 /** Returns whether an operation can replace somebody else's value. A node skips the creation of an entry that it has. */
 export const mayOverwrite = ({ changes, isCondition, op }: Operation): boolean =>
-  op === "modify" && !isCondition && Object.values(changes).some((change) => fieldWritesOf(change).length > 0);
+  op === "modify" &&
+  !isCondition &&
+  Object.values(changes).some((change) => isAssignment(change) || fieldWritesOf(change).length > 0);
 
 const fieldWritesOf = (change: ValueChange): FieldWrite[] => {
   if (change.merge !== "map") return change.merge === "register" && !change.isDefault ? [change] : [];

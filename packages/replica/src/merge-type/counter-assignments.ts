@@ -4,6 +4,7 @@ import {
   type ChangeId,
   COUNTED,
   compareChangeIds,
+  DEFAULT_MICROS,
   NO_CONTEXT,
   type ValueBytes,
   type Version,
@@ -16,7 +17,8 @@ import { isSeenRow, missedCompensations, seenRowsOf } from "./compensations.js";
 /*
  * This file reads and writes the hidden note `ASSIGNED`. The note has a row for each server, which contains the net
  * amount by which that server's assignments have changed the counter. The row "" contains the difference caused by
- * writing plain numbers. Only the latest plain number applies.
+ * writing plain numbers. Only the latest plain number applies. A client sends an assignment as a part of its running
+ * total, so its assignments have the row `+CLIENT`, whose step is the number of its transaction.
  */
 
 const notesOf = ({ named }: AttributeState): readonly Version[] => {
@@ -25,6 +27,61 @@ const notesOf = ({ named }: AttributeState): readonly Version[] => {
 };
 
 const rowsIn = (notes: readonly Version[]): Rows => mergedRows(notes.map(({ value }) => value as ValueBytes));
+
+const CLIENT_PREFIX = "+";
+
+/** Keeps the contribution of a timestamp to an adjustment far within the range of exact integers. */
+const TIME_MODULUS = 2 ** 32;
+
+/**
+ * Returns a counter's adjustment, which is the net amount by which assignments have changed the counter. Increments do
+ * not affect it. A plain number may have no note, so it contributes an arbitrary amount that is derived from its time.
+ */
+export const adjustmentOf = (state: AttributeState, createdAt: ChangeId): number => {
+  const micros = state.register?.changeId.ts ?? DEFAULT_MICROS;
+  const plain = micros === DEFAULT_MICROS || micros === createdAt.ts ? 0 : micros % TIME_MODULUS;
+  return state.named?.has(ASSIGNED) ? plain + sumOfRows(amountsIn(notesOf(state))) : plain;
+};
+
+const amountsIn = (notes: readonly Version[]): Rows => new Map([...rowsIn(notes)].filter(([key]) => !isSeenRow(key)));
+
+/** The amount by which one transaction of a client has changed a counter through an assignment. */
+export interface ClientAssignment {
+  readonly by: string;
+  readonly number: number;
+  readonly increment: number;
+}
+
+/** Returns the note that adds the assignments of clients, or `undefined` if the counter's note already has them. */
+export const clientAssignmentNote = (
+  state: AttributeState,
+  assignments: readonly ClientAssignment[],
+): ValueBytes | undefined => {
+  const rows = amountsIn(notesOf(state));
+  let hasNews = false;
+  for (const { by, increment, number } of assignments) {
+    const [step, amount] = rows.get(CLIENT_PREFIX + by) ?? [0, 0];
+    if (number <= step) continue;
+    rows.set(CLIENT_PREFIX + by, [number, amount + increment]);
+    hasNews = true;
+  }
+  return hasNews ? encodeRows(rows) : undefined;
+};
+
+/** Returns the notes without those that only repeat a client's assignment, because two nodes have applied it. */
+const distinctNotesOf = (state: AttributeState): readonly Version[] => {
+  const notes = notesOf(state);
+  if (notes.length < 2) return notes;
+  const rows = notes.map((note) => amountsIn([note]));
+  const includes = (whole: Rows, part: Rows): boolean =>
+    [...part].every(([key, [step, amount]]) => {
+      const [known = 0, knownAmount] = whole.get(key) ?? [];
+      return (known === step && knownAmount === amount) || (known > step && key.startsWith(CLIENT_PREFIX));
+    });
+  const isRepeat = (own: Rows, at: number): boolean =>
+    rows.some((other, otherAt) => includes(other, own) && (otherAt < at || !includes(own, other)));
+  return notes.filter((_, at) => !isRepeat(rows[at] as Rows, at));
+};
 
 export interface Assignment {
   readonly changeId: ChangeId;
@@ -44,8 +101,7 @@ export const assignmentNote = (
   { changeId, difference, isPlain, tracksReverts }: Assignment,
 ): ValueBytes => {
   const { server, ts } = changeId;
-  const earlier = [...rowsIn(notesOf(state))].filter(([key]) => !isSeenRow(key));
-  const rows: Rows = new Map([...earlier, ...(tracksReverts ? seenRowsOf(state, changeId) : [])]);
+  const rows: Rows = new Map([...amountsIn(notesOf(state)), ...(tracksReverts ? seenRowsOf(state, changeId) : [])]);
   const key = isPlain ? "" : server;
   const [step, amount] = rows.get(key) ?? [0, 0];
   return encodeRows(rows.set(key, [isPlain ? Math.max(ts, step + 1) : step + 1, amount + difference]));
@@ -57,7 +113,7 @@ export const assignmentNote = (
  * `visible`.
  */
 export const concurrentAssignments = (state: AttributeState, visible: number): readonly Version[] => {
-  const notes = notesOf(state);
+  const notes = distinctNotesOf(state);
   if (notes.length < 2 || notes.every((note) => isTrackedNumber(state, note))) return [];
   const incremented = visible - sumOfRows(rowsIn(notes));
   const values = notes.map((note) => incremented + sumOfRows(rowsIn([note])));

@@ -1,4 +1,4 @@
-import { type AttributeState, type ChangeId, COUNTED, type Uuid } from "@concordat/crdt";
+import { ASSIGNED, type AttributeState, type ChangeId, COUNTED, type Uuid } from "@concordat/crdt";
 import type { ClientCount } from "../api/entry.js";
 import type { Transaction } from "../api/transaction.js";
 import {
@@ -8,6 +8,7 @@ import {
   encodeRows,
   type Rows,
 } from "../merge-type/client-counts.js";
+import { type ClientAssignment, clientAssignmentNote } from "../merge-type/counter-assignments.js";
 import { expectExact, withCounted, writeCounts, writeNamed } from "../merge-type/merge-type-writes.js";
 import { addProvisionalParts, type ProvisionalPart, skipsStep } from "../merge-type/provisional-totals.js";
 import { statesOfLines } from "../restored/line-state.js";
@@ -67,6 +68,22 @@ export const markProvisional = async (
   addProvisionalParts(rows, [{ by, step, increment: total - known.total }], () => known);
   const marked = withRows(state, rows, own.changeId);
   own.written.set(uuid, { ...entry, attributes: new Map(entry.attributes).set(attribute, marked) });
+};
+
+/** Records that increments of clients were assignments, so that a concurrent assignment is noticed. */
+export const recordAssignments = async (
+  transaction: Transaction,
+  uuid: Uuid,
+  attribute: string,
+  assignments: readonly ClientAssignment[],
+): Promise<void> => {
+  const own = ownTransaction(transaction);
+  const entry = await own.stateOf(uuid);
+  const state = entry?.kind === "live" ? entry.attributes.get(attribute) : undefined;
+  const note = state && clientAssignmentNote(state, assignments);
+  if (entry?.kind !== "live" || !state || !note) return;
+  const noted = writeNamed(state, ASSIGNED, note, own.changeId);
+  own.written.set(uuid, { ...entry, attributes: new Map(entry.attributes).set(attribute, noted) });
 };
 
 /** Returns whether a client's total includes the increment at a step. A provisional total can lack earlier steps. */

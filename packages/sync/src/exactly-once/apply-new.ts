@@ -1,9 +1,7 @@
 import type { UnpackedWrite } from "../request/received-request.js";
 import { applyOperations } from "../write/apply-operations.js";
-import { writeFieldReceipts } from "../write/field-receipts.js";
 import { UnchangedFields } from "../write/unchanged-fields.js";
 import { type ApplyContext, type OrderOutcome, reportDoubts } from "./resends/apply-in-order.js";
-import { assignmentReceiptsOf, assignsCounter } from "./resends/late-increments.js";
 import { hashFields } from "./resends/order-marks.js";
 
 /**
@@ -17,7 +15,6 @@ export const applyNew = async (context: ApplyContext, write: UnpackedWrite): Pro
   const unchanged = isPlain ? undefined : new UnchangedFields(context);
   await applyOperations(unchanged ? { ...context, unchanged } : context, write);
   if (unchanged) await unchanged.finish();
-  if (assignsCounter(write)) await writeFieldReceipts(context.transaction, assignmentReceiptsOf(context, write));
   const repeatsHash = unchanged ? hashFields(unchanged.repeated) : 0;
   return { kind: "applied", repeatsHash, warnings: reportDoubts(context, context.doubts) };
 };

@@ -1,7 +1,7 @@
 // Tests that the writes of a retry's callback take effect together or not at all, and that none is dropped silently.
 import type { Client, ClientTransaction, Uuid } from "@concordat/client";
 import { PROTOCOL_LIMITS } from "@concordat/client/protocol";
-import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { describe, expect, test } from "vitest";
 import { KINDS } from "../testing/board-kinds.js";
 import { jpeg, photoWorld } from "../testing/photo-world.js";
 import { itemSizesOf, retryAll, strictServer } from "../testing/strict-server.js";
@@ -368,15 +368,18 @@ describe("if only the node knows that the original of a rejected new entry has r
     return { ...all, order, pull: () => world.pull(node, partner) };
   };
 
-  test.for([{ title: "Coffee" }, { votes: 3 }])("the correction %o comes back, and its retry is an edit", async (edit) => {
-    const { db, onServer, order, pull } = await setUp();
-    await pull();
-    await db.retry(firstId(db), ({ kinds }) => kinds.task.modify(order, edit));
-    await db.sync();
-    expect(db.status().rejected).toMatchObject([{ code: "version_mismatch", entry: order }]);
-    await retryAll(db);
-    expect([await onServer(order), db.status().rejected]).toMatchObject([{ title: "Tea", votes: 5, ...edit }, []]);
-  });
+  test.for([{ title: "Coffee" }, { votes: 3 }])(
+    "the correction %o comes back, and its retry is an edit",
+    async (edit) => {
+      const { db, onServer, order, pull } = await setUp();
+      await pull();
+      await db.retry(firstId(db), ({ kinds }) => kinds.task.modify(order, edit));
+      await db.sync();
+      expect(db.status().rejected).toMatchObject([{ code: "version_mismatch", entry: order }]);
+      await retryAll(db);
+      expect([await onServer(order), db.status().rejected]).toMatchObject([{ title: "Tea", votes: 5, ...edit }, []]);
+    },
+  );
 
   test.for([true, false])("a deletion comes back only if the node has the entry (%s)", async (hasEntry) => {
     const { db, onServer, order, pull } = await setUp();
@@ -390,15 +393,17 @@ describe("if only the node knows that the original of a rejected new entry has r
 });
 
 test("a rejected deletion lists the entries that have changed since, and no others", async () => {
-  const { db, id, node, rejectNext, task } = await strictServer();
-  const [kept, edited] = [await node.db.kinds.comment.create({ task: id }), await node.db.kinds.comment.create({ task: id })];
+  const { db, id, node, rejectNext } = await strictServer();
+  const [kept, edited] = [
+    await node.db.kinds.comment.create({ task: id }),
+    await node.db.kinds.comment.create({ task: id }),
+  ];
   await db.sync();
   rejectNext();
   await db.transact(async ({ kinds }) => {
     await kinds.comment.modify(kept, { text: "Mine" });
-    await kinds.task.modify(id, { title: "Void" });
+    await kinds.task.delete(id);
   });
-  await task.delete(id);
   await db.sync();
   expect(db.status().rejected.flatMap(({ mismatches = [] }) => mismatches)).toEqual([]);
 

@@ -24,7 +24,7 @@ describe("seen", () => {
     await task.modify(id, { due: new Date(1) });
     await db.sync();
     const seen = (await task.get(id))?.attributes;
-    await colleague({ title: "theirs", votes: 5, tags: ["theirs"], notes: { a: 1 } });
+    await colleague({ title: "theirs", votes: { increment: 5 }, tags: ["theirs"], notes: { a: 1 } });
     await db.sync();
     const own = { due: new Date(2), status: "done" };
     await task.modify(id, { ...seen, ...own, votes: 1, tags: ["mine"], notes: { b: 2 } }, { seen });

@@ -63,12 +63,13 @@ test.for([
   },
 );
 
-test("a transaction with several writes is retried with its original difference", async () => {
+test("a transaction with several writes keeps its difference, so its retry fails after another assignment", async () => {
   const { db, id, onServer, record, rejectNext, task } = await strictServer();
   rejectNext();
   await record({ votes: 45 });
   await db.sync();
   await task.modify(id, { votes: 60 });
+  expect(db.status().rejected).toMatchObject([{ mismatches: [{ written: 45, current: 60 }] }]);
   await retryAll(db);
-  expect(await onServer()).toMatchObject({ votes: 65 });
+  expect([await onServer(), db.status().rejected]).toMatchObject([{ votes: 60 }, [{ code: "version_mismatch" }]]);
 });

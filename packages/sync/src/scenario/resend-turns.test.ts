@@ -245,26 +245,6 @@ test.for(["transaction", "upload"])(
   },
 );
 
-test("a device that returns from another cluster does not end the wait for replication", async () => {
-  const { world, node, device, db, task, addDevice } = await photoWorld({ replicationTimeoutMs: 50 });
-  const traveller = addDevice();
-  const other = await traveller.open();
-  await other.sync();
-  traveller.node = await world.addCluster();
-  await other.kinds.task.create({ area: "north", title: "Elsewhere" }).then(() => other.sync());
-  const restore = await node.backUp();
-  await db.kinds.task.modify(task, { title: "Sold" }).then(() => db.sync());
-  await restore();
-  device.failNextWrite("lose-request");
-  await expect(db.sync()).rejects.toMatchObject({ code: "offline" });
-  await restore();
-  const waitForRows = vi.spyOn(internalsOf(node.db), "waitForRows");
-  traveller.node = node;
-  await other.sync();
-  await db.sync();
-  expect(waitForRows.mock.calls.filter(([, options]) => options?.timeoutMs === 50)).toHaveLength(1);
-});
-
 describe("an upload", () => {
   const setUpPhotos = async () => {
     const { addDevice, ...rest } = await photoWorld();

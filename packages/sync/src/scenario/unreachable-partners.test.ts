@@ -4,9 +4,14 @@ import { oneDevice } from "../testing/one-device.js";
 import { jpeg, photoWorld } from "../testing/photo-world.js";
 import type { TestNode } from "../testing/sync-world.js";
 
-/** Adds a partner that cannot be reached, and returns a function that removes it. */
-const addUnreachable = (node: TestNode, { origin }: TestNode): (() => void) =>
-  node.db.addPartner({ origin, type: "pull", connect: () => Promise.reject(new Error("unreachable")) });
+/** Adds a partner that cannot be reached. */
+const addUnreachable = (node: TestNode, { origin }: TestNode): void =>
+  void node.db.addPartner({
+    origin,
+    type: "pull",
+    automaticRefresh: false,
+    connect: () => Promise.reject(new Error("unreachable")),
+  });
 
 const findingsOn = ({ db }: TestNode) => (db.status().losses ?? []).flatMap((loss) => loss.unorderedWrites ?? []);
 
@@ -20,6 +25,22 @@ test.for([true, false])("a resent change of a set is reported if a partner is mi
   if (isMissing) addUnreachable(node, partner);
   await db.sync();
   expect(findingsOn(node)).toMatchObject(isMissing ? [{ uuid: id, attribute: "tags" }] : []);
+});
+
+test("a resent increment of a deleted entry is reported if a partner is missing", async () => {
+  const { db, id, node, world } = await oneDevice(1, { sync: { deletedReferences: "accept" } });
+  const [partner, restore] = [await world.addNode(), await node.backUp()];
+  await db.sync();
+  await db.transact(async ({ kinds }) => {
+    await kinds.task.modify(id, { votes: { increment: -1 } });
+    await kinds.task.create({ area: "north", title: "Sale", blockedBy: id });
+  });
+  await db.sync();
+  await restore();
+  await node.db.kinds.task.delete(id);
+  addUnreachable(node, partner);
+  await db.sync();
+  expect(findingsOn(node)).toMatchObject([{ uuid: id, attribute: "votes" }]);
 });
 
 test("a resent upload is listed as a conflict with a partner's later removal", async () => {

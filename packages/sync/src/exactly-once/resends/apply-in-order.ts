@@ -9,10 +9,11 @@ import {
 } from "@concordat/replica/internal";
 import type { UnpackedWrite } from "../../request/received-request.js";
 import { applyOperations, type WriteContext } from "../../write/apply-operations.js";
+import { assignsCounter } from "../../write/counter-assignments.js";
 import type { Counter } from "../../write/counter-increments.js";
 import { writeFieldReceipts } from "../../write/field-receipts.js";
 import { UnchangedFields } from "../../write/unchanged-fields.js";
-import { assignmentReceiptsOf, findLateIncrements } from "./late-increments.js";
+import { findLateIncrements } from "./late-increments.js";
 import { hashFields } from "./order-marks.js";
 import type { Resend } from "./order-rules.js";
 import { needsOrder, type PlanContext, ResendPlan } from "./resend-plan.js";
@@ -60,19 +61,23 @@ export const applyInOrder = async (context: OrderContext, write: UnpackedWrite):
     skipped.push(operation);
     context.onSkipped?.(operation);
   };
-  await applyOperations({ ...context, held: plan.held, unchanged, onSkipped }, { ...write, operations: plan.operations });
+  await applyOperations(
+    { ...context, held: plan.held, unchanged, onSkipped },
+    { ...write, operations: plan.operations },
+  );
   await unchanged.finish();
   await writeFieldReceipts(transaction, plan.hidden);
-  if (!confirmed) await writeFieldReceipts(transaction, assignmentReceiptsOf(context, write));
-  if (confirmed && write.operations.some(needsOrder)) await recordFirstCommit(transaction, confirmed.first);
+  if (confirmed && (write.operations.some(needsOrder) || assignsCounter(write)))
+    await recordFirstCommit(transaction, confirmed.first);
   if (resend.kind === "unanswered" && resend.isFromElsewhere && write.operations.some(needsOrder))
     await recordRetry(transaction);
   // Another database has executed the transaction, or may have. A node that has its receipt is receiving its writes.
   const isSecond = resend.kind === "confirmed" ? !resend.isArriving : resend.isFromElsewhere;
-  const sets = isSecond ? changedSetsOf(plan) : [];
+  const increments = skipped.flatMap((one) => (one.corrects ? [] : declaredOf(rights, one, Object.keys(one.changes))));
+  const unmerged = isSecond ? [...changedSetsOf(plan), ...increments] : [];
   const doubts = [
-    ...(isSecond ? skipped.flatMap((one) => declaredOf(rights, one, one.corrects ?? Object.keys(one.changes))) : []),
-    ...(sets.length > 0 && context.mayLackWrites() ? sets : []),
+    ...skipped.flatMap((one) => (isSecond && one.corrects ? declaredOf(rights, one, one.corrects) : [])),
+    ...(unmerged.length > 0 && context.mayLackWrites() ? unmerged : []),
     ...plan.doubts,
     ...lateIncrements,
     ...context.doubts,
@@ -91,7 +96,9 @@ const changedSetsOf = ({ held, operations }: ResendPlan): Counter[] =>
 
 /** No check has seen the names in a skipped operation, and the client has chosen them. */
 const declaredOf = (rights: WriteContext["rights"], { kind, uuid }: Operation, names: readonly string[]): Counter[] =>
-  [...new Set(names)].flatMap((attribute) => (rights.kindNamed(kind)?.byStored.has(attribute) ? { uuid, attribute } : []));
+  [...new Set(names)].flatMap((attribute) =>
+    rights.kindNamed(kind)?.byStored.has(attribute) ? { uuid, attribute } : [],
+  );
 
 /** Stores a finding for each attribute, and returns the warnings for the log. A set or a map has many fields. */
 export const reportDoubts = (

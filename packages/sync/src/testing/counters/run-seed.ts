@@ -2,7 +2,10 @@ import { seededRandom } from "../sync-world.js";
 import { StockChain } from "./stock-chain.js";
 import { BEGINNINGS, StockHistory } from "./stock-history.js";
 
-const STEPS = 20;
+const STEPS = 24;
+
+/** The step in which both tills count the stock. */
+const COUNTING_STEP = 21;
 
 const EVERYDAY = ["sell", "sell", "sell", "sell", "pull", "pull", "deliver", "boot", "assign"] as const;
 /** Each seed draws about half of these. */
@@ -21,7 +24,11 @@ export const runSeed = async (seed: number): Promise<string | undefined> => {
     await history.begin(beginning);
     for (let step = 1; step <= STEPS; step += 1) {
       chain.world.nowMs += 60_000;
-      const [action, node] = [history.pick([...EVERYDAY, ...incidents]), history.pick(chain.world.nodes)];
+      const drawn = history.pick([...EVERYDAY, ...incidents]);
+      const [action, node] = [
+        step === COUNTING_STEP ? ("countOnBothTills" as const) : drawn,
+        history.pick(chain.world.nodes),
+      ];
       lines.push(`${step}: ${action} on ${node.origin}`);
       await history[action](node);
       await history.check();

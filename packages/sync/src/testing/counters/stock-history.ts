@@ -87,6 +87,40 @@ export class StockHistory {
     await this.#takeStock(node, this.pick([0, 50, 700]));
   }
 
+  /** Lets both tills count the stock before either has synced. Their differences must never add up silently. */
+  async countOnBothTills(node: TestNode): Promise<void> {
+    await this.settle();
+    await this.settle();
+    const hub = databaseOf(this.chain.hub);
+    const read = async (): Promise<number> => (await hub.kinds.stock.get(STOCK))?.attributes.quantity ?? 0;
+    const before = await read();
+    const counts = this.#tills.map(() => before + this.pick([-3, -3, 40]));
+    for (const [at, { client }] of this.#tills.entries()) {
+      for (const { id } of client.status().rejected) await client.discard(id);
+      await client.kinds.stock.modify(STOCK, { quantity: counts[at] as number });
+    }
+    const delivered = this.pick([0, 1_000]);
+    if (delivered > 0) await this.deliver(node);
+    this.log(`  from ${before} to ${counts.join(" and ")}, while ${delivered} arrive`);
+    for (const { client, device } of this.#tills) {
+      if (this.pick([true, false, false])) device.failNextWrite("lose-response");
+      await client.sync().catch(() => undefined);
+    }
+    await this.settle();
+
+    const rejections = this.#tills.flatMap(({ client }) => client.status().rejected.map(({ id }) => ({ client, id })));
+    assert.ok(rejections.length < new Set(counts).size, "A count is rejected without a different count.");
+    for (const { client, id } of rejections) await client.discard(id);
+    const { conflicts } = await hub.conflicts();
+    for (const { id } of conflicts.filter(({ attribute }) => attribute === "quantity"))
+      await hub.resolveConflict(id, { action: "keep-winner" });
+    const [quantity, seen] = [await read(), await vouchersOn(this.chain.hub)];
+    assert.ok(counts.includes(quantity - delivered), `The counts have left a stock of ${quantity}.`);
+    this.#ledger.stocktakes.push({ quantity, seen, voucher: await hub.kinds.voucher.create({ area: AREA }) });
+    this.#revertible = [];
+    await this.chain.meet();
+  }
+
   async remove(node: TestNode): Promise<void> {
     await this.#takeStock(node, undefined);
   }

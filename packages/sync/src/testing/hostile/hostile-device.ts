@@ -157,6 +157,7 @@ export class HostileDevice {
       uuid: this.#rareLie(() => values.uuid()) ?? dice.pick(this.shop.stocks),
       salt: this.#lie(() => `sale ${dice.between(1, 4)}`),
       changes: { left: this.#increment(), ...this.#rareLie(() => this.#inventedChanges()) },
+      corrects: this.#rareLie(() => [values.attribute()]),
       isCondition: this.#rareLie(() => true),
       seen: this.#rareLie(() => ({ [dice.pick(["stock", "sale"])]: dice.hexDigits(24) })),
       written: this.#rareLie(() => ({ [values.uuid()]: { [values.attribute()]: 1 } })),
@@ -170,6 +171,9 @@ export class HostileDevice {
       merge: "counter",
       increment: values.amount(1 - this.#lieShare / 2),
       isAssigned: this.#flag(),
+      keepsDifference: undefined,
+      value: this.#rareLie(() => values.amount(0.5)),
+      adjustment: this.#rareLie(() => values.amount(0.5)),
       repeats: dice.maybe(0.35, () => dice.list(1, dice.pick([1, 2, 4, 30]), repeat)),
     };
   }

@@ -1,0 +1,128 @@
+// Two assignments to a counter never add up silently, whoever makes them. The stock is 10 at first.
+import { describe, expect, onTestFinished, test } from "vitest";
+import { Device, SyncWorld, type TestNode } from "../testing/sync-world.js";
+
+/** An entry that was created again, or an attribute that had no counter, stores its assignments as plain numbers. */
+const BEGINNINGS = ["once", "again", "on a device"] as const;
+
+const setUp = async (beginning: (typeof BEGINNINGS)[number] = "once") => {
+  const world = new SyncWorld();
+  onTestFinished(() => world.close());
+  world.grant("ann", ["north"]);
+  const node = await world.addNode();
+  const open = async (at: TestNode) => {
+    const device = new Device(world, "ann", at);
+    const db = await device.openTab();
+    await db.sync();
+    return Object.assign(db, { line: device });
+  };
+  const [tea, creator] = [{ area: "north", title: "Tea", votes: 10 }, await open(node)];
+  const id = await (beginning === "on a device" ? creator : node.db).kinds.task.create(tea);
+  await creator.sync();
+  if (beginning === "again") {
+    await node.db.kinds.task.delete(id);
+    await node.db.kinds.task.create(tea, { uuid: id, again: true });
+  }
+  const far = await world.addNode();
+  const [one, other] = [await open(node), await open(node)];
+  type Writer = { kinds: { task: Pick<typeof one.kinds.task, "modify"> } };
+  return {
+    ...{ world, node, far, id, one, other, open },
+    set: (db: Writer, votes: number | { increment: number }) => {
+      world.nowMs += 1_000;
+      return db.kinds.task.modify(id, { votes });
+    },
+    stock: async () => (await node.db.kinds.task.get(id))?.attributes.votes,
+  };
+};
+
+describe.for(BEGINNINGS)("in an entry that was created %s", (beginning) => {
+  test.for(["device", "server"])("a count that differs from that of a %s is rejected until a retry", async (first) => {
+    const { id, node, one, other, set, stock } = await setUp(beginning);
+    await set(first === "device" ? one : node.db, 8);
+    await one.sync();
+    await set(other, 7);
+    await other.sync();
+    const [item] = other.status().rejected;
+    const mismatch = { entry: id, attribute: "votes", seen: 10, written: 7, current: 8 };
+    expect([await stock(), item]).toMatchObject([8, { code: "version_mismatch", mismatches: [mismatch] }]);
+    await other.retry(item?.id as string);
+    await other.sync();
+    expect([await stock(), other.status().rejected]).toEqual([7, []]);
+  });
+
+  test.for(["device", "server"])("a count that equals that of a %s gives that count", async (first) => {
+    const { node, one, other, set, stock } = await setUp(beginning);
+    await set(first === "device" ? one : node.db, 7);
+    await set(other, 7);
+    for (const db of [one, other]) await db.sync();
+    expect([await stock(), other.status().rejected]).toEqual([7, []]);
+  });
+
+  test("sales during two offline counts in a row still count, after an earlier count", async () => {
+    const { node, one, other, set, stock } = await setUp(beginning);
+    await set(node.db, 20);
+    await one.sync();
+    for (const count of [8, 7]) await set(one, count);
+    for (const db of [node.db, other]) await set(db, { increment: -1 });
+    for (const db of [other, one]) await db.sync();
+    expect([await stock(), one.status().rejected]).toEqual([5, []]);
+  });
+
+  test("counts on two disconnected nodes are listed as a conflict", async () => {
+    const { far, node, one, open, set, stock, world } = await setUp(beginning);
+    for (const db of [one, await open(far)]) await set(db, 7).then(() => db.sync());
+    await world.meet();
+    const { conflicts } = await node.db.conflicts();
+    expect(conflicts).toMatchObject([{ attribute: "votes", winner: { value: 7 } }]);
+    await node.db.resolveConflict(conflicts[0]?.id as string, { action: "keep-winner" });
+    expect(await stock()).toBe(7);
+  });
+});
+
+test("an equal count keeps the sales since the first count", async () => {
+  const { one, other, set, stock } = await setUp();
+  for (const db of [one, other]) await set(db, 7);
+  await set(one, { increment: -1 });
+  for (const db of [one, other]) await db.sync();
+  expect([await stock(), other.status().rejected]).toEqual([6, []]);
+});
+
+test("the second of two sales that assign the same remaining stock is rejected", async () => {
+  const { id, one, other, stock } = await setUp();
+  for (const db of [one, other])
+    await db.transact(async ({ kinds }) => {
+      await kinds.task.modify(id, { votes: 9 });
+      await kinds.comment.create({ task: id, text: "Sold" });
+    });
+  for (const db of [one, other]) await db.sync();
+  expect([await stock(), other.status().rejected]).toMatchObject([9, [{ code: "version_mismatch" }]]);
+});
+
+test("a count that two nodes apply counts once, without a conflict", async () => {
+  const { far, node, one, set, stock, world } = await setUp();
+  await set(one, 7);
+  one.line.failNextWrite("lose-response");
+  await expect(one.sync()).rejects.toMatchObject({ code: "offline" });
+  one.line.node = far;
+  await set(one, 5);
+  await one.sync();
+  await world.meet();
+  expect([await stock(), (await node.db.conflicts()).conflicts, one.status().rejected]).toEqual([5, [], []]);
+});
+
+test.for([
+  { meanwhile: 7, typed: 7, stock: 7, rejected: 0 },
+  { meanwhile: 8, typed: 7, stock: 8, rejected: 1 },
+  { meanwhile: { increment: -1 }, typed: 7, stock: 6, rejected: 0 },
+])("a form that was open during $meanwhile leaves $stock", async ({ meanwhile, typed, ...expected }) => {
+  const { id, one, other, set, stock } = await setUp();
+  await set(one, 20);
+  for (const db of [one, other]) await db.sync();
+  const seen = (await other.kinds.task.get(id))?.attributes;
+  await set(one, meanwhile);
+  for (const db of [one, other]) await db.sync();
+  await other.kinds.task.modify(id, { votes: typed }, { seen });
+  await other.sync();
+  expect({ stock: await stock(), rejected: other.status().rejected.length }).toEqual(expected);
+});

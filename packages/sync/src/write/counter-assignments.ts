@@ -1,0 +1,111 @@
+import { compareAssignment, mayRecordDifference } from "@concordat/client/internal";
+import type { Operation, ValueChange } from "@concordat/client/protocol";
+import { ADJUSTMENTS, clientCountOf, recordAssignments } from "@concordat/replica/sync";
+import type { UnpackedWrite } from "../request/received-request.js";
+import type { WriteContext } from "./apply-operations.js";
+import { type Counter, keyOfCounter } from "./counter-increments.js";
+import { includesOriginal } from "./counter-writes.js";
+import { kindOf } from "./preconditions.js";
+import { Rejection } from "./rejection.js";
+import { firstStepOf } from "./running-total.js";
+
+/*
+ * A client sends an assignment to a counter as the difference from the value that it has seen, so that concurrent sales
+ * still count. Two such differences must never add up. A node therefore compares each assignment with the earlier ones
+ * that it has, and records it in the counter. Concurrent records on two nodes become a conflict.
+ */
+
+type CounterChange = Extract<ValueChange, { merge: "counter" }>;
+
+/** The assignments of one transaction to one counter. */
+interface Assigned extends Counter {
+  readonly changes: [CounterChange, ...CounterChange[]];
+}
+
+export interface AssignmentPlan {
+  /** The transaction, in which an assignment that somebody else has already made changes nothing. */
+  readonly write: UnpackedWrite;
+  /** Records the other assignments. Call it after the operations have been applied. */
+  record(): Promise<void>;
+}
+
+const isAssignment = (change: ValueChange): change is CounterChange =>
+  change.merge === "counter" && !!change.isAssigned;
+
+/** Returns whether a transaction assigns a value to a counter, as a stocktake does. */
+export const assignsCounter = ({ operations }: UnpackedWrite): boolean =>
+  operations.some(({ changes, op }) => op === "modify" && Object.values(changes).some(isAssignment));
+
+/** @throws Rejection `version_mismatch` if somebody else has assigned another value to one of the counters. */
+export const planAssignments = async (context: WriteContext, write: UnpackedWrite): Promise<AssignmentPlan> => {
+  const { by, held, transaction } = context;
+  const incrementsByChange = new Map<ValueChange, number>();
+  const applied: Assigned[] = [];
+  for (const assigned of findAssigned(write.operations.filter((one) => !held?.has(one)))) {
+    const { attribute, changes, uuid } = assigned;
+    // Replication may have brought this very transaction.
+    if ((await clientCountOf(transaction, uuid, attribute, by)).step >= firstStepOf(write) - 1) continue;
+    let included = 0;
+    for (const original of repeatsOf(write, assigned))
+      if (await includesOriginal(transaction, assigned, original)) included += original.increment;
+    const verdict = await judge(context, assigned, included);
+    if (verdict === "apply") applied.push(assigned);
+    // Two sales that each assign `stock - 1` are equal too, but only one of them would be subtracted.
+    else if (verdict === "mismatch" || mayRecordDifference(write.operations))
+      throw new Rejection("version_mismatch", uuid, { stored: attribute });
+    else for (const change of changes) incrementsByChange.set(change, change === changes[0] ? included : 0);
+  }
+  const record = async (): Promise<void> => {
+    for (const assigned of applied) {
+      const repeats = repeatsOf(write, assigned);
+      const own = { by, number: write.number, increment: sumOf(assigned.changes) - sumOf(repeats) };
+      const parts = repeats.length > 0 && own.increment === 0 ? repeats : [...repeats, own];
+      await recordAssignments(transaction, assigned.uuid, assigned.attribute, parts);
+    }
+  };
+  return { write: { ...write, operations: write.operations.map(withIncrements(incrementsByChange)) }, record };
+};
+
+const findAssigned = (operations: readonly Operation[]): Assigned[] => {
+  const assignedByKey = new Map<string, Assigned>();
+  for (const { changes, uuid } of operations.filter(({ isCondition, op }) => op === "modify" && !isCondition))
+    for (const [attribute, change] of Object.entries(changes)) {
+      if (!isAssignment(change)) continue;
+      const key = keyOfCounter({ attribute, uuid });
+      if (!assignedByKey.get(key)?.changes.push(change)) assignedByKey.set(key, { attribute, uuid, changes: [change] });
+    }
+  return [...assignedByKey.values()];
+};
+
+/** A forbidden write is left to the usual checks, so that its rejection reveals nothing about the counter. */
+const judge = async (
+  { rights, transaction }: WriteContext,
+  { attribute, changes, uuid }: Assigned,
+  included: number,
+): Promise<ReturnType<typeof compareAssignment>> => {
+  const entry = await transaction.get(uuid);
+  if (!entry || !rights.mayRead(entry.attributes) || !rights.mayWrite(entry.attributes)) return "apply";
+  if (kindOf(entry, rights.layout)?.byStored.get(attribute)?.rules.merge !== "counter") return "apply";
+  const whole = { adjustment: changes[0].adjustment, increment: sumOf(changes), value: changes.at(-1)?.value };
+  const adjustment = ADJUSTMENTS.get(entry)?.get(attribute) ?? 0;
+  return compareAssignment(whole, { adjustment, value: Number(entry.attributes[attribute] ?? 0), included });
+};
+
+const repeatsOf = ({ repeated }: UnpackedWrite, assigned: Assigned) =>
+  (assigned.changes.some(({ repeats }) => repeats) && repeated?.get(keyOfCounter(assigned))) || [];
+
+const sumOf = (parts: readonly { readonly increment: number }[]): number =>
+  parts.reduce((sum, { increment }) => sum + increment, 0);
+
+/** An unchanged operation keeps its identity, by which the caller recognizes a held operation. */
+const withIncrements =
+  (incrementsByChange: ReadonlyMap<ValueChange, number>) =>
+  (operation: Operation): Operation => {
+    const changes = Object.entries(operation.changes);
+    if (!changes.some(([, change]) => incrementsByChange.has(change))) return operation;
+    const replaced = changes.map(([name, change]) => {
+      const increment = incrementsByChange.get(change);
+      return [name, increment === undefined ? change : { ...change, increment }];
+    });
+    return { ...operation, changes: Object.fromEntries(replaced) };
+  };
