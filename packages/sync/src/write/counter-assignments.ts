@@ -2,10 +2,9 @@ import { compareAssignment, mayRecordDifference } from "@concordat/client/intern
 import type { Operation, ValueChange } from "@concordat/client/protocol";
 import { ADJUSTMENTS, clientCountOf, recordAssignments } from "@concordat/replica/sync";
 import type { UnpackedWrite } from "../request/received-request.js";
-import type { WriteContext } from "./apply-operations.js";
 import { type Counter, keyOfCounter } from "./counter-increments.js";
 import { includesOriginal } from "./counter-writes.js";
-import { kindOf } from "./preconditions.js";
+import { type ConditionContext, kindOf } from "./preconditions.js";
 import { Rejection } from "./rejection.js";
 import { firstStepOf } from "./running-total.js";
 
@@ -16,6 +15,13 @@ import { firstStepOf } from "./running-total.js";
  */
 
 type CounterChange = Extract<ValueChange, { merge: "counter" }>;
+
+interface AssignmentContext extends ConditionContext {
+  /** The client ID under which counters store this client's running totals. */
+  readonly by: string;
+  /** The operations that the node does not apply. */
+  readonly held?: ReadonlySet<Operation> | undefined;
+}
 
 /** The assignments of one transaction to one counter. */
 interface Assigned extends Counter {
@@ -37,7 +43,7 @@ export const assignsCounter = ({ operations }: UnpackedWrite): boolean =>
   operations.some(({ changes, op }) => op === "modify" && Object.values(changes).some(isAssignment));
 
 /** @throws Rejection `version_mismatch` if somebody else has assigned another value to one of the counters. */
-export const planAssignments = async (context: WriteContext, write: UnpackedWrite): Promise<AssignmentPlan> => {
+export const planAssignments = async (context: AssignmentContext, write: UnpackedWrite): Promise<AssignmentPlan> => {
   const { by, held, transaction } = context;
   const incrementsByChange = new Map<ValueChange, number>();
   const applied: Assigned[] = [];
@@ -79,7 +85,7 @@ const findAssigned = (operations: readonly Operation[]): Assigned[] => {
 
 /** A forbidden write is left to the usual checks, so that its rejection reveals nothing about the counter. */
 const judge = async (
-  { rights, transaction }: WriteContext,
+  { rights, transaction }: AssignmentContext,
   { attribute, changes, uuid }: Assigned,
   included: number,
 ): Promise<ReturnType<typeof compareAssignment>> => {

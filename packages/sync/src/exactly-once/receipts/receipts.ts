@@ -1,4 +1,3 @@
-import { ok } from "node:assert";
 import { PROTOCOL_LIMITS, type Write } from "@concordat/client/protocol";
 import { type ChangeId, notesIn, type Transaction, type Uuid } from "@concordat/replica";
 import { isOwnSiteChange } from "@concordat/replica/internal";
@@ -7,6 +6,7 @@ import type { RepeatedIncrements } from "../../request/received-request.js";
 import { SyncProblem } from "../../request/sync-problem.js";
 import { deviceIdOf, hashedUuid } from "../../write/hashed-uuid.js";
 import type { Unknowns } from "../../write/running-total.js";
+import { assertInvariant } from "../invariant.js";
 import type { Refusal } from "./refusal.js";
 
 const DAY_MICROS = 86_400_000_000;
@@ -183,7 +183,7 @@ export class Receipts {
     repeated: RepeatedIncrements,
     skipped: readonly Uuid[] | undefined,
   ): Promise<void> {
-    ok(number >= 1 && Number.isSafeInteger(number), "A receipt needs a positive transaction number.");
+    assertInvariant(number >= 1 && Number.isSafeInteger(number), "A receipt needs a positive transaction number.");
     const last = await this.#lastWrite(transaction);
     const receipt = { nonce, changeId: transaction.changeId, ...(isAfterGap && { isAfterGap }) };
     const isClosed = hasRejected || last?.isClosed;
@@ -223,7 +223,7 @@ export class Receipts {
         `This user has written from ${clientsMax} other clients within a day. The writes will be sent later.`,
       );
     const latest = [own, ...others].slice(0, clientsMax);
-    ok(new Set(latest.map((one) => one.by)).size === latest.length, "A client has only one last write.");
+    assertInvariant(new Set(latest.map((one) => one.by)).size === latest.length, "A client has only one last write.");
     notesIn(transaction).write(this.#noteName, JSON.stringify(latest));
   }
 
