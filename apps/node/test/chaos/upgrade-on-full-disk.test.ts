@@ -45,17 +45,21 @@ it.for([8, 2])(
     expect(totals.liveEntries).toBe(ENTRIES);
     const found = await node.run("entry", "list", "--filter", `town sw "town 77 "`, "--json");
     expect(found.stdout).toContain("mail 77 ");
-    const missing = conditions.find(({ code }) => code === "indexes-missing");
-    if (free === 2) expect(missing, "the indexes do not fit").toBeDefined();
+    const lacksSpace = ({ code }: { readonly code: string }) => code === "disk-full" || code === "indexes-missing";
+    const missing = conditions.find(lacksSpace);
+    if (free === 2) expect(missing?.code, "the converted copy does not fit").toBe("disk-full");
     if (missing) {
       expect(missing.message).toMatch(/needs? [\d.]+ MiB\. Free up at least [\d.]+ MiB/);
-      expect(await node.put({ name: "since the upgrade" })).toMatch(/-/);
+      const written = node.put({ name: "since the upgrade" });
+      if (missing.code === "disk-full") await expect(written).rejects.toThrow(/disk space/);
+      else expect(await written).toMatch(/-/);
       await rm(join(node.directory, "data/of-others"));
       await eventually(
-        async () => (await node.status()).conditions?.map(({ code }) => code),
-        (codes) => codes?.includes("indexes-missing") === false,
+        async () => (await node.status()).conditions,
+        (found) => found?.some(lacksSpace) === false,
       );
     }
+    expect(await node.put({ name: "with enough space" })).toMatch(/-/);
     expect((await node.verify()).problems).toEqual([]);
   },
 );

@@ -10,8 +10,8 @@ import type { Storage } from "@concordat/storage";
 import { lmdbStorage } from "@concordat/storage-lmdb";
 import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
 import { PREVIOUS_RELEASE, RELEASES } from "../released/releases.js";
-import { databaseFile } from "../testing/damaged-files.js";
-import { unpackReleased, useReleasedFolder } from "../testing/released-node.js";
+import { databaseFile, dataOf } from "../testing/damaged-files.js";
+import { unpackReleased, useReleasedFolder, useReleasedNode } from "../testing/released-node.js";
 import { type ReleasedSyncLibrary, syncLibraryOf, unpackProgram } from "../testing/released-program.js";
 
 const KILLED_CONVERSION = fileURLToPath(new URL("killed-conversion.mjs", import.meta.url));
@@ -127,3 +127,19 @@ it("gives a database without checksums the spare copy of its identity", async ()
   await (await openReplica({ storage: lmdbStorage(directory) })).close();
   expect(hasSpareIdentity()).toBe(true);
 });
+
+it.each([RELEASES[0], PREVIOUS_RELEASE])(
+  "doctor, configtest and backup leave the stopped node of %s as it was",
+  async (release) => {
+    const node = await useReleasedNode(release, "killed-node");
+    const expected = await hashRows(previous.lmdb.lmdbStorage(copyOf(dataOf(node))));
+    for (const command of [["doctor", "--upgrade"], ["configtest"]]) await node.run(...command).catch(() => undefined);
+    const backup = join(node.directory, "unconverted.concordat");
+    await node.run("backup", backup);
+    expect(await hashRows(previous.lmdb.lmdbStorage(copyOf(dataOf(node))))).toBe(expected);
+    await node.run("restore", backup, "--discard-local-changes");
+    await node.start();
+    expect((await node.verify()).problems).toEqual([]);
+  },
+  60_000,
+);

@@ -9,7 +9,7 @@ const PACE = { leastMs: 500, pauses: 20 };
 
 /**
  * Counts the entries that match a list's query, and recounts after changes. Returns `undefined` if the count is not
- * known yet, if the daemon is too old to support counting, or if `list` is undefined.
+ * known yet, or if `list` is undefined.
  */
 export const useMatchCount = (api: DataApi, feed: ChangeFeed, list: SelectedFrom | undefined): number | undefined => {
   const [counted, setCounted] = useState<{ readonly key: string; readonly total: number | undefined }>();

@@ -96,20 +96,17 @@ const backUp = async (
 ): Promise<BackupSummary> => {
   const write = (backup: AsyncIterable<Uint8Array>) => checked(context.terminal, appended(backup, append));
   try {
-    const summary = await withDaemonOr(
+    return await withDaemonOr(
       context,
       (daemon) =>
         write(daemon.bytes({ method: "GET", path: `/v1/admin/backup${withIdentity ? "?identity=true" : ""}`, signal })),
       () =>
-        withStoppedReplica(context, async (replica) =>
-          write(replica.backup({ ...(withIdentity && (await identityOfStopped(context))), signal })),
+        withStoppedReplica(
+          context,
+          async (replica) => write(replica.backup({ ...(withIdentity && (await identityOfStopped(context))), signal })),
+          { converts: false },
         ),
     );
-    if (!withIdentity || summary.hasIdentity) return summary;
-    throw new CommandError("The running node is too old to include its identity in a backup.", {
-      code: "unsupported",
-      remedy: "Restart the node with this version of Concordat, or stop it and run the command again.",
-    });
   } catch (error) {
     throw signal.aborted ? new CommandError("Cancelled. No backup was written.", { code: "cancelled" }) : error;
   }

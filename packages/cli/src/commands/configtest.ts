@@ -47,7 +47,7 @@ const ignoredWindows = async (context: CommandContext, { sync }: Config): Promis
   return withDaemonOr(
     context,
     (daemon) => daemon.json<ConfigCaution[]>({ method: "POST", path: "/v1/admin/check-windows", body: windows }),
-    () => withStoppedReplica(context, (replica) => windowCautions(replica, windows)),
+    () => withStoppedReplica(context, (replica) => windowCautions(replica, windows), { converts: false }),
   ).catch((error: unknown) => [
     {
       about: "sync.windows",

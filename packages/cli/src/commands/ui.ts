@@ -79,7 +79,7 @@ export const addUi = (program: Command, { uiDirectory }: { readonly uiDirectory:
         serveRunning(daemon, directory, config),
       );
     const { openFolder } = await import("@concordat/daemon/stopped");
-    const replica = await openFolder(directory);
+    const replica = await openFolder(directory, { converts: true });
     const source = replicaSource(replica, { name: directory, isReadOnly });
     return serve(source, placeOf(directory)).finally(() => replica.close());
   });

@@ -95,9 +95,9 @@ export const openNodeReplica = async ({
 
 /**
  * Opens the replica of a stopped node, without starting replication. Returns `undefined` if there is no database yet,
- * and throws `storage_locked` if the node is running.
+ * and throws `storage_locked` if the node is running. A database of an earlier version is converted only with `converts`.
  */
-export const openStoppedReplica = async (config: Config): Promise<Replica | undefined> => {
+export const openStoppedReplica = async (config: Config, { converts = false } = {}): Promise<Replica | undefined> => {
   const { attributes, dbPath, replication, storage: kept } = config;
   if (!(await isDirectory(dbPath))) return undefined;
   const copy = kept.type === "lmdb" && (await isReadOnly(dbPath)) ? await copyOfDatabase(dbPath) : undefined;
@@ -110,13 +110,16 @@ export const openStoppedReplica = async (config: Config): Promise<Replica | unde
       storage.close = () => close().finally(copy.remove);
     }
     if (isThere)
-      return await openUnmaintained({
-        storage,
-        attributes,
-        rules: "domain",
-        strict: config.strict,
-        ...(replication && { uniqueConflict: replication.uniqueConflict, writerBudget: replication.writerBudget }),
-      });
+      return await openUnmaintained(
+        {
+          storage,
+          attributes,
+          rules: "domain",
+          strict: config.strict,
+          ...(replication && { uniqueConflict: replication.uniqueConflict, writerBudget: replication.writerBudget }),
+        },
+        { converts },
+      );
     await copy?.remove();
     return undefined;
   } catch (error) {

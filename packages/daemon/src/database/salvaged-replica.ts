@@ -32,7 +32,7 @@ export const openSalvagedReplica = async (
     backupFiles.map(readLazily),
   ).finally(files?.remove);
   if (storage === undefined) throw missing;
-  return openUnmaintained({ storage, attributes, rules: "domain", readOnly: true });
+  return openUnmaintained({ storage, attributes, rules: "domain", readOnly: true }, { converts: true });
 };
 
 /** Opens the file only when it is read, because a cluster can have more sites than a process has file descriptors. */

@@ -2,7 +2,7 @@ import { messageOf } from "../api/replica-error.js";
 import { type BackgroundJob, type Locked, NOW } from "../database/background-job.js";
 import type { ReplicaContext } from "../database/replica-context.js";
 import type { SchemaInForce } from "../reindex/schema-in-force.js";
-import { migrate } from "./migrate.js";
+import { LeftUnconverted, migrate } from "./migrate.js";
 
 /** Retries a migration that has failed when the replica opened, usually because the disk was full. */
 export class DeferredMigration implements BackgroundJob {
@@ -14,7 +14,8 @@ export class DeferredMigration implements BackgroundJob {
   ) {}
 
   dueAtMs(): number | undefined {
-    return this.context.database().commitRejection === undefined ? undefined : NOW;
+    const { commitRejection } = this.context.database();
+    return commitRejection === undefined || commitRejection instanceof LeftUnconverted ? undefined : NOW;
   }
 
   step(locked: Locked): Promise<void> {

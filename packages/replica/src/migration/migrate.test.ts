@@ -7,7 +7,7 @@ import { ALL_ENTRIES, metaKey, numberBytes } from "../database/key-space.js";
 import { KNOWN_SUPPLIERS } from "../database/known-suppliers.js";
 import { FORMAT, FORMAT_VERSION, PURGED_SEQUENCE } from "../database/meta.js";
 import { storedEntryLimits } from "../database/rows.js";
-import { storedSchema } from "../open-replica.js";
+import { openUnmaintained, storedSchema } from "../open-replica.js";
 import { backupOf, inPieces } from "../testing/backups.js";
 import { fillingDisk } from "../testing/filling-disk.js";
 import { exposedStorage, rawRows } from "../testing/raw-rows.js";
@@ -89,6 +89,28 @@ test("converts the rows of an old backup", async () => {
   onTestFinished(() => restored.replica.close());
   expect(await restored.replica.restore({ backup: inPieces(backup) })).toMatchObject({ kind: "restored" });
   await expectConverted(restored, storage);
+});
+
+test("a tool that does not ask for the conversion changes no row, even with another schema", async () => {
+  const { storage } = await oldNode();
+  const readRows = () => withDatabase(storage, ({ store }) => rawRows(store));
+  const before = await readRows();
+  const replica = await openUnmaintained({ storage, attributes: { title: { ordered: true } }, rules: "domain" });
+  expect(replica.status().totals.liveEntries).toBe(3);
+  await expect(replica.create({ title: "d" })).rejects.toMatchObject({ code: "read_only" });
+  await replica.close();
+  expect(await readRows()).toEqual(before);
+
+  await (await openUnmaintained({ storage }, { converts: true })).close();
+  expect(await withDatabase(storage, ({ store }) => FORMAT.read(store))).toBe(FORMAT_VERSION);
+});
+
+test("names only the storage's disk space if the storage needs more than the steps", async () => {
+  const { storage } = await oldNode();
+  const full = new StorageError("store_full", "Not enough disk space: the copy needs 900 MiB.");
+  const steps = [{ name: "one", run: () => Promise.reject(full) }];
+  const migrated = withDatabase(storage, (database) => migrate(database, { log: SILENT_LOG, steps }));
+  await expect(migrated).rejects.toThrow(`before it accepts writes. ${full.message}`);
 });
 
 test("without disk space, changes nothing, serves reads, and converts once there is space", async () => {

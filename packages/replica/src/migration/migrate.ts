@@ -1,6 +1,6 @@
 import { expectRoom, StorageError } from "@concordat/storage";
 import type { Log } from "../api/ports.js";
-import { messageOf } from "../api/replica-error.js";
+import { messageOf, ReplicaError } from "../api/replica-error.js";
 import { NO_INDEX } from "../database/constraint-index.js";
 import type { Database } from "../database/database.js";
 import { FORMAT, FORMAT_VERSION, jsonRow } from "../database/meta.js";
@@ -18,8 +18,6 @@ export interface MigrateOptions {
   readonly steps?: readonly MigrationStep[];
 }
 
-const MIB = 2 ** 20;
-
 /** The disk space for the metadata rows, which the steps do not estimate. */
 const METADATA_BYTES = 64 * 1024;
 
@@ -33,24 +31,23 @@ const METADATA_BYTES = 64 * 1024;
  */
 export const migrate = async (database: Database, options: MigrateOptions): Promise<void> => {
   const { log, steps = MIGRATION_STEPS } = options;
-  let neededBytes = METADATA_BYTES;
   try {
-    const format = await FORMAT.read(database.store);
+    if (await isConverted(database)) return database.rejectCommits(undefined);
     const progress = await MIGRATION.read(database.store);
-    if (format === FORMAT_VERSION && progress === undefined) return database.rejectCommits(undefined);
     const remaining = steps.slice(
       Math.max(
         0,
         steps.findIndex(({ name }) => name === progress?.step),
       ),
     );
+    let neededBytes = METADATA_BYTES;
     for (const step of remaining) neededBytes += (await step.estimateBytes?.(database)) ?? 0;
     await expectRoom(database.store, neededBytes, "the conversion", true);
     database.rejectCommits(undefined);
     await runSteps(database, remaining, progress?.position, options);
     log.info("database_migrated", `Converted the database to format ${FORMAT_VERSION}.`, { format: FORMAT_VERSION });
   } catch (error) {
-    const problem = explain(error, neededBytes);
+    const problem = explain(error);
     database.rejectCommits(problem);
     throw problem;
   }
@@ -59,6 +56,21 @@ export const migrate = async (database: Database, options: MigrateOptions): Prom
 /** Migrates a database that is about to be served. If that fails, the database serves only reads. Never rejects. */
 export const migrateOrServeReads = (database: Database, log: Log): Promise<void> =>
   migrate(database, { log }).catch((error: unknown) => log.warn("migration_waiting", messageOf(error)));
+
+/** The rejection of a commit to a database that was opened only to be read. */
+export class LeftUnconverted extends ReplicaError {
+  constructor() {
+    super("read_only", "The database of an earlier version was opened only for reading. Start the node to convert it.");
+  }
+}
+
+/** Makes a database of an earlier format reject every commit, so that its own version can still open it. */
+export const leaveUnconverted = async (database: Database): Promise<void> => {
+  if (!(await isConverted(database))) database.rejectCommits(new LeftUnconverted());
+};
+
+const isConverted = async ({ store }: Database): Promise<boolean> =>
+  (await FORMAT.read(store)) === FORMAT_VERSION && (await MIGRATION.read(store)) === undefined;
 
 const runSteps = async (
   database: Database,
@@ -81,8 +93,9 @@ const runSteps = async (
   await database.store.commit({ operations: [MIGRATION.write(undefined)] });
 };
 
-const explain = (cause: unknown, neededBytes: number): unknown => {
+/** The cause states the disk space, because the storage may need far more than the steps do. */
+const explain = (cause: unknown): unknown => {
   if (!(cause instanceof StorageError && cause.code === "store_full")) return cause;
-  const message = `The database must be converted to format ${FORMAT_VERSION} before it accepts writes. That takes up to ${Math.ceil(neededBytes / MIB)} MiB of disk space. ${cause.message}`;
+  const message = `The database must be converted to format ${FORMAT_VERSION} before it accepts writes. ${cause.message}`;
   return new StorageError("store_full", message, { cause });
 };
