@@ -37,9 +37,7 @@ const commentsOf = ({ comment, signatures = [] }: Declaration): JSONOutput.Comme
   [comment, ...signatures.map((signature) => signature.comment)].filter((one) => one !== undefined);
 
 const isDocumented = (declaration: Declaration): boolean =>
-  commentsOf(declaration).some(
-    ({ summary, blockTags = [] }) => summary.length > 0 || blockTags.some(({ tag }) => tag === "@deprecated"),
-  );
+  commentsOf(declaration).some(({ summary }) => summary.length > 0);
 
 const examplesOf = (declaration: Declaration): string[] =>
   commentsOf(declaration)

@@ -11,10 +11,7 @@ export type ComparisonOutcome =
 /** The result of a completed comparison with a partner. */
 export interface Comparison {
   readonly origin: string;
-  /**
-   * The number of entries on this node. Tombstones are excluded, unless the partner is an earlier version that counts
-   * them.
-   */
+  /** The number of entries on this node, without tombstones. */
   readonly entriesHere: number;
   readonly entriesThere: number;
   /** The entries that differ, sorted by UUID. */
