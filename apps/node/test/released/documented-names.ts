@@ -24,6 +24,9 @@ export const readNames = (root: string): Names => ({
   words: sorted([...readSources(root).flatMap(findWords).filter(isCompound), ...readMetrics(root)]),
 });
 
+/** The manual shows the flags of Node.js for the heap, which are not names of Concordat. */
+const NODE_FLAG = /^max-old-space-size/;
+
 /** Reads those names of the checkout in `root` that its manual shows. The reference lists all commands and routes. */
 export const readDocumentedNames = (root: string): Names => {
   const names = readNames(root);
@@ -35,7 +38,7 @@ export const readDocumentedNames = (root: string): Names => {
   return {
     ...names,
     exports: names.exports.filter(isExportShown),
-    words: names.words.filter((word) => pages.some(({ words }) => words.has(word))),
+    words: names.words.filter((word) => !NODE_FLAG.test(word) && pages.some(({ words }) => words.has(word))),
   };
 };
 
