@@ -12,13 +12,13 @@ const fileWith = (edit: (at: number) => object = () => ({})): string =>
     return `${JSON.stringify({ attributes })}\n`;
   }).join("");
 
-/** Starts a node whose import has stopped after 500 rows, as in the fixture. */
+/** Starts a node that has imported the first 500 rows, as in the fixture. */
 const startInterrupted = async (): Promise<ImportingNode> => {
   const rules = ["product.name unique", "product.stock merge=counter", "product.tags merge=set"];
   const importing = await ImportingNode.start(...rules);
-  const duplicate = fileWith((at) => (at === ROWS - 1 ? { name: "Tea 0" } : {}));
+  const firstBatch = fileWith().split("\n").slice(0, 500).join("\n");
   // The fixture's import also has another path than the later imports, so each of them needs its own undo.
-  expect((await importing.importAs("interrupted", duplicate, ...KEYED)).exitCode).not.toBe(0);
+  expect((await importing.importAs("interrupted", firstBatch, ...KEYED)).exitCode).toBe(0);
   return importing;
 };
 

@@ -15,6 +15,7 @@ export class RowIdentity {
   readonly #seen = new SeenUuids();
   readonly #repeated = new Map<Uuid, number>();
   readonly #scope: string;
+  #older: RowIdentity | undefined;
 
   /**
    * @param file the file's path, from which `--restart` derives a further UUID. The oldest imports used only that UUID.
@@ -22,7 +23,7 @@ export class RowIdentity {
    */
   constructor(
     private readonly file: string,
-    scope: Pick<ImportRequest, "kind" | "area"> = {},
+    private readonly scope: Pick<ImportRequest, "kind" | "area"> = {},
   ) {
     const { kind, area } = scope;
     this.#scope = (kind ?? area) === undefined ? "" : `\n${JSON.stringify([kind, area])}`;
@@ -32,6 +33,7 @@ export class RowIdentity {
     attributes,
     identity: values = JSON.stringify(attributes),
     name,
+    older,
   }: Row): Pick<ImportRow, "uuid" | "former" | "times"> {
     const identity = values + this.#scope;
     const digits = hash("sha1", identity);
@@ -41,6 +43,10 @@ export class RowIdentity {
     if (times > 0) this.#repeated.set(single, times);
     const counted = times > 0 ? `${times}\n${identity}` : identity;
     const former = [rowUuid(beginning, hash("sha1", `${this.file}\n${counted}`))];
+    if (older) {
+      this.#older ??= new RowIdentity(this.file, this.scope);
+      former.push(this.#older.of({ line: 0, attributes, ...older }).uuid);
+    }
     return times > 0 ? { uuid: rowUuid(beginning, hash("sha1", counted)), former, times } : { uuid: single, former };
   }
 }
