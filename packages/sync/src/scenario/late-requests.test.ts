@@ -62,6 +62,21 @@ describe("a rejection", () => {
     expect(await votes()).toBe(11);
   });
 
+  test("whose response was lost does not hold back the earlier resends after a restore", async () => {
+    const { db, device, forbid, node, vote, votes } = await setUp();
+    const restore = await node.backUp();
+    await vote(1);
+    await db.sync();
+    forbid(10);
+    await vote(10);
+    device.failNextWrite("lose-response");
+    await expect(db.sync()).rejects.toMatchObject({ code: "offline" });
+    await restore();
+
+    await syncWithin(db, 8);
+    expect([await votes(), db.status().rejected]).toMatchObject([1, [{ code: "not_allowed" }]]);
+  });
+
   test("survives a request that the client had given up", async () => {
     const { db, device, forbid, syncUntil, vote, votes, world } = await setUp();
     forbid(1);
