@@ -7,7 +7,7 @@ import { hashPassword } from "../src/password-hash.js";
 
 /** Opens a node in memory for the current test. Its calls do not wait for other nodes. */
 export const openMemoryNode = async (options: Partial<Pick<ReplicaOptions, "storage" | "clock">> = {}) => {
-  const db = await openReplica({ storage: memoryStorage(), kinds, strict: true, ...options });
+  const db = await openReplica({ storage: memoryStorage(), kinds, ...options });
   onTestFinished(() => db.close());
   return { db, admin: new Administration(db, 0), auth: new Authentication(db, Date.now, 0) };
 };

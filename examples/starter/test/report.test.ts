@@ -253,7 +253,7 @@ test.each(["before", "after"])(
     const { node, owner, closeDay } = await openAfterSale();
     await closeDay(MONDAY);
     if (time === "after") await owner.read(MONDAY);
-    const restored = await openReplica({ storage: memoryStorage(), kinds, area: "area", strict: true });
+    const restored = await openReplica({ storage: memoryStorage(), kinds, area: "area" });
     onTestFinished(() => restored.close());
     await restored.restore({ backup: Readable.from(await buffer(node.backup())) });
     const page = openOwnerPage(restored);

@@ -20,7 +20,7 @@ export const openTestShop = async () => {
   const onDiscard = async (entries: AsyncIterable<DiscardedEntry>): Promise<void> => {
     for await (const entry of entries) discarded.push(entry);
   };
-  const node = await openReplica({ storage: memoryStorage(), kinds, area: "area", strict: true, onDiscard });
+  const node = await openReplica({ storage: memoryStorage(), kinds, area: "area", onDiscard });
   onTestFinished(() => node.close());
   const tea = await node.kinds.product.create({ ...TEA, category: "Drinks" });
   await node.kinds.stock.create({ area: "north", product: tea, quantity: 10 });
@@ -42,7 +42,6 @@ export const openTestShop = async () => {
       kinds,
       storage: memoryClientStorage(),
       autoSync: false,
-      strict: true,
       fetch: (url, init) => route(new Request(url, init)),
     });
     onTestFinished(() => db.close());

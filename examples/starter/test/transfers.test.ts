@@ -28,7 +28,7 @@ test("a transfer arrives once, even if a restored shop sends it again", async ()
 
 test("a transfer arrives once, even if a restored headquarters books it again", async () => {
   const { node, stockIn } = await sendThreeTeas();
-  const restored = await openReplica({ storage: memoryStorage(), kinds, area: "area", strict: true });
+  const restored = await openReplica({ storage: memoryStorage(), kinds, area: "area" });
   onTestFinished(() => restored.close());
   await restored.restore({ backup: Readable.from(await buffer(node.backup())) });
   for (const headquarters of [node, restored]) {

@@ -20,7 +20,7 @@ export const openTablet = async (): Promise<Tablet | undefined> => {
   if (typeof code !== "string") return undefined;
   // The node that serves this page is the device's home node. A second node could apply a sale a second time.
   const accessToken = (options: { refresh: boolean }) => login.getToken(options);
-  const db = await openClient({ url: "/sync", user: code, kinds, accessToken, strict: true });
+  const db = await openClient({ url: "/sync", user: code, kinds, accessToken });
   return { db, code };
 };
 

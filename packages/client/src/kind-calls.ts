@@ -58,13 +58,13 @@ export class ClientKindCalls extends KindReader<MemorySource> {
   }
 }
 
-/** Adds an explanation to the error of a bulk write that is too large, because the library's `batchSize` has no effect. */
+/** Adds an explanation to the error of a bulk write that is too large, because a client has no `batchSize`. */
 const unbatched =
   <Given extends unknown[]>(write: (...given: Given) => Promise<number>) =>
   (...given: Given): Promise<number> =>
     write(...given).catch((error: unknown) => {
       if (!(error instanceof ClientError && error.code === "transaction_too_large")) throw error;
       const advice =
-        "The client does not batch, and ignores batchSize. Narrow the condition, or make the call on the server.";
+        "The client does not batch, and has no batchSize. Narrow the condition, or make the call on the server.";
       throw new ClientError(error.code, `${error.message} ${advice}`);
     });

@@ -1,12 +1,6 @@
 import { onAbort } from "@concordat/replica/portable";
 import type { ClientPorts } from "./api/client.js";
 
-/** Prints warnings to the developer's console. */
-export const consoleWarnings = {
-  // biome-ignore lint/suspicious/noConsole: the client has no log.
-  warn: (_event: string, message: string): void => console.warn(`Concordat: ${message}`),
-};
-
 /** The device's clock and random number generator. */
 export const systemPorts: ClientPorts = {
   clock: {

@@ -2,6 +2,7 @@ const unitMs: Readonly<Record<string, number>> = {
   ms: 1,
   s: 1000,
   m: 60_000,
+  min: 60_000,
   h: 3_600_000,
   d: 86_400_000,
   w: 604_800_000,
@@ -29,7 +30,7 @@ export const formatDuration = (ms: number): string => {
 };
 
 /**
- * Parses a duration such as `"7d"`. The unit is ms, s, m (minutes), h, d or w. The result is at least 1 ms.
+ * Parses a duration such as `"7d"`. The unit is ms, s, m or min (minutes), h, d or w. The result is at least 1 ms.
  *
  * @internal
  */
@@ -43,3 +44,9 @@ export const parseDuration = (text: string): DurationResult => {
   if (ms < 1) return { ok: false, reason: "the minimum is 1ms" };
   return ms > durationMsMax ? { ok: false, reason: "the maximum is 100 years" } : { ok: true, ms };
 };
+
+/** Parses how long data is kept. `m` is rejected, because it could mean months, and the data would be deleted too early. */
+export const parseLifetime = (text: string): DurationResult =>
+  /\d ?m$/.test(text)
+    ? { ok: false, reason: '"m" could mean minutes or months. Write minutes as "min", and months in days' }
+    : parseDuration(text);

@@ -1,5 +1,5 @@
 import type { RetentionConfig } from "./config.js";
-import { parseDuration } from "./duration.js";
+import { parseLifetime } from "./duration.js";
 import { type PathBase, readPath } from "./path-setting.js";
 import type { TableReader } from "./table-reader.js";
 
@@ -19,7 +19,7 @@ const readRule = (kind: string, table: TableReader, base: PathBase): RetentionCo
   return {
     kind,
     by: table.string("by") ?? "",
-    keepMs: table.parsed("keep", parseDuration, "invalid_duration", "not a valid duration", help)?.ms,
+    keepMs: table.parsed("keep", parseLifetime, "invalid_duration", "not a valid duration", help)?.ms,
     filter: table.string("filter"),
     archive: readPath(table, "archive", base),
   };

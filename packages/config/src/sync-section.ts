@@ -1,7 +1,7 @@
 import { readTls } from "./api-section.js";
 import { addressesOverlap, type BindAddress, isLoopbackHost } from "./bind-address.js";
 import type { SyncConfig, WindowConfig } from "./config.js";
-import { parseDuration } from "./duration.js";
+import { parseDuration, parseLifetime } from "./duration.js";
 import { isKeyFile, type LoginFault, loginFaults, ruleFaults } from "./login-settings.js";
 import { type PathBase, readPath } from "./path-setting.js";
 import { readBindAddress } from "./replication-section.js";
@@ -88,7 +88,7 @@ const readWindow = (table: TableReader): WindowConfig => {
   const help = 'write a duration such as keep = "7d"';
   table.require("by", 'name the date that gives an entry\'s age, as in by = "placedAt"');
   table.require("keep", help);
-  const keepMs = table.parsed("keep", parseDuration, "invalid_duration", "not a valid duration", help)?.ms;
+  const keepMs = table.parsed("keep", parseLifetime, "invalid_duration", "not a valid duration", help)?.ms;
   const always = table.table("always") && (table.any("always") as WindowConfig["always"]);
   return { by: table.string("by") ?? "", keepMs: keepMs ?? 0, always };
 };

@@ -82,14 +82,15 @@ describe.skipIf(!server)("rejected rows", () => {
     expect((await db.kinds.delivery.query()).entries).toMatchObject([{ attributes: { area: "north" } }]);
   });
 
-  it("does not let a strict node reject a row", async () => {
+  it("sets aside a row with a date that does not exist", async () => {
     const { column, db, run, sql } = await start();
-    db.adjust({ strict: true });
     await sql(withView("'cents', 1, 'since', '2021-02-30'"));
     await sql("update products set title = 'Renamed'");
     await run();
-    expect(await column("select error from bridge_rejected")).toEqual([]);
-    expect(await db.kinds.product.count({ since: new Date("2021-03-02") })).toBe(2);
+    expect(await column("select error from bridge_rejected")).toEqual(
+      Array(2).fill(expect.stringContaining("2021-02-30")),
+    );
+    expect(await db.kinds.product.count({ since: { present: true } })).toBe(0);
   });
 
   it("sets aside whatever PostgreSQL rejects, until it is corrected on either side or deleted", async () => {

@@ -1,4 +1,6 @@
 // Exports for sibling packages. They may change in any release.
 
 export { codeOf, isError } from "./error-code.js";
+export { misspelt } from "./misspelt.js";
 export { brand, type HiddenProperty, hiddenProperty, processWide } from "./package-copies.js";
+export { findUnknownOption, type KnownOptions } from "./unknown-option.js";

@@ -34,7 +34,7 @@ export class Chain {
     await node.db?.close();
     const { kinds, random } = this;
     node.storage = storage;
-    node.db = await openReplica({ storage, kinds, area: "area", strict: true, clock, random, onDiscard: drain });
+    node.db = await openReplica({ storage, kinds, area: "area", clock, random, onDiscard: drain });
     if (node === this.headquarters) {
       this.api = createOwnerApi(node.db, async () => ({
         user: "owner",
@@ -91,7 +91,6 @@ export class Chain {
       kinds: NEXT_KINDS,
       storage: tablet.storage,
       autoSync: false,
-      strict: true,
       ports: { clock, random: this.random },
       fetch: (url, init) =>
         deliver(tablet, new Request(url, { ...init, headers: { ...init.headers, "x-till": tablet.till.code } })),

@@ -1,18 +1,13 @@
 import { expect, it } from "vitest";
 import { createNode } from "../testing/nodes.js";
 
-it("a daemon logs a probable mistake, and rejects it once strict has been reloaded", async () => {
+it("a daemon closes a kind that an operator has declared, once strict has been reloaded", async () => {
   const node = await createNode();
   await node.start();
   await node.run("schema", "set", "product.price", "type=integer");
   const write = (prize: number) => node.run("entry", "put", JSON.stringify({ kind: "product", prize }));
 
   expect((await write(1)).exitCode).toBe(0);
-  expect(await node.daemon.logged("probable_mistake")).toMatchObject({
-    mistake: "undeclared_attribute",
-    kind: "product",
-    attribute: "prize",
-  });
 
   await node.editConfig((text) => `strict = true\n${text}`);
   expect((await node.run("reload")).stderr).toContain("strict");

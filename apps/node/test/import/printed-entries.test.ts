@@ -6,16 +6,18 @@ import { expect, it } from "vitest";
 import { z } from "zod";
 import { applications, createNode } from "../testing/nodes.js";
 
-it("the command that entry put advises for an outdated copy restores its stored values", async () => {
+it("entry put and import restore the stored values of an outdated copy", async () => {
   const node = await createNode();
-  const kinds = { product: { cents: { type: z.number().transform((euros) => Math.round(euros * 100)) } } };
+  const kinds = { product: { cents: { type: z.number().transform(Math.round) } } };
   const getDb = sharedReplica({ directory: join(node.directory, "data"), kinds, log: SILENT_LOG });
   applications.push(getDb);
   await getDb();
-  const uuid = await node.put({ kind: "product", cents: 4.8 });
+  const uuid = await node.put({ kind: "product", cents: 480.2 });
   const { stdout: printed } = await node.run("entry", "get", uuid);
   await node.patch(uuid, { cents: 5 });
-  expect((await node.runWith(printed, "entry", "put")).stderr).toContain("import --replace");
+  await node.runWith(printed, "entry", "put");
+  expect((await node.entry(uuid)).attributes).toEqual({ kind: "product", cents: 480 });
+  await node.patch(uuid, { cents: 5 });
   await writeFile(join(node.directory, "saved.json"), printed);
   const { exitCode, stderr } = await node.run("import", "--replace", "saved.json");
   expect(exitCode, stderr).toBe(0);

@@ -101,17 +101,14 @@ export const httpData: DataApi = {
   schema: (signal) => json("api/v1/schema", { signal }),
   kinds: (cursor, signal) => json(`api/v1/kinds${queryOf({ cursor })}`, { signal }),
   list: ({ limit, total, locale: wanted, ...query }, signal) => {
-    const read = (missing?: string, locale?: string): Promise<EntryPage> =>
+    const read = (locale?: string): Promise<EntryPage> =>
       json(
-        `api/v1/entries${queryOf({ ...query, missing, locale, total: total ? "true" : undefined, limit: `${limit}` })}`,
+        `api/v1/entries${queryOf({ ...query, locale, total: total ? "true" : undefined, limit: `${limit}` })}`,
         signal ? { signal } : {},
       );
-    if (query.sort === undefined) return read();
-    if (wanted === undefined) return read("last");
+    if (query.sort === undefined || wanted === undefined) return read();
     // The node may not know the browser's locale.
-    return read("last", wanted).catch((error: unknown) =>
-      Object(error).status === 400 ? read("last") : Promise.reject(error),
-    );
+    return read(wanted).catch((error: unknown) => (Object(error).status === 400 ? read() : Promise.reject(error)));
   },
   entries: async (uuids, signal) => {
     const entries: EntryJson[] = [];

@@ -6,7 +6,7 @@ import { createApi } from "@concordat/http-api";
 import { listenHttp } from "@concordat/http-api/server";
 import type { Uuid } from "@concordat/replica";
 import { expectSame } from "../../../../packages/concordat/test/same-call/difference.js";
-import { filterValues, isSame } from "../../../../packages/concordat/test/same-call/model/values.js";
+import { filterValues } from "../../../../packages/concordat/test/same-call/model/values.js";
 import type { Shop } from "./shop.js";
 
 /** Prints an entry in every form, perhaps changes the entry, and passes the output to `entry put`. */
@@ -37,10 +37,7 @@ export const printedEntryCanBePutBack = async (shop: Shop): Promise<void> => {
     };
     const expected = exitCode === 0 ? { ...before, [uuid]: restored } : before;
     await shop.expectEntries("entry put", expected, () => `an entry after ${words.join(" ")}`);
-    const mayReject = shop.attributes.some(
-      ({ isNotIdempotent, storedName }) => isNotIdempotent && !isSame(printed[storedName], current[storedName]),
-    );
-    if (!mayReject || words === past) expectSame("needless rejection", stderr, "", () => "the error");
+    expectSame("needless rejection", stderr, "", () => "the error");
   }
 
   const histories = [

@@ -42,7 +42,7 @@ export const runRetention = async (world: World, isPartnerAbsent = false): Promi
   const setting: RetentionSetting = {
     nowMs: hub.clock.nowMs,
     pulledAtMs: partner ? hub.pulledAtMs : hub.clock.nowMs,
-    createdAtMs: new Map(entries.map(({ createdAt, uuid }) => [uuid, createdAt.ts / 1_000])),
+    createdAtMs: new Map(entries.map(({ createdAt, restoredAt = createdAt, uuid }) => [uuid, restoredAt.ts / 1_000])),
     held: conflicts.filter(({ kind }) => kind === "overwrite" || kind === "creation").map(({ uuid }) => uuid),
   };
   const due = expiringRows(rows, setting);

@@ -32,7 +32,7 @@ export const addList = (entry: Command): void => {
       entry
         .createOption(
           "--missing <place>",
-          "Whether entries without a value for the first sort key are omitted or listed last. The default is omit, except for a required attribute.",
+          "Whether entries without a value for the first sort key are omitted or listed last. The default is last.",
         )
         .choices(["omit", "last"]),
     )
@@ -67,12 +67,8 @@ export const addList = (entry: Command): void => {
     const line = ({ uuid, attributes, unread }: EntryJson): string =>
       `${uuid}  ${jsonText(attributes)}${unreadText(unread)}`;
     const sorted = sort?.replace(/^-/, "") ?? (orderBy && firstAttribute(orderBy));
-    const omitted = kind === undefined ? "are omitted" : "are omitted, unless the attribute is required";
     const notes = [
       ...(isIncomplete ? ["The list may be incomplete, because disk damage has made some entries unreadable."] : []),
-      ...(sorted === undefined || missing !== undefined
-        ? []
-        : [`Entries without ${sorted} ${omitted}. To list them too, add --missing last.`]),
       ...(total === undefined ? [] : [`Total: ${total}`]),
       ...(next === undefined ? [] : [`There are more entries. For the next page, add --cursor ${next}`]),
     ];

@@ -34,6 +34,7 @@ export const valueChangeOf = (
   if (rules.type === "file") throw invalid("A transaction cannot write a file. Call putFile() or deleteFile().");
   const change = storable(given, rules);
   const { merge = "register" } = rules;
+  if (merge === "map" && !isNew) expectMapValues(given);
   if (merge === "register") {
     if (!isNew && rules.type === undefined && (isOnly(given, "add", "remove") || isOnly(given, "increment")))
       throw invalid("The attribute is a register, so it needs a plain value.");
@@ -50,6 +51,15 @@ export const valueChangeOf = (
   if ("add" in parts) return { merge: "set", add: parts.add.map(valueToJson), remove: parts.remove.map(valueToJson) };
   if ("set" in parts) return withSeen({ merge: "map", set: jsonOf(parts.set), remove: parts.remove, seen: {} }, had);
   return { merge: "counter", increment: parts.increment, ...(!isNew && !operation && { isAssigned: true }) };
+};
+
+/** `storable` drops `undefined`, so the key would silently keep its value. */
+const expectMapValues = (given: AttributeChange): void => {
+  const operation = operationOf(given, "map");
+  const members = operation && "set" in operation ? Object.entries(operation.set) : [];
+  const [key] = members.find(([, value]) => value === undefined) ?? [];
+  if (key !== undefined)
+    throw invalid(`The key ${JSON.stringify(key)} is set to undefined. To remove a key, list it in { remove: […] }.`);
 };
 
 const EMPTY = { set: [], map: {}, counter: 0 };

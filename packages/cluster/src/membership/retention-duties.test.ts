@@ -53,3 +53,16 @@ it("raises no alarm while another member with the rule has not taken over yet", 
   alarmsAfter(["a+ b+ c+ d", "b+ c+ d", "c+ d"]);
   expect(logger.warn).not.toHaveBeenCalled();
 });
+
+it.each(["a", "b"])("tells the other member whether the rule of %s has an archive", (archiving) => {
+  const all = ["a", "b"].map((name) => ({ key: name as MemberKey, duties: new RetentionDuties(name, logger) }));
+  const members = () => all.map(({ duties, key }) => ({ key, report: { retention: duties.reported } }));
+  const archivesAfter = (archived: readonly string[]) => {
+    for (const { duties, key } of [...all, ...all]) {
+      duties.merge(all.flatMap((other) => other.duties.reported));
+      duties.update({ key, origin: key, kinds: ["order"], archived: key === archiving ? archived : [], members });
+    }
+    return all.find(({ key }) => key !== archiving)?.duties.foreign.some(({ archives }) => archives);
+  };
+  expect([[], ["order"], []].map(archivesAfter)).toEqual([false, true, false]);
+});

@@ -11,6 +11,8 @@ export interface DutyHolder {
   readonly origin: string;
   /** The kinds for which this node has a retention rule. */
   readonly kinds: readonly string[];
+  /** The kinds whose rule on this node has an archive. */
+  readonly archived?: readonly string[];
   /** Returns the cluster's current members, with their latest reports. */
   readonly members: () => readonly {
     readonly key: MemberKey;
@@ -25,7 +27,14 @@ const ABOUT = "Which member applies the retention rule of each kind. The node ma
 
 const FILE = v.object({
   duties: v.array(
-    v.object({ kind: v.string(), key: memberKey, origin: v.string(), revision: v.number(), state: v.string() }),
+    v.object({
+      kind: v.string(),
+      key: memberKey,
+      origin: v.string(),
+      revision: v.number(),
+      state: v.string(),
+      archives: v.optional(v.boolean()),
+    }),
   ),
   own: v.array(v.string()),
 });
@@ -112,12 +121,16 @@ export class RetentionDuties {
       if (duty.key === self?.key && duty.state === "active" && !self.kinds.includes(duty.kind))
         this.#revise({ ...duty, state: this.#own.includes(duty.kind) ? "ended" : "lost" });
     this.#own = self?.kinds ?? [];
-    for (const kind of this.#own)
-      if (self && !isPerformed(this.#byKind.get(kind)))
-        this.#revise({ kind, key: self.key, origin: self.origin, state: "active" });
+    const archives = (kind: string): true | undefined => self?.archived?.includes(kind) || undefined;
+    for (const kind of this.#own) {
+      const duty = this.#byKind.get(kind);
+      const isOutdated = duty?.key === self?.key && !duty?.archives !== !archives(kind);
+      if (self && (isOutdated || !isPerformed(duty)))
+        this.#revise({ kind, key: self.key, origin: self.origin, state: "active", archives: archives(kind) });
+    }
     this.#standby = this.all.flatMap((duty) =>
       self?.kinds.includes(duty.kind) && duty.key !== self.key
-        ? { ...duty, key: self.key, origin: self.origin, state: STANDBY }
+        ? { ...duty, key: self.key, origin: self.origin, state: STANDBY, archives: archives(duty.kind) }
         : [],
     );
     // A standby already applies its rule, although it may not have learned yet that the duty is vacant.

@@ -1,4 +1,5 @@
 import { ReplicaError } from "@concordat/replica";
+import { findUnknownOption } from "@concordat/storage/internal";
 
 /** Describes the values that an option accepts. */
 export interface OptionCheck {
@@ -22,28 +23,23 @@ export const PARSED_STRING: OptionCheck = {
 };
 
 /**
- * Validates options for callers that have no type checking, and returns the names of any unknown options.
- *
- * Unknown names are never rejected, because applications pass objects with extra properties.
+ * Validates options for callers that have no type checking, and rejects unknown options.
  *
  * @param subject how error messages refer to `given`. Each message starts with this text.
  * @throws ReplicaError `invalid_argument`.
  */
-export const expectOptions = (
-  given: unknown,
-  checks: Readonly<Record<string, OptionCheck>>,
-  subject: string,
-): string[] => {
+export const expectOptions = (given: unknown, checks: Readonly<Record<string, OptionCheck>>, subject: string): void => {
   if (typeof given !== "object" || given === null || Array.isArray(given))
     throw invalid(`${subject} must be an object, but got ${described(given)}.`);
   const options = given as Readonly<Record<string, unknown>>;
+  const unknown = findUnknownOption(options, checks);
+  if (unknown) throw invalid(unknown.message);
   for (const [name, { accepts, isParsed, isRequired, takes }] of Object.entries(checks)) {
     const value = options[name];
     const isOmitted = !isRequired && (value === undefined || value === null);
     if (!isOmitted && !isParsed && !accepts(value))
       throw invalid(`The option ${name} must be ${takes}, but got ${described(value)}.`);
   }
-  return Object.keys(options).filter((name) => !Object.hasOwn(checks, name) && options[name] !== undefined);
 };
 
 const described = (value: unknown): string => {

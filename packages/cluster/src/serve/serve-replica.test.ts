@@ -200,17 +200,12 @@ it("rejects serve() arguments of the wrong type before it creates the directory"
   expect(existsSync(directory)).toBe(false);
 });
 
-it("logs and ignores unknown properties in the serve() options", async () => {
+it("rejects an unknown option of serve()", async () => {
   const replica = await openReplica({ storage: memoryStorage() });
   replicas.push(replica);
-  const warn = vi.fn();
-  const origin = `repl://127.0.0.1:${await freePort()}`;
-  const own = { httpPort: 80, origins: "*", partner: "Acme", unset: undefined };
-  const options = { directory: folder, origin: new URL(origin), partners: null, log: { ...SILENT_LOG, warn }, ...own };
-  await serve(replica, options as never);
-  expect(warn.mock.calls.map(([event, , fields]) => [event, fields])).toEqual(
-    ["httpPort", "origins", "partner"].map((option) => ["option_ignored", { option }]),
-  );
+  const options = { directory: folder, origin: new URL(`repl://127.0.0.1:${await freePort()}`), partners: null };
+  await expect(serve(replica, { ...options, partner: [] } as never)).rejects.toThrow('Did you mean "partners"?');
+  await serve(replica, { ...options, unset: undefined } as never);
 });
 
 it("starts even if a site's profile contains an invalid certificate", async () => {

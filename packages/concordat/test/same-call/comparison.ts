@@ -33,15 +33,8 @@ const comparable = ({ merge, typeName }: Attribute, value: unknown): unknown => 
 };
 
 /** Compares the results of a query with the model, in which the entries `matches` satisfy the query's conditions. */
-export const expectAnswer = (
-  topic: string,
-  answer: Answer,
-  model: Model,
-  query: Query,
-  matches: Uuid[],
-  retried: Uuid[] = [],
-): void => {
-  const expected = expectedAnswer(model, query, matches, retried);
+export const expectAnswer = (topic: string, answer: Answer, model: Model, query: Query, matches: Uuid[]): void => {
+  const expected = expectedAnswer(model, query, matches);
   for (const [name, result] of Object.entries(answer)) {
     // Without a sort key, the order depends on whether a range uses an `ordered` attribute.
     const isUnordered = Array.isArray(result) && query.order.orderBy === undefined;

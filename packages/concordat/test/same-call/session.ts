@@ -50,7 +50,7 @@ export class Session {
     const check = async (step: Step): Promise<void> => {
       expectOutcome("library", step, rejection);
       if (step.isAccepted && call.where) {
-        const { length } = step.before.selectOnce(call.kind, { where: call.where });
+        const { length } = step.before.select(call.kind, { where: call.where });
         expectSame(`library, ${call.method}, result`, result, length, () => canonical(call));
       }
       await expectEntries(`library, ${call.method}`, this.node, step.after);

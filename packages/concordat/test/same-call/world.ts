@@ -17,10 +17,8 @@ export type Node = Database & Omit<Replica, keyof Database>;
 /** What one scenario of one seed works with. Its databases are in memory, and its requests use no sockets. */
 export class World {
   readonly dice: Dice;
-  /** Whether the databases have the option `strict`. It must not change the result of an ordinary call. */
+  /** Whether the nodes have the option `strict`. It must not change the result of an ordinary call. */
   readonly isStrict: boolean;
-  /** The probable mistakes that the databases have warned about. */
-  readonly warnings: string[] = [];
   readonly unhandledRejections: string[] = [];
   /** The outcome of each call through each interface. It has the error codes, which the model does not know. */
   readonly outcomes: string[] = [];
@@ -38,7 +36,7 @@ export class World {
   ) {
     this.dice = new Dice(name);
     this.isStrict = this.dice.chance(0.5);
-    this.#captureProcessOutput();
+    this.#captureRejections();
   }
 
   /** Opens an application's node that has the drawn schema and the groups. */
@@ -52,15 +50,12 @@ export class World {
 
   async openEmptyNode(options: Partial<ReplicaOptions>): Promise<Node> {
     const ignore = (): void => {};
-    const warn = (event: string, message: string): void => {
-      if (event === "probable_mistake") this.#observeWarning(message);
-    };
     const replica = await this.product.replica.openReplica({
       storage: this.product.storage.memoryStorage(),
       area: "area",
       strict: this.isStrict,
       random: new Dice(`node ${this.dice.random.fraction()}`).random,
-      log: { debug: ignore, info: ignore, warn, error: ignore },
+      log: { debug: ignore, info: ignore, warn: ignore, error: ignore },
       ...options,
     });
     this.onClose(() => replica.close());
@@ -82,7 +77,6 @@ export class World {
       kinds,
       storage: this.product.client.memoryClientStorage(),
       autoSync: false,
-      strict: this.isStrict,
       fetch: (url, init) => sync(new Request(url, init)),
       ports: { random: new Dice(`device ${this.dice.random.fraction()}`).random },
     });
@@ -135,21 +129,13 @@ export class World {
     for (const close of this.#closers.splice(0)) await close();
   }
 
-  /** A transform that is not idempotent causes a warning even in an ordinary call. No other attribute may cause it. */
-  #observeWarning(message: string): void {
-    const [, name = ""] = /The validator of "(\w+)" changes its own output/.exec(message) ?? [];
-    if (!this.schema.item[name]?.isNotIdempotent) this.warnings.push(message);
-  }
-
-  /** Collects the warnings of clients, which have no log, and the rejections that would otherwise end the process. */
-  #captureProcessOutput(): void {
-    const [{ warn }, listeners] = [console, process.listeners("unhandledRejection")];
-    Object.assign(console, { warn: (message: string) => this.#observeWarning(message) });
+  /** Collects the rejections that would otherwise end the process. */
+  #captureRejections(): void {
+    const listeners = process.listeners("unhandledRejection");
     process.removeAllListeners("unhandledRejection");
     process.on("unhandledRejection", (error) => this.unhandledRejections.push(String(error)));
     this.onClose(async () => {
       await setImmediate();
-      Object.assign(console, { warn });
       process.removeAllListeners("unhandledRejection");
       for (const listener of listeners) process.on("unhandledRejection", listener);
     });

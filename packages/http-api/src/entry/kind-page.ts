@@ -23,7 +23,7 @@ export const ofKind = (kind: string, filter: Filter | undefined): Filter => {
 
 /**
  * Counts the entries of each kind. If the application declares kinds, the declared kinds are used. Otherwise, the index
- * on `kind` is used if that attribute is ordered. If there is no such index, each page scans about 20,000 entries,
+ * on `kind` is used if that attribute is ordered. If there is no such index, each page scans 20,000 entries,
  * starting at `cursor`.
  *
  * @throws Problem `invalid_cursor`
@@ -62,20 +62,21 @@ const indexedKinds = async (replica: Replica): Promise<KindPageJson | undefined>
   return { kinds, unnamed: Math.max(0, total - sumOf(kinds)), searched: total };
 };
 
+const ENTRIES_MAX = 20_000;
+
 const countedKinds = async (replica: Replica, after: Uuid | undefined): Promise<KindPageJson> => {
   expectComplete(replica);
   const counts = new Map<string, number>();
   let unnamed = 0;
   let searched = 0;
-  /**
-   * Counts each entry as a side effect. The filter returns true only when there are too many kinds, which ends the
-   * page.
-   */
+  const isFull = (): boolean => counts.size === KINDS_MAX || searched === ENTRIES_MAX;
+  /** Counts each entry as a side effect. The last entry that is counted is the only match, and so ends the page. */
   const filter = ({ attributes: { [KIND]: kind } }: Entry): boolean => {
+    if (isFull()) return true;
     searched += 1;
     if (typeof kind === "string") counts.set(kind, (counts.get(kind) ?? 0) + 1);
     else unnamed += 1;
-    return counts.size === KINDS_MAX;
+    return isFull();
   };
   const { next } = await replica.list({ after, limit: 1, filter });
   const kinds = [...counts].map(([kind, entries]) => ({ kind, entries })).sort((a, b) => (a.kind < b.kind ? -1 : 1));

@@ -105,7 +105,8 @@ const carryOut = async (transaction: Transaction, uuids: readonly Uuid[]): Promi
     else for (const prefix of [NOTE, ACTOR_NOTE]) notes.write(prefix + uuid, undefined);
     // If this node has since created an entry with the same UUID, that entry is not the one that the client intended to
     // delete.
-    if (found.kind === "live" && !isWriterOf(server, found.entry.createdAt.server)) await transaction.delete(uuid);
+    if (found.kind === "live" && !isWriterOf(server, (found.entry.restoredAt ?? found.entry.createdAt).server))
+      await transaction.delete(uuid);
   }
   return waiting;
 };

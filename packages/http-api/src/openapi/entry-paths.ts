@@ -82,8 +82,8 @@ export const entryPaths = {
         ),
         inQuery(
           "missing",
-          "With `last`, entries that have no value for the first sort key come last, regardless of the sort " +
-            "direction. The default is `omit`, unless the sort key is a required attribute of the kind.",
+          "By default, entries that have no value for the first sort key come last, regardless of the sort " +
+            "direction. With `omit`, they are left out.",
           {
             type: "string",
             enum: ["omit", "last"],

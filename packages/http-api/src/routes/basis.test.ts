@@ -1,13 +1,9 @@
-// A write that starts from stored values or from a default does not transform those values again.
-import { SILENT_LOG } from "@concordat/replica";
+// A write that starts from stored values or from a default keeps the parts that a validator would alter.
 import * as v from "valibot";
 import { expect, test } from "vitest";
 import { openApi } from "../testing/api-under-test.js";
 
-const cents = v.pipe(
-  v.number(),
-  v.transform((euros) => euros * 100),
-);
+const cents = v.pipe(v.number(), v.transform(Math.round));
 
 const payment = v.variant("by", [
   v.strictObject({ by: v.literal("cash"), float: cents }),
@@ -27,8 +23,8 @@ const kinds = {
 } as const;
 
 const open = async () => {
-  const { create, replica, send } = await openApi({ kinds, strict: true, log: { ...SILENT_LOG } });
-  const { uuid } = await create({ kind: "product", price: 9 });
+  const { create, replica, send } = await openApi({ kinds });
+  const { uuid } = await create({ kind: "product", price: 900 });
   const operate = (operation: object) => send("POST", "/v1/transactions", { operations: [{ uuid, ...operation }] });
   return { operate, replica, send, uuid, read: async () => (await replica.get(uuid as never))?.attributes };
 };
@@ -39,15 +35,20 @@ test.for([
   { op: "put", seen: { price: 900 } },
   { op: "modify" },
   { op: "modify", seen: { price: 900 } },
-])("%j converts only the parts that differ from its basis", async (operation) => {
+])("%j transforms only the parts that differ from its basis", async (operation) => {
   const { operate, read } = await open();
   if (operation.again) await operate({ op: "delete" });
   const basis = { cents: 480, fees: { post: 100, box: 200, newer: 1 }, coins: [50], sizes: { small: 300 } };
-  const edits = { fees: { ...basis.fees, box: 3, added: 1 }, coins: [50, 2], sizes: { small: 300, large: 300 } };
+  const edits = {
+    fees: { ...basis.fees, box: 300.1, added: 1 },
+    coins: [50, 200.1],
+    sizes: { small: 300, large: 30_000.1 },
+  };
   const request = { ...operation, basis, attributes: { kind: "product", cents: 480, ...edits } };
   expect((await operate(request)).status).toBe(200);
   if (operation.seen) expect((await operate(request)).status).toBe(200);
-  expect(await read()).toEqual({
+  const { payment: _, ...stored } = (await read()) ?? {};
+  expect(stored).toEqual({
     kind: "product",
     price: 480,
     fees: { post: 100, box: 300, newer: 1 },
@@ -65,7 +66,7 @@ test("the current value counts next to a basis, and a basis is still validated",
 
 test("the routes for one entry reject a basis, and `exported` is no basis", async () => {
   const { operate, read, send, uuid } = await open();
-  const attributes = { kind: "product", price: 5 };
+  const attributes = { kind: "product", price: 500.1 };
   const body = { attributes, basis: attributes };
   for (const [method, path] of [
     ["POST", ""],
@@ -92,9 +93,10 @@ test("the schema marks the attributes that need a basis", async () => {
   expect(schema).not.toHaveProperty("kinds.product.name.hasValidator");
 });
 
-test("a patch can switch a union away from its default", async () => {
+test("a patch can switch a union away from a default that is not stored", async () => {
   const { operate, read } = await open();
+  await operate({ op: "patch", attributes: { payment: null } });
   expect((await operate({ op: "patch", attributes: { payment: { by: "bank" } } })).status).toBe(422);
-  await operate({ op: "patch", attributes: { payment: { by: "bank", fee: 1 } } });
+  await operate({ op: "patch", attributes: { payment: { by: "bank", fee: 100.1 } } });
   expect((await read())?.payment).toEqual({ by: "bank", fee: 100 });
 });

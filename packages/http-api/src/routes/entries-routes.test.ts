@@ -104,7 +104,6 @@ describe("listing", () => {
     expect(await dues({ sort: "due", filter: early, limit: "2" })).toEqual([first, second, third]);
     expect(await dues({ sort: "-due", filter: `${early} and title gt "t6"`, limit: "1" })).toEqual([second, first]);
     expect(await dues({ sort: "title", filter: early })).toEqual([third, second, first]);
-    expect(await dues({ sort: "due", filter: "title gt 6" })).toEqual([]);
     expect((await list(api, { sort: "due", filter: early })).searched).toBe(3);
     for (const [query, code] of [
       [`search=${"a".repeat(8_193)}`, "invalid_parameter"],
@@ -204,10 +203,10 @@ it.each([
 it.each([
   ["", "AQAAAAAAAEAAgAAAAAAAAAA", [1, 2, 3]],
   ["kind=task", "AAAAAAAAAABAAIAAAAAAAAAA", [1, 2, 3]],
-  ["kind=task&sort=-rank", "Y60gwAAAAAAAAACAAAAAAAAAAEAAgAAAAAAAAAA", [2]],
-  ["sort=rank", "TCwgv_AAAAAAAACAACAAAAAAAEAAgAAAAAAAAAA", [0]],
+  ["kind=task&sort=-rank", "Y60gwAAAAAAAAACAAAAAAAAAAEAAgAAAAAAAAAA", [2, 1, 3]],
+  ["sort=rank", "TCwgv_AAAAAAAACAACAAAAAAAEAAgAAAAAAAAAA", [0, 1, 3]],
 ])("the listing ?%s continues from the stored cursor %s", async (query, cursor, expected) => {
-  const api = await openApi({ kinds: { task: { rank: { type: "integer", ordered: true } } } });
+  const api = await openApi({ kinds: { task: { rank: { type: "integer", ordered: true }, at: {} } } });
   for (const [at, rank] of [2, undefined, 1, undefined].entries())
     await api.send("PUT", `/v1/entries/${at}0000000-0000-4000-8000-000000000000`, {
       attributes: { kind: "task", rank, at },
@@ -235,7 +234,9 @@ it("uses an index to find a value of the wrong type, without scanning the other 
 });
 
 it("exports entries filtered by a referenced entry, and rejects an invalid filter before streaming", async () => {
-  const api = await openApi({ kinds: { customer: { town: {} }, order: { buyer: { reference: "customer" } } } });
+  const api = await openApi({
+    kinds: { customer: { town: {} }, order: { buyer: { reference: "customer" }, note: {} } },
+  });
   for (const town of ["Bern", "Basel"])
     await api.create({ kind: "order", buyer: (await api.create({ kind: "customer", town })).uuid, note: town });
   const exported = (filter: string) => api.send("GET", `/v1/export?${new URLSearchParams({ filter })}`);
@@ -243,7 +244,7 @@ it("exports entries filtered by a referenced entry, and rejects an invalid filte
   expect(await problemOf(await exported("note[town pr]"))).toMatchObject({ code: "invalid_parameter" });
 });
 
-it("returns all entries in a wide range in UUID order, and returns a short page if very few entries match", async () => {
+it("returns all entries in a wide range in UUID order, and does not end a page early if very few entries match", async () => {
   const api = await openApi({ attributes: { number: { ordered: true } } });
   await fill(api, 21_000);
   const found = async (parameters: Readonly<Record<string, string>>) => {
@@ -251,5 +252,5 @@ it("returns all entries in a wide range in UUID order, and returns a short page 
     return [pages.length, pages.flatMap(({ entries }) => entries.map(({ attributes }) => attributes.number))];
   };
   expect((await found({ filter: "number ge 16800", limit: "10000" }))[1]).toHaveLength(4_200);
-  expect(await found({ filter: "not (number lt 20999)", orderBy: "number,odd" })).toEqual([2, [20_999]]);
+  expect(await found({ filter: "not (number lt 20999)", orderBy: "number,odd" })).toEqual([1, [20_999]]);
 });

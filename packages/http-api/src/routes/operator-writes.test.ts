@@ -1,5 +1,5 @@
 import { isoMicros } from "@concordat/json";
-import { type Kinds, SILENT_LOG, type Uuid } from "@concordat/replica";
+import type { Kinds, Uuid } from "@concordat/replica";
 import { undelete } from "@concordat/replica/internal";
 import { describe, expect, it } from "vitest";
 import { z } from "zod";
@@ -9,7 +9,7 @@ import { openApi } from "../testing/api-under-test.js";
 const kinds: Kinds = {
   order: {
     code: { type: z.string().toLowerCase(), unique: true },
-    cents: { type: z.number().transform((euros) => Math.round(euros * 100)) },
+    cents: { type: z.number().transform(Math.round) },
     labels: { merge: "map" },
   },
   line: {
@@ -20,14 +20,12 @@ const kinds: Kinds = {
 };
 
 const openOrder = async (history = false) => {
-  const mistakes: unknown[] = [];
-  const warn = (_event: string, _message: string, fields?: object) => void mistakes.push(Object(fields).mistake);
-  const { replica, send } = await openApi({ kinds, history, strict: true, log: { ...SILENT_LOG, warn } });
-  const uuid = await replica.create({ kind: "order", code: "a", cents: 4.8 });
+  const { replica, send } = await openApi({ kinds, history });
+  const uuid = await replica.create({ kind: "order", code: "a", cents: 480 });
   const line = await replica.create({ kind: "line", order: uuid, quantity: 3 });
   const transact = async (...operations: object[]) => (await send("POST", "/v1/transactions", { operations })).status;
   const read = async (one: Uuid) => (await replica.get(one))?.attributes;
-  return { replica, uuid, line, mistakes, transact, read };
+  return { replica, uuid, line, transact, read };
 };
 
 describe.each([false, true])("undelete with history: %s", (history) => {
@@ -108,33 +106,13 @@ describe.each([false, true])("undelete with history: %s", (history) => {
   });
 });
 
-it.each(["put", "patch"])(
-  "an outdated %s is rejected only if a differing value would be converted twice",
-  async (op) => {
-    const { replica, uuid, transact, read } = await openOrder();
-    const operation = { op, uuid, attributes: { kind: "order", code: "B", cents: 480 }, outdated: true };
-    expect(await transact(operation)).toBe(200);
-    expect(await read(uuid)).toMatchObject({ code: "b", cents: 480 });
-    await replica.modify(uuid, { cents: 5 });
-    expect(await transact(operation)).toBe(412);
-    expect(await transact({ ...operation, op: "create", uuid: undefined })).toBe(412);
-    expect(await transact({ ...operation, outdated: false, basis: { cents: 480 } })).toBe(200);
-    expect(await read(uuid)).toMatchObject({ cents: 480 });
-  },
-);
-
-it.each([{ set: { fr: "Thé" } }, { remove: ["de"] }])(
-  "the patch %j of a map warns, and is merged as before",
-  async (labels) => {
-    const { uuid, mistakes, transact, read } = await openOrder();
-    await transact({ op: "patch", uuid, attributes: { labels: { de: "Tee" } } });
-    await transact({ op: "patch", uuid, attributes: { labels: { set: null } } });
-    expect(mistakes).not.toContain("operation_in_patch");
-    await transact({ op: "patch", uuid, attributes: { labels } });
-    expect(mistakes).toContain("operation_in_patch");
-    expect((await read(uuid))?.labels).toEqual({ de: "Tee", ...labels });
-  },
-);
+it.each([{ set: { fr: "Thé" } }, { remove: ["de"] }])("the patch %j of a map is rejected", async (labels) => {
+  const { uuid, transact, read } = await openOrder();
+  await transact({ op: "patch", uuid, attributes: { labels: { de: "Tee" } } });
+  expect(await transact({ op: "patch", uuid, attributes: { labels: { set: null } } })).toBe(200);
+  expect(await transact({ op: "patch", uuid, attributes: { labels } })).toBe(422);
+  expect((await read(uuid))?.labels).toEqual({ de: "Tee" });
+});
 
 const RECURSIVE: z.ZodType = z.union([z.number(), z.lazy(() => RECURSIVE)]);
 

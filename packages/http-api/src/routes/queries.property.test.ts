@@ -289,8 +289,7 @@ it("the library and HTTP agree with a reference model, and HTTP uses an index wh
         const selected = withTimes(drawn.selection, orders);
         const matches = (through: Interface): Row[] =>
           orders.filter((row) => selects(row, selected, customers, through));
-        const isRequired = keys[0]?.name === "cents" && declared.ofCents.required === true;
-        const omitsMissing = missing === undefined ? !isRequired : missing === "omit";
+        const omitsMissing = missing === "omit";
         const expected = (through: Interface) => {
           const rows = sortedRows(matches(through), keys, omitsMissing, selected.comparisons);
           return { uuids: rows.map(({ uuid }) => uuid), totals: [rows.length] };

@@ -100,7 +100,7 @@ describe("a name that cannot have a value", () => {
 
   it("is accepted if an entry has an attribute with exactly that name", async () => {
     const { replica, get } = await open();
-    await replica.create({ kind: "order", "customer.town": "Bern" });
+    await replica.create({ kind: "order", "customer.town": "Bern" }, { exported: true });
     expect((await get("entries", { kind: "order", orderBy: "customer.town" })).entries).toHaveLength(1);
     expect((await replica.query({ orderBy: "customer.town" })).entries).toHaveLength(1);
   });

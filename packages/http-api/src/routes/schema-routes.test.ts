@@ -153,10 +153,9 @@ describe("kinds that an application declares", () => {
     const filtered = (text: string): string => `filter=${encodeURIComponent(text)}`;
     expect(await list("kind=order&sort=-at")).toEqual(Array.from({ length: 40 }, (_, at) => 39 - at));
     expect(await list(`kind=order&sort=at&${filtered(`item eq "${product}" and at lt 9`)}`)).toEqual([1, 3, 5, 7]);
-    expect(await list(`kind=order&sort=at&${filtered('at eq "x" or at eq 5')}`)).toEqual([5]);
-    expect(await list(`kind=order&${filtered('at eq "x"')}`)).toEqual([]);
+    expect(await list(`kind=order&sort=at&${filtered("at eq 50 or at eq 5")}`)).toEqual([5]);
     expect(await list("kind=other")).toEqual(["other"]);
-    const unindexed = await list(`kind=order&sort=item&${filtered("at gt 2 or at eq 1")}`);
+    const unindexed = await list(`kind=order&sort=item&missing=omit&${filtered("at gt 2 or at eq 1")}`);
     expect(unindexed.sort((a, b) => Number(a) - Number(b))).toEqual(Array.from({ length: 20 }, (_, at) => 2 * at + 1));
     expect(await problemOf(await api.send("GET", "/v1/entries?kind=order&sort=nope"))).toMatchObject({
       code: "invalid_parameter",

@@ -27,7 +27,9 @@ export const registerSchemaRoutes = (app: Hono, { replica }: ApiContext): void =
     if (query.by === undefined && list.length > 0)
       throw invalidParameter("The thenBy parameter requires the by parameter, as in by=shop&thenBy=status.");
     const by = query.by === undefined ? [] : [query.by, ...list];
-    return Response.json(await totalsToJson(replica, { ...query, by, filter: filterOf(query) }));
+    return Response.json(
+      await totalsToJson(replica, { ...query, by, filter: filterOf(query) }, context.req.raw.signal),
+    );
   });
   app.get("/v1/export", (context) => {
     const lines = entryLines(replica, filterOf(queryOf(context, "filter", "search", "searchIn")));

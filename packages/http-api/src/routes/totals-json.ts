@@ -29,7 +29,11 @@ export interface TotalsParameters {
  *
  * @throws Problem `invalid_parameter` for invalid groupings, or if there are too many groups.
  */
-export const totalsToJson = async (replica: Replica, parameters: TotalsParameters): Promise<TotalsJson> => {
+export const totalsToJson = async (
+  replica: Replica,
+  parameters: TotalsParameters,
+  signal?: AbortSignal,
+): Promise<TotalsJson> => {
   const { by, kind, of } = parameters;
   const isDeclared = declaredKinds(replica).some(({ name }) => name === kind);
   const filter = kind === undefined || isDeclared ? parameters.filter : ofKind(kind, parameters.filter);
@@ -39,6 +43,7 @@ export const totalsToJson = async (replica: Replica, parameters: TotalsParameter
     by: groupingsOf(parameters),
     condition: filter && filterCondition(filter),
     groupsMax: HTTP_LIMITS.groupsMax,
+    signal,
   }).catch((error: unknown) => {
     throw queryProblem(error);
   });

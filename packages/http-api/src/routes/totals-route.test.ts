@@ -63,7 +63,7 @@ describe.each(SCHEMAS)("GET /v1/totals with %s", (_, options) => {
     // An attribute that is declared as a date is compared as a point in time. Other attributes are compared as strings.
     ['placedAt ge "2026-01-31T23:00-02:00" and placedAt lt "2026-02-02T09:00:00.000Z"', options.kinds ? 300 : 320],
     ['kind eq "order" and placedAt sw "2026-02"', 4_300],
-    ["shop eq 5", undefined],
+    ['shop eq "5"', undefined],
   ])("aggregates the same entries that a listing returns for the filter %s", async (text, sum) => {
     const api = await withOrders(options);
     const filter = `filter=${encodeURIComponent(text)}`;
@@ -188,7 +188,7 @@ it.each([
       [{}, 4_000],
     ]);
     expect(await json("/v1/totals?kind=order&of=address.floor")).toMatchObject({ totals: [{ sum: 321 }] });
-    expect(await json("/v1/entries?kind=order&sort=-address.town&limit=2&total=true")).toMatchObject({
+    expect(await json("/v1/entries?kind=order&sort=-address.town&missing=omit&limit=2&total=true")).toMatchObject({
       entries: [1, 300].map((cents) => ({ attributes: { cents } })),
       total: 3,
     });

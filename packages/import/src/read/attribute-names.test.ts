@@ -14,9 +14,12 @@ const KINDS: Kinds = {
 };
 const BY_CODE = { kind: "product", key: "code" };
 
-const openShop = async (strict = false, stray = {}) => {
-  const shop = await openImporting(KINDS, memoryStorage(), { strict });
-  const tea = await shop.replica.create({ kind: "product", sku: "T1", name: "Tea", price: 280, ...stray });
+const openShop = async (stray = {}) => {
+  const shop = await openImporting(KINDS, memoryStorage(), { strict: true });
+  const tea = await shop.replica.create(
+    { kind: "product", sku: "T1", name: "Tea", price: 280, ...stray },
+    { exported: true },
+  );
   return { ...shop, tea, before: await shop.content() };
 };
 
@@ -26,7 +29,7 @@ describe("a declared name", () => {
     ["CSV without --key", "code,cents\nT1,290\n007,450\n", { kind: "product" }],
     ["JSON", '[{"code":"T1","cents":290},{"code":"007","cents":450}]', { ...BY_CODE, bare: true }],
   ] as const)("stands for its stored name in %s", async ([, file, options]) => {
-    const { before, content, load, replica } = await openShop(true);
+    const { before, content, load, replica } = await openShop();
     const { id, warnings = [] } = await load(file, options);
     expect(await content()).toEqual([
       { kind: "product", sku: "T1", name: "Tea", price: 290 },
@@ -62,18 +65,16 @@ describe("a declared name", () => {
   it.for([
     ["the entry has a stray value", { cents: 1 }, "sku,cents\nT1,290\n"],
     ["the file has both names", {}, "sku,price,cents\nT1,280,290\n"],
-  ] as const)("is a separate attribute if %s", async ([, stray, file]) => {
-    const [shop, strict] = [await openShop(false, stray), await openShop(true, stray)];
+  ] as const)("stops the import if %s", async ([, stray, file]) => {
+    const shop = await openShop(stray);
     const options = { kind: "product", key: "sku" };
-    expect((await shop.load(file, options)).warnings).toEqual([expect.stringContaining("separate attribute")]);
-    expect(await shop.values("price", "cents")).toEqual(["280 290"]);
-    await expect(strict.load(file, options)).rejects.toMatchObject({ code: "import_stopped" });
-    expect(await strict.content()).toEqual(strict.before);
+    await expect(shop.load(file, options)).rejects.toMatchObject({ code: "import_stopped" });
+    expect(await shop.content()).toEqual(shop.before);
   });
 
   it("finds an entry that has its key only as a stray value", async () => {
     const { load, replica, values } = await openShop();
-    await replica.create({ kind: "product", code: "C1", name: "Cake" });
+    await replica.create({ kind: "product", code: "C1", name: "Cake" }, { exported: true });
     await load("code,name\nC1,Cheesecake\n", BY_CODE);
     expect(await values("name", "code")).toEqual(["Cheesecake C1", "Tea "]);
   });
@@ -99,22 +100,19 @@ describe("an undeclared column", () => {
 
   it.for([true, false])("is named with the closest declared name (dry run: %s)", async (dryRun) => {
     const { load } = await openShop();
-    const { undeclared, warnings } = await load(FILE, { kind: "product", dryRun });
-    expect(undeclared).toEqual([
-      { kind: "product", column: "nmae", closest: "name" },
-      { kind: "product", column: "weight", declared: ["code", "name", "cents", "listed"] },
-    ]);
-    expect(warnings).toEqual([expect.stringMatching(/"nmae" \(did you mean "name"\?\), "weight"/)]);
+    await expect(load(FILE, { kind: "product", dryRun })).rejects.toThrow(
+      /"nmae" \(did you mean "name"\?\), "weight" \(its attributes are code, name, cents, listed\)/,
+    );
   });
 
   it("is probably meant for the only attribute without a column", async () => {
     const { load } = await openShop();
-    const { undeclared } = await load("sku,name,listed,amount\nT1,Tea,,290\n", { key: "sku" });
-    expect(undeclared).toEqual([{ kind: "product", column: "amount", closest: "cents" }]);
+    const imported = load("sku,name,listed,amount\nT1,Tea,,290\n", { key: "sku" });
+    await expect(imported).rejects.toThrow('"amount" (did you mean "cents"?)');
   });
 
-  it.for(["keys", "UUIDs"])("stops a strict node before it writes any of 1,200 rows with %s", async (rows) => {
-    const { before, content, load } = await openShop(true);
+  it.for(["keys", "UUIDs"])("stops the import before it writes any of 1,200 rows with %s", async (rows) => {
+    const { before, content, load } = await openShop();
     const lines = Array.from({ length: 1_200 }, (_, at) => {
       const uuid = rows === "UUIDs" ? `00000000-0000-4000-8000-${String(at).padStart(12, "0")}` : undefined;
       const more = { ...(at === 700 && { colour: "red" }), ...(at === 1_100 && { size: 1 }) };
@@ -126,8 +124,8 @@ describe("an undeclared column", () => {
     expect(await content()).toEqual(before);
   });
 
-  it("is accepted by a strict node if its value is unchanged or removed", async () => {
-    const { content, load, tea } = await openShop(true, { note: "old", colour: "red" });
+  it("is accepted if its value is unchanged or removed", async () => {
+    const { content, load, tea } = await openShop({ note: "old", colour: "red" });
     await load(`uuid,name,note,colour,area\n${tea},Chai,old,,north\n`, {});
     expect(await content()).toEqual([
       { kind: "product", sku: "T1", name: "Chai", price: 280, note: "old", area: "north" },
@@ -137,11 +135,8 @@ describe("an undeclared column", () => {
   describe.for(["CSV", "NDJSON"] as const)("in an export as %s", (format) => {
     const STRAY = { note: "old", cents: 1 };
 
-    it("is imported by a strict node as long as it is unedited", async () => {
-      const [shop, empty] = [
-        await openShop(true, STRAY),
-        await openImporting(KINDS, memoryStorage(), { strict: true }),
-      ];
+    it("is imported as long as it is unedited", async () => {
+      const [shop, empty] = [await openShop(STRAY), await openImporting(KINDS, memoryStorage(), { strict: true })];
       const file = await shop.exported(format);
       await shop.replica.modify(shop.tea, { note: undefined, cents: undefined });
       for (const { content, load } of [shop, empty]) {
@@ -150,23 +145,17 @@ describe("an undeclared column", () => {
       }
     });
 
-    it("is rejected by a strict node once it is edited", async () => {
-      const { exported, load } = await openShop(true, STRAY);
+    it("can be edited in an entry that has the attribute", async () => {
+      const { exported, load, values } = await openShop(STRAY);
       const file = (await exported(format)).replace(/(?<=[,"])old\b/, "new");
-      await expect(load(file, {})).rejects.toMatchObject({ message: expect.stringContaining('"note"') });
+      await load(file, {});
+      expect(await values("note")).toEqual(["new"]);
     });
   });
 });
 
-it("reports 30 February in an edited line of an export, and rejects it on a strict node", async () => {
-  const [shop, strict] = [
-    await openShop(false, { listed: "2021-02-20" }),
-    await openShop(true, { listed: "2021-02-20" }),
-  ];
-  const edited = async ({ exported }: typeof shop) => (await exported("NDJSON")).replace("2021-02-20", "2021-02-30");
-  expect((await shop.load(await edited(shop), {})).warnings).toEqual([expect.stringContaining("2021-02-30")]);
-  await expect(strict.load(await edited(strict), {})).rejects.toMatchObject({
-    message: expect.stringContaining("2021-02-30"),
-  });
-  expect(await strict.content()).toEqual(strict.before);
+it("rejects 30 February in an edited line of an export", async () => {
+  const { before, content, exported, load } = await openShop({ listed: "2021-02-20" });
+  await expect(load((await exported("NDJSON")).replace("2021-02-20", "2021-02-30"), {})).rejects.toThrow("2021-02-30");
+  expect(await content()).toEqual(before);
 });

@@ -1,11 +1,12 @@
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type Kinds, openReplica, SILENT_LOG } from "@concordat/replica";
+import { type Kinds, openReplica } from "@concordat/replica";
 import { memoryStorage } from "@concordat/storage";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { undoImport } from "../write/undo-import.js";
 import { type FileImportOptions, importFile } from "./import-file.js";
+import { openKinds } from "./testing/importing-replica.js";
 
 it("an application can preview, run, update and undo a file import without using the CLI", async () => {
   const directory = await mkdtemp(join(tmpdir(), "concordat-test-"));
@@ -37,9 +38,8 @@ it("an application can preview, run, update and undo a file import without using
 /** Opens a replica, and returns it with a function that imports a file with the given name and text. */
 const openImporter = async (attributes = {}, kinds?: Kinds) => {
   const directory = await mkdtemp(join(tmpdir(), "concordat-test-"));
-  // Some kinds omit columns of the files. Without a log of its own, the replica would print a warning about each.
-  const log = { ...SILENT_LOG };
-  const replica = await openReplica({ storage: memoryStorage(), log, ...(kinds ? { kinds } : { attributes }) });
+  const replica = await openReplica({ storage: memoryStorage(), ...(kinds ? { kinds } : { attributes }) });
+  await openKinds(replica as never);
   onTestFinished(async () => {
     await replica.close();
     await rm(directory, { recursive: true });

@@ -15,11 +15,3 @@ export const undeclaredWords = (columns: readonly UndeclaredColumn[]): string[] 
   });
 
 export const UNDECLARED_REMEDY = "Rename or remove such columns in the file, or declare them as attributes.";
-
-/** Returns the warnings for the undeclared columns of a file that is imported nevertheless. */
-export const undeclaredWarnings = (columns: readonly UndeclaredColumn[]): string[] =>
-  undeclaredWords(columns).map(
-    (words) =>
-      `${words.replace(/^t/, "T")}. Undeclared values are stored, but applications do not read them. ` +
-      UNDECLARED_REMEDY,
-  );

@@ -1,5 +1,6 @@
 import type { Json, JsonObject } from "@concordat/json";
 import type { ChangeId, Entry, Place, Schema, ServerUuid, Uuid } from "@concordat/replica";
+import { DEFAULT_MICROS } from "@concordat/replica/internal";
 import { allPlaces, isCounter, type Places, placeOf } from "./places.js";
 import { isEqual, shortHashOf } from "./print.js";
 
@@ -111,7 +112,7 @@ export class EntryLife {
     entry: Entry,
     private readonly lastChangeAt: (place: Place) => ChangeId | undefined,
   ) {
-    this.created = nameOfChange(entry.createdAt);
+    this.created = nameOfChange(entry.restoredAt ?? entry.createdAt);
     this.modifiedMicros = entry.modifiedAt.ts;
     this.hasUnread = Object.keys(entry.unread).length > 0;
   }
@@ -122,7 +123,9 @@ export class EntryLife {
   }
 
   changeAt(place: string): string {
-    return nameOfChange(this.lastChangeAt(placeOf(this.schema, place)));
+    const change = this.lastChangeAt(placeOf(this.schema, place));
+    // A default has the earliest timestamp, although the creation has written it.
+    return change?.ts === DEFAULT_MICROS ? this.created : nameOfChange(change);
   }
 }
 

@@ -1,12 +1,10 @@
 import { Problem } from "@concordat/json";
-import type { Mistake } from "@concordat/replica/internal";
 import { quoted } from "../cell/cell.js";
 import { parseTimestamp } from "../cell/timestamp.js";
 import type { ImportRequest } from "./import-request.js";
 
 export interface DateOptions extends Pick<ImportRequest, "timeZone"> {
   readonly warn?: (topic: string, message: string) => void;
-  readonly onMistake?: (mistake: Mistake) => void;
 }
 
 /**

@@ -1,6 +1,6 @@
 import type { Json } from "@concordat/json";
 import type { Replica, Uuid } from "@concordat/replica";
-import { ignoreMistakes } from "@concordat/replica/internal";
+import { skipJudging } from "@concordat/replica/internal";
 import { forEachNote, STEP_ENTRIES } from "./each-note.js";
 import {
   blankNote,
@@ -83,7 +83,7 @@ class Undo {
 
   async revert(notes: ImportNotes, uuid: Uuid, note: EntryNote): Promise<void> {
     const { transaction } = notes;
-    ignoreMistakes(transaction);
+    skipJudging(transaction);
     const life = await notes.lifeOf(uuid);
     if (life === undefined && !note.isTakenBack) this.left.add(uuid);
     if (life === undefined) return;

@@ -72,7 +72,7 @@ const planArchivedRow = (context: PlanContext, member: Member): RowPlan => {
 /** An application's own archive may pass on copies of the rows, which have only a timestamp. */
 const planByTime = ({ unlinked }: PlanContext, member: Member): RowPlan => {
   const { entry, stored } = member;
-  const { changedAt, createdAt, kind, uuid } = entry.row as ArchiveRow;
+  const { changedAt, createdAt: original, kind, restoredAt: createdAt = original, uuid } = entry.row as ArchiveRow;
   const isOlder = stored && (hasRow(stored) ? changedAt : createdAt).ts < stored.version.changedMicros;
   if (isOlder) return { member, action: "leave", record: stored };
   const version = { created: createdAt, changedMicros: changedAt.ts, stamps: undefined };

@@ -67,7 +67,10 @@ const mayBeCascade = ({ entry, parent, stored }: Member): boolean => {
   if (parent === undefined) return entry.row === undefined;
   // The bridge creates a published parent again as soon as it has expired.
   if (parent.entry.state === "live")
-    return (parent.entry.row?.createdAt.ts ?? 0) > Math.max(entry.changedMicros, stored?.version.changedMicros ?? 0);
+    return (
+      ((parent.entry.row?.restoredAt ?? parent.entry.row?.createdAt)?.ts ?? 0) >
+      Math.max(entry.changedMicros, stored?.version.changedMicros ?? 0)
+    );
   const [own, ofParent] = [entry, parent.entry].map(({ writes }) => writes?.existence);
   return !own || !ofParent || own.changes.some(ofParent.follows);
 };

@@ -41,6 +41,8 @@ export interface UnreadAttribute {
 export interface Entry<A = Attributes> extends EntryContent<A> {
   readonly uuid: Uuid;
   readonly createdAt: ChangeId;
+  /** The change that has restored the entry after a deletion. `createdAt` stays that of the original entry. */
+  readonly restoredAt?: ChangeId;
   /**
    * The ID of the newest change to the entry. If several nodes created the entry independently, changes that only remove
    * values are ignored.

@@ -5,16 +5,13 @@ import {
   type AttributeChanges,
   checkBackup,
   defineKinds,
-  type Log,
   openReplica,
   ReplicaError,
-  type ReplicaOptions,
   restoreStorage,
   type Schema,
   type Transaction,
 } from "../index.js";
 import { closeAll, expectSound, type TestNode, testNode } from "../testing/test-topology.js";
-import { SILENT_LOG } from "./ports.js";
 
 let node: TestNode;
 
@@ -253,13 +250,13 @@ test("rejects invalid option values instead of misinterpreting them", async () =
   for (const [call, message] of calls) await expect(call()).rejects.toThrow(message);
 });
 
-test("openReplica accepts unrelated options, and logs that it ignores them", async () => {
-  const ignored: unknown[] = [];
-  const log: Log = { ...SILENT_LOG, warn: (event, _, fields) => ignored.push([event, fields]) };
+test("openReplica rejects every unknown option, also in a partner", async () => {
+  const open = (options: object) => openReplica({ storage: memoryStorage(), ...options });
+  await expect(open({ httpPort: 8080 })).rejects.toThrow('Unknown option "httpPort". Valid options are');
+  await expect(open({ changelog_max_age_ms: 1 })).rejects.toThrow('Did you mean "changelogMaxAgeMs"?');
   const partners = [{ origin: "repl://x", type: "allow-pull", label: "Leeds" }];
-  const options = { storage: memoryStorage(), log, partners, httpPort: 8080, readOnly: 1 };
-  const replica = await openReplica(options as object as ReplicaOptions);
-  expect(ignored).toEqual([["option_ignored", { option: "httpPort" }]]);
+  await expect(open({ partners })).rejects.toMatchObject({ code: "invalid_argument" });
+  const replica = await open({ httpPort: undefined });
   await replica.close();
 });
 

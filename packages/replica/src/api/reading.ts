@@ -7,10 +7,7 @@ export interface ListOptions<A = Attributes> {
   readonly after?: Uuid | undefined;
   /** The maximum number of entries on a page. It must be a positive integer. By default, all entries are returned. */
   readonly limit?: number | undefined;
-  /**
-   * Keeps only the entries for which this function returns true. With a `limit`, a page may then be short and still
-   * have a `next` cursor.
-   */
+  /** Keeps only the entries for which this function returns true. */
   readonly filter?: EntryFilter<A> | undefined;
 }
 

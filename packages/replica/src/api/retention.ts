@@ -49,6 +49,8 @@ export interface ArchiveRow {
   /** The date that made the entry due. A child that is deleted with its parent has the parent's date. */
   readonly date: GivenDate;
   readonly createdAt: ChangeId;
+  /** The change that has restored the entry after a deletion, if any. */
+  readonly restoredAt?: ChangeId;
   /** The newest stored change to the entry, including changes that only removed values. */
   readonly changedAt: ChangeId;
   /** The values of the declared attributes, including defaults. */

@@ -6,8 +6,10 @@ import { NOTHING } from "../database/key-space.js";
 
 const UTF8 = new TextEncoder();
 
-/** Only this many bytes of a value are indexed. Longer values with the same prefix sort by UUID. */
+/** Only this many bytes of a value are indexed. A query sorts longer values by reading their entries. */
 const ORDERED_BYTES_MAX = 256;
+/** Values that share this many bytes sort by UUID. A cursor contains the sort values, and must fit in a URL. */
+const SORTED_BYTES_MAX = 2_048;
 
 /** The first byte of a sort key. Values of different types sort in this order. */
 const KIND = { boolean: 0x10, number: 0x20, text: 0x30, bytes: 0x40, other: 0x50 } as const;
@@ -16,11 +18,29 @@ const KIND = { boolean: 0x10, number: 0x20, text: 0x30, bytes: 0x40, other: 0x50
  * Encodes `value` as a sort key, so that comparing keys byte by byte orders the values correctly: false before true,
  * numbers by value, and strings by code point. No key is a prefix of another, so a UUID can be appended.
  */
-export const orderedValue = (value: Value): Uint8Array => {
-  if (typeof value === "string") return orderedAscii(value) ?? ofAnyLength(KIND.text, UTF8.encode(value));
+export const longSortKey = (value: Value): Uint8Array => sortKeyOf(value, SORTED_BYTES_MAX);
+
+/** Like `longSortKey`, but in the form that an index stores, which has only the first bytes of a long value. */
+export const orderedValue = (value: Value): Uint8Array => sortKeyOf(value, ORDERED_BYTES_MAX);
+
+const sortKeyOf = (value: Value, bytesMax: number): Uint8Array => {
+  if (typeof value === "string")
+    return orderedAscii(value) ?? ofAnyLength(KIND.text, UTF8.encode(value).subarray(0, bytesMax));
   if (typeof value === "number" || typeof value === "bigint") return orderedNumber(value);
   if (typeof value === "boolean") return Uint8Array.of(KIND.boolean, value ? 1 : 0);
-  return value instanceof Uint8Array ? ofAnyLength(KIND.bytes, value) : ofAnyLength(KIND.other, encodeValue(value));
+  const [kind, bytes] = value instanceof Uint8Array ? [KIND.bytes, value] : [KIND.other, encodeValue(value)];
+  return ofAnyLength(kind, bytes.subarray(0, bytesMax));
+};
+
+/** Returns whether a sort key is so long that an index may not have all of its value. */
+export const mayBeTruncated = (key: Uint8Array): boolean => key.length >= 1 + ORDERED_BYTES_MAX + END.length;
+
+/** Converts a result of `longSortKey` to that of `orderedValue`. */
+export const truncatedKey = (key: Uint8Array): Uint8Array => {
+  const end = key.length - END.length;
+  let at = 1;
+  for (let count = 0; count < ORDERED_BYTES_MAX && at < end; count += 1) at += key[at] === 0 ? 2 : 1;
+  return at < end ? Uint8Array.of(...key.subarray(0, at), ...END) : key;
 };
 
 /** Returns whether `readOrdered` can recover `value` exactly from its encoding. */
@@ -135,8 +155,7 @@ const END = Uint8Array.of(0, 0);
  * Encodes a variable-length value. Zero bytes are escaped, so that two zeros mark the end and sort before any longer
  * value.
  */
-const ofAnyLength = (kind: number, whole: Uint8Array): Uint8Array => {
-  const bytes = whole.subarray(0, ORDERED_BYTES_MAX);
+const ofAnyLength = (kind: number, bytes: Uint8Array): Uint8Array => {
   const zeros = bytes.reduce((count, byte) => (byte === 0 ? count + 1 : count), 0);
   const ordered = new Uint8Array(1 + bytes.length + zeros + END.length);
   ordered[0] = kind;

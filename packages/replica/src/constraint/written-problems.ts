@@ -4,7 +4,7 @@ import { withDates } from "../api/given-value.js";
 import { differenceOf } from "../api/parsed-change.js";
 import { isSameGiven } from "../api/same-given.js";
 import { type Issue, locatedIssuesOf, type StandardSchema } from "../api/standard-schema.js";
-import { idOf, memberOf } from "../api/traced-part.js";
+import { idOf, memberOf } from "../api/value-parts.js";
 import { isValueType } from "../api/value-type.js";
 import { problemsInKind } from "./violations.js";
 

@@ -52,6 +52,12 @@ export const lineNoteOf = ({ attributes }: EntryState): LineNote | undefined =>
     .map(parseNote)
     .find((note) => note !== undefined);
 
+/** Returns the earliest creation that a restored copy stems from, or `undefined` if the creation is not a copy. */
+export const firstCreationOf = (creation: EntryState): ChangeId | undefined =>
+  lineNoteOf(creation)
+    ?.sources.map(({ createdAt }) => createdAt)
+    .sort(compareChangeIds)[0];
+
 export const isCopy = (creation: EntryState): boolean =>
   creation.attributes.has(LINE) && lineNoteOf(creation) !== undefined;
 

@@ -39,10 +39,13 @@ const normalOperand = (
   constraints: Constraints | undefined,
 ): FilterComparison["operand"] | undefined => {
   for (const own of attributesOfName(name).reverse()) {
-    const { merge, type } = attributeNamed(kind, own)?.rules ?? (constraints && rulesOf(constraints.schema, own)) ?? {};
-    if (type === undefined || (own === name) === (merge === "map")) continue;
+    const { merge, type, validate } =
+      attributeNamed(kind, own)?.rules ?? (constraints && rulesOf(constraints.schema, own)) ?? {};
+    if ((type ?? validate) === undefined || (own === name) === (merge === "map")) continue;
+    // `validate` transforms only the whole value of a register.
+    const rules = { ...(type && { type }), ...(validate && (merge ?? "register") === "register" && { validate }) };
     // The predicate already compares a complete time as an instant.
-    const [, normal] = type === "date" && instantText(operand) ? [] : formsOf(operand, { type });
+    const [, normal] = type === "date" && instantText(operand) ? [] : formsOf(name, operand, rules);
     return typeof normal === "object" ? undefined : normal;
   }
   return undefined;

@@ -2,10 +2,11 @@ import type { EntryKind } from "../api/entry-kinds.js";
 import type { SortKey } from "../api/query.js";
 import type { Constraints } from "../database/constraint-index.js";
 import type { Queries } from "../query/queries.js";
-import { type QueryContext, readingEntries } from "../query/query-context.js";
+import { endedBy, type QueryContext, readingEntries } from "../query/query-context.js";
 import { valuelessNameError } from "../query/valueless-name.js";
 import { type FilterCondition, leavesOf } from "./filter-condition.js";
 import { FilteredQuery } from "./filtered-query.js";
+import { expectKnownNames } from "./known-names.js";
 import { checkCondition, selectedKinds } from "./resolve-filter.js";
 
 export interface FilterOptions {
@@ -15,6 +16,7 @@ export interface FilterOptions {
   /** The names that totals are grouped by or computed of. */
   readonly names?: readonly string[];
   readonly ignoresHoles?: boolean | undefined;
+  readonly signal?: AbortSignal | undefined;
 }
 
 /**
@@ -24,13 +26,15 @@ export interface FilterOptions {
  */
 export const runFilter = async <T>(
   queries: Queries,
-  { kind, condition, orderBy = [], names = [], ignoresHoles }: FilterOptions,
+  { kind, condition, orderBy = [], names = [], ignoresHoles, signal }: FilterOptions,
   read: (query: FilteredQuery, constraints: Constraints, of: EntryKind | undefined) => Promise<T>,
 ): Promise<T> => {
-  const run = async (context: QueryContext, hasIndexes: boolean): Promise<T> => {
+  const run = async (given: QueryContext, hasIndexes: boolean): Promise<T> => {
+    const context = signal ? endedBy(signal, given) : given;
     const { constraints } = context.database.index;
     const of = kind === undefined ? undefined : constraints.declared.byName.get(kind);
-    if (condition) checkCondition(condition, constraints, of, queries.mistakes);
+    if (condition) checkCondition(condition, constraints, of);
+    await expectKnownNames(context, queries.nameScope, condition, of, names);
     for (const name of [...names, ...orderBy.flatMap((key) => ("attribute" in key ? key.attribute : []))]) {
       const error = valuelessNameError(name, constraints.schema, selectedKinds(condition, constraints, of));
       const withValue = error && (await FilteredQuery.open(context, of, { kind: "present", name }, false));

@@ -1,7 +1,7 @@
 import type { UniquePolicy } from "@concordat/crdt";
 import { DEFAULT_LIMITS, type ProtocolLimits } from "@concordat/protocol";
 import type { Storage } from "@concordat/storage";
-import { expectKnownOptions, unknownOptions } from "../api/arguments.js";
+import { expectOnlyOptions } from "../api/arguments.js";
 import type { CertificateExchange } from "../api/certificate-exchange.js";
 import type { Kinds } from "../api/entry-kinds.js";
 import type { HistorySettingsChange } from "../api/history.js";
@@ -99,7 +99,7 @@ export interface ReplicaOptions<S extends Schema = Schema, All extends Kinds | u
   readonly clock?: Clock | undefined;
   /** The source of randomness. The default is the system's secure generator. */
   readonly random?: Random | undefined;
-  /** Receives log events. By default, they are discarded, but a probable mistake becomes a process warning. */
+  /** Receives log events. By default, they are discarded. */
   readonly log?: Log | undefined;
   /** The SHA-256 implementation. The default uses `node:crypto`. */
   readonly createHash?: CreateHash | undefined;
@@ -107,7 +107,7 @@ export interface ReplicaOptions<S extends Schema = Schema, All extends Kinds | u
 
 /**
  * The default value of every option. This object also serves as the list of known options, which is used to reject
- * misspellings.
+ * all others.
  */
 export const DEFAULTS = {
   storage: undefined,
@@ -136,9 +136,6 @@ export const DEFAULTS = {
   createHash: systemHash,
 } satisfies Readonly<Record<keyof ReplicaOptions, unknown>>;
 
-/** Applications may pass their whole configuration, in which `district` or `script` is no misspelling of `strict`. */
-const { strict: _, ...SPELL_CHECKED } = DEFAULTS;
-
 /** The options of a replica, with defaults filled in. */
 export type ReplicaSettings = {
   readonly [Name in keyof ReplicaOptions]-?: (typeof DEFAULTS)[Name] extends undefined
@@ -149,22 +146,13 @@ export type ReplicaSettings = {
 /**
  * Applies default values for omitted options.
  *
- * @throws ReplicaError `invalid_argument` for a misspelled option or an invalid value.
+ * @throws ReplicaError `invalid_argument` for an unknown option or an invalid value.
  */
 export const settingsOf = (options: ReplicaOptions): ReplicaSettings => {
-  expectKnownOptions<Omit<ReplicaOptions, "strict">>(options, SPELL_CHECKED);
+  expectOnlyOptions(options, DEFAULTS);
   expectOptionValues(options, DEFAULTS);
   parseHistoryOption(options.history ?? false);
   parseRules(options.retention ?? {});
   const names = Object.keys(DEFAULTS) as (keyof ReplicaOptions)[];
   return Object.fromEntries(names.map((name) => [name, options[name] ?? DEFAULTS[name]])) as unknown as ReplicaSettings;
-};
-
-/**
- * Logs any options that `openReplica` does not recognize. Unknown options are accepted, because applications may pass
- * their whole configuration object.
- */
-export const warnOfUnknownOptions = (options: ReplicaOptions, log: Log): void => {
-  for (const option of unknownOptions(options, DEFAULTS))
-    log.warn("option_ignored", `openReplica() has no option ${JSON.stringify(option)}, and ignores it.`, { option });
 };

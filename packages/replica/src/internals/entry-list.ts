@@ -23,6 +23,8 @@ export interface EntryListOptions extends ListOrder {
   readonly total?: boolean | undefined;
   /** Whether to list the surviving entries of a database with holes. The caller must mark the result as incomplete. */
   readonly ignoresHoles?: boolean | undefined;
+  /** Ends the scan, which then rejects with the reason of the signal. */
+  readonly signal?: AbortSignal | undefined;
 }
 
 /** @internal */
@@ -40,8 +42,7 @@ export interface EntryList {
 }
 
 /**
- * Returns a page of untyped entries. The page may end early if the query has to skip a large number of entries that do
- * not match.
+ * Returns a page of untyped entries.
  *
  * @throws ReplicaError `invalid_argument`, or `not_indexed` if the indexes could not be built.
  * @internal
@@ -84,7 +85,7 @@ export const entryMatcher = (
   condition: FilterCondition,
 ): (() => Promise<(entry: Entry) => boolean>) => {
   const { queries } = internalsOf(replica);
-  checkCondition(condition, queries.constraints, undefined, queries.mistakes);
+  checkCondition(condition, queries.constraints, undefined);
   return () =>
     runFilter(queries, { condition }, async (query, constraints) =>
       entryTest(query.condition ?? condition, constraints),

@@ -19,16 +19,15 @@ import { observeMisses } from "./text-way.js";
 export const READ_TOGETHER = 256;
 
 /**
- * Loads the candidates in a single read, and returns the matching candidates in the same order. `rejected` is the
- * number of non-matching entries that count towards the limit for ending a page early. `bytes` is the stored size of the
- * matches.
+ * Loads the candidates in a single read, and returns the matching candidates in the same order. `bytes` is the
+ * stored size of the matches.
  */
 export const matchesAmong = async (
   context: QueryContext,
   candidates: readonly Candidate[],
   query: ParsedQuery,
   answered: readonly string[] = [],
-): Promise<{ readonly accepted: readonly Match[]; readonly rejected: number; readonly bytes: number }> => {
+): Promise<{ readonly accepted: readonly Match[]; readonly bytes: number }> => {
   // Nearly all candidates meet the conditions that the index lookup has already applied, so leave those conditions out
   // of the quick test.
   const isOpen = ({ attribute }: ParsedCondition): boolean => !answered.includes(attribute);
@@ -60,7 +59,7 @@ export const matchesAmong = async (
     }
   }
   if (query.filter) await observeMisses(context, query, failed + skipped, filtered);
-  return { accepted, rejected: (query.countsAllRejected ? failed : 0) + skipped + filtered, bytes };
+  return { accepted, bytes };
 };
 
 /** Reads all candidates, and returns one sorted page of the matches. */

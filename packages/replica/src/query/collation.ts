@@ -5,11 +5,11 @@ import { isOrderedText } from "../constraint/ordered-value.js";
 /** The alphabetical order of a language. */
 export interface Collation {
   readonly locale: string;
-  /** Compares two results of `orderedValue`. Values other than strings keep their usual order. */
+  /** Compares two results of `longSortKey`. Values other than strings keep their usual order. */
   readonly compare: typeof compareKeys;
 }
 
-/** This decoder tolerates a sort value that was truncated in the middle of a character. */
+/** This decoder tolerates invalid bytes, which a cursor can contain. */
 const UTF8 = new TextDecoder();
 
 /** @throws ReplicaError `invalid_argument`. */

@@ -1,6 +1,6 @@
 import { sameBytes, UUID_BYTES, type Uuid, type Value } from "@concordat/crdt";
 import { joinedBytes } from "@concordat/protocol";
-import { decodedExactly, orderedEnd } from "../constraint/ordered-value.js";
+import { decodedExactly, mayBeTruncated, orderedEnd } from "../constraint/ordered-value.js";
 import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
 import { actualValue } from "../view/kind-view.js";
 import { matchesAmong, READ_TOGETHER, sortedAmong } from "./candidate-matches.js";
@@ -22,7 +22,7 @@ type RunQuery = (query: ParsedQuery) => Promise<MatchPage>;
  * Short runs of equal values are read and sorted in memory. A run that continues beyond one read may be very long, so
  * it is read with a separate query, which can use a compound index for the next key.
  *
- * @returns `undefined` if such a run has a value that the index does not store exactly, such as a long string.
+ * @returns `undefined` if such a run has a value that the index does not store exactly, or if any value is truncated.
  */
 export const followTies = async (
   context: QueryContext,
@@ -33,7 +33,7 @@ export const followTies = async (
   const { limit = Number.POSITIVE_INFINITY, reverse } = query;
   const rows = way?.compound?.source ?? source;
   const matches: Match[] = [];
-  let [rejected, lookedAt, gatheredAt] = [0, 0, REPLICA_LIMITS.gatheredEntriesMax];
+  let [lookedAt, gatheredAt] = [0, REPLICA_LIMITS.gatheredEntriesMax];
   let bytesLeft = query.bytesMax ?? Number.POSITIVE_INFINITY;
   let tied = query.after?.value;
   // The first read is short, because a single long run often fills the page.
@@ -44,9 +44,8 @@ export const followTies = async (
       for (const match of page.matches) matches.push(match);
       if (matches.length > limit) return pageOfMatches(matches, query);
       if (page.reached) return { matches, reached: page.reached };
-      const isSpent = bytesLeft <= 0 || (query.mayEndEarly && rejected >= REPLICA_LIMITS.refusedEntriesMax);
       // In a mirrored order, no value sorts after all others, so a page can end only at a match.
-      const reached = isSpent && (query.isBackward ? matches.at(-1)?.position : endOfTies(tied, query));
+      const reached = bytesLeft <= 0 && (query.isBackward ? matches.at(-1)?.position : endOfTies(tied, query));
       if (reached) return { matches, reached };
     }
     if (lookedAt - matches.length >= 2 * gatheredAt) {
@@ -59,12 +58,12 @@ export const followTies = async (
       key,
       value: value.subarray(0, orderedEnd(value, 0)),
     }));
+    if (candidates.some(({ value }) => mayBeTruncated(value))) return undefined;
     const last = page.more ? candidates.at(-1)?.value : undefined;
     const complete = candidates.filter(({ value }) => last === undefined || !sameBytes(value, last));
     if (complete.length > 0) {
       const found = await matchesAmong(context, complete, query, way?.answered);
       matches.push(...pageOfMatches(found.accepted, query, Number.POSITIVE_INFINITY).matches);
-      rejected += found.rejected;
       bytesLeft -= found.bytes;
     }
     if (last === undefined || matches.length > limit) return pageOfMatches(matches, query);

@@ -4,7 +4,7 @@ import type { Entry } from "../api/entry.js";
 import type { EntryAttribute, EntryKind } from "../api/entry-kinds.js";
 import { storedValue } from "../api/given-value.js";
 import { elementsOf } from "../constraint/indexed-values.js";
-import { orderedValue } from "../constraint/ordered-value.js";
+import { longSortKey } from "../constraint/ordered-value.js";
 import { firstIndex } from "../runtime/first-index.js";
 import { conditionOn, sortValue } from "./matching.js";
 import { compareInOrder, isMissing, type OrderPosition } from "./order-position.js";
@@ -197,9 +197,9 @@ const visitPage = (positions: readonly OrderPosition[], query: ParsedQuery, visi
 const rangeTestOf = ({ conditions, isBackward, keys: [key], missing }: ParsedQuery) => {
   const condition = key && conditionOn(key, conditions);
   const { eq, gt, gte = gt, lt, lte = lt, startsWith } = (!key?.collation && condition) || {};
-  const [from, last] = [eq ?? gte ?? startsWith, eq ?? lte].map((one) => (one === undefined ? one : orderedValue(one)));
+  const [from, last] = [eq ?? gte ?? startsWith, eq ?? lte].map((one) => (one === undefined ? one : longSortKey(one)));
   // Without its two terminating bytes, the encoding of a string starts the encodings of all its continuations.
-  const to = last ?? (startsWith === undefined ? undefined : orderedValue(startsWith).subarray(0, -2));
+  const to = last ?? (startsWith === undefined ? undefined : longSortKey(startsWith).subarray(0, -2));
   return ({ value }: OrderPosition): number => {
     if (value === undefined) return 0;
     if (isMissing(value)) return !condition && missing === "last" ? 0 : isBackward ? -1 : 1;

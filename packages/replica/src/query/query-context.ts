@@ -31,6 +31,24 @@ export const readingEntries = <T>(
     read({ database, snapshot, viewsOf: (stored, of) => storedViews(database, snapshot, stored, of) }),
   );
 
+/** Returns a context whose reads fail once `signal` has aborted, so that a scan ends when its caller has gone. */
+export const endedBy = (signal: AbortSignal, context: QueryContext): QueryContext => {
+  const { snapshot } = context;
+  const open = (): Snapshot => {
+    signal.throwIfAborted();
+    return snapshot;
+  };
+  return {
+    ...context,
+    snapshot: {
+      getMany: async (keys) => open().getMany(keys),
+      scan: async (range, limits) => open().scan(range, limits),
+      ...(snapshot.visit && { visit: async (range, options, use) => open().visit?.(range, options, use) }),
+      close: () => snapshot.close(),
+    },
+  };
+};
+
 /** Returns the stored rows of `candidates`, with at most one read. */
 export const storedRowsOf = async (
   { snapshot }: QueryContext,

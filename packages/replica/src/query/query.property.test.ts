@@ -105,12 +105,12 @@ const expectedOf = (entries: QueryPage["entries"], { where = {}, reverse, orderB
       const values =
         by === undefined ? [] : shownBy(entry, by).filter((value) => !where[by] || meets(value, where[by]));
       return { uuid: entry.uuid, at: values.sort((a, b) => compare(a, b) * direction)[0] };
-    })
-    .filter(({ at }) => by === undefined || at !== undefined);
-  const cut = (value: Value): Value => (typeof value === "string" ? value.slice(0, 256) : value);
+    });
   return found
     .sort((a, b) => {
-      const order = a.at === undefined || b.at === undefined ? 0 : compare(cut(a.at), cut(b.at));
+      if (by !== undefined && (a.at === undefined || b.at === undefined))
+        return Number(a.at === undefined) - Number(b.at === undefined) || (a.uuid < b.uuid ? -1 : 1);
+      const order = a.at === undefined || b.at === undefined ? 0 : compare(a.at, b.at);
       return (order || (a.uuid < b.uuid ? -1 : 1)) * direction;
     })
     .map(({ uuid }) => uuid);

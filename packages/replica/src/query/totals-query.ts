@@ -1,5 +1,5 @@
 import type { Value } from "@concordat/crdt";
-import { expectKnownOptions, expectOnlyOptions } from "../api/arguments.js";
+import { expectOnlyOptions } from "../api/arguments.js";
 import { copyOf } from "../api/copy-of.js";
 import type { EntryKind } from "../api/entry-kinds.js";
 import { withDates } from "../api/given-value.js";
@@ -40,7 +40,7 @@ export class TotalsQuery {
     source: { parsed(options: KindQueryOptions, of: EntryKind): ParsedQuery },
     options: TotalsOptions = {},
   ) {
-    expectKnownOptions(options, { where: true, search: true, searchIn: true, of: true, by: true });
+    expectOnlyOptions(options, { where: true, search: true, searchIn: true, of: true, by: true });
     const { of, by = [], where, search, searchIn } = options;
     if (of !== undefined && typeof of !== "string") throw invalid('"of" must be the name of one attribute.');
     this.attribute = of;

@@ -1,6 +1,6 @@
 import { memoryStorage } from "@concordat/storage";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { openReplica, type ReplicaOf, type Uuid } from "../index.js";
+import { listEntries, openReplica, type ReplicaOf, type Uuid } from "../index.js";
 import { withLimits } from "../testing/with-limits.js";
 
 const attributes = {
@@ -9,12 +9,9 @@ const attributes = {
   place: { type: "string" },
 } as const;
 
-/**
- * The number of products exceeds the limit on rejected entries per page, and the number of orders exceeds the limit for
- * sorting in memory.
- */
+/** The products need several reads, and the number of orders exceeds the limit for sorting in memory. */
 const [PRODUCTS, ORDERS] = [300, 40];
-const LIMITS = { refusedEntriesMax: 100, gatheredEntriesMax: 16 };
+const LIMITS = { gatheredEntriesMax: 16 };
 
 let replica: ReplicaOf<typeof attributes>;
 
@@ -72,10 +69,10 @@ describe("a page is full as long as enough entries match", () => {
 describe("a highly selective filter", () => {
   const filter = ({ attributes }: { readonly attributes: { readonly kind?: string } }) => attributes.kind === "order";
 
-  test("a selective filter ends a page early, and returns a cursor", () =>
+  test("a selective filter fills its page", () =>
     withLimits(LIMITS, async () => {
       const page = await replica.query({ orderBy: "name", limit: 5, filter });
-      expect([page.entries, typeof page.next]).toEqual([[], "string"]);
+      expect([namesOf(page.entries), typeof page.next]).toEqual([ordersFrom(0, 5), "string"]);
     }));
 
   test("a selective filter returns all matches if there is no limit", () =>
@@ -89,4 +86,29 @@ describe("a highly selective filter", () => {
       expect((await replica.list({ filter })).entries).toHaveLength(ORDERS);
       expect((await replica.find({ attribute: "kind", value: "order" })).entries).toHaveLength(ORDERS);
     }));
+});
+
+test("a search and a filter find the last of 21,000 entries on their first page", async () => {
+  const db = await openReplica({ storage: memoryStorage(), kinds: { title: { name: { type: "string" } } } });
+  await db.transact(async ({ kinds }) => {
+    for (let at = 0; at < 21_000; at += 1) await kinds.title.create({ name: "Volume" });
+    await kinds.title.create({ name: "Moby-Dick" }, { uuid: "ffffffff-0000-4000-8000-000000000001" as Uuid });
+  });
+  const condition = { kind: "compare", name: "name", operator: "contains", operand: "Moby" } as const;
+  expect((await db.kinds.title.query({ search: "moby", limit: 20 })).entries).toHaveLength(1);
+  expect((await listEntries(db, { kind: "title", condition, limit: 20 })).entries).toHaveLength(1);
+  await db.close();
+});
+
+test("a scan ends when its caller has gone", async () => {
+  const caller = new AbortController();
+  let examined = 0;
+  const accepts = (): boolean => {
+    examined += 1;
+    caller.abort(new Error("gone"));
+    return false;
+  };
+  const condition = { kind: "predicate", names: undefined, accepts } as const;
+  await expect(listEntries(replica, { condition, limit: 5, signal: caller.signal })).rejects.toThrow("gone");
+  expect(examined).toBeLessThan(PRODUCTS);
 });

@@ -11,7 +11,7 @@ import { pacing } from "./pacing.js";
 import type { ParsedRule } from "./parsed-rule.js";
 import type { RetentionContext } from "./retention-context.js";
 import { RetentionPass } from "./retention-pass.js";
-import { checkRule, expectKnownReferences } from "./rule-schema.js";
+import { checkRule, expectKnownReferences, expectNoForeignArchive, type ForeignRule } from "./rule-schema.js";
 import { ageLimitsAt, hasUnsynced, needsConfirmation, syncedTime } from "./rule-survey.js";
 
 export interface RuleOutcome extends Pick<RetentionStatus, "state" | "message"> {
@@ -20,6 +20,7 @@ export interface RuleOutcome extends Pick<RetentionStatus, "state" | "message"> 
 }
 
 export interface RuleContext extends RetentionContext {
+  readonly foreignRules: () => readonly ForeignRule[];
   readonly memory: JobMemory;
   readonly rules: readonly ParsedRule[];
   /** Aborts when the rules are replaced or the replica closes. */
@@ -157,12 +158,16 @@ const ruleAt = (timeMs: number, job: JobRecord, rule: ParsedRule): ActiveRule =>
   limits: ageLimitsAt(timeMs, rule, recordOf(job, rule.kind).releasedMicros),
 });
 
-const expectRunnable = ({ database, queries, rules, signal, writable }: RuleContext, rule: ParsedRule): void => {
+const expectRunnable = (
+  { database, foreignRules, queries, rules, signal, writable }: RuleContext,
+  rule: ParsedRule,
+): void => {
   signal.throwIfAborted();
   if (database().site) throw new Error("A site cannot apply retention rules. Move the rule to a full node.");
   writable();
   checkRule(queries, rule, rules);
   expectKnownReferences(database(), rule);
+  expectNoForeignArchive(database(), rule, foreignRules());
 };
 
 /** A node that has lost its database cannot tell a new archive from a missing mount, so the operator must. */

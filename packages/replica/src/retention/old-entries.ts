@@ -1,7 +1,8 @@
-import type { LiveEntry, Uuid } from "@concordat/crdt";
+import { DEFAULT_MICROS, type LiveEntry, type Uuid } from "@concordat/crdt";
 import { dateAt, dateOf, type GivenDate, isDate } from "../api/date-value.js";
 import type { Entry } from "../api/entry.js";
 import type { EntryAttribute } from "../api/entry-kinds.js";
+import { isSameGiven } from "../api/same-given.js";
 import { SPACES, uuidAtEnd } from "../database/key-space.js";
 import { pagesOf } from "../database/snapshot-reads.js";
 import { readStates } from "../database/stored-state.js";
@@ -12,7 +13,7 @@ import type { Queries } from "../query/queries.js";
 import type { QueryContext } from "../query/query-context.js";
 import { SnapshotSource } from "../query/snapshot-source.js";
 import { entryView } from "../view/entry-view.js";
-import { acceptedOf, isOfKind } from "../view/kind-view.js";
+import { acceptedOf, isOfKind, ownOf } from "../view/kind-view.js";
 import { DAY_MS } from "./job-time.js";
 import type { ParsedRule } from "./parsed-rule.js";
 import { ruleSchemaOf } from "./rule-schema.js";
@@ -67,7 +68,7 @@ const readPage = (queries: Queries, rule: ParsedRule, cutoff: GivenDate, after?:
   queries.byIndex(async (context) => {
     const { kind, by } = ruleSchemaOf(context.database, rule);
     const where = { ...rule.where, [by.name]: { lt: by.rules.format ? cutoff.toISOString().slice(0, 10) : cutoff } };
-    const options = { where, orderBy: by.name, limit: PAGE_ENTRIES, after };
+    const options = { where, orderBy: by.name, missing: "omit", limit: PAGE_ENTRIES, after } as const;
     const { entries, next } = await new SnapshotSource(context).query(options, kind);
     const uuids = entries.map(({ uuid }) => uuid);
     return { roots: await readFiltered(context, rule, uuids), next };
@@ -77,11 +78,8 @@ const readPage = (queries: Queries, rule: ParsedRule, cutoff: GivenDate, after?:
 export const readOldEntry = (queries: Queries, rule: ParsedRule, uuid: Uuid): Promise<OldEntry | undefined> =>
   queries.byIndex(async (context) => {
     const source = new SnapshotSource(context);
-    const matches = await source.askTwice(
-      source.parsed({ where: rule.where }, ruleSchemaOf(context.database, rule).kind),
-      (query) => new EntrySelector(query).among(source, [uuid]),
-      (found) => found.length === 0,
-    );
+    const query = source.parsed({ where: rule.where }, ruleSchemaOf(context.database, rule).kind);
+    const matches = await new EntrySelector(query).among(source, [uuid]);
     return (await readFiltered(context, rule, matches))[0];
   });
 
@@ -95,10 +93,15 @@ const readFiltered = async (context: QueryContext, rule: ParsedRule, uuids: read
   return (await readStates(database, uuids, snapshot)).flatMap((root) => {
     if (root?.kind !== "live") return [];
     const entry = entryView(root, constraints.merges);
-    const date = storedDate(entry, by);
+    const date = isDefault(root, entry, by) ? undefined : storedDate(entry, by);
     return date && matches(entry) ? [{ root, date, endMs: date.getTime() + (by.rules.format ? DAY_MS : 1), rule }] : [];
   });
 };
+
+/** A default says nothing about an entry's age. After an export and an import, only its value reveals it. */
+const isDefault = ({ attributes }: LiveEntry, entry: Entry, by: EntryAttribute): boolean =>
+  attributes.get(by.stored)?.register?.changeId.ts === DEFAULT_MICROS ||
+  isSameGiven(by.default, ownOf(entry.attributes, by.stored));
 
 /** Counts the entries of the rule's kind whose date is invalid. It reads only entries that violate the schema. */
 export const countInvalidDates = (queries: Queries, rule: ParsedRule): Promise<number> =>

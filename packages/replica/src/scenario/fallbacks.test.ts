@@ -1,4 +1,4 @@
-// An operand that a validator replaces with a fallback, or clamps, does not stand for its replacement.
+// An operand that a validator replaces with a fallback, or clamps, does not stand for its replacement, and is rejected.
 import { memoryStorage } from "@concordat/storage";
 import * as v from "valibot";
 import { expect, onTestFinished, test } from "vitest";
@@ -43,13 +43,13 @@ test.for<[string, StandardSchema, unknown, unknown, boolean]>([
     100,
     false,
   ],
-  ["a word for false", z.union([z.boolean(), z.stringbool()]).catch(false), "no", false, true],
+  ["a word for false", z.union([z.boolean(), z.stringbool()]).catch(false), "no", false, false],
   [
     "a formatted zero",
     z.unknown().transform((given) => Number(String(given).replace(/[^\d.]/g, ""))),
     "$0.00",
     0,
-    true,
+    false,
   ],
   ["a lower limit", stars, 0, 1, false],
   ["a limit after coercion", stars, "9", 5, false],
@@ -62,34 +62,40 @@ test.for<[string, StandardSchema, unknown, unknown, boolean]>([
     true,
   ],
   ["a coerced fallback", z.coerce.number().catch(0), "0.0", 0, true],
-  ["a coerced boolean", z.coerce.boolean(), "yes", true, true],
-  ["rounding to the limit", stars, 5.4, 5, true],
-  ["rounding to hundreds", z.number().transform((given) => Math.round(given / 100) * 100), 30, 0, true],
-  ["a remainder", z.number().transform((given) => given % 2), 3, 1, true],
+  ["a coerced boolean", z.coerce.boolean(), "yes", true, false],
+  ["rounding to the limit", stars, 5.4, 5, false],
+  ["rounding to hundreds", z.number().transform((given) => Math.round(given / 100) * 100), 30, 0, false],
+  ["a remainder", z.number().transform((given) => given % 2), 3, 1, false],
   ["removed punctuation", z.string().transform((text) => text.replace(/\D/g, "")), "1-2", "12", true],
 ])("every condition and a removal agree on %s", async ([, type, given, written, isMatch]) => {
   const kinds = { order: { value: { type, index: true }, tags: { type, merge: "set" } } } as const;
-  const db = await openReplica({ storage: memoryStorage(), kinds, strict: true });
+  const db = await openReplica({ storage: memoryStorage(), kinds });
   onTestFinished(() => db.close());
-  const [{ order }, operand, stored, count] = [db.kinds, given as never, written as never, Number(isMatch)];
+  const [{ order }, operand, stored] = [db.kinds, given as never, written as never];
   const uuid = await order.create({ value: stored, tags: [stored] });
 
   const equal = { value: { eq: operand } };
+  const expectCount = (count: Promise<number>, expected: number) =>
+    isMatch ? expect(count).resolves.toBe(expected) : expect(count).rejects.toThrow("Look for the stored value");
+  const countLive = async (where: object): Promise<number> => {
+    for await (const { entries } of order.live({ where })) return entries.length;
+    return 0;
+  };
   for (const where of [equal, { value: { in: [operand] } }, { or: [equal] }, { tags: { eq: operand } }]) {
-    expect(await order.count(where), JSON.stringify(where)).toBe(count);
-    for await (const { entries } of order.live({ where })) {
-      expect(entries).toHaveLength(count);
-      break;
-    }
+    await expectCount(order.count(where), 1);
+    await expectCount(countLive(where), 1);
   }
-  expect(await order.count({ value: { ne: operand } })).toBe(1 - count);
+  await expectCount(order.count({ value: { ne: operand } }), 0);
   if (typeof given !== "object") {
     const condition = { kind: "compare", name: "value", operator: "eq", operand } as const;
-    expect((await listEntries(db, { kind: "order", condition })).entries).toHaveLength(count);
+    await expectCount(
+      listEntries(db, { kind: "order", condition }).then(({ entries }) => entries.length),
+      1,
+    );
   }
-  await order.modify(uuid, { tags: { remove: [operand] } });
-  expect((await order.get(uuid))?.attributes.tags ?? []).toHaveLength(1 - count);
-  expect(await order.deleteAll(equal)).toBe(count);
+  const countTags = async (): Promise<number> => (await order.get(uuid))?.attributes.tags?.length ?? 0;
+  await expectCount(order.modify(uuid, { tags: { remove: [operand] } }).then(countTags), 0);
+  await expectCount(order.deleteAll(equal), 1);
 });
 
 test("a bound is coerced, but not clamped", async () => {

@@ -96,7 +96,7 @@ describe("a child", () => {
     await at(hq).patient.modify(patient, { area: "south" });
     const visit = await at(hq).visit.create({ patient, note: "only for south" });
     // This write moves the patient entry after the visit entry in the change feed.
-    await hq.replica.modify(patient, { phone: 1 });
+    await hq.replica.modify(patient, { phone: 1 }, { transform: "none" });
     for (let afterFrames = 1; (await hq2.replica.get(visit)) === undefined; afterFrames += 1)
       await pullOnce(hq2, hq, { afterFrames });
     expect(await areasAt(hq2, [patient, visit])).toEqual(["north", "south"]);

@@ -72,27 +72,28 @@ describe.each([{}, { index: true }, { ordered: true }])("a placeholder for a mis
 });
 
 describe("a value that is written back unchanged", () => {
-  test("the schema's transform is not applied again to an unchanged value", async () => {
+  test("the values of a validator that converts units stay readable, and can be written back", async () => {
     const cents = z.number().transform((euros) => Math.round(euros * 100));
     const kinds = defineKinds({
       product: {
         name: { type: "string" },
         price: { type: cents },
-        deposit: { type: cents, default: 0.25 },
         offers: { type: cents, merge: "set" },
         byShop: { type: cents, merge: "map" },
       },
     });
-    const { product } = (await track(openReplica({ storage: memoryStorage(), kinds }))).kinds;
-    const uuid = await product.create({ name: "Tea", price: 4.8, offers: [4], byShop: { north: 5 } });
+    const db = await track(openReplica({ storage: memoryStorage(), kinds }));
+    const { product } = db.kinds;
+    const stored = { price: 480, offers: [400], byShop: { north: 500 } };
+    const uuid = await db.create({ kind: "product", name: "Tea", ...stored }, { transform: "none" });
     const read = async () => (await product.get(uuid))?.attributes;
-    const stored = { price: 480, deposit: 25, offers: [400], byShop: { north: 500 } };
     await product.put(uuid, { ...(await read()), name: "Green tea" });
     await product.modify(uuid, { ...(await read()) });
     expect(await read()).toEqual({ name: "Green tea", ...stored });
 
-    await product.modify(uuid, { price: 5, offers: [400, 3], byShop: { north: 500, south: 500 } });
-    expect(await read()).toMatchObject({ price: 500, offers: [300, 400], byShop: { north: 500, south: 50_000 } });
+    for (const edit of [{ price: 5 }, { offers: [400, 3] }, { byShop: { north: 500, south: 500 } }])
+      await expect(product.modify(uuid, edit)).rejects.toMatchObject({ code: "invalid_change" });
+    await expect(product.create(stored)).rejects.toMatchObject({ code: "invalid_change" });
   });
 
   test.each([[["office@", "ada@"]], [{ add: ["office@", "ada@"] }]])(

@@ -172,7 +172,7 @@ test("batches select the same entries as one query if a validator converts the o
   await earlier.close();
   const later = await openReplica({ storage, kinds: { shop: { city: { type } } } });
   const remove = (): Promise<number> => later.kinds.shop.deleteAll({ city: "BERN" }, { batchSize: 1 });
-  expect([await remove(), await remove()]).toEqual([1, 3]);
+  expect([await remove(), await remove()]).toEqual([4, 0]);
   await later.close();
 });
 

@@ -1,10 +1,9 @@
-// A probable mistake keeps its released result and causes one warning. With `strict`, it is an error. These tests make
-// each mistake through the library, and check the calls that must never be judged.
-import { once } from "node:events";
+// A call that would store, return or delete the wrong data is rejected. These tests make each such call through the
+// library, and check the similar calls that must keep working.
 import { memoryStorage } from "@concordat/storage";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { z } from "zod";
-import { defineKinds, type Log, openReplica, SILENT_LOG } from "../index.js";
+import { defineKinds, domainRules, openReplica } from "../index.js";
 import { heal, topology } from "../testing/test-topology.js";
 
 const digits = z.string().transform(Number);
@@ -24,24 +23,14 @@ const kinds = {
   order: { customer: { reference: "customer" } },
 };
 
-const recordingLog = () => {
-  const warnings: unknown[] = [];
-  const log: Log = {
-    ...SILENT_LOG,
-    warn: (event, _, fields) => void (event === "probable_mistake" && warnings.push(fields?.mistake)),
-  };
-  return { log, warnings };
-};
-
 // biome-ignore lint/suspicious/noExplicitAny: most of these mistakes are only possible without types.
 type Untyped = any;
 
 const open = async (options: object = {}) => {
-  const { log, warnings } = recordingLog();
   const attributes = { tag: { index: true } };
-  const db: Untyped = await openReplica({ storage: memoryStorage(), kinds, attributes, log, ...options } as never);
+  const db: Untyped = await openReplica({ storage: memoryStorage(), kinds, attributes, ...options } as never);
   onTestFinished(() => db.close());
-  return { db, customer: db.kinds.customer, order: db.kinds.order, warnings };
+  return { db, customer: db.kinds.customer, order: db.kinds.order };
 };
 
 const withAnn = async (options: object = {}) => {
@@ -62,19 +51,26 @@ class NameCondition {
   }
 }
 
+class CustomerForm {
+  name: string | undefined = undefined;
+
+  constructor(values: object) {
+    Object.assign(this, values);
+  }
+}
+
 const US_DATE = { born: { gte: "05/01/2020" } };
 
 const CALLS: Record<string, Record<string, (opened: Untyped) => Promise<unknown>>> = {
-  "blank_key invalid_change": {
+  "invalid_change for a blank key": {
     "an empty key": ({ customer }) => customer.save({ email: "" }),
     "a key that the validator trims": ({ customer }) => customer.save({ email: "  " }),
     "a composite key without any value": ({ customer }) => customer.save({ code: "" }),
     "a save in a transaction": ({ db }) => db.transact((tx: Untyped) => tx.kinds.customer.save({ email: "" })),
   },
-  "impossible_date invalid_change": {
+  "entry_invalid for a date that does not exist": {
     create: ({ customer }) => customer.create({ born: "2021-02-30" }),
-    "the date that the entry already rolls over to": ({ ann, customer }) =>
-      customer.modify(ann, { born: "2021-02-30" }),
+    modify: ({ ann, customer }) => customer.modify(ann, { born: "2021-02-30" }),
     "a time": ({ ann, customer }) => customer.put(ann, { born: "2021-04-31T09:00:00+02:00" }),
     "the stored format": ({ customer }) => customer.create({ born: "2023-02-29T00:00:00.000Z" }),
     "an untyped write": ({ ann, db }) => db.modify(ann, { born: "2021-02-31" }),
@@ -82,12 +78,12 @@ const CALLS: Record<string, Record<string, (opened: Untyped) => Promise<unknown>
     "a map": ({ ann, customer }) => customer.modify(ann, { reminders: { set: { call: "2021-06-31" } } }),
     "a bulk write in batches": ({ customer }) => customer.modifyAll({}, { born: "2021-02-31" }, { batchSize: 1 }),
   },
-  "unconverted_value invalid_change": {
+  "invalid_change for a validator that rejects its output": {
     create: ({ customer }) => customer.create({ age: "7" }),
     "a map": ({ customer }) => customer.create({ sizes: { shoe: "40" } }),
     "an untyped write": ({ db }) => db.create({ kind: "customer", age: "7" }),
   },
-  "invalid_date_bound invalid_argument": {
+  "invalid_argument for a bound that is no date": {
     query: ({ customer }) => customer.query({ where: US_DATE }),
     count: ({ customer }) => customer.count(US_DATE),
     totals: ({ customer }) => customer.totals({ where: US_DATE }),
@@ -103,7 +99,7 @@ const CALLS: Record<string, Record<string, (opened: Untyped) => Promise<unknown>
       order.count({ $meta: { createdAt: { lt: "2021-02-30T00:00Z" } } }),
     "a month as an inclusive end": ({ customer }) => customer.count({ born: { lte: "2021-03" } }),
   },
-  "async_filter invalid_argument": {
+  "invalid_argument for an asynchronous filter": {
     "a kind without entries": ({ order }) => order.query({ filter: async () => false }),
     "a function that returns a promise": ({ customer }) => customer.query({ filter: () => Promise.resolve(false) }),
     "a search": ({ customer }) => customer.first({ search: "ann", filter: () => Promise.resolve(false) }),
@@ -111,7 +107,21 @@ const CALLS: Record<string, Record<string, (opened: Untyped) => Promise<unknown>
     find: ({ db }) => db.find({ attribute: "tag", value: "x", filter: async () => false }),
     live: ({ customer }) => firstResult(() => customer.live({ filter: async () => false })),
   },
-  "ignored_condition invalid_argument": {
+  "invalid_change for an undeclared attribute": {
+    create: ({ db }) => db.create({ kind: "customer", nmae: "Bob" }),
+    modify: ({ ann, db }) => db.modify(ann, { nmae: "Bob" }),
+    "a put without a kind": ({ ann, db }) => db.transact((tx: Untyped) => tx.put(ann, { nmae: "Bob" })),
+  },
+  "invalid_argument for an instance of a class": {
+    "unset fields in modify": ({ ann, customer }) => customer.modify(ann, new CustomerForm({ shop: "north" })),
+    "unset fields in modifyAll": ({ customer }) => customer.modifyAll({}, new CustomerForm({ shop: "north" })),
+    "unset fields in save": ({ customer }) => customer.save(new CustomerForm({ email: "ann@example.com" })),
+    "unset fields in an untyped write": ({ ann, db }) => db.modify(ann, new CustomerForm({ shop: "north" })),
+    "getters in put": ({ ann, customer }) => customer.put(ann, new NameCondition()),
+    "getters in create": ({ customer }) => customer.create(new NameCondition()),
+    "getters in an untyped write": ({ ann, db }) => db.modify(ann, new NameCondition()),
+  },
+  "invalid_argument for a condition with keys that would be ignored": {
     "an inherited key": ({ customer }) => customer.deleteAll(Object.create({ name: "Bob" })),
     "a getter of a class": ({ customer }) => customer.deleteAll(new NameCondition()),
     "a symbol": ({ customer }) => customer.modifyAll({ [Symbol("or")]: [] }, { name: "Bob" }),
@@ -121,149 +131,178 @@ const CALLS: Record<string, Record<string, (opened: Untyped) => Promise<unknown>
 };
 
 describe.each(Object.entries(CALLS))("%s", (title, calls) => {
-  const [mistake, code] = title.split(" ");
-
-  test.each(Object.entries(calls))("%s warns once", async (_, call) => {
+  test.each(Object.entries(calls))("%s is rejected, and changes nothing", async (_, call) => {
     const opened = await withAnn();
-    await call(opened);
-    await call(opened);
-    expect(opened.warnings).toEqual([mistake]);
-  });
-
-  test.each(Object.entries(calls))("%s is rejected by strict, and changes nothing", async (_, call) => {
-    const opened = await withAnn({ strict: true });
     const before = await opened.db.list();
-    await expect(call(opened)).rejects.toMatchObject({ code });
+    await expect(call(opened)).rejects.toMatchObject({ code: title.split(" ")[0] });
     expect(await opened.db.list()).toEqual(before);
   });
 });
 
-test("a put without a kind warns and drops the kind, unless strict rejects it", async () => {
-  const { ann, customer, db, warnings } = await withAnn({ strict: true });
-  const put = (options = {}) => db.transact((tx: Untyped) => tx.put(ann, { name: "Ann" }, options));
-  await expect(put()).rejects.toMatchObject({ code: "invalid_change" });
-  expect(await customer.count()).toBe(1);
-  db.adjust({ strict: false });
-  await put();
-  expect([await customer.count(), warnings]).toEqual([0, ["dropped_kind"]]);
-});
-
-test("the results of mistakes stay the same without strict", async () => {
-  const { ann, customer } = await withAnn();
-  expect(await customer.save({ email: "", name: "Bob" })).toBe(await customer.save({ email: " ", name: "Cy" }));
-  await customer.modify(ann, { born: "2021-02-31", age: "7" });
-  expect((await customer.get(ann)).attributes).toMatchObject({ born: new Date("2021-03-03"), age: "7" });
-  expect((await customer.query({ filter: async () => false })).entries).toHaveLength(2);
-  expect(await customer.deleteAll(new NameCondition())).toBe(2);
-});
-
-test("strict accepts the calls that only resemble a mistake", async () => {
-  const { ann, customer, db, warnings } = await withAnn({ strict: true });
-  await customer.save({ code: "", shop: "north" });
-  await customer.create({ email: "", born: "2024-02-29", visits: ["2021-02-28T23:30:00-05:00"] });
-  await customer.modify(ann, { visits: { remove: ["2021-02-30"] } });
-  await customer.count({ born: { gte: "2021", lt: "2021-04" } });
-  await customer.count({ born: { gt: "2021-03-01", lte: new Date(0), startsWith: "20" } });
-  await customer.count(Object.assign(Object.create(null), { name: "Ann" }));
-  await db.transact((tx: Untyped) => tx.put(ann, { name: "Ann" }, { exported: true }));
-  await db.create({ kind: "customer", born: "2021-02-30", age: "7" }, { exported: true });
-  expect(warnings).toEqual([]);
-});
-
-test("strict accepts an unconverted value that is written back", async () => {
+test("a put without a kind keeps the kind, and only an explicit removal drops it", async () => {
   const { ann, customer, db } = await withAnn();
-  await customer.modify(ann, { age: "7", sizes: { shoe: "40" } });
-  db.adjust({ strict: true });
-  await customer.put(ann, { ...(await customer.get(ann)).attributes, name: "Anne" });
-  expect((await customer.get(ann)).attributes).toMatchObject({ name: "Anne", age: "7" });
-});
-
-test("a warning is repeated for another kind or attribute", async () => {
-  const { customer, order, warnings } = await open();
-  await customer.create({ born: "2021-02-30", visits: ["2021-02-30"] });
-  for (const kind of [customer, order, customer]) await kind.query({ filter: async () => true });
-  expect(warnings).toEqual(["impossible_date", "impossible_date", "async_filter", "async_filter"]);
-});
-
-test("a replica without a log emits a process warning", async () => {
-  const { customer } = await open({ log: undefined });
-  const emitted = once(process, "warning");
-  await customer.save({ email: "" });
-  expect((await emitted)[0]).toMatchObject({ code: "probable_mistake" });
-});
-
-test("options that resemble strict are still only ignored", async () => {
-  const { customer } = await open({ district: "north", script: "start" });
+  await db.transact((tx: Untyped) => tx.put(ann, { name: "Anne" }));
+  expect((await customer.get(ann)).attributes).toEqual({ name: "Anne" });
+  await db.modify(ann, { kind: undefined });
   expect(await customer.count()).toBe(0);
 });
 
-describe("strict does not judge", () => {
-  test("replicated changes, or the resolution of their conflict", async () => {
-    const { log, warnings } = recordingLog();
-    const nodes = await topology(["a", "b"], { kinds: kinds as never, attributes: {}, log });
-    const [lenient, strict] = nodes.map(({ replica }): Untyped => replica);
-    await lenient.kinds.customer.create({ email: "", age: "7" });
-    await strict.kinds.customer.create({ email: "", age: "8" });
-    warnings.length = 0;
-    strict.adjust({ strict: true });
+test("accepts the calls that only resemble a mistake", async () => {
+  const { ann, customer, db } = await withAnn();
+  await customer.save({ code: "", shop: "north" });
+  await customer.create({ email: "", born: "2024-02-29", visits: ["2021-02-28T23:30:00-05:00"] });
+  await customer.create(new CustomerForm({ shop: "north" }));
+  await customer.modify(ann, new CustomerForm({ name: "Anne" }));
+  await customer.modify(ann, { visits: { remove: ["2021-02-30"] } });
+  await customer.count({ born: { gte: "2021", lt: "2021-04" } });
+  await customer.count({ born: { gt: "2021-03-01", lte: new Date(0), startsWith: "20" } });
+  expect(await customer.count(Object.assign(Object.create(null), { name: "Anne" }))).toBe(1);
+  await db.create({ kind: "unknown", anything: 1 });
+});
+
+test("a stray value from an export can be edited, and an unconverted value can be written back", async () => {
+  const { customer, db } = await open();
+  const id = await db.create({ kind: "customer", age: "7", stray: 1 }, { exported: true, transform: "none" });
+  await db.modify(id, { stray: 2 });
+  await customer.put(id, { ...(await customer.get(id)).attributes, name: "Anne" });
+  expect((await db.get(id)).attributes).toEqual({ kind: "customer", name: "Anne", age: "7", stray: 2 });
+});
+
+describe("a kind", () => {
+  const partial = { kind: "product", attribute: "sku", rules: { type: "string" } };
+
+  test("that only an operator has declared is open, unless the node is strict", async () => {
+    const { db } = await open({ kinds: undefined, rules: "domain" });
+    await domainRules(db).state(partial);
+    await db.create({ kind: "product", sku: "T1", name: "Tea" });
+    db.adjust({ strict: true });
+    await expect(db.create({ kind: "product", name: "Rum" })).rejects.toMatchObject({ code: "invalid_change" });
+  });
+
+  test("that an application has declared is closed on every node, except to the attributes of other versions", async () => {
+    const storage = memoryStorage();
+    await (await open({ storage, kinds: { product: { name: {}, unit: {} } } })).db.close();
+    await (await open({ storage, kinds: { product: { name: {} } } })).db.close();
+    const { db } = await open({ storage, kinds: undefined, rules: "domain" });
+    await db.create({ kind: "product", name: "Tea", unit: "box" });
+    await expect(db.create({ kind: "product", nmae: "Rum" })).rejects.toThrow('Did you mean "name"?');
+  });
+});
+
+describe("values that were accepted earlier return through", () => {
+  const STRAY = [{ age: "7", stray: 1 }, { transform: "none" }];
+
+  test("replication", async () => {
+    const nodes = await topology(["a", "b"], { kinds: kinds as never, attributes: {} });
+    const [a, b] = nodes.map(({ replica }): Untyped => replica);
+    const id = await a.kinds.customer.create({});
+    await a.modify(id, ...STRAY);
     await heal(nodes);
-    const [{ id, resolutions }] = (await strict.conflicts()).conflicts;
-    await strict.resolveConflict(id, { action: resolutions[0] });
-    expect([(await strict.conflicts()).conflicts, warnings]).toEqual([[], []]);
-    expect(await strict.kinds.customer.count()).toBeGreaterThan(0);
+    expect((await b.get(id)).attributes).toMatchObject(STRAY[0] as object);
   });
 
   test("a revert or a restore", async () => {
     const { ann, customer, db } = await withAnn({ history: true });
-    await customer.modify(ann, { age: "7" });
+    await db.modify(ann, ...STRAY);
     const backup = [];
     for await (const bytes of db.backup()) backup.push(bytes.slice());
     const { transactionId } = await db.transact((tx: Untyped) => tx.put(ann, { name: "Anne" }));
-    db.adjust({ strict: true });
     await db.revert({ transactions: [transactionId] });
-    expect((await customer.get(ann)).attributes.age).toBe("7");
+    expect((await db.get(ann)).attributes).toMatchObject(STRAY[0] as object);
     await customer.delete(ann);
     await db.restore({ backup: ReadableStream.from(backup), discardLocalChanges: true });
-    expect((await customer.get(ann)).attributes.age).toBe("7");
+    expect((await db.get(ann)).attributes).toMatchObject(STRAY[0] as object);
   });
+});
 
-  test("a retention rule", async () => {
-    const rule = { by: "born", keepMs: 86_400_000, where: { visits: { gte: "05/01/2020" } } };
-    const { customer, db, warnings } = await open({ strict: true, retention: { customer: rule } });
-    await customer.create({ born: new Date("2001-01-01"), visits: [new Date("2001-01-01")] });
-    await db.runRetention({ includeRecent: true });
-    expect([await customer.count(), warnings]).toEqual([0, []]);
-  });
+test.for([US_DATE, new NameCondition()])("a retention rule with the condition %j deletes nothing", async (where) => {
+  const storage = memoryStorage();
+  const { customer, db } = await open({ storage });
+  await customer.create({ born: new Date("2001-01-01") });
+  await db.close();
+  const retention = {
+    customer: { by: "born", keepMs: 86_400_000, where: where === US_DATE ? { visits: US_DATE.born } : where },
+  };
+  const run = async () => (await open({ storage, retention })).db.runRetention({ includeRecent: true });
+  await expect(run()).rejects.toMatchObject({ code: "invalid_argument" });
 });
 
 describe("a default", () => {
+  const withTax = (storage: unknown, tax: object) =>
+    open({ storage, kinds: { order: { cents: { type: "integer" }, tax: { type: "integer", ...tax } } } });
+  const taxOf = async (order: Untyped, id: string) => (await order.get(id)).attributes.tax;
+
   test("cannot be a function", () => {
     const declare = () => defineKinds({ note: { on: { type: "date", default: () => new Date() } } });
     expect(declare).toThrow(expect.objectContaining({ code: "invalid_schema" }));
-    expect(declare).toThrow(/not stored.*createdAt/);
   });
 
-  test("is reported at the startup at which it changes, even with strict", async () => {
+  test("is stored by a creation, so that a new default applies only to new entries", async () => {
     const storage = memoryStorage();
-    const start = async (on: object) => {
-      const note = { on: { type: "date", ...on }, size: { type: "json", default: { a: 1 } } };
-      const { db, warnings } = await open({ storage, kinds: { note }, strict: true });
-      await db.kinds.note.create({});
-      await db.close();
-      return warnings;
-    };
-    expect(await start({})).toEqual([]);
-    expect(await start({ default: new Date(1) })).toEqual([]);
-    expect(await start({ default: new Date(1) })).toEqual([]);
-    expect(await start({ default: new Date(2) })).toEqual(["changed_default"]);
-    expect(await start({ default: new Date(2) })).toEqual([]);
+    const first = await withTax(storage, { default: 19 });
+    const id = await first.order.create({});
+    await first.db.close();
+    const { order } = await withTax(storage, { default: 21 });
+    expect([await taxOf(order, id), await taxOf(order, await order.create({}))]).toEqual([19, 21]);
+  });
+
+  test.for([{ default: 21 }, {}])("cannot become %j while an entry returns it without storing it", async (changed) => {
+    const storage = memoryStorage();
+    const first = await withTax(storage, {});
+    const id = await first.order.create({});
+    await first.db.close();
+    await (await withTax(storage, { default: 19 })).db.close();
+    await expect(withTax(storage, changed)).rejects.toMatchObject({ code: "invalid_schema", entry: id });
+
+    const daemon = await open({ storage, kinds: undefined, rules: "domain" });
+    const change = { kind: "order", attribute: "tax", rules: { default: undefined, ...changed } };
+    await expect(domainRules(daemon.db).state(change)).rejects.toMatchObject({ code: "invalid_schema" });
+    await daemon.db.close();
+
+    const again = await withTax(storage, { default: 19 });
+    await again.order.modifyAll({ tax: 19 }, { tax: 19 });
+    await again.db.close();
+    expect(await taxOf((await withTax(storage, changed)).order, id)).toBe(19);
+  });
+
+  test("loses to a value that another node has saved earlier under the same key, without a conflict", async () => {
+    const shop = { item: { sku: { type: "string", unique: true }, tax: { type: "integer", default: 19 } } };
+    const nodes = await topology(["a", "b"], { kinds: shop as never, attributes: {} });
+    const [a, b] = nodes.map(({ replica }): Untyped => replica);
+    const id = await a.kinds.item.save({ sku: "tea", tax: 7 });
+    await b.kinds.item.save({ sku: "tea" });
+    await heal(nodes);
+    for (const db of [a, b])
+      expect([await taxOf(db.kinds.item, id), (await db.conflicts()).conflicts]).toEqual([7, []]);
   });
 });
 
-test('uniqueConflict "all" causes one warning if a kind has a unique key, even with strict', async () => {
-  const warningsWith = async (options: object) => (await open({ strict: true, ...options })).warnings;
-  expect(await warningsWith({ uniqueConflict: "all" })).toEqual(["ignored_unique_conflict"]);
-  expect(await warningsWith({ uniqueConflict: "earliest" })).toEqual([]);
-  const withoutKeys = { kinds: { note: { text: { type: "string" } } }, attributes: { tag: { unique: true } } };
-  expect(await warningsWith({ uniqueConflict: "all", ...withoutKeys })).toEqual([]);
+describe("a validator", () => {
+  const openWith = async (value: object) => (await open({ kinds: { order: { value } } })).order;
+  const created = async (order: Untyped, given = {}) => (await order.get(await order.create(given))).attributes.value;
+
+  test.for<[string, object, unknown]>([
+    ["a default", { type: z.string().default("free") }, "free"],
+    ["a default in validate", { type: "string", validate: z.string().default("free") }, "free"],
+    ["a declared default too", { type: z.string().default("free"), default: "pro" }, "pro"],
+    ["no default", { type: z.string().optional() }, undefined],
+    ["a coercion to a string", { type: z.coerce.string() }, undefined],
+    ["a coercion to a number", { type: z.unknown().transform(Number) }, undefined],
+  ])("with %s gives a new entry the right value", async ([, rules, expected]) => {
+    expect(await created(await openWith(rules))).toBe(expected);
+  });
+
+  test("computes its default for each entry", async () => {
+    let count = 0;
+    const order = await openWith({ type: z.number().default(() => ++count), unique: true });
+    expect(await created(order)).toBeLessThan(await created(order));
+  });
+
+  test("in validate has its output stored and found, unless the output has another type", async () => {
+    const order = await openWith({ type: "string", validate: z.string().trim().toLowerCase(), unique: true });
+    expect(await created(order, { value: " Bob@X.org" })).toBe("bob@x.org");
+    expect(await order.count({ value: "BOB@x.org" })).toBe(1);
+    await expect(order.create({ value: "BOB@x.org" })).rejects.toMatchObject({ name: "ReplicaError" });
+    expect(await created(await openWith({ type: "string", validate: digits }), { value: "07" })).toBe("07");
+  });
 });

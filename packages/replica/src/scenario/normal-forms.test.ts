@@ -1,4 +1,4 @@
-// Every kind of condition matches an operand and its normal form, but not the output of any other transform.
+// Every kind of condition matches an operand and its normal form, and rejects the operand of any other transform.
 import { memoryStorage } from "@concordat/storage";
 import { expect, onTestFinished, test } from "vitest";
 import { z } from "zod";
@@ -34,9 +34,9 @@ const open = async () => {
   const db = await openReplica({ storage: memoryStorage(), kinds });
   onTestFinished(() => db.close());
   const { note, person } = db.kinds;
-  const ada = await person.create({ name: "Ada", email: "ada@x.org", price: 5, tip: 5, aliases: [{ text: "A" }] });
+  const ada = await person.create({ name: "Ada", email: "ada@x.org", aliases: [{ text: "A" }] });
   const born = new Date("1990-03-01");
-  await person.create({ name: "Bob", email: "Bob@X.org", price: 7, friend: ada, born, phones: { home: "AB" } });
+  await person.create({ name: "Bob", email: "Bob@X.org", friend: ada, born, phones: { home: "AB" } });
   await note.create({ name: "Note", email: "bob@x.org" });
   return { db, person, ada };
 };
@@ -49,11 +49,6 @@ test.for<[object, string[]]>([
   [{ email: { ne: "Bob@X.org" } }, ["Ada"]],
   [{ aliases: { in: [{ text: "A" }] } }, ["Ada"]],
   [{ friend: { where: { email: "ADA@x.org" } } }, ["Bob"]],
-  [{ price: { in: [5, 700] } }, ["Bob"]],
-  [{ email: "Bob@X.org", price: 700 }, ["Bob"]],
-  [{ email: "Bob@X.org", price: { in: [700] } }, ["Bob"]],
-  [{ or: [{ price: 5 }, { tip: 5 }] }, []],
-  [{ tip: { ne: 5 } }, ["Ada", "Bob"]],
 ])("queries, live queries and bulk writes agree on %j", async ([given, names]) => {
   const where = given as never;
   const { db, person } = await open();
@@ -66,14 +61,13 @@ test.for<[object, string[]]>([
   expect(await person.count({ name: "Found" })).toBe(0);
 });
 
-test.for([{ price: 5 }, { price: { in: [5] } }, { friend: { where: { price: 5 } } }])(
-  "only a one-time query falls back to the output of another transform: %j",
+test.for([{ price: 5 }, { price: { in: [5] } }, { tip: { ne: 5 } }, { friend: { where: { price: 5 } } }])(
+  "a condition on a validator that converts units is rejected: %j",
   async (given) => {
     const where = given as never;
     const { person } = await open();
-    expect(await person.count(where)).toBe(1);
-    expect(namesOf(await firstOf(person.live({ where })))).toEqual([]);
-    expect((await firstOf(person.liveTotals({ where })))[0]?.count).toBe(0);
+    const calls = [() => person.count(where), () => person.deleteAll(where), () => firstOf(person.live({ where }))];
+    for (const call of calls) await expect((async () => call())()).rejects.toMatchObject({ code: "invalid_argument" });
   },
 );
 
@@ -103,7 +97,6 @@ test("a filter matches the normal form by the rules of each entry's kind", async
     [eq("friend", ada.toUpperCase()), ["Bob"]],
     [{ kind: "reference", name: "friend", target: eq("email", "ADA@x.org") }, ["Bob"]],
     [{ kind: "and", parts: [eq("kind", "person"), { kind: "not", part: eq("email", "Bob@X.org") }] }, ["Ada"]],
-    [eq("price", 5), []],
   ];
   for (const kind of ["person", undefined])
     for (const [condition, names] of cases) {

@@ -68,12 +68,10 @@ describe("a condition", () => {
     await expect(shop.transact((tx) => tx.kinds.order.first({ where: given }))).rejects.toMatchObject(refusal);
   });
 
-  test("a condition of the wrong type is rejected unless it matches values that were stored under an older schema", async () => {
+  test("a condition of the wrong type is rejected, even if an older schema has stored such a value", async () => {
     const replica: Replica = await openReplica({ storage: memoryStorage(), attributes: { number: { index: true } } });
-    const uuid = await replica.create({ number: "7" });
+    await replica.create({ number: "7" });
     await replica.setSchema({ number: { type: "integer", index: true } });
-    expect((await replica.query({ where: { number: "7" } })).entries).toHaveLength(1);
-    await replica.modify(uuid, { number: 7 });
     await expect(replica.query({ where: { number: "7" } })).rejects.toMatchObject(invalid(/"number".*an integer/));
     await expect(replica.count({ number: "7" })).rejects.toMatchObject(invalid(/"number".*an integer/));
     await replica.close();

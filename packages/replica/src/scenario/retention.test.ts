@@ -6,11 +6,13 @@ import {
   type ArchiveRow,
   connect,
   defineKinds,
+  domainRules,
   openReplica,
   type ReplicaOptions,
   type RetentionRule,
   setRetention,
 } from "../index.js";
+import { internalsOf } from "../internals/internals-of.js";
 import { inPieces } from "../testing/backups.js";
 import { manualClock } from "../testing/manual-clock.js";
 
@@ -62,7 +64,7 @@ describe("a pass", () => {
   it("archives and deletes the due entries with their children", async () => {
     const { after, db, orders, rows, sell } = await start({ where: { note: { ne: "open" } } });
     const [order, open] = [await sell(), await sell()];
-    await db.modify(order, { note: "paid", extra: 2n ** 63n });
+    await db.modify(order, { note: "paid", extra: 2n ** 63n }, { transform: "none" });
     await db.modify(open, { note: "open" });
     const line = await db.kinds.line.create({ order });
     await sell(-5);
@@ -73,6 +75,45 @@ describe("a pass", () => {
       { uuid: line, kind: "line", date: rows[0]?.date },
     ]);
     expect([await orders(), await db.kinds.line.count()]).toEqual([3, 0]);
+  });
+
+  it("stops without deleting once the schema gives its filter's attribute another type", async () => {
+    const condition = { kind: "compare", name: "hold", operator: "eq", operand: "true" };
+    const retention = { order: { by: "at", keepMs: DAY, condition: { kind: "not", part: condition } } } as never;
+    const db = await openReplica({ storage: memoryStorage(), rules: "domain", retention });
+    onTestFinished(() => db.close());
+    await domainRules(db).state({ kind: "order", attribute: "at", rules: { type: "date", ordered: true } });
+    await domainRules(db).state({ kind: "order", attribute: "hold", rules: { type: "boolean" } });
+    await db.create({ kind: "order", at: "2001-01-01", hold: true });
+    await expect(db.runRetention({ includeRecent: true })).rejects.toThrow('"hold"');
+    expect([await db.count(), db.status().retention]).toMatchObject([1, [{ state: "failed" }]]);
+  });
+
+  it("stops a rule without an archive while another member archives the kind or its children", async () => {
+    const { db, orders, sell } = await start({ archive: undefined } as never);
+    await sell(20);
+    for (const kind of ["order", "line"]) {
+      internalsOf(db as never).retention.listForeignRules = () => [{ kind, origin: "repl://hq", archives: true }];
+      await expect(db.runRetention({ includeRecent: true })).rejects.toThrow("repl://hq archives");
+    }
+    expect(await orders()).toBe(1);
+    internalsOf(db as never).retention.listForeignRules = () => [{ kind: "order", origin: "repl://hq" }];
+    await db.runRetention({ includeRecent: true });
+    expect(await orders()).toBe(0);
+  });
+
+  it("keeps the creation time of a restored entry, but counts its age from the restore", async () => {
+    const { after, db, orders, sell } = await start({}, { history: true });
+    const order = await sell();
+    const { createdAt } = (await db.get(order)) ?? {};
+    const { transactionId = order } = await db.transact((tx) => tx.delete(order));
+    await after(5 * DAY);
+    const { ts } = createdAt ?? { ts: 0 };
+    await db.revert({ transactions: [transactionId] });
+    for (const entry of [await db.get(order), await db.kinds.order.get(order), ...(await db.list()).entries])
+      expect([entry?.createdAt, (entry?.restoredAt?.ts ?? 0) > ts]).toEqual([createdAt, true]);
+    await after(6 * DAY);
+    expect(await orders()).toBe(1);
   });
 
   it("counts from the end of a day, and ignores defaults", async () => {

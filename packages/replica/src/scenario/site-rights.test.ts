@@ -239,7 +239,7 @@ describe("a site cannot move entries from other areas into its own", () => {
     const { hq, north, sync } = await openShops({ kinds });
     const [left, own] = [await at(north).folder.create({}), await at(north).folder.create({})];
     await sync();
-    await hq.replica.modify(left, { area: "south", secret: "for south" });
+    await hq.replica.modify(left, { area: "south", secret: "for south" }, { transform: "none" });
     await at(north).folder.modify(left, { parent: own });
     await sync();
     expect(await waitingAt(hq)).toMatchObject([{ uuid: left }]);

@@ -76,7 +76,7 @@ test("sorted queries and counts inside a transaction include the transaction's o
     await order.create({ shop: "a", cents: 2 });
     await order.create({ cents: 3 });
     const page = await order.query({ orderBy: ["shop", "cents"], reverse: true, limit: 1, total: true });
-    expect([page.entries[0]?.attributes.cents, page.total]).toEqual([2, 2]);
+    expect([page.entries[0]?.attributes.cents, page.total]).toEqual([2, 3]);
   });
 });
 

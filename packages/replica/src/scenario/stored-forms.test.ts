@@ -5,7 +5,7 @@ import { describe, expect, onTestFinished, test } from "vitest";
 import { z } from "zod";
 import { openReplica } from "../index.js";
 
-const cents = z.number().transform((euros) => euros * 100);
+const cents = z.number().transform(Math.round);
 const line = z.object({ name: z.string().trim(), price: cents, quantity: z.number().default(1) });
 
 const kinds = {
@@ -31,7 +31,7 @@ const open = async () => {
 };
 
 describe("a map", () => {
-  const given = { name: " Tea ", price: 4, isFree: true };
+  const given = { name: " Tea ", price: 400.2, isFree: true };
   const stored = { name: "Tea", price: 400, quantity: 1 };
 
   test("stores the validator's output for each whole value", async () => {
@@ -72,12 +72,9 @@ describe("a map", () => {
 describe("values that are already stored", () => {
   const first = { name: " Tea ", price: 480, quantity: 2 };
   const given = { email: " A@b.c", price: 480, tip: 480, first, lines: { a: first }, prices: [480] };
-  const trimmed = { ...first, name: "Tea" };
 
-  test.for([
-    ["idempotent", { ...given, email: "a@b.c", first: trimmed, lines: { a: trimmed } }],
-    ["none", given],
-  ] as const)("are not transformed again with transform: %s", async ([transform, expected]) => {
+  test('are not transformed with transform: "none"', async () => {
+    const transform = "none";
     const { db, basket, read } = await open();
     const [put, modified] = [await basket.create({}), await basket.create({})];
     const { result: created } = await db.transact(async (tx) => {
@@ -85,12 +82,12 @@ describe("values that are already stored", () => {
       await tx.modify(modified, given, { transform });
       return tx.create({ kind: "basket", ...given }, { transform });
     });
-    for (const id of [put, modified, created]) expect(await read(id)).toEqual(expected);
+    for (const id of [put, modified, created]) expect(await read(id)).toEqual(given);
     await expect(db.modify(put, { price: "4" }, { transform })).rejects.toMatchObject({ code: "entry_invalid" });
   });
 });
 
-test("a validator does not fill in an omitted attribute, and receives dates as strings", async () => {
+test("a validator fills in an omitted attribute only in a new entry, and receives dates as strings", async () => {
   const visit = {
     note: { type: z.string().default("none") },
     plan: { type: z.enum(["free", "pro"]), required: true },
@@ -106,14 +103,18 @@ test("a validator does not fill in an omitted attribute, and receives dates as s
   expect((await db.kinds.visit.get(id))?.attributes).toEqual({});
   const at = new Date(0);
   const valid = { kind: "visit", plan: "pro", asText: { at } };
-  expect((await db.get(await db.create(valid)))?.attributes).toEqual({ ...valid, asText: { at: at.toISOString() } });
+  expect((await db.get(await db.create(valid)))?.attributes).toEqual({
+    ...valid,
+    note: "none",
+    asText: { at: at.toISOString() },
+  });
   await expect(db.create({ ...valid, asDate: { at } })).rejects.toMatchObject({ code: "entry_invalid" });
 });
 
 describe("a write with seen", () => {
   test.for<[string, unknown]>([
     ["email", " A@b.c"],
-    ["price", 7],
+    ["price", 7.2],
     ["due", "2026-03-01T09:00:00Z"],
     ["owner", "3F2504E0-4F89-41D3-9A0C-0305E82C3301"],
     ["first", { name: " Tea ", price: 4 }],
@@ -130,7 +131,7 @@ describe("a write with seen", () => {
 
   test("can deliver an edit of one member twice", async () => {
     const { basket, read } = await open();
-    const id = await basket.create({ first: { name: "Tea", price: 4 } });
+    const id = await basket.create({ first: { name: "Tea", price: 400 } });
     const seen = { first: { name: "Tea", price: 400, quantity: 1 } };
     for (const _ of [1, 2]) await basket.modify(id, { first: { ...seen.first, name: " Cake " } }, { seen });
     expect((await read(id))?.first).toEqual({ ...seen.first, name: "Cake" });
@@ -138,11 +139,11 @@ describe("a write with seen", () => {
 
   test("may follow the same client's write, but not another value", async () => {
     const { basket, read } = await open();
-    const id = await basket.create({ email: "A@b.c", price: 5 });
+    const id = await basket.create({ email: "A@b.c", price: 5.2 });
     await basket.modify(id, { email: "D@e.f" }, { seen: { email: "A@b.c" } });
     expect((await read(id))?.email).toBe("d@e.f");
     const conflict = { code: "version_mismatch" };
     await expect(basket.modify(id, { email: "G@h.i" }, { seen: { email: "A@b.c" } })).rejects.toMatchObject(conflict);
-    await expect(basket.modify(id, { price: 7 }, { seen: { price: 5 } })).rejects.toMatchObject(conflict);
+    await expect(basket.modify(id, { price: 7 }, { seen: { price: 5.2 } })).rejects.toMatchObject(conflict);
   });
 });

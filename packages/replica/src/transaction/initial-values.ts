@@ -1,17 +1,25 @@
 import {
   type AttributeState,
   type ChangeId,
+  DEFAULT_MICROS,
   type EntryState,
   type LiveEntry,
   parseUuid,
   writtenRegister,
 } from "@concordat/crdt";
 import { encodeValue } from "@concordat/protocol";
+import { ofAttribute } from "../api/arguments.js";
 import type { Attributes } from "../api/entry.js";
-import { KIND, kindNamed } from "../api/entry-kinds.js";
+import { type EntryKind, KIND, kindNamed } from "../api/entry-kinds.js";
+import { AREA } from "../api/site.js";
+import { isTransforming } from "../api/stored-change.js";
+import { validatorDefaultOf } from "../api/validator-default.js";
 import { parentRuleFor } from "../areas/parents.js";
 import { placementOf } from "../database/area.js";
+import type { Constraints } from "../database/constraint-index.js";
 import type { Database } from "../database/database.js";
+import { kindOfEntry } from "../merge-type/visible-value.js";
+import { cachedByPair } from "../runtime/cached-by-pair.js";
 import { currentIn, type FamilyTransaction } from "./family-writes.js";
 import type { TransactionCalls } from "./transaction-calls.js";
 
@@ -27,6 +35,44 @@ export const withInitialValues = (database: Database, entry: LiveEntry, kind: un
   }
   return attributes ? { ...entry, attributes } : entry;
 };
+
+interface Creation {
+  readonly constraints: Constraints;
+  readonly changeId: ChangeId;
+  readonly area: string | undefined;
+}
+
+/**
+ * Returns the new `entry` with its defaults stored, so that a later change of a default does not change the entry. A
+ * default has the earliest timestamp, and so loses to any value that another node has written under the same UUID.
+ */
+export const withDefaults = (entry: LiveEntry, { area = AREA, changeId, constraints }: Creation): LiveEntry => {
+  const kind = constraints.entryKinds ? kindOfEntry(entry.attributes, constraints) : constraints.declared.every;
+  let attributes: Map<string, AttributeState> | undefined;
+  for (const { attribute, bytes, isClaimed } of defaultsOf(constraints, kind)) {
+    const { name, stored } = attribute;
+    // A stored area would send the entry to a site. That is the job of `initial`.
+    if (entry.attributes.has(stored) || (bytes && stored === area)) continue;
+    const supplied = bytes ? undefined : ofAttribute(name, () => validatorDefaultOf(attribute));
+    const value = supplied === undefined ? bytes : encodeValue(supplied);
+    if (value === undefined) continue;
+    // With the earliest timestamp, a unique value would win against every earlier holder.
+    const at = isClaimed || stored === area ? changeId : { ...changeId, ts: DEFAULT_MICROS };
+    attributes ??= new Map(entry.attributes);
+    attributes.set(stored, { register: writtenRegister(undefined, at, value) });
+  }
+  return attributes ? { ...entry, attributes } : entry;
+};
+
+/** Lists the registers that have or may have a default. The default of any other merge type is always empty. */
+const defaultsOf = /* @__PURE__ */ cachedByPair(({ schema }: Constraints, kind: EntryKind | undefined) =>
+  [...(kind?.attributes.values() ?? [])].flatMap((attribute) => {
+    const { default: declared, rules, stored } = attribute;
+    if ((rules.merge ?? "register") !== "register" || (declared === undefined && !isTransforming(rules))) return [];
+    const isClaimed = [rules, schema[stored]].some((one) => one?.unique || one?.uniqueWith);
+    return [{ attribute, bytes: declared === undefined ? undefined : encodeValue(declared), isClaimed }];
+  }),
+);
 
 /**
  * Returns the attributes that a new entry would have if it were created with `given`: with its initial values, and in

@@ -6,10 +6,10 @@ const kinds = { invoice: { status: { type: "string" } }, payment: { cents: { typ
 
 type Call = (tx: KindTransaction<typeof kinds>, invoice: Uuid) => Promise<unknown>;
 
-const open = async (strict = false) => {
+const open = async () => {
   const warn = vi.fn();
   const log = { debug() {}, info() {}, warn, error() {} };
-  const db = await openReplica({ storage: memoryStorage(), kinds, strict, log });
+  const db = await openReplica({ storage: memoryStorage(), kinds, log });
   onTestFinished(() => db.close());
   const invoice = await db.kinds.invoice.create({ status: "paid" });
   const pay = (call: Call, handle: (failing: Promise<unknown>) => unknown = () => undefined) =>
@@ -18,20 +18,6 @@ const open = async (strict = false) => {
       await tx.kinds.payment.create({});
     });
   return { db, invoice, pay, warn };
-};
-
-/** Collects the unhandled rejections of one test, which the test runner would otherwise report. */
-const collectRejections = (): unknown[] => {
-  const [listeners, rejections]: [NodeJS.UnhandledRejectionListener[], unknown[]] = [
-    process.listeners("unhandledRejection"),
-    [],
-  ];
-  process.removeAllListeners("unhandledRejection").on("unhandledRejection", (error) => rejections.push(error));
-  onTestFinished(() => {
-    process.removeAllListeners("unhandledRejection");
-    for (const listener of listeners) process.on("unhandledRejection", listener);
-  });
-  return rejections;
 };
 
 const condition: Call = (tx, id) => tx.kinds.invoice.expect(id, { status: "open" });
@@ -49,27 +35,15 @@ describe("a failed call that is not awaited", () => {
     expect(await db.kinds.payment.count()).toBe(0);
   });
 
-  test.for(WRITES)("rolls back under strict: %s", async ([, call]) => {
-    const { db, pay } = await open(true);
+  test.for(WRITES)("rolls back if it is a write: %s", async ([, call]) => {
+    const { db, pay } = await open();
     await expect(pay(call)).rejects.toMatchObject({ name: "ReplicaError" });
     expect(await db.kinds.payment.count()).toBe(0);
-  });
-
-  test.for(WRITES)("otherwise commits, warns once, and is an unhandled rejection: %s", async ([name, call]) => {
-    const rejections = collectRejections();
-    const { db, pay, warn } = await open();
-    await pay(call);
-    await pay(call);
-    expect(await db.kinds.payment.count()).toBe(2);
-    expect(warn.mock.calls).toEqual([
-      ["probable_mistake", expect.stringContaining(name), expect.objectContaining({ mistake: "unawaited_failure" })],
-    ]);
-    await expect.poll(() => rejections.length).toBe(2);
   });
 });
 
 test.for([["expect", condition] as const, ...WRITES])("a handled failure of %s is no mistake", async ([, call]) => {
-  const { db, pay, warn } = await open(true);
+  const { db, pay, warn } = await open();
   await pay(call, (failing) => failing.finally(() => undefined).catch(() => undefined));
   await pay(call, (failing) => Promise.allSettled([failing]));
   expect([await db.kinds.payment.count(), warn.mock.calls]).toEqual([2, []]);

@@ -42,12 +42,12 @@ export const entryToWrite = async (
 };
 
 /**
- * Stops reporting probable mistakes for the rest of a transaction. Use it for writes that the caller cannot correct,
+ * Clears `isJudged` for the rest of a transaction. Use it for writes that the caller cannot correct,
  * such as a client's queued transaction or an undo.
  */
-export const ignoreMistakes = (transaction: Transaction): void => {
+export const skipJudging = (transaction: Transaction): void => {
   const own = findTransaction(transaction);
-  if (own) own.mistakes = undefined;
+  if (own) own.isJudged = false;
 };
 
 /** Prefetches entries in one read for later operations of `transaction`. This is only an optimization. */

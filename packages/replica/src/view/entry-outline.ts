@@ -1,4 +1,4 @@
-import type { EntryState, Uuid, Value } from "@concordat/crdt";
+import { DEFAULT_MICROS, type EntryState, type Uuid, type Value } from "@concordat/crdt";
 import type { Attributes, Entry } from "../api/entry.js";
 import { KIND } from "../api/entry-kinds.js";
 import type { DeclaredMerges } from "../database/constraint-index.js";
@@ -12,6 +12,8 @@ export interface EntryOutline {
   readonly attributes: Attributes;
   /** Returns the complete view of the same state. The first call builds it. */
   view(): Entry;
+  /** Returns whether an attribute still has the default that the entry was created with. */
+  hasDefault(stored: string): boolean;
 }
 
 /** Returns the outline of an entry, or `undefined` if the entry is missing or deleted. */
@@ -31,12 +33,14 @@ export const entryOutline = (
     built ??= entryView(state, merges);
     return built;
   };
-  return { uuid: state.uuid, attributes, view };
+  const hasDefault = (stored: string): boolean =>
+    state.attributes.get(stored)?.register?.changeId.ts === DEFAULT_MICROS;
+  return { uuid: state.uuid, attributes, view, hasDefault };
 };
 
 /** Returns the outline that an entry will have after a move. `area` contains only the area attribute. */
-export const movedOutline = ({ attributes, uuid, view }: EntryOutline, area: Attributes): EntryOutline => ({
-  uuid,
+export const movedOutline = ({ attributes, view, ...outline }: EntryOutline, area: Attributes): EntryOutline => ({
+  ...outline,
   attributes: { ...attributes, ...area },
   view: () => ({ ...view(), attributes: { ...view().attributes, ...area } }),
 });

@@ -5,6 +5,7 @@ import {
   deletedAtOf,
   type EntryState,
   elementBytes,
+  LINE,
   type LiveEntry,
   newestChangeOf,
   newestChangeOfEntry,
@@ -20,6 +21,7 @@ import { isDefinedKind } from "../api/merge-kind.js";
 import type { AttributeSchema } from "../api/schema.js";
 import { type Mask, maskedAttributes, NO_MASK } from "../constraint/mask.js";
 import type { DeclaredMerges } from "../database/constraint-index.js";
+import { firstCreationOf } from "../database/line-note.js";
 import { type SoleType, soleTypeOf } from "../merge-type/sole-type.js";
 import { isAlone, visibleState } from "../merge-type/visible-state.js";
 import { mergeInEntry, setOwn, stateFor, unreadView, visibleValue } from "../merge-type/visible-value.js";
@@ -29,11 +31,13 @@ import { type NewestMatching, SEVERAL_VALUES } from "./several-values.js";
 
 export const entryView = (state: LiveEntry, merges: DeclaredMerges, mask: Mask = NO_MASK): Entry => {
   const content = contentView(maskedAttributes(state.attributes, mask, merges), merges);
+  const original = state.attributes.has(LINE) ? firstCreationOf(state) : undefined;
   const view: Entry = {
     uuid: state.uuid,
     ...content,
     // In a transaction, the change IDs belong to states that are yet to be stored.
-    createdAt: { ...state.createdAt },
+    createdAt: { ...(original ?? state.createdAt) },
+    ...(original && { restoredAt: { ...state.createdAt } }),
     modifiedAt: { ...newestChangeOfEntry(withoutMarks(state) ?? state) },
     conflictOf: state.conflictOf,
     version: entryVersion(state, withheldVersion(mask, content)),

@@ -45,7 +45,13 @@ export const contentProblem = (
       restampedAs !== undefined && !history.restamps.mayRepeat(uuid) && claims(ruv, { server: restampedAs, ts: 1 }),
     isPurged: ({ server, ts }) => (ruv.get(server)?.purged ?? 0) >= ts,
   };
-  const expected = { uuid, creations: history.creationsOf(uuid), first: entry?.createdAt, history, claimed };
+  const expected = {
+    uuid,
+    creations: history.creationsOf(uuid),
+    first: entry?.restoredAt ?? entry?.createdAt,
+    history,
+    claimed,
+  };
   const why = entry ? whyNotLive(entry, expected) : whyNotMissing(expected);
   return why && `entry ${uuid} ${why}`;
 };
@@ -86,7 +92,7 @@ const whyNotMissing = (expected: Expected): string | undefined => {
 
 const whyNotLive = (entry: Entry, expected: Expected): string | undefined => {
   const { creations, history, uuid } = expected;
-  const creation = nameOfCreation({ uuid: entry.uuid, ...entry.createdAt });
+  const creation = nameOfCreation({ uuid: entry.uuid, ...(entry.restoredAt ?? entry.createdAt) });
   const isRecorded = history.creations.has(creation);
   const exemption =
     entryExemption(history, uuid, creations) ?? (isRecorded ? undefined : entryExemption(history, uuid, []));

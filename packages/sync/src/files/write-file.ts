@@ -1,6 +1,6 @@
 import { type FileAnswer, OPAQUE_TYPE } from "@concordat/client/internal";
 import { actingAs, type ChangeId, type Entry, type Transaction } from "@concordat/replica";
-import { ignoreMistakes, lastChangeOf, recordFirstCommit } from "@concordat/replica/internal";
+import { lastChangeOf, recordFirstCommit, skipJudging } from "@concordat/replica/internal";
 import type { AbortScope } from "@concordat/replica/portable";
 import { FILE_BYTES_MAX, type StoredFile } from "@concordat/replica/portable/internal";
 import { decodeToken, restate, tokenOfChange, wasRolledBack } from "@concordat/replica/sync";
@@ -110,7 +110,7 @@ const commitFile = async (
     const { changeId, result: warning } = await actingAs(context.replica, `user ${rights.user}`).transact(
       async (transaction) => {
         context.expectSameDatabase();
-        ignoreMistakes(transaction);
+        skipJudging(transaction);
         const found = findFile(await transaction.get(uuid), asked, rights);
         const past = await readUploadPast(transaction, rights.user, asked);
         const { action, isInDoubt } = planUpload(found, { ...asked, written }, rights, past);

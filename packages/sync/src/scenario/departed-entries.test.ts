@@ -1,6 +1,6 @@
 // Tests the writes that a user still has in progress when their entry leaves the device.
 import { defineKinds, type KindReplica, type Uuid } from "@concordat/replica";
-import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { describe, expect, onTestFinished, test } from "vitest";
 import { jpeg } from "../testing/photo-world.js";
 import { Device, SyncWorld } from "../testing/sync-world.js";
 
@@ -34,7 +34,7 @@ const open = async () => {
   const device = new Device(world, "ann");
   const fetch: Device["fetch"] = (url, init) =>
     node.handle(new Request(url, { ...init, headers: { ...init.headers, "x-session": "ann" } }));
-  const openTab = () => device.openTab({ kinds, fetch, strict: true });
+  const openTab = () => device.openTab({ kinds, fetch });
   const db = await openTab();
   await db.sync();
   const createPhoto = async (inArea = "south") => {
@@ -169,8 +169,6 @@ describe("a retry after a version_mismatch", () => {
     await server().photo.modify(photo, { image: { name: "", type: "image/png", bytes: Buffer.from("theirs") } });
     subscribed.clear();
     await db.sync();
-    const warn = vi.spyOn(console, "warn").mockImplementation(() => undefined);
-    onTestFinished(() => warn.mockRestore());
     const retry = async (): Promise<unknown> => {
       await db.retry(db.status().rejected[0]?.id ?? "");
       await db.sync();
@@ -180,33 +178,15 @@ describe("a retry after a version_mismatch", () => {
       subscribed.add(job);
       return db.sync();
     };
-    return { db, openJob, retry, warn };
+    return { openJob, retry };
   };
 
   describe.for(Object.entries(WRITES))("of the user's %s", ([, write]) => {
-    test.for(Object.entries(DEPARTING))("in %s warns, even with strict, and keeps the item", async ([, inArea]) => {
-      const { db, openJob, retry, warn } = await reject(write, inArea);
-      const entry = db.status().rejected[0]?.entry ?? "an entry";
+    test.for(Object.entries(DEPARTING))("in %s keeps the item until the entry is on the device", async ([, inArea]) => {
+      const { openJob, retry } = await reject(write, inArea);
       expect(await retry()).toEqual(["version_mismatch"]);
-      expect(warn.mock.calls).toEqual([[expect.stringContaining(entry)]]);
       await openJob();
       expect(await retry()).toEqual([]);
     });
-
-    test("does not warn once the entry is on the device", async () => {
-      const { openJob, retry, warn } = await reject(write, "south");
-      await openJob();
-      expect([await retry(), warn.mock.calls]).toEqual([[], []]);
-    });
-  });
-
-  test("does not advise opening an entry whose condition has failed", async () => {
-    const write: Write = (db, { job }) =>
-      db.transact(async (tx) => {
-        await tx.kinds.job.expect(job, { report: undefined });
-        await tx.kinds.photo.create({ job });
-      });
-    const { retry, warn } = await reject(write, "south");
-    expect([await retry(), warn.mock.calls]).toEqual([["version_mismatch"], []]);
   });
 });

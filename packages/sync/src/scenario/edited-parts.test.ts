@@ -2,20 +2,15 @@
 import type { Client } from "@concordat/client";
 import type { KindReplica, Kinds } from "@concordat/replica";
 import * as v from "valibot";
-import { expect, onTestFinished, test, vi } from "vitest";
+import { expect, test } from "vitest";
 import { KINDS } from "../testing/board-kinds.js";
 import { oneDevice } from "../testing/one-device.js";
 
-const cents = v.pipe(
-  v.number(),
-  v.transform((euros) => euros * 100),
-);
+const cents = v.pipe(v.number(), v.transform(Math.round));
 const offer = v.object({ label: v.string(), size: v.optional(v.number()), price: cents });
 
 /** Opens a node and a page with one further attribute, `value`, and stores `first` in it. */
 const open = async (onNode: object, first: unknown, onPage = onNode) => {
-  const warn = vi.spyOn(console, "warn").mockReturnValue();
-  onTestFinished(() => warn.mockRestore());
   const kindsWith = (value: object) => ({ ...KINDS, task: { ...KINDS.task, value } });
   const { device, id, node } = await oneDevice(1, { replica: { kinds: kindsWith(onNode) } });
   const db = (await device.openTab({ kinds: kindsWith(onPage) })) as unknown as Client<typeof KINDS>;
@@ -50,16 +45,15 @@ test("an older page can edit an object that has a newer value in another member"
   expect(await synced()).toEqual({ state: "new", count: 2 });
 });
 
-test("a page can set an optional member of old settings with a fallback, but cannot store an invalid value", async () => {
+test("a page can complete old settings with a fallback, but an edit that the fallback would erase is rejected", async () => {
   const members = { size: v.pipe(v.number(), v.minValue(8)), nickname: v.optional(v.string()), language: v.string() };
   const type = v.fallback(v.object(members), { size: 12, language: "en" });
   const { db, id, node, synced, write } = await open({ type }, { size: 9, language: "de" });
   await node.modify(id, { value: { size: 16 } } as never, { transform: "none" });
   await db.sync();
-  await write(db, { size: 18, nickname: "Ann" });
-  expect(await synced()).toEqual({ size: 18, nickname: "Ann" });
-  await write(db, { size: 1, nickname: "Ann" });
-  expect(await synced()).toHaveProperty("size", 12);
+  await expect(write(db, { size: 18, nickname: "Ann" })).rejects.toMatchObject({ code: "invalid_change" });
+  await write(db, { size: 18, language: "de" });
+  expect(await synced()).toEqual({ size: 18, language: "de" });
 });
 
 const quantity = v.pipe(v.number(), v.minValue(1));
@@ -134,7 +128,7 @@ test.for<[string, object, unknown, unknown]>([
 
 test("a page without the validator can expect and overwrite its own edit of a stored object", async () => {
   const type = v.object({ label: v.pipe(v.string(), v.trim()), price: cents });
-  const { db, id, synced, write } = await open({ type }, { label: "Old", price: 4 }, { type: "json" });
+  const { db, id, synced, write } = await open({ type }, { label: "Old", price: 400 }, { type: "json" });
   await write(db, { label: " First", price: 400 });
   await db.transact(async (tx) => {
     await tx.kinds.task.expect(id, { value: { label: " First", price: 400 } } as never);
@@ -144,7 +138,7 @@ test("a page without the validator can expect and overwrite its own edit of a st
 });
 
 test("the same edit of a stored object by somebody else is no conflict", async () => {
-  const { db, node, write } = await open({ type: offer }, { label: "Old", price: 4 });
+  const { db, node, write } = await open({ type: offer }, { label: "Old", price: 400 });
   for (const writer of [db, node]) await write(writer, { label: "New", price: 400 });
   await db.sync();
   expect(db.status().rejected).toEqual([]);
@@ -156,33 +150,33 @@ const SHAPES: [string, object, (value: object) => unknown][] = [
   ["an array", { type: v.array(offer) }, (value) => [{ label: "Free", price: 0 }, value]],
 ];
 
-test.for(SHAPES)("a retry does not convert an untouched member in %s again", async ([name, rules, wrap]) => {
-  const { db, node, rejectedId, synced, write } = await open(rules, wrap({ label: "Old", size: 1, price: 4 }));
-  await write(db, wrap({ label: "Mine", size: 1, price: 400 }));
-  // An element of an array is recognized by its other members.
-  await write(node, wrap({ label: "Old", size: name === "an array" ? 1 : 2, price: 5 }));
+test.for(SHAPES)("a retry writes the user's value in %s, transformed", async ([, rules, wrap]) => {
+  const { db, node, rejectedId, synced, write } = await open(rules, wrap({ label: "Old", price: 400 }));
+  await write(db, wrap({ label: "Mine", price: 400.2 }));
+  await write(node, wrap({ label: "Old", price: 500 }));
   await db.sync();
   await db.retry(rejectedId());
-  expect(await synced()).toEqual(wrap({ label: "Mine", size: 1, price: 500 }));
+  expect(await synced()).toEqual(wrap({ label: "Mine", price: 400 }));
 });
 
-test.for(SHAPES)("an amendment does not convert the retried input in %s twice", async ([, rules, wrap]) => {
-  const { db, node, rejectedId, synced, write } = await open(rules, wrap({ label: "Old", price: 4 }));
-  await write(db, wrap({ label: "Old", price: 6 }));
+test.for(SHAPES)("an amendment replaces the retried input in %s", async ([, rules, wrap]) => {
+  const { db, node, rejectedId, synced, write } = await open(rules, wrap({ label: "Old", price: 400 }));
+  await write(db, wrap({ label: "Old", price: 600.2 }));
   await write(node, wrap({ label: "Theirs", price: 400 }));
   await db.sync();
   await db.retry(rejectedId(), (tx) => write(tx, wrap({ label: "Both", price: 600 })));
   expect(await synced()).toEqual(wrap({ label: "Both", price: 600 }));
 });
 
-test("a retry needs new input for a converted member that somebody else has removed", async () => {
-  const { db, node, rejectedId, synced, write } = await open({ type: offer }, { label: "Old", price: 4 });
-  await write(db, { label: "Mine", price: 400 });
-  await write(node, undefined);
-  await db.sync();
-  await expect(db.retry(rejectedId())).rejects.toMatchObject({ code: "version_mismatch", attribute: "value" });
-  await db.retry(rejectedId(), (tx) => write(tx, { label: "Mine", price: 4 }));
-  expect(await synced()).toEqual({ label: "Mine", price: 400 });
+test("a queued write through a validator that converts units is rejected, and stays listed", async () => {
+  const type = v.pipe(
+    v.number(),
+    v.transform((euros) => euros * 100),
+  );
+  // The page queues the input, as a page of version 1.5 with this validator did.
+  const { db, synced, write } = await open({ type }, 0, { type: "number" });
+  await write(db, 5);
+  expect([await synced(), db.status().rejected]).toMatchObject([0, [{ code: "invalid_change" }]]);
 });
 
 test("a helper that is not awaited does not split a client's transaction", async () => {

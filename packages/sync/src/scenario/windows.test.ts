@@ -3,7 +3,7 @@
 import { memoryClientStorage, openClient } from "@concordat/client";
 import { openReplica, systemClock, type Uuid } from "@concordat/replica";
 import { memoryStorage } from "@concordat/storage";
-import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { describe, expect, onTestFinished, test } from "vitest";
 import { createSync } from "../index.js";
 import { withCountedReads } from "../testing/counted-reads.js";
 import { CLIENT_VERSIONS, loadClient } from "../testing/released-library.js";
@@ -25,13 +25,6 @@ const openShop = async (...given: Parameters<typeof shopWorld>) => {
 type Counted = Record<"order" | "line", { count(): Promise<number> }>;
 
 const countsOf = async ({ kinds }: { kinds: Counted }) => [await kinds.order.count(), await kinds.line.count()];
-
-/** A retry warns if its entry has left the window. */
-const captureWarnings = () => {
-  const warn = vi.spyOn(console, "warn").mockImplementation(() => undefined);
-  onTestFinished(() => warn.mockRestore());
-  return warn;
-};
 
 describe.for(CLIENT_VERSIONS)("the client %s", async (version) => {
   const library = await loadClient(version);
@@ -69,7 +62,6 @@ describe("the check of a deletion", () => {
     await tablet.kinds.order.delete(order);
     world.nowMs += KEEP_MS;
     await server().kinds.line.create({ order });
-    const warn = captureWarnings();
     for (const _attempt of [1, 2]) {
       await tablet.sync();
       expect(tablet.status().rejected).toMatchObject([{ code: "version_mismatch" }]);
@@ -79,7 +71,6 @@ describe("the check of a deletion", () => {
       ]);
       await tablet.retry(tablet.status().rejected[0]?.id as string);
     }
-    expect(warn).toHaveBeenCalledOnce();
   });
 });
 
@@ -95,7 +86,6 @@ test("a condition and a retry keep what the user saw after the entry has left th
   await tablet.sync();
   expect(tablet.status().rejected).toMatchObject([{ code: "version_mismatch" }]);
   await server().kinds.order.modify(order, { status: "paid" });
-  captureWarnings();
   await tablet.retry(tablet.status().rejected[0]?.id as string);
   await tablet.sync();
   expect([tablet.status().rejected, (await server().kinds.order.get(order))?.attributes.status]).toEqual([

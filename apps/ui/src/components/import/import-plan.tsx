@@ -105,11 +105,6 @@ const Summary = ({ outcome, format, choices }: SummaryProps) => {
       <Figures
         counts={{ New: created, Updated: updated, Unchanged: unchanged, Skipped: skipped.changed + skipped.deleted }}
       />
-      {outcome.undeclaredWarnings?.map((warning) => (
-        <Callout key={warning} tone="warning">
-          {warning}
-        </Callout>
-      ))}
       {[...outcomeNotes(outcome), ...(format?.notes ?? [])].map((note) => (
         <p key={note} class="soft">
           {note}

@@ -7,7 +7,7 @@ import type { Dice } from "./dice.js";
 import { drawWhere } from "./draw-query.js";
 import { drawChange, drawValue } from "./draw-value.js";
 
-/** Draws writes that suit the entries of a model. About one in five is invalid, but none is a probable mistake. */
+/** Draws writes that suit the entries of a model. About one in five is invalid. */
 export class CallDrawer {
   constructor(
     private readonly dice: Dice,
@@ -82,10 +82,10 @@ export class CallDrawer {
 
 /** Returns the changes that remove an input from a set that has stored this input in another form. */
 const respelledRemovalsOf = (model: Model, uuid: Uuid): Values[] =>
-  freeAttributesOf(model).flatMap(({ convert, merge, name, valid }) => {
+  freeAttributesOf(model).flatMap(({ convert, merge, name, replaced = [], valid }) => {
     const elements = merge === "set" ? ((model.stored(uuid)[name] ?? []) as unknown[]) : [];
     const inputs = valid.filter((input) => elements.some((one) => isSame(one, convert(input)) && !isSame(one, input)));
-    return inputs.map((input) => ({ [name]: { remove: [input] } }));
+    return inputs.map((input) => ({ [name]: { remove: [replaced.includes(input) ? convert(input) : input] } }));
   });
 
 /** Returns the attributes of an item that may get any value of their type. */

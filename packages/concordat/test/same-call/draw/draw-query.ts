@@ -1,6 +1,6 @@
 import type { Condition, Order, Query, Selection, Where } from "../model/calls.js";
 import type { Attribute, Schema } from "../model/schema.js";
-import { GROUPS } from "../model/value-types.js";
+import { asOperand, GROUPS } from "../model/value-types.js";
 import type { Dice } from "./dice.js";
 
 const SEARCHES = ["tea", "TEA green", "zurich café", "example", "pepper"];
@@ -45,7 +45,7 @@ const isSingle = ({ merge }: Attribute): boolean => merge === "register" || merg
 const drawOrder = (dice: Dice, attributes: readonly Attribute[]): Order => ({
   orderBy: dice.pick(attributes.filter((attribute) => attribute.conditions === "ranges" && isSingle(attribute))).name,
   reverse: dice.chance(0.5),
-  ...(dice.chance(0.5) && { missing: "last" }),
+  missing: dice.chance(0.5) ? "last" : "omit",
 });
 
 const drawSearch = (dice: Dice, schema: Schema): Omit<Selection, "where"> => ({
@@ -58,7 +58,7 @@ const drawCondition = (dice: Dice, attribute: Attribute): Condition => {
   if (!conditions || merge === "map" || dice.chance(0.1)) return { present: dice.chance(0.5) };
   if (typeName === "reference" && dice.chance(0.3)) return { where: { name: { eq: dice.pick([...GROUPS.values()]) } } };
   const drawStored = (): unknown => convert(dice.pick(valid));
-  const drawOperand = (): unknown => (dice.chance(0.7) ? dice.pick(valid) : drawStored());
+  const drawOperand = (): unknown => (dice.chance(0.7) ? asOperand(attribute, dice.pick(valid)) : drawStored());
   // In a filter, different elements of a set can satisfy the two bounds.
   if (conditions === "ranges" && merge !== "set" && dice.chance(0.2))
     return { [dice.pick(["gt", "gte"])]: drawStored(), [dice.pick(["lt", "lte"])]: drawStored() };

@@ -37,7 +37,18 @@ const declare = (name: string, typeName: TypeName, more: KindAttribute = {}): At
   const rules = merge === "counter" ? more : { ...type.rules, ...more };
   // A validator transforms a default like any other input.
   const defaultValue = merge === "register" && "default" in rules ? type.convert(rules.default) : rules.default;
-  return { ...type, name, storedName: rules.stored ?? name, typeName, merge, rules, indexRules: {}, defaultValue };
+  const storedDefault = merge === "register" ? defaultValue : undefined;
+  return {
+    ...type,
+    name,
+    storedName: rules.stored ?? name,
+    typeName,
+    merge,
+    rules,
+    indexRules: {},
+    defaultValue,
+    storedDefault,
+  };
 };
 
 const drawRename = (dice: Dice, name: string): KindAttribute => (dice.chance(0.25) ? { stored: `old_${name}` } : {});

@@ -1,4 +1,5 @@
 import type { Attribute } from "../model/schema.js";
+import { asOperand } from "../model/value-types.js";
 import { isPlainObject } from "../model/values.js";
 import type { Dice } from "./dice.js";
 
@@ -23,7 +24,8 @@ export const drawChange = (dice: Dice, attribute: Attribute, current: unknown, i
   // An application that builds an operation from optional arguments passes `undefined`.
   const optional = (operand: unknown): unknown => (dice.chance(0.35) ? undefined : operand);
   if (attribute.merge === "counter") return { increment: value };
-  if (attribute.merge === "set") return { add: optional(value), remove: optional(drawValue(dice, attribute)) };
+  const drawRemoved = () => (drawValue(dice, attribute) as unknown[]).map((one) => asOperand(attribute, one));
+  if (attribute.merge === "set") return { add: optional(value), remove: optional(drawRemoved()) };
   return { set: optional(value), remove: optional(dice.several(3, () => dice.pick(MAP_KEYS))) };
 };
 

@@ -1,8 +1,7 @@
 import type { Answer, Query } from "../model/calls.js";
 import { isOperation } from "../model/changed-value.js";
-import { normalForm } from "../model/matching.js";
 import { attributeOf } from "../model/schema.js";
-import { canonical, isSame, leavesOf, mapValues, type Values } from "../model/values.js";
+import { canonical, leavesOf, mapValues, type Values } from "../model/values.js";
 import type { Step } from "../session.js";
 import { asReplica, type World } from "../world.js";
 import { httpClientOf, type Send } from "./http-client.js";
@@ -54,7 +53,7 @@ export const openServerNode = async (world: World): Promise<Interface> => {
     filter: (query) =>
       askWithFilter(send, query, (name, operand) => {
         const attribute = attributeOf(world.schema, "item", name);
-        return attribute.hasValidator ? normalForm(attribute, operand) : operand;
+        return attribute.hasValidator ? attribute.convert(operand) : operand;
       }),
   };
 };
@@ -71,15 +70,7 @@ const prepareRequest = (world: World, send: Send, { before, call }: Step, values
 
   const current = method === "modify" && uuid ? before.read(uuid) : {};
   const mayPatch = method === "modify" && operations.length === 0 && !needsWrapper({ current, values });
-  // HTTP does not return defaults, so it converts a value that equals a default. A patch omits the unchanged parts.
-  const defaults = Object.keys(values).filter(
-    (name) =>
-      attributeOf(schema, kind, name).isNotIdempotent &&
-      before.stored(uuid)[name] === undefined &&
-      current[name] !== undefined,
-  );
-  if (defaults.some((name) => !mayPatch || isSame(values[name], current[name]))) return undefined;
-  const op = defaults.length > 0 || (mayPatch && dice.chance(0.6)) ? "patch" : method;
+  const op = mayPatch && dice.chance(0.6) ? "patch" : method;
   // `save` takes only declared names.
   const nameField = op === "save" ? "name" : dice.pick(["name", "storedName"] as const);
   const changes = Object.entries(values).flatMap(([name, value]) => {

@@ -44,7 +44,7 @@ const removesCounter = ({ before, call: { method, values = {} } }: Step): boolea
  */
 const resetCounters = async (node: Node, { after, before, call }: Step): Promise<void> => {
   const { kind, method, values, where } = call;
-  for (const uuid of where ? before.selectOnce(kind, { where }) : [call.uuid]) {
+  for (const uuid of where ? before.select(kind, { where }) : [call.uuid]) {
     const zeros = countersOf(before).filter((name) => after.stored(uuid)[name] === 0 && values?.[name] === undefined);
     const reset = { ...values, ...Object.fromEntries(zeros.map((name) => [name, 0])) };
     await makeCall(node, { kind, method: where ? "modify" : method, uuid, values: reset });
@@ -58,9 +58,6 @@ const rowOf = ({ before, call: { kind, method, uuid, values = {} }, isAccepted }
   const row: Record<string, unknown> = {};
   for (const [name, value] of Object.entries(values)) {
     const attribute = attributeOf(before.schema, kind, name);
-    // An import transforms a default that is written back.
-    const isDefault = before.stored(uuid)[name] === undefined && isSame(value, current[name]);
-    if (attribute.isNotIdempotent && isDefault) return undefined;
     // The members that have no column come from the default.
     const omitsMember = Object.keys(attribute.defaultValue ?? {}).some((key) => memberOf(value, key) === undefined);
     const isRecord =

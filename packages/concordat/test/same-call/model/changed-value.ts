@@ -1,7 +1,7 @@
 // The rules of "Update" in docs/guides/reading-and-writing.md, and of validators in docs/guides/schema.md.
 import { reject } from "./rejection.js";
 import type { Attribute } from "./schema.js";
-import { asSet, filterValues, isPlainObject, isSame, mapValues, memberOf, type Values } from "./values.js";
+import { asSet, filterValues, isPlainObject, isSame, mapValues, type Values } from "./values.js";
 
 const OPERATORS = { register: [], counter: ["increment"], set: ["add", "remove"], map: ["set", "remove"] };
 
@@ -26,7 +26,7 @@ export const changedValue = (
   if (change === undefined) return attribute.merge === "counter" && had !== undefined ? 0 : undefined;
   switch (attribute.merge) {
     case "register":
-      return convertEdited(attribute, change, had === undefined ? attribute.defaultValue : had);
+      return attribute.convert(change);
     case "counter":
       return operation ? Number(had ?? 0) + Number(attribute.convert(operation.increment)) : attribute.convert(change);
     case "set":
@@ -36,24 +36,12 @@ export const changedValue = (
   }
 };
 
-/** Converts an input, except for the parts that were read from `had` and are written back unchanged. */
-const convertEdited = ({ convert, isNotIdempotent }: Attribute, input: unknown, had: unknown): unknown => {
-  const converted = convert(input);
-  if (!isNotIdempotent) return converted;
-  if (!isPlainObject(converted)) return isSame(input, had) ? had : converted;
-  return mapValues(converted, (member, key) => {
-    const given = memberOf(input, key);
-    return isSame(given, memberOf(had, key)) ? given : member;
-  });
-};
-
 const changedSet = (attribute: Attribute, had: unknown[], change: unknown, operation?: Values): unknown => {
   const convertAll = (inputs: unknown = []): unknown[] =>
     Array.isArray(inputs)
       ? inputs.map((input) => (had.some((element) => isSame(element, input)) ? input : attribute.convert(input)))
       : reject();
-  const sought = (operation?.remove ?? []) as unknown[];
-  const removed = convertAll(sought.filter((input) => !attribute.replaced?.includes(input)));
+  const removed = convertAll(operation?.remove);
   const kept = operation ? had.filter((element) => !removed.some((other) => isSame(element, other))) : [];
   const elements = asSet([...kept, ...convertAll(operation ? operation.add : change)]);
   return elements.length > 0 ? elements : undefined;
@@ -65,7 +53,7 @@ const changedMap = (attribute: Attribute, had: Values, change: unknown, operatio
   const removed = (operation?.remove ?? []) as string[];
   const members = {
     ...(operation && filterValues(had, (_, key) => !removed.includes(key))),
-    ...mapValues(written, (input, key) => convertEdited(attribute, input, memberOf(had, key))),
+    ...mapValues(written, (input) => attribute.convert(input)),
   };
   return Object.keys(members).length > 0 ? members : undefined;
 };

@@ -7,15 +7,8 @@ import { attributeOf } from "./schema.js";
 import { canonical } from "./values.js";
 
 /** Returns every result of a query. `matches` must be sorted by UUID. */
-export const expectedAnswer = (
-  model: Model,
-  query: Query,
-  matches: readonly Uuid[],
-  retried: readonly Uuid[],
-): Required<Answer> => {
-  const sorted = sortItems(model, matches, query.order);
-  // A query also finds nothing, and tries again, if its order omits every match.
-  const uuids = sorted.length > 0 ? sorted : sortItems(model, retried, query.order);
+export const expectedAnswer = (model: Model, query: Query, matches: readonly Uuid[]): Required<Answer> => {
+  const uuids = sortItems(model, matches, query.order);
   const groups = groupItems(model, matches, query.totals);
   return {
     uuids,

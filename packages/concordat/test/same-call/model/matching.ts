@@ -1,15 +1,11 @@
 // The rules of "Filter" and "Search" in docs/guides/queries.md, and of "Conditions" in docs/reference/queries.md.
 import type { Uuid } from "@concordat/replica";
-import type { Condition, Selection, Where } from "./calls.js";
+import type { Selection, Where } from "./calls.js";
 import type { Attribute } from "./schema.js";
 import { GROUPS } from "./value-types.js";
 import { isSame, leavesOf, type Values } from "./values.js";
 
 type Attributes = Readonly<Record<string, Attribute>>;
-
-/** Returns an operand as a write would store it, unless the transform is not idempotent or replaces it. */
-export const normalForm = ({ convert, isNotIdempotent, replaced }: Attribute, operand: unknown): unknown =>
-  isNotIdempotent || replaced?.includes(operand) ? operand : convert(operand);
 
 /** Compares two strings by code point, or two numbers or dates by value. */
 export const compare = (one: unknown, other: unknown): number =>
@@ -26,18 +22,6 @@ export const partsOf = ({ merge }: Attribute, value: unknown): readonly unknown[
 export const matchesSelection = (attributes: Attributes, values: Values, selection: Selection): boolean =>
   matchesWhere(attributes, values, selection.where) && matchesSearch(values, selection);
 
-/** Returns the conditions that a one-time query tries if nothing matches: its `eq` and `in`, fully transformed. */
-export const withTransformedOperands = (attributes: Attributes, where: Where): Where =>
-  Object.fromEntries(
-    Object.entries(where).map(([name, condition]) => {
-      const attribute = attributes[name];
-      if (!attribute?.isNotIdempotent) return [name, condition];
-      const { eq, in: list } = condition as Condition;
-      if (Array.isArray(list)) return [name, { in: list.map(attribute.convert) }];
-      return [name, eq === undefined ? condition : { eq: attribute.convert(eq) }];
-    }),
-  );
-
 const matchesWhere = (attributes: Attributes, values: Values, where: Where): boolean =>
   Object.entries(where).every(([name, condition]) =>
     Array.isArray(condition)
@@ -49,7 +33,7 @@ const matchesWhere = (attributes: Attributes, values: Values, where: Where): boo
 
 const matchesOperator = (attribute: Attribute, value: unknown, operator: string, operand: unknown): boolean => {
   const parts = partsOf(attribute, value);
-  const has = (sought: unknown): boolean => parts.some((part) => isSame(part, normalForm(attribute, sought)));
+  const has = (sought: unknown): boolean => parts.some((part) => isSame(part, attribute.convert(sought)));
   const differences = () => parts.map((part) => compare(part, operand));
   const tests: Record<string, () => boolean> = {
     eq: () => has(operand),

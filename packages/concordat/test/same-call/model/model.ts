@@ -1,14 +1,14 @@
 import type { Uuid } from "@concordat/replica";
 import type { Call, Selection } from "./calls.js";
 import { changedValue } from "./changed-value.js";
-import { matchesSelection, partsOf, withTransformedOperands } from "./matching.js";
+import { matchesSelection, partsOf } from "./matching.js";
 import { Rejection, reject } from "./rejection.js";
 import { attributeOf, type KindName, keyNamesOf, type Schema } from "./schema.js";
 import { canonical, isSame, mapValues, type Values } from "./values.js";
 
 interface Entry {
   readonly kind: KindName;
-  /** The stored values by their declared names, without defaults. */
+  /** The stored values by their declared names. */
   readonly values: Values;
 }
 
@@ -28,7 +28,7 @@ export class Model {
     return [...this.entries].filter(([, entry]) => entry.kind === kind).map(([uuid]) => uuid);
   }
 
-  /** Returns an entry's values without defaults. They are empty if there is no such entry. */
+  /** Returns an entry's stored values. They are empty if there is no such entry. */
   stored(uuid: Uuid | undefined): Values {
     return this.entries.get(uuid as Uuid)?.values ?? {};
   }
@@ -41,21 +41,11 @@ export class Model {
     );
   }
 
-  /** Returns the matches of a live query or an HTTP filter, sorted by UUID. */
+  /** Returns the matches of a query or a filter, sorted by UUID. */
   select(kind: KindName, selection: Selection): Uuid[] {
     return this.uuidsOf(kind)
       .filter((uuid) => matchesSelection(this.schema[kind], this.read(uuid), selection))
       .sort();
-  }
-
-  /** Returns the matches of a one-time query or a bulk write, which try again with transformed operands. */
-  selectOnce(kind: KindName, selection: Selection): Uuid[] {
-    const matches = this.select(kind, selection);
-    return matches.length > 0 ? matches : this.selectTransformed(kind, selection);
-  }
-
-  selectTransformed(kind: KindName, selection: Selection): Uuid[] {
-    return this.select(kind, { ...selection, where: withTransformedOperands(this.schema[kind], selection.where) });
   }
 
   linesOf(item: Uuid): Uuid[] {
@@ -88,7 +78,7 @@ export class Model {
   }
 
   #targetsOf(call: Call): Uuid[] {
-    if (call.where) return this.selectOnce(call.kind, { where: call.where });
+    if (call.where) return this.select(call.kind, { where: call.where });
     return [(call.method === "save" ? this.findSaved(call) : undefined) ?? (call.uuid as Uuid)];
   }
 
@@ -101,15 +91,15 @@ export class Model {
     const isNew = !entries.has(uuid);
     const had = this.stored(uuid);
     const values = mapValues(this.schema[kind], (attribute, name) => {
-      const { defaultValue, rules } = attribute;
+      const { defaultValue, rules, storedDefault } = attribute;
       const readsDefault = !isNew && had[name] === undefined && defaultValue !== undefined;
-      // A default is not stored, even if `put` writes it back.
+      // `put` does not store a default that it writes back.
       if (method === "put" && readsDefault && isSame(changes[name], defaultValue)) return undefined;
       const isWritten = method === "put" || Object.hasOwn(changes, name);
       const written = isWritten
         ? changedValue(attribute, had[name], changes[name], method.startsWith("modify"))
         : had[name];
-      const value = written === undefined && isNew ? rules.initial : written;
+      const value = written === undefined && isNew ? (rules.initial ?? storedDefault) : written;
       if (rules.required && value === undefined && defaultValue === undefined) reject();
       if (rules.fixed && !isNew && value !== had[name]) reject();
       return value;

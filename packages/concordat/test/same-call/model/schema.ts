@@ -10,6 +10,8 @@ export interface Attribute extends ValueType {
   readonly indexRules: KindAttribute;
   /** The value that reads return if the entry has none. */
   readonly defaultValue?: unknown;
+  /** The value that a creation stores if it is given none. */
+  readonly storedDefault?: unknown;
 }
 
 /** A line belongs to an item. Only the attributes of an item are drawn freely. */

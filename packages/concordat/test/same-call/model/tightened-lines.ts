@@ -10,11 +10,10 @@ export type Tightening = "minimum" | "member" | "fallback" | "filter";
 export const FALLBACK: Values = { name: "unknown", quantity: 1, unit: "piece" };
 
 export interface Outcome {
-  /** Whether the edit is responsible for a problem. A client then rejects the edit, and a node warns. */
-  readonly isInvalid: boolean;
-  readonly lines: readonly Values[];
-  /** The other warning that the edit causes. */
-  readonly warning?: "unconverted_value" | "kept_element" | undefined;
+  /** The stored lines, or `undefined` if the edit is rejected. */
+  readonly lines: readonly Values[] | undefined;
+  /** Whether the edit is rejected if its lines cannot be matched with those that a filter returns. */
+  readonly mayBeRejected?: boolean;
 }
 
 /** Returns the names of the members that the tightened validator objects to. */
@@ -36,18 +35,14 @@ export const outcomeOf = (tightening: Tightening, isMap: boolean, before: Values
   const written = after.filter((line) => !before.includes(line));
   if (tightening === "filter") {
     const lines = after.filter((line) => isValid(line) || before.includes(line)).map(normalized);
-    return { isInvalid: false, lines, warning: lines.every(isValid) ? undefined : "kept_element" };
+    return { lines, mayBeRejected: !written.every(isValid) };
   }
-  if ((isMap ? written : after).every(isValid)) return { isInvalid: false, lines: after.map(normalized) };
-  const warning = "unconverted_value";
-  if (tightening === "fallback") {
-    const lines = after.map((line) => (typeof line.quantity === "number" ? line : { ...FALLBACK, name: line.name }));
-    return { isInvalid: false, lines, warning };
-  }
+  if ((isMap ? written : after).every(isValid)) return { lines: after.map(normalized) };
+  if (tightening === "fallback") return { lines: undefined };
   const invalidValuesOf = (lines: Values[]): unknown[] =>
     lines.flatMap((line) => invalidMembersOf(tightening, line).map((member) => line[member]));
   const countIn = (lines: Values[], value: unknown): number =>
     invalidValuesOf(lines).filter((other) => isSame(other, value)).length;
   const isExcused = (value: unknown): boolean => value !== undefined && countIn(after, value) <= countIn(before, value);
-  return { isInvalid: isMap || !invalidValuesOf(after).every(isExcused), lines: after, warning };
+  return { lines: isMap || !invalidValuesOf(after).every(isExcused) ? undefined : after };
 };

@@ -12,9 +12,7 @@ export interface ValueType {
   readonly convert: (input: unknown) => unknown;
   /** The conditions that are drawn. Without this field, only `present` is drawn. */
   readonly conditions?: "equality" | "ranges";
-  /** Whether converting a stored value would change it again. No valid input is a stored value that would change. */
-  readonly isNotIdempotent?: boolean;
-  /** The valid inputs that the validator replaces with a fallback or a limit. As operands, they match nothing. */
+  /** The valid inputs that the validator changes by more than their spelling. They are rejected as operands. */
   readonly replaced?: readonly unknown[];
   /** Whether the type has a validator, which only an application's node can run. */
   readonly hasValidator?: boolean;
@@ -39,7 +37,7 @@ const number = accepting<number>(Number.isFinite);
 const array = accepting<unknown[]>(Array.isArray);
 const object = accepting<Record<string, unknown>>(isPlainObject);
 const uuid = (input: unknown): string => (string(input).length === 36 ? string(input).toLowerCase() : reject());
-const cents = (euros: unknown): number => Math.round(number(euros) * 100);
+const cents = (amount: unknown): number => Math.round(number(amount));
 
 /** Returns a Standard Schema validator, which is the interface of Zod, Valibot and ArkType. */
 export const validatorOf = (convert: (input: unknown) => unknown): StandardSchema => ({
@@ -165,6 +163,10 @@ const BUILT_IN_TYPES = {
   },
 } satisfies Record<string, ValueType>;
 
+const LACKING = { name: "x" };
+const WITH_UNKNOWN = { name: "y", quantity: 1, unknown: 1 };
+const UNROUNDED = { name: " x ", price: 4.8 };
+
 const VALIDATED_TYPES = {
   natural: {
     rules: { type: "integer", validate: validatorOf(natural) },
@@ -196,7 +198,7 @@ const VALIDATED_TYPES = {
   clamped: validated({
     valid: [1, 3, 5, 5.25, 9, -2],
     invalid: ["x"],
-    replaced: [9, -2],
+    replaced: [5.25, 9, -2],
     convert: (input) => Math.max(1, Math.min(5, Math.round(number(input)))),
     conditions: "ranges",
   }),
@@ -217,35 +219,37 @@ const VALIDATED_TYPES = {
     convert: (input) => array(input).map((element) => string(element).trim()),
   }),
   withDefaults: validated({
-    valid: [{ name: "x" }, { name: " x ", quantity: 2 }, { name: "y", quantity: 1, unknown: 1 }],
+    valid: [LACKING, { name: " x ", quantity: 2 }, WITH_UNKNOWN],
+    replaced: [LACKING, WITH_UNKNOWN],
     invalid: [{}, "x"],
     convert: (input) => ({ name: string(object(input).name).trim(), quantity: number(object(input).quantity ?? 1) }),
   }),
   cents: validated({
     valid: [1, 2, 4.8, 6.5, 9],
+    replaced: [4.8, 6.5],
     invalid: ["x"],
     convert: cents,
     conditions: "equality",
-    isNotIdempotent: true,
   }),
   escaped: validated({
     valid: ["salt & pepper", "R&D", "&", "tea", "x"],
     invalid: [5],
-    convert: (input) => string(input).replaceAll("&", "&amp;"),
+    convert: (input) => string(input).replace(/&(?!amp;)/g, "&amp;"),
+    replaced: ["salt & pepper", "R&D", "&"],
     conditions: "equality",
-    isNotIdempotent: true,
   }),
   priced: validated({
-    valid: [
-      { name: " x ", price: 4.8 },
-      { name: "y", price: 1 },
-    ],
+    valid: [UNROUNDED, { name: "y", price: 1 }],
+    replaced: [UNROUNDED],
     invalid: [{ name: "x", price: "x" }, "x"],
     convert: (input) => ({ name: string(object(input).name).trim(), price: cents(object(input).price) }),
-    isNotIdempotent: true,
   }),
 } satisfies Record<string, ValueType>;
 
 export type TypeName = keyof typeof BUILT_IN_TYPES | keyof typeof VALIDATED_TYPES;
 
 export const TYPES: Readonly<Record<TypeName, ValueType>> = { ...BUILT_IN_TYPES, ...VALIDATED_TYPES };
+
+/** Returns an input as an operand that a condition or a removal accepts. */
+export const asOperand = ({ convert, replaced }: ValueType, input: unknown): unknown =>
+  replaced?.includes(input) ? convert(input) : input;

@@ -72,7 +72,6 @@ const checkQuery = async (
 ): Promise<void> => {
   const answer = await expectAccepted(`${name}, query`, () => askKind(kinds.item, query));
   await world.checkAnswer(model, (own) => {
-    const retried = own.selectTransformed("item", query.selection);
-    expectAnswer(`${name}, query`, answer, own, query, own.selectOnce("item", query.selection), retried);
+    expectAnswer(`${name}, query`, answer, own, query, own.select("item", query.selection));
   });
 };

@@ -46,7 +46,9 @@ const exportOf = async (node: Node, format: "ndjson" | "csv"): Promise<string> =
 
 const importAndUndo = async (topic: string, node: Node, file: string, before: Model, after: Model): Promise<void> => {
   const { importFile, undoImport } = productOf(node).importFile;
-  const { id } = await expectAccepted(topic, () => importFile(asReplica(node), file));
+  // An unedited export reverts later changes only with `replace`.
+  const replace = before.uuidsOf("item").length > 0;
+  const { id } = await expectAccepted(topic, () => importFile(asReplica(node), file, { replace }));
   await expectEntries(topic, node, after);
   if (id !== undefined) await expectAccepted(`${topic}, undo`, () => undoImport(asReplica(node), id));
   await expectEntries(`${topic}, undo`, node, before);

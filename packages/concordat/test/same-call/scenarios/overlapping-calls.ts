@@ -62,9 +62,6 @@ const runOverlapping = (
 const makeUntypedCall = (schema: Schema, transaction: Transaction, call: Call): Promise<unknown> | undefined => {
   const { kind, method, values = {} } = structuredClone(call);
   const uuid = call.uuid as Uuid;
-  // Only the methods of a kind recognize a default that is written back.
-  const attributes = Object.keys(values).map((name) => attributeOf(schema, kind, name));
-  if (attributes.some(({ defaultValue, isNotIdempotent }) => isNotIdempotent && defaultValue !== undefined)) return;
   const stored = Object.fromEntries(
     Object.entries(values).map(([name, value]) => [attributeOf(schema, kind, name).storedName, value as never]),
   );

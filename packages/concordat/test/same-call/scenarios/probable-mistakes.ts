@@ -1,6 +1,6 @@
-// Makes one of the calls in docs/reference/strict-mode.md. It must warn once by default, and fail with `strict`.
+// Makes one of the calls in docs/reference/rejected-calls.md. It must fail, and change nothing.
 import type { Kinds, Uuid } from "@concordat/replica";
-import { expectAccepted, expectSame, rejectionOf } from "../difference.js";
+import { expectSame, rejectionOf } from "../difference.js";
 import { httpClientOf } from "../interfaces/http-client.js";
 import type { Database } from "../interfaces/typed-calls.js";
 import { validatorOf } from "../model/value-types.js";
@@ -54,8 +54,6 @@ const ON_NODE: Readonly<Record<string, Mistake>> = {
     httpClientOf(node)("POST", "/transactions", {
       operations: [{ op: "save", kind: "item", attributes: { code: "" } }],
     }),
-  "PUT without a kind": ({ node, uuid }) =>
-    httpClientOf(node)("PUT", `/entries/${uuid}`, { attributes: { code: "a" } }),
   "undeclared attribute over HTTP": (situation) => patch(situation, { price: 1 }),
   "undeclared attribute in an import": (situation) => importCell(situation, "price", "1"),
   "30 February over HTTP": (situation) => patch(situation, { due: IMPOSSIBLE_DATE }),
@@ -80,13 +78,8 @@ export const probableMistake = async (world: World): Promise<void> => {
   const database = isOnClient ? await world.openDevice(node, KINDS) : node;
   const situation = { world, node, database, uuid };
 
-  if (world.isStrict) {
-    const before = await database.kinds.item.query();
-    const rejection = await rejectionOf(() => mistake(situation));
-    expectSame(`${topic}, strict`, rejection !== undefined, true, () => "whether the call is rejected");
-    expectSame(`${topic}, strict`, await database.kinds.item.query(), before, () => "the items after the rejection");
-    return;
-  }
-  for (const _ of ["first", "second"]) await expectAccepted(topic, () => mistake(situation));
-  expectSame(`${topic}, warning`, world.warnings.splice(0).length, 1, () => "the number of warnings");
+  const before = await database.kinds.item.query();
+  const rejection = await rejectionOf(() => mistake(situation));
+  expectSame(topic, rejection !== undefined, true, () => "whether the call is rejected");
+  expectSame(topic, await database.kinds.item.query(), before, () => "the items after the rejection");
 };

@@ -1,11 +1,11 @@
 // A newer release has tightened the validator of some order lines, and then edits lines that the older release has
-// stored. A client must reject an invalid edit. A node must store that edit with a warning, even with `strict`.
+// stored. Every interface must reject an invalid edit, and an edit that a fallback would erase.
 import type { KindAttribute, Kinds } from "@concordat/replica";
 import { expectSame, rejectionOf } from "../difference.js";
 import type { Dice } from "../draw/dice.js";
 import { openEdits } from "../interfaces/edits.js";
 import { FALLBACK, invalidMembersOf, normalized, outcomeOf, type Tightening } from "../model/tightened-lines.js";
-import { canonical, isPlainObject, isSame, type Values } from "../model/values.js";
+import { canonical, isPlainObject, type Values } from "../model/values.js";
 import type { World } from "../world.js";
 
 type Shape = "register" | "map" | "array";
@@ -27,16 +27,9 @@ const EDITS = {
   copy: (line) => [line, { ...line, name: "copy" }],
 } satisfies Record<string, (line: Values) => Values[]>;
 
-const WARNINGS = {
-  invalid_edit: /Invalid edit/,
-  kept_element: /drops an element/,
-  unconverted_value: /rejects the stored value|replaces the stored value/,
-};
-
 const WAYS = ["client", "client", "client", "library", "HTTP", "import"] as const;
 
 export const tightenedSchema = async (world: World): Promise<void> => {
-  // A mistake is logged once for each attribute, so each edit gets an attribute of its own.
   const cases = WAYS.map((way, at) => ({ way, name: `lines${at}`, ...drawCase(world.dice) }));
   const kindsOf = (isTightened: boolean): Kinds => {
     const attributes = cases.map(({ name, shape, tightening }) => {
@@ -60,18 +53,12 @@ export const tightenedSchema = async (world: World): Promise<void> => {
     const topic = `tightened ${tightening}, ${way}, ${shape}`;
     world.trace(() => `${topic}: ${canonical(after)} over ${canonical(before)}`);
     const rejection = await rejectionOf(() => edits[way](uuid, name, valueIn(shape, after), seen));
-    const warnings = world.warnings.splice(0).map(nameOfWarning).sort();
     const stored = (await newer.kinds.item.get(uuid))?.attributes[name];
-    const { isInvalid, lines, warning } = outcomeOf(tightening, shape === "map", before, after);
-    const isRejected = isInvalid && way === "client";
-    const isSkipped = way === "import" && isSame(lines, before);
-    await world.unlessCorrected(() => {
-      const code = (rejection as { code?: unknown } | undefined)?.code ?? rejection?.message ?? "accepted";
-      expectSame(`${topic}, outcome`, code, isRejected ? "entry_invalid" : "accepted", () => canonical(after));
-      expectSame(`${topic}, value`, stored, valueIn(shape, isRejected ? before : lines), () => "the stored lines");
-      const expected = [...(isInvalid && !isRejected ? ["invalid_edit"] : []), ...(warning ? [warning] : [])];
-      expectSame(`${topic}, warnings`, warnings, isSkipped ? [] : expected, () => "the warnings");
-    });
+    const { lines, mayBeRejected } = outcomeOf(tightening, shape === "map", before, after);
+    if (!mayBeRejected)
+      expectSame(`${topic}, outcome`, rejection !== undefined, lines === undefined, () => canonical(after));
+    const expected = valueIn(shape, rejection ? before : (lines ?? []));
+    expectSame(`${topic}, value`, stored, expected, () => "the stored lines");
   }
 };
 
@@ -118,6 +105,3 @@ const tightenedValidator = (tightening: Tightening, shape: Shape): KindAttribute
   };
   return { "~standard": { version: 1, vendor: "same-call", validate } };
 };
-
-const nameOfWarning = (message: string): string =>
-  Object.entries(WARNINGS).find(([, pattern]) => pattern.test(message))?.[0] ?? message;

@@ -5,6 +5,7 @@ import { Readable } from "node:stream";
 import { text as streamText } from "node:stream/consumers";
 import { attributesToJson, entryToJson, type JsonObject } from "@concordat/json";
 import { type Kinds, openReplica, type Replica, type StandardSchema } from "@concordat/replica";
+import { internalsOf } from "@concordat/replica/internal";
 import { memoryStorage } from "@concordat/storage";
 import { onTestFinished } from "vitest";
 import type { DecimalSign } from "../../cell/local-number.js";
@@ -13,6 +14,7 @@ import { type FileImportOptions, importFile } from "../import-file.js";
 import { tableOf } from "../write-table.js";
 
 interface Settings {
+  /** Whether the kinds reject undeclared attributes. By default, a test declares only the attributes that matter to it. */
   readonly strict?: boolean;
   readonly history?: boolean;
 }
@@ -32,10 +34,21 @@ export const transforming = <T>(transform: (value: T) => unknown): StandardSchem
   },
 });
 
+/** Removes the marks of an application from the shared schema, as if an operator had declared the kinds. */
+export const openKinds = (replica: Replica): Promise<void> => {
+  const { database } = internalsOf(replica).queries;
+  const rules = Object.entries(database.rules).map(([name, [at, server, { closed: _, ...own }, ...rest]]) => [
+    name,
+    [at, server, own, ...rest],
+  ]);
+  return database.keepRules(Object.fromEntries(rules));
+};
+
 /** Opens a replica for the current test, with functions that import a string and summarize the entries. */
 export const openImporting = async (kinds?: Kinds, storage = memoryStorage(), settings: Settings = {}) => {
   const directory = await mkdtemp(join(tmpdir(), "concordat-test-"));
   const replica = (await openReplica({ storage, kinds, log: SILENT, ...settings })) as unknown as Replica;
+  if (kinds) await openKinds(replica);
   onTestFinished(async () => {
     await replica.close();
     await rm(directory, { recursive: true });

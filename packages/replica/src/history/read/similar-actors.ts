@@ -1,4 +1,4 @@
-import { misspelt } from "../../api/misspelt.js";
+import { misspelt } from "@concordat/storage/internal";
 import { printableActor } from "../record/actor.js";
 import { matchingTransactions, type TransactionFilter } from "./history-filter.js";
 import type { HistoryLog } from "./history-log.js";

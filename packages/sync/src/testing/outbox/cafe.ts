@@ -128,7 +128,7 @@ const FIXTURES = {
   board: { kind: "board", isShared: true, values: { text: "Welcome" } },
   order: { kind: "order", isShared: false, values: { status: "open" } },
   table: { kind: "table", isShared: false, values: { status: "free", seats: 4 } },
-  product: { kind: "product", isShared: false, values: { stock: 40, crates: 40, shelf: 40 } },
+  product: { kind: "product", isShared: false, values: { stock: 40, crates: 40, shelf: 40, tax: 7 } },
   folder: { kind: "folder", isShared: false, values: {} },
   report: { kind: "report", isShared: false, values: {} },
 } as const;

@@ -1,5 +1,4 @@
 import { deepStrictEqual, ok } from "node:assert/strict";
-import { SILENT_LOG } from "@concordat/replica";
 import { Device, SyncWorld, type TestNode } from "../sync-world.js";
 import { describeAction, type Theme } from "./actions.js";
 import { callsOf, createFixtures, type Fixtures, RELEASES, type Values } from "./cafe.js";
@@ -12,7 +11,6 @@ export interface Setting extends Circumstances {
   readonly themes: readonly Theme[];
   readonly tabletCount: number;
   readonly tabCount?: number;
-  readonly strict?: boolean;
 }
 
 /** A node waits for other devices for five minutes. */
@@ -34,10 +32,7 @@ const VERDICTS: readonly ((write: { readonly kind: string; readonly values: Valu
 
 /** The nodes, the tablets and the referee of one history. Everything is real, and runs in memory. */
 export class Stage {
-  /**
-   * An upgrade changes a default on purpose. Without a log of its own, the replica would print a warning about that.
-   */
-  readonly world = new SyncWorld({ replica: { kinds: RELEASES[0], log: { ...SILENT_LOG } } });
+  readonly world = new SyncWorld({ replica: { kinds: RELEASES[0] } });
   readonly tablets: Tablet[] = [];
   readonly log: string[] = [];
   referee!: Referee;
@@ -97,7 +92,7 @@ export class Stage {
   }
 
   async #start(): Promise<void> {
-    const { roams, strict = false, tabCount = 1, tabletCount, themes } = this.setting;
+    const { roams, tabCount = 1, tabletCount, themes } = this.setting;
     const { db } = await this.world.addNode();
     const [needed, fixtures] = [themes.flatMap(({ needs }) => needs), [] as Fixtures[]];
     await db.transact(async (transaction) => {
@@ -108,7 +103,7 @@ export class Stage {
     this.setVerdict(0);
     for (const own of fixtures) {
       const connection = new Connection(new Device(this.world, "ann"), this.referee, (line) => this.log.push(line));
-      const tablet = new Tablet(connection, own, this.referee, { strict, tabCount });
+      const tablet = new Tablet(connection, own, this.referee, { tabCount });
       this.tablets.push(tablet);
       await tablet.reload();
       await tablet.sync();

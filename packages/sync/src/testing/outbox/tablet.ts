@@ -17,7 +17,6 @@ import type { Referee } from "./referee.js";
 
 export interface TabletOptions {
   readonly tabCount: number;
-  readonly strict: boolean;
 }
 
 /** An item of `status().rejected`, with the actions that it contains. */
@@ -56,12 +55,11 @@ export class Tablet {
 
   /** Closes and opens all tabs. */
   async reload(): Promise<void> {
-    const [{ device, fetch }, { strict, tabCount }] = [this.connection, this.options];
+    const [{ device, fetch }, { tabCount }] = [this.connection, this.options];
     this.#closeForm?.();
     this.#form = undefined;
     for (const tab of this.tabs.splice(0)) await tab.close();
-    while (this.tabs.length < tabCount)
-      this.tabs.push(await device.openTab({ kinds: RELEASES[this.release], fetch, strict }));
+    while (this.tabs.length < tabCount) this.tabs.push(await device.openTab({ kinds: RELEASES[this.release], fetch }));
   }
 
   situation(id: string, pick: number): Situation {

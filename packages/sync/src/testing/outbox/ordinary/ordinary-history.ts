@@ -68,7 +68,6 @@ export const drawHistory = (seed: number): OrdinaryHistory => {
     roams,
     tabletCount: dice.pick([1, 1, 2]),
     tabCount: dice.pick([1, 2]),
-    strict: dice.oneIn(2),
   };
   // This draw keeps the histories of the seeds that the tests and the mutants name.
   dice.oneIn(2);

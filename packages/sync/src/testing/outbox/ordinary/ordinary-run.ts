@@ -58,8 +58,7 @@ export class OrdinaryRun {
     };
     await stage.play(takeSteps);
     const actions = [...stage.referee.actionsById.values()];
-    const shared = [...ALWAYS_USED, ...(this.history.setting.strict ? ["openClient.strict"] : [])];
-    for (const { uses } of actions) for (const name of shared) uses.add(name);
+    for (const { uses } of actions) for (const name of ALWAYS_USED) uses.add(name);
     return actions;
   }
 

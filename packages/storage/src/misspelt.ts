@@ -1,25 +1,18 @@
-/**
- * Returns the name in `known` that `name` is probably a misspelling of, if there is one.
- *
- * @internal
- */
+/** Returns the name in `known` that `name` is probably a misspelling of, if there is one. */
 export const misspelt = (name: string, known: readonly string[]): string | undefined => {
-  const lower = name.toLowerCase();
+  const lower = foldName(name);
   const editsMax = name.length < 4 ? 1 : 2;
   let meant: string | undefined;
   let fewest = editsMax + 1;
   for (const one of known) {
-    const edits = editsBetween(lower, one.toLowerCase(), editsMax);
+    const edits = editsBetween(lower, foldName(one), editsMax);
     if (edits < fewest) [meant, fewest] = [one, edits];
   }
   return meant ?? known.find((one) => name.length >= 4 && one.startsWith(name));
 };
 
-/** Returns a sentence that suggests the likely attribute for an unknown `name`, or else lists all known attributes. */
-export const remedyFor = (name: string, known: readonly string[]): string => {
-  const meant = misspelt(name, known);
-  return meant === undefined ? `The attributes are: ${known.join(", ")}.` : `Did you mean ${JSON.stringify(meant)}?`;
-};
+/** Makes `read_only`, `read-only` and `readOnly` equal. */
+const foldName = (name: string): string => name.toLowerCase().replace(/[_-]/g, "");
 
 /** Returns the edit distance, counting insertions, deletions, replacements and swaps. It is capped at `most + 1`. */
 const editsBetween = (left: string, right: string, most: number): number => {
