@@ -8,14 +8,14 @@ export interface Price {
 /** A currency sign with an optional country, as in US$, a three-letter code, or a common abbreviation. */
 const SYMBOL = /[A-Z]{0,3}\p{Sc}|[A-Z]{3}|kr\.?|Fr\.|zł|Kč/u.source;
 const AMOUNT = /\d(?:[\d.,'’\u00a0\u202f]*\d)?/.source;
-const PRICE = new RegExp(`^[-−(]?(?:(${SYMBOL})\\s*[-−(]?(${AMOUNT})|(${AMOUNT})\\s*(${SYMBOL}))\\)?$`, "u");
+const PRICE = new RegExp(`^[-−+(]?(?:(${SYMBOL})\\s*[-−+(]?(${AMOUNT})|(${AMOUNT})\\s*(${SYMBOL}))\\)?$`, "u");
 
 /** Parses a number with a currency before or after it. Parentheses mean a negative amount, as in accounting. */
 export const parsePrice = (cell: string): Price | undefined => {
   const match = PRICE.exec(cell.trim());
   if (match === null) return undefined;
   const currency = match[1] ?? match[4] ?? "";
-  const sign = cell.replace(/[^-−()]/g, "");
+  const sign = cell.replace(/[^-−+()]/g, "").replace(/^\+$/, "");
   if (!isCurrency(currency) || !["", "-", "−", "()"].includes(sign)) return undefined;
   return { currency, amount: `${sign && "-"}${match[2] ?? match[3]}` };
 };

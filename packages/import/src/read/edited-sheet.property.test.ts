@@ -23,7 +23,7 @@ const openPair = async (history = false) => {
   const uuid = await one.create({ kind: "product", ...EXPORTED });
   await meet();
   const exported = await nodes[0].exported("CSV");
-  const load = (node: 0 | 1, { price, stock }: Values, options = {}, name = "sheet.csv") =>
+  const load = (node: 0 | 1, { price, stock }: Record<keyof Values, number | "">, options = {}, name = "sheet.csv") =>
     nodes[node].load(exported.replace(",1,2,", `,${price},${stock},`), options, name);
   const read = async () => (await one.get(uuid))?.attributes;
   return { load, meet, nodes, one, read, uuid };
@@ -81,6 +81,35 @@ test("the same edit counts again in a later export with the same values", async 
   await one.modify(uuid, { stock: { increment: -10 } });
   await nodes[0].load((await nodes[0].exported("CSV")).replace(",1,2,", ",1,12,"), {}, "sheet.csv");
   expect(await read()).toMatchObject({ stock: 12 });
+});
+
+test("a counter's cell can be emptied and corrected back repeatedly", async () => {
+  const { load, read } = await openPair();
+  for (const stock of ["", 2, 12, "", "", 2] as const) {
+    await load(0, { price: 1, stock });
+    expect(await read()).toMatchObject({ stock: Number(stock) });
+  }
+});
+
+test("an emptied cell stops the import if its counter has changed", async () => {
+  const { load, one, uuid } = await openPair();
+  await one.modify(uuid, { stock: { increment: -1 } });
+  await expect(load(0, { price: 1, stock: "" })).rejects.toThrow("cannot tell which value is meant");
+});
+
+test("a sheet whose receipt may have been dropped does not add its stock again", async () => {
+  const { load, meet, nodes, one, read, uuid } = await openPair();
+  const sheet = { price: 1, stock: 12 };
+  await load(0, sheet);
+  for (let price = 1; price <= 9; price += 1) {
+    const edited = (await nodes[0].exported("CSV")).replace(`,${price},12,`, `,${price + 1},12,`);
+    await nodes[0].load(edited, {}, "later.csv");
+  }
+  await one.modify(uuid, { stock: { increment: -1 } });
+  await load(0, sheet);
+  await meet();
+  await expect(load(1, sheet)).rejects.toThrow("cannot tell which value is meant in 1 cell");
+  expect(await read()).toMatchObject({ price: 10, stock: 11 });
 });
 
 test("another copy of the export stops at a cell that the first copy has edited", async () => {

@@ -21,6 +21,11 @@ const longFile = (nameOf: (id: number) => string): string =>
 
 test.for([
   ["a first table", "id,name\n1,Ann\n2,Bob\n\nid,name,amount\n3,Cy,1\n4,Di,2\n", "look like another table"],
+  ...["08:0", "#100", "https://example.com/"].map((start) => [
+    `a first table whose rows start with ${start}`,
+    `from,name\n${start}1,Ann\n${start}2,Bob\n\nid,name,amount\n3,Cy,1\n4,Di,2\n`,
+    "look like another table",
+  ]),
   ["a row that is too wide", "id,name,amount\n1,Ann,\n2,Bob, Jr,\n", "line 3 has 4 cells"],
   ["a repeated key", '[{"attributes":{"id":1,"name":"a"}},\n{"attributes":{"id":1,"name":"b"}}]', "same id"],
   ["a PostgreSQL array", "id,tags\n1,{vip}\n", "PostgreSQL array"],
@@ -50,6 +55,18 @@ test("a declaration beats a guess", async () => {
   const { load, values } = await openImporting(kinds);
   await load('id;name;amount\n01;"""1984""";+30,99\n2;NULL;,5\n3;="";07\n4;--;−2\n', { ...ITEMS, decimal: "comma" });
   expect(await values("id", "name", "amount")).toEqual(['1 "1984" 30.99', "2  0.5", "3  7", "4 -- -2"]);
+});
+
+test("a declared number accepts a plus sign before a price", async () => {
+  const { load, values } = await openImporting(kinds);
+  await load("id;amount\n1;+30,99 €\n2;-2,50 €\n3;€ +4,25\n", ITEMS);
+  expect(await values("id", "amount")).toEqual(["1 30.99", "2 -2.5", "3 4.25"]);
+});
+
+test("a tab-separated file with one column can have a line break in a cell", async () => {
+  const { load, values } = await openImporting(kinds);
+  await load('name\n"Tea\nand milk"\n', { kind: "item", separator: "\t" });
+  expect(await values("name")).toEqual(["Tea\nand milk"]);
 });
 
 test.for(['id,details\n1,"{""limit"":null}"\n', '[{"attributes":{"id":1,"amount":null,"details":{"limit":null}}}]'])(

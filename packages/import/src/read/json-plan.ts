@@ -13,7 +13,7 @@ export interface JsonPlan {
   readonly isBare: boolean;
   /** The path of the array of rows, followed by the path to the attributes within each row. */
   readonly rows: readonly string[];
-  /** The attributes that are declared as something else than a JSON document. A null property is absent in them. */
+  /** The attributes that are declared with a type other than `json`. Their null properties are left out. */
   readonly typedNames?: readonly string[] | undefined;
 }
 

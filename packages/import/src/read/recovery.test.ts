@@ -1,6 +1,6 @@
 // Follows the procedures of docs/guides/disaster-recovery.md that import the exports of sites into a new database.
 import { connect, type Replica } from "@concordat/replica";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { openImporting } from "./testing/importing-replica.js";
 
 /** Opens two shops that share a product and have lost their hub, and a new node. */
@@ -34,7 +34,8 @@ test("a late site's export brings its new entries and its later changes", async 
 test("a late site's export stops at an entry that another site has changed too", async () => {
   const { load, north, rebuilt, south, tea } = await openShops();
   await south.replica.modify(tea, { price: 2 });
-  await new Promise((resolve) => setTimeout(resolve, 5));
+  const changedAtMs = Date.now();
+  await vi.waitUntil(() => Date.now() > changedAtMs + 1);
   await north.replica.modify(tea, { name: "green tea" });
   await load(north);
   await expect(load(south)).rejects.toThrow("cannot tell which value is meant in 2 cells");

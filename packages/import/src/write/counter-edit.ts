@@ -10,6 +10,8 @@ export interface CounterEdit {
   readonly cell: string;
   readonly from: number;
   readonly to: number;
+  /** Whether the cell is empty, which counts as 0. */
+  readonly isEmpty: boolean;
 }
 
 /**
@@ -17,7 +19,8 @@ export interface CounterEdit {
  * counter values.
  */
 export const counterEdits = (schema: Schema, { uuid, base, attributes }: ImportRow): readonly CounterEdit[] =>
-  Object.entries(base === undefined ? {} : attributes).flatMap(([name, to]) => {
+  Object.entries(base === undefined ? {} : attributes).flatMap(([name, json]) => {
+    const to = json ?? 0;
     if (typeof to !== "number" || !isCounter(schema, name)) return [];
     const print = cellHashOf(uuid, name);
     const [, number] = base
@@ -25,5 +28,5 @@ export const counterEdits = (schema: Schema, { uuid, base, attributes }: ImportR
       .find((one) => one.split("=")[0] === print)
       ?.split("=") ?? [print, 0];
     const from = Number(number);
-    return Number.isNaN(from) ? [] : { name, cell: cellHashOf(uuid, name, base), from, to };
+    return Number.isNaN(from) ? [] : { name, cell: cellHashOf(uuid, name, base), from, to, isEmpty: json === null };
   });

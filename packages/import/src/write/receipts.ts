@@ -61,6 +61,11 @@ export const readStandingReceipts = async (notes: ImportNotes, uuid: Uuid, note:
   return standing;
 };
 
+/** Returns whether the exports that were imported after `micros` may have displaced the receipts of another export. */
+export const mayHaveDropped = (receipts: readonly Receipt[], micros: number): boolean =>
+  new Set(receipts.filter(({ change }) => changeNamed(change).ts > micros).map(({ source }) => source)).size >=
+  SOURCES_MAX;
+
 /** Replaces the receipts of an entry, and drops those that are no longer needed. */
 export const writeReceipts = (transaction: Transaction, uuid: Uuid, all: readonly Receipt[]): Promise<void> => {
   const sources = [...new Set(all.map(({ source }) => source).reverse())].slice(0, SOURCES_MAX);

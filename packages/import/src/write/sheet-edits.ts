@@ -6,7 +6,7 @@ import { hashOfAttribute } from "./entry-life.js";
 import type { ImportNotes } from "./import-notes.js";
 import type { ImportRequest, ImportRow } from "./import-request.js";
 import { isEqual, shortHashOf } from "./print.js";
-import { type Receipt, writeReceipts } from "./receipts.js";
+import { mayHaveDropped, type Receipt, writeReceipts } from "./receipts.js";
 
 /** What a receipt records for a cell that has its exported value, and for a cell that was emptied. */
 const UNEDITED = "=";
@@ -36,6 +36,8 @@ export class SheetEdits {
   readonly #file: Receipt["file"];
   readonly #ofExport: readonly Receipt[];
   readonly #ofSheet: readonly Receipt[];
+  /** Whether the entry may have lost the receipts of this export, so that its edits may have been applied already. */
+  readonly #mayBeForgotten: boolean;
 
   constructor(
     private readonly notes: ImportNotes,
@@ -50,6 +52,7 @@ export class SheetEdits {
     this.source = shortHashOf(row.base ?? "");
     this.#exported = exportedBase(row) as Base;
     this.#ofExport = receipts.filter(({ source }) => source === this.source);
+    this.#mayBeForgotten = this.#ofExport.length === 0 && mayHaveDropped(receipts, exportedMicros(row) ?? 0);
     // On one node, two directories can hold different people's copies under the same name.
     this.#ofSheet = this.#ofExport.filter(
       ({ file: other }) => name !== "" && other[0] === name && (other[1] === path || other[2] !== node),
@@ -89,16 +92,19 @@ export class SheetEdits {
    * @param noted the value that the node's own notes have for this cell
    * @param mayBeApplied whether the entry can have the edit without a receipt, because it is a copy
    */
-  judgeCounter({ name, from, to }: CounterEdit, here: number, noted: number | undefined, mayBeApplied: boolean) {
+  judgeCounter(edit: CounterEdit, here: number, noted: number | undefined, mayBeApplied: boolean) {
+    const { name, from, to, isEmpty } = edit;
     const said = to === from ? UNEDITED : String(to);
     let added = 0;
     const verdict = this.#decide(
       `#${shortHashOf(name)}`,
       said,
       (other) => other === said,
-      false,
+      isEmpty && here === 0,
       (own) => {
         const before = own === UNEDITED ? (noted ?? from) : Number(own);
+        // An emptied cell asks for no value, which a subtraction yields only if the counter has not changed.
+        if (isEmpty && here !== before) return "contested";
         added = own === UNEDITED && mayBeApplied && here === to ? 0 : to - before;
         return added === 0 ? "kept" : "taken";
       },
@@ -139,7 +145,7 @@ export class SheetEdits {
     const { replaces, keepsChanges } = this.request;
     if (own !== undefined && saysSame(own) && !replaces) return "kept";
     // If another copy of the export has changed the cell since, this copy may either correct that edit or not know it.
-    const isInLine = latest === (own ?? UNEDITED);
+    const isInLine = latest === (own ?? UNEDITED) && !this.#mayBeForgotten;
     const verdict = saysSame(latest) || isInEntry ? "kept" : isInLine ? merge(latest) : "contested";
     const isRepeated = own === said && latest === said;
     if (!isRepeated && (verdict !== "contested" || keepsChanges || replaces)) this.#said.set(key, said);
