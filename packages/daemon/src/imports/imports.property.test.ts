@@ -20,7 +20,7 @@ const SCHEMA: Schema = {
   ref: { reference: true },
 };
 /** For every second seed, the same schema is declared as a kind instead. */
-const KINDS = { kinds: { thing: { ...SCHEMA, ref: { reference: "thing" } } }, unnamed: "thing" } as object;
+const KINDS = { kinds: { thing: { ...SCHEMA, town: {}, ref: { reference: "thing" } } }, unnamed: "thing" } as object;
 const NUMBERS = ["1", "2", "3", "9"];
 
 type Values = Map<string, Json>;
