@@ -151,6 +151,7 @@ export function* changesInState(kind, state) {
 export const isRemoval = (change) => change.present === false || ("value" in change && change.value === undefined);
 
 const TRACES = "x.concordat/traces";
+const MOVED = "x.concordat/moved";
 const MARKERS = { set: hexOf(text(TRACES)), map: TRACES };
 
 const isWithholding = ({ server }) => server.endsWith("1a7e1a7e1a7e");
@@ -176,7 +177,7 @@ const traceOf = ({ conflictOf, uuid }, name, kind, key) => {
 function* elementTombstonesIn({ attributes }) {
   for (const [name, kinds] of attributes) {
     const [kind, ...others] = [...kinds.keys()].filter((one) => !one.startsWith("x.concordat/"));
-    if (name === TRACES || others.length > 0 || !Object.hasOwn(MARKERS, kind)) continue;
+    if (name === TRACES || name === MOVED || others.length > 0 || !Object.hasOwn(MARKERS, kind)) continue;
     for (const [key, state] of kinds.get(kind))
       for (const { server, ts } of key === MARKERS[kind] ? [] : removalsOf(kind, state))
         yield { name, kind, key, server, ts };

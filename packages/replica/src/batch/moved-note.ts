@@ -1,4 +1,4 @@
-import { type ChangeId, compareChangeIds, type EntryState, elementKey } from "@concordat/crdt";
+import { type ChangeId, compareChangeIds, type EntryState, elementKey, MOVED } from "@concordat/crdt";
 import { encodeValue } from "@concordat/protocol";
 import { withElements } from "../merge-type/merge-type-writes.js";
 
@@ -6,10 +6,9 @@ import { withElements } from "../merge-type/merge-type-writes.js";
  * A write to an entry with several creations stores its values in the first creation, and removes the old values from the
  * others. A partner may receive those removals before the new values, and must not take them for an application's.
  *
- * The note is a set with one removed element for each such change. Readers do not see it, and the purge drops it.
+ * The note is a set with one removed element for each such change. Readers do not see it. A value leaves a creation
+ * only once, so the note stays small although it is never purged.
  */
-
-const MOVED = "x.concordat/moved";
 
 /** Notes that the removals of the change `at` in `creation` concern only that creation. */
 export const withMovedNote = <E extends EntryState>(creation: E, at: ChangeId): E => {

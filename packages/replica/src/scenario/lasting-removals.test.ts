@@ -14,6 +14,7 @@ import {
   type TestNode,
   topology,
 } from "../testing/test-topology.js";
+import { withLimits } from "../testing/with-limits.js";
 
 const DAY_MICROS = 86_400_000_000;
 const ANN = "00000000-0000-4000-8000-000000000001" as Uuid;
@@ -166,6 +167,25 @@ describe.each(RIGHTS)("the removal of $field", ({ grant, granted, revoke, value 
     await purgeAfterMonth(...nodes);
     await expectEverywhere({}, []);
     expect([await isStored(a, "payroll"), await isStored(b, "door")]).toEqual([false, false]);
+  });
+});
+
+describe("a write that has moved a value to the first creation", () => {
+  it("is no removal for a node that rejoins after the purge", async () => {
+    // A rejoin copies the entries in the order of their UUIDs, so the second creation arrives in an earlier commit.
+    const uuid = "ffffffff-0000-4000-8000-000000000001" as Uuid;
+    await restart(a, { chunk: { entriesMax: 1, bytesMax: 1_024 } });
+    for (const { replica } of [a, b]) await replica.create({ price: 1, title: "old", tags: ["old"] }, { uuid });
+    await heal(nodes);
+    pass(1);
+    await a.replica.modify(uuid, { price: 2 });
+    await a.replica.modify(uuid, { title: "new", tags: { remove: ["old"] } });
+    await purgeAfterMonth(a, b);
+    await withLimits({ chunksAppliedMax: 1 }, () => pullOnce(c, a));
+    await heal(nodes);
+    expect((await a.replica.get(uuid))?.attributes).toEqual({ price: 2, title: "new" });
+    expect(await conflictsOf(a)).toEqual([]);
+    await expectConverged(nodes);
   });
 });
 
