@@ -43,7 +43,7 @@ test("typing during saves loses nothing, even if a validator transforms the text
 test.for(["mine", "theirs"] as const)("conflicts are reported, and can be resolved as %s", async (choice) => {
   const { colleague, form, stored } = await setUp();
   form.draft().set({ title: "mine", votes: 2, notes: { a: "mine", b: 1 } });
-  await colleague({ title: "theirs", place: "there", votes: 11, notes: { a: "theirs", c: 1 } });
+  await colleague({ title: "theirs", place: "there", votes: { increment: 10 }, notes: { a: "theirs", c: 1 } });
   const { conflicts, resolve, save, values } = form.draft();
   expect(values).toMatchObject({ title: "mine", place: "there" });
   expect(conflicts).toMatchObject([{ attribute: "title", theirs: "theirs" }, { attribute: "notes" }]);
@@ -51,6 +51,15 @@ test.for(["mine", "theirs"] as const)("conflicts are reported, and can be resolv
   await save();
   const merged = { title: choice, place: "there", votes: 12, notes: { a: choice, b: 1, c: 1 } };
   expect([await stored(), form.draft().values]).toEqual([merged, merged]);
+});
+
+test("a count is rejected if a colleague has assigned another count while the form was open", async () => {
+  const { colleague, form, stored } = await setUp();
+  form.draft().set({ votes: 2 });
+  await colleague({ votes: 11 });
+  await form.draft().save();
+  expect(form.draft()).toMatchObject({ values: { votes: 2 }, rejected: [{ code: "version_mismatch" }] });
+  expect(await stored()).toMatchObject({ votes: 11 });
 });
 
 test.for([
