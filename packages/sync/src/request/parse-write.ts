@@ -8,7 +8,7 @@ import { type Malformation, packOperations, type ReceivedWrite } from "./receive
 /** A write of which only the number and the nonce have been checked. */
 type SentWrite = Pick<Write, "nonce" | "number"> & Readonly<Record<string, unknown>>;
 
-const identity = v.object({ client: shortString, number: transactionNumber });
+const identity = v.object({ client: shortString, number: v.pipe(transactionNumber, v.minValue(1)) });
 const flag = v.boolean();
 const anyString = v.string();
 

@@ -60,6 +60,16 @@ test("a malformed carried transaction is confirmed if it has a receipt under its
   expect([(await ask(node, { client: "new", writes })).last, world.rejections]).toEqual([1, []]);
 });
 
+test("a carried transaction with the former number 0 is rejected on its own", async () => {
+  const { world, node, id, client, sendBetweenVotes, valid } = await setUp();
+  const other = await world.addNode();
+  await other.db.kinds.task.create({ area: "north", title: "Elsewhere" });
+  const changes = { status: { merge: "register", value: "done", seen: "open" } };
+  const carried = { client: "old", number: 0, operations: [{ ...valid, changes }] };
+  await sendBetweenVotes({ token: other.db.token(), operations: [], carried });
+  expect([client.rejected, await votesOn(node, id), world.logged]).toEqual([["invalid_change"], 101, []]);
+});
+
 test("a transaction with too many operations is rejected on its own", async () => {
   const { node, id, client, sendBetweenVotes, valid } = await setUp();
   await sendBetweenVotes({ operations: Array.from({ length: PROTOCOL_LIMITS.operationsMax + 1 }, () => valid) });
