@@ -93,15 +93,26 @@ const readFiltered = async (context: QueryContext, rule: ParsedRule, uuids: read
   return (await readStates(database, uuids, snapshot)).flatMap((root) => {
     if (root?.kind !== "live") return [];
     const entry = entryView(root, constraints.merges);
-    const date = isDefault(root, entry, by) ? undefined : storedDate(entry, by);
-    return date && matches(entry) ? [{ root, date, endMs: date.getTime() + (by.rules.format ? DAY_MS : 1), rule }] : [];
+    const date = storedDate(entry, by);
+    if (!date || isConstantDefault(root, entry, by, date) || !matches(entry)) return [];
+    return [{ root, date, endMs: date.getTime() + (by.rules.format ? DAY_MS : 1), rule }];
   });
 };
 
-/** A default says nothing about an entry's age. After an export and an import, only its value reveals it. */
-const isDefault = ({ attributes }: LiveEntry, entry: Entry, by: EntryAttribute): boolean =>
-  attributes.get(by.stored)?.register?.changeId.ts === DEFAULT_MICROS ||
-  isSameGiven(by.default, ownOf(entry.attributes, by.stored));
+/** A local calendar day can start this long before the present in UTC. */
+const TODAY_AGE_MS_MAX = 2 * DAY_MS;
+
+/**
+ * Returns whether an entry's date is a constant default, which says nothing about the entry's age. A default that a
+ * validator has computed, such as the time of creation, is an ordinary date.
+ */
+const isConstantDefault = (root: LiveEntry, entry: Entry, by: EntryAttribute, date: GivenDate): boolean => {
+  // After an export and an import, only the value reveals a default.
+  if (isSameGiven(by.default, ownOf(entry.attributes, by.stored))) return true;
+  if (root.attributes.get(by.stored)?.register?.changeId.ts !== DEFAULT_MICROS) return false;
+  // A constant that is no longer declared must not make the entry older than it is.
+  return by.default !== undefined || date.getTime() < entry.createdAt.ts / 1_000 - TODAY_AGE_MS_MAX;
+};
 
 /** Counts the entries of the rule's kind whose date is invalid. It reads only entries that violate the schema. */
 export const countInvalidDates = (queries: Queries, rule: ParsedRule): Promise<number> =>

@@ -1,6 +1,7 @@
 // Each test lets entries age on a manual clock, and checks what the retention job deletes, archives or holds.
 import { memoryStorage } from "@concordat/storage";
 import { describe, expect, it, onTestFinished } from "vitest";
+import { z } from "zod";
 import {
   type ArchiveMarker,
   type ArchiveRow,
@@ -123,6 +124,22 @@ describe("a pass", () => {
     await db.kinds.order.create({});
     await after(11 * DAY);
     expect(rows.map(({ uuid }) => uuid)).toEqual([ended]);
+  });
+
+  it.for([
+    ["counts from a date that a validator has computed for the new entry", "2023-11-14", 0],
+    ["ignores a stored default that is much older than its entry", "2000-01-01", 1],
+  ] as const)("%s", async ([, day, remaining]) => {
+    const clock = manualClock();
+    const validate = z.string().default(() => day);
+    const session = { day: { type: "string", format: "day", ordered: true, validate } } as const;
+    const retention = { session: { by: "day", keepMs: DAY } } as const;
+    const db = await openReplica({ storage: memoryStorage(), kinds: defineKinds({ session }), clock, retention });
+    onTestFinished(() => db.close());
+    await db.kinds.session.create({});
+    clock.advance(3 * DAY);
+    await db.runRetention({ includeRecent: true });
+    expect(await db.kinds.session.count()).toBe(remaining);
   });
 
   it("keeps entries for seven days by default", async () => {
