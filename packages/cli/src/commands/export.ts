@@ -65,7 +65,9 @@ export const addExport = (program: Command): void => {
       if (parquet === undefined) {
         const { internalsOf } = await import("@concordat/replica/internal");
         const uuids = unsent && (await internalsOf(replica).listUnsent());
-        const chunks = formed(() => entryLines(replica, parsed, uuids));
+        const chunks = formed(async function* () {
+          yield* await entryLines(replica, parsed, uuids);
+        });
         return print(context.terminal, chunks, replica.status().totals.liveEntries, signal);
       }
       for (const line of untypedLines(await untypedAttributes(replica, [parquet]))) context.terminal.say(line);

@@ -62,7 +62,7 @@ it.each([
       const expected: string[] = [];
       for await (const entry of replica.entries()) expected.push(`${JSON.stringify(entryToJson(entry))}\n`);
       const chunks: Uint8Array[] = [];
-      for await (const chunk of entryLines(replica, undefined)) chunks.push(chunk);
+      for await (const chunk of await entryLines(replica, undefined)) chunks.push(chunk);
       expect(Buffer.concat(chunks).toString()).toBe(expected.join(""));
       await replica.close();
     }),

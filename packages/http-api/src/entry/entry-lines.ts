@@ -17,15 +17,15 @@ const CHUNK_BYTES = 64 * 1024;
  * @param uuids if given, only these entries are considered.
  * @throws Problem `invalid_parameter` for a filter that cannot be run, before the stream starts.
  */
-export const entryLines = (
+export const entryLines = async (
   replica: Replica,
   filter: Filter | undefined,
   uuids?: ReadonlySet<string>,
-): AsyncGenerator<Uint8Array> => {
+): Promise<AsyncGenerator<Uint8Array>> => {
   // Fail before the stream starts, so that the client receives an error status.
   expectComplete(replica);
   try {
-    return matchingLines(replica, filter && entryMatcher(replica, filterCondition(filter)), uuids);
+    return matchingLines(replica, filter && (await entryMatcher(replica, filterCondition(filter))), uuids);
   } catch (error) {
     throw queryProblem(error);
   }
@@ -33,10 +33,9 @@ export const entryLines = (
 
 async function* matchingLines(
   replica: Replica,
-  createTest: ReturnType<typeof entryMatcher> | undefined,
+  matches: ((entry: Entry) => boolean) | undefined,
   uuids: ReadonlySet<string> | undefined,
 ): AsyncGenerator<Uint8Array> {
-  const matches = await createTest?.();
   const lines = new EntryLines(uuids ? (entry) => uuids.has(entry.uuid) && (matches?.(entry) ?? true) : matches);
   for await (const _ of visitEntries(replica, lines)) if (lines.length >= CHUNK_BYTES) yield lines.take();
   if (lines.length > 0) yield lines.take();

@@ -31,8 +31,8 @@ export const registerSchemaRoutes = (app: Hono, { replica }: ApiContext): void =
       await totalsToJson(replica, { ...query, by, filter: filterOf(query) }, context.req.raw.signal),
     );
   });
-  app.get("/v1/export", (context) => {
-    const lines = entryLines(replica, filterOf(queryOf(context, "filter", "search", "searchIn")));
+  app.get("/v1/export", async (context) => {
+    const lines = await entryLines(replica, filterOf(queryOf(context, "filter", "search", "searchIn")));
     return new Response(ReadableStream.from(lines), { headers: { "Content-Type": "application/x-ndjson" } });
   });
 };

@@ -63,7 +63,7 @@ describe("an attribute with a merge type that the node does not know", () => {
     const page = (await (await api.send("GET", "/v1/entries")).json()) as { entries: EntryJson[] };
     expect(page.entries).toMatchObject([{ unread: UNREAD }]);
     const chunks: Uint8Array[] = [];
-    for await (const chunk of entryLines(api.replica, undefined)) chunks.push(chunk);
+    for await (const chunk of await entryLines(api.replica, undefined)) chunks.push(chunk);
     expect(JSON.parse(Buffer.concat(chunks).toString())).toMatchObject({ unread: UNREAD });
     expect(((await (await api.send("GET", "/v1/conflicts")).json()) as ConflictPageJson).conflicts).toEqual([]);
   });

@@ -5,7 +5,7 @@ import type { Replica } from "../api/replica.js";
 import type { FilterCondition } from "../filter/filter-condition.js";
 import { untypedEntry } from "../filter/filtered-query.js";
 import { type ListOrder, pagingOf } from "../filter/list-order.js";
-import { checkCondition, entryTest } from "../filter/resolve-filter.js";
+import { entryTest } from "../filter/resolve-filter.js";
 import { runFilter } from "../filter/run-filter.js";
 import { nextOf, type OrderPosition, returnCursor } from "../query/order-position.js";
 import { internalsOf } from "./internals-of.js";
@@ -74,20 +74,12 @@ export const explainEntries = (replica: Replica, options: EntryListOptions): Pro
   );
 
 /**
- * Validates a condition, and returns a function that compiles it to a predicate for entries of any kind. The returned
- * function also looks up the targets of references.
+ * Validates a condition, looks up the targets of its references, and returns a predicate for entries of any kind.
  *
  * @throws ReplicaError `invalid_argument`.
  * @internal
  */
-export const entryMatcher = (
-  replica: Replica,
-  condition: FilterCondition,
-): (() => Promise<(entry: Entry) => boolean>) => {
-  const { queries } = internalsOf(replica);
-  checkCondition(condition, queries.constraints, undefined);
-  return () =>
-    runFilter(queries, { condition }, async (query, constraints) =>
-      entryTest(query.condition ?? condition, constraints),
-    );
-};
+export const entryMatcher = (replica: Replica, condition: FilterCondition): Promise<(entry: Entry) => boolean> =>
+  runFilter(internalsOf(replica).queries, { condition }, async (query, constraints) =>
+    entryTest(query.condition ?? condition, constraints),
+  );

@@ -45,7 +45,7 @@ export const nodeUnderTest = async (schema: ReplicaSchema = {}): Promise<NodeUnd
     undo: (id) => request("POST", `/imports/${id}/undo`),
     exported: async () => {
       const chunks: Uint8Array[] = [];
-      for await (const chunk of entryLines(replica, undefined)) chunks.push(chunk);
+      for await (const chunk of await entryLines(replica, undefined)) chunks.push(chunk);
       return Buffer.concat(chunks).toString();
     },
   };
