@@ -13,6 +13,8 @@ const kinds = {
     stock: { merge: "counter" },
     sizes: { merge: "map", type: "number" },
     checked: { type: z.number() },
+    locked: { type: z.boolean() },
+    audited: { validate: z.boolean() },
     data: { type: "json" },
     buyer: { reference: "customer" },
   },
@@ -26,6 +28,7 @@ describe.each(["entries", "totals"])("a filter of /v1/%s", (path) => {
   test.each([
     ...['year ne "2026"', 'fiscal ne "2026"', "year ne 1.5", 'hold ne "true"', "status ne 1", 'stock gt "0"'],
     ...['sizes.small ne "1"', 'checked ne "1"', 'at ne "soon"', 'buyer ne "7"', 'buyer[status eq "open"]'],
+    ...["locked ne 1", 'locked ne "yes"', 'audited ne "true"'],
     ...['staus ne "open"', "not (staus pr)", "buyer[staus eq 1]"],
   ])("rejects %s", async (filter) => {
     const api = await openApi({ kinds });
@@ -34,6 +37,7 @@ describe.each(["entries", "totals"])("a filter of /v1/%s", (path) => {
 
   test.each([
     ...["year gt 1.5", 'at eq "2026-01-01"', 'at sw "2026"', "sizes.small eq 1", 'data.any.thing eq "x"'],
+    ...["locked ne true", "locked eq null", "audited eq false"],
     ...["status eq null", "buyer[status eq 1]", "stray eq 1", 'area eq "north"'],
   ])("accepts %s", async (filter) => {
     const api = await openApi({ kinds });
@@ -57,4 +61,9 @@ describe.each(["entries", "totals"])("a filter of /v1/%s", (path) => {
     api.replica.adjust({ strict: true });
     expect(await ask("other eq 1")).toBe(400);
   });
+});
+
+test("an export rejects an unknown name before its stream starts", async () => {
+  const api = await openApi({ kinds });
+  expect(await statusOf(api, "export", { filter: 'kind eq "order" and staus ne "open"' })).toBe(400);
 });

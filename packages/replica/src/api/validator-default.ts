@@ -1,8 +1,9 @@
 import type { Value } from "@concordat/crdt";
 import { type EntryAttribute, fitsType } from "./entry-kinds.js";
 import { storedValue } from "./given-value.js";
-import { outputOf } from "./standard-schema.js";
-import { storedWhole } from "./stored-change.js";
+import { ReplicaError } from "./replica-error.js";
+import { issuesOf, outputOf } from "./standard-schema.js";
+import { printed, storedWhole } from "./stored-change.js";
 import { keyOf } from "./value-parts.js";
 
 /**
@@ -20,5 +21,12 @@ export const validatorDefaultOf = ({ default: declared, rules }: EntryAttribute)
   if (keyOf(output) === "" || (typeof output === "string" && /undefined/i.test(output))) return undefined;
   const value = storedValue(output) as Value;
   const mayStore = value === null ? validator === type : fitsType(value, rules);
-  return mayStore ? storedWhole(value, rules) : undefined;
+  if (!mayStore) return undefined;
+  // Zod returns a default without validating it.
+  const [issue] = issuesOf(validator, output);
+  if (issue === undefined) return storedWhole(value, rules);
+  throw new ReplicaError(
+    "invalid_change",
+    `The validator's default ${printed(value)} is invalid: ${issue}. Give the attribute a value, or correct or remove the default.`,
+  );
 };

@@ -4,6 +4,7 @@ import type { EntryKind } from "../api/entry-kinds.js";
 import { ReplicaError } from "../api/replica-error.js";
 import { type AttributeSchema, rulesOf } from "../api/schema.js";
 import { misreadProblem } from "../api/standard-schema.js";
+import { typeOrValidatorOf } from "../api/stored-change.js";
 import { isValueType, soughtProblem } from "../api/value-type.js";
 import type { Constraints } from "../database/constraint-index.js";
 import type { FilterComparison } from "./filter-condition.js";
@@ -33,7 +34,7 @@ export const expectOperandType = (
 
 /** @param isWhole whether the name is the attribute itself, and not a key or a member inside it. */
 const problemOf = ({ operand, operator }: FilterComparison, rules: AttributeSchema, isWhole: boolean) => {
-  const { merge, type = merge === "counter" ? "integer" : rules.reference ? "uuid" : undefined } = rules;
+  const { merge, type = merge === "counter" ? "integer" : rules.reference ? "uuid" : typeOrValidatorOf(rules) } = rules;
   // The type of a map is that of its keys' values.
   if (type === undefined || isWhole === (merge === "map")) return undefined;
   if (!isValueType(type)) return isWhole && !PARTS.includes(operator) ? misreadProblem(type, operand) : undefined;

@@ -292,6 +292,23 @@ describe("a validator", () => {
     expect(await created(await openWith(rules))).toBe(expected);
   });
 
+  test("whose default is invalid rejects a creation without a value, and names the default", async () => {
+    const order = await openWith({ type: z.string().min(3).default("") });
+    await expect(order.create({})).rejects.toThrow(`default "" is invalid`);
+    expect(await created(order, { value: "abc" })).toBe("abc");
+  });
+
+  test.for([{ type: z.boolean() }, { validate: z.boolean() }])(
+    "of booleans rejects a condition on another type (%#)",
+    async (rules) => {
+      const order = await openWith(rules);
+      await order.create({ value: true });
+      for (const ne of ["true", "yes", 1])
+        await expect(order.deleteAll({ value: { ne } })).rejects.toMatchObject({ code: "invalid_argument" });
+      expect(await order.count({ value: { ne: false } })).toBe(1);
+    },
+  );
+
   test("computes its default for each entry", async () => {
     let count = 0;
     const order = await openWith({ type: z.number().default(() => ++count), unique: true });
