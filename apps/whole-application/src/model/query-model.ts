@@ -31,7 +31,7 @@ export interface Question {
   readonly kind: KindName;
   readonly filter: Filter;
   readonly order: readonly SortKey[];
-  /** Whether the entries that lack the first sort key come last. Otherwise they are omitted. */
+  /** Whether the entries that lack the first sort key come last, as they do by default. Otherwise they are omitted. */
   readonly keepsMissing: boolean;
   readonly isReversed: boolean;
   readonly pageSize: number;

@@ -22,7 +22,7 @@ export const randomQuestion = (run: RunContext): Question => {
     kind,
     filter: randomFilter(run, kind),
     order: hasTies ? keys : [...keys, { name: "uuid", isDescending: false }],
-    keepsMissing: keys.length > 0 && chance.is(0.5),
+    keepsMissing: keys.length === 0 || chance.is(0.5),
     isReversed: chance.is(0.3),
     pageSize: 1 + chance.below(4),
     groupBy: someAttributes(),

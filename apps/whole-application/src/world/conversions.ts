@@ -83,7 +83,7 @@ export const queryOptionsOf = ({ filter, isReversed, keepsMissing, order }: Ques
     name === "uuid" ? { meta: name } : { attribute: name, direction: isDescending ? "desc" : "asc" },
   ),
   reverse: isReversed,
-  ...(keepsMissing && { missing: "last" }),
+  ...(!keepsMissing && { missing: "omit" }),
 });
 
 export const totalsOptionsOf = ({ filter, groupBy, totalOf }: Question): Values => ({
