@@ -1,4 +1,4 @@
-import { elementKey, type ServerUuid, sameValue, type Value, type ValueBytes } from "@concordat/crdt";
+import { DEFAULT_MICROS, elementKey, type ServerUuid, sameValue, type Value, type ValueBytes } from "@concordat/crdt";
 import { encodeValue, readValue } from "@concordat/protocol";
 import { isRecord } from "../../api/is-record.js";
 import type { ClientStep, CountChange, FieldChange } from "../record/entry-diff.js";
@@ -107,6 +107,19 @@ export const timelineOf = <C extends LoggedChange>(
     }
   }
   return { types, fields, counters };
+};
+
+/**
+ * Returns the default that the creation at `createdMicros` has stored in a field, if any. A default is older than its
+ * creation, and the record of a recreation has no row for a default that the deleted entry had too.
+ */
+export const storedDefaultOf = <C extends LoggedChange>(
+  { current, values, writes }: FieldTimeline<C>,
+  createdMicros: number,
+): KnownValue<C> | undefined => {
+  const next = writes.find(({ change }) => microsOf(change) > createdMicros)?.row;
+  if (next) return next.beforeMicros === DEFAULT_MICROS ? { micros: DEFAULT_MICROS, value: next.before } : undefined;
+  return values.find(({ micros, value }) => micros === DEFAULT_MICROS && sameValue(value, current));
 };
 
 export const typeOfRow = (row: FieldChange | CountChange): AttributeType => ("amount" in row ? "counter" : row.type);
