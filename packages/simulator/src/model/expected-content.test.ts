@@ -89,6 +89,15 @@ describe("a UUID with several creations", () => {
     expect([undefined, "a", "b", "c", "d"].filter((value) => !whyNotShown(value, creations, claimed))).toEqual(["c"]);
   });
 
+  test("a stored default loses to an earlier value or removal in another creation", () => {
+    const defaulted = creation([at(5, { kind: "register", value: "d", isDefault: true })]);
+    const possibleWith = (...operations: AttributeOperation[]) =>
+      [undefined, "a", "d"].filter((value) => !whyNotShown(value, [creation(operations), defaulted], claimed));
+    expect(possibleWith()).toEqual(["d"]);
+    expect(possibleWith(older)).toEqual(["a"]);
+    expect(possibleWith(older, knowing(at(2, title(undefined)), older))).toEqual([undefined]);
+  });
+
   test("a counter excludes the increments of a deleted creation", () => {
     const [two, five] = [at(1, { kind: "counter", amount: 2 }), at(2, { kind: "counter", amount: 5 })];
     const creations = [creation([two], deletion), creation([five])];

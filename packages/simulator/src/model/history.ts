@@ -85,9 +85,14 @@ export interface Creation {
 export type Effect =
   /**
    * `isSame` means that the attribute already had this value, possibly under another merge type that this write
-   * replaces.
+   * replaces. `isDefault` marks a default that a creation has stored, which loses to every other write.
    */
-  | { readonly kind: "register"; readonly value: Value | undefined; readonly isSame?: boolean }
+  | {
+      readonly kind: "register";
+      readonly value: Value | undefined;
+      readonly isSame?: boolean;
+      readonly isDefault?: boolean;
+    }
   /**
    * `isSame` means that the write adds an element that was already visible. The element is stored again only if it was
    * part of a register's value.

@@ -9,6 +9,15 @@ const UNCONVERTED_TYPES: readonly unknown[] = [undefined, "string", "integer", "
 export const storedSchemaOf = (kind: Kind): Schema =>
   Object.fromEntries(Object.entries(kind).map(([name, { stored = name, merge }]) => [stored, merge ? { merge } : {}]));
 
+/**
+ * Returns the stored names of the attributes whose defaults lose to every other write, if an entry is created with
+ * `given`. A unique default competes like a given value.
+ */
+export const defaultedNamesOf = (kind: Kind, given: AttributeChanges): string[] =>
+  Object.entries(kind).flatMap(([name, { stored = name, default: absent, unique, uniqueWith }]) =>
+    absent === undefined || given[name] !== undefined || unique || uniqueWith ? [] : stored,
+  );
+
 interface KindWrite {
   /** The entry with its stored names, or `undefined` if the write has created the entry. */
   readonly before: Entry | undefined;
