@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
+import type { EntryJson } from "@concordat/http-api/json";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { HISTORY_RELEASES } from "../released/releases.js";
 import { HISTORY_PORT, type StoredHistory, shownHistory } from "../released/shown-history.js";
@@ -32,10 +33,17 @@ describe.each(HISTORY_RELEASES)("a node with history stored by version %s", (rel
     await rm(directory, { recursive: true, force: true });
   });
 
+  /** The release returned the time of the revert as the `createdAt` of a restored entry. */
+  const withOriginalCreation = (entry: EntryJson): object =>
+    entry.uuid === order || entry.uuid === line
+      ? { ...entry, createdAt: expect.toSatisfy((time: string) => time < entry.createdAt) }
+      : entry;
+
   const startAndExpectContent = async (): Promise<void> => {
     const scrape = await withApiPort(node);
     await node.start();
-    expect(await shownHistory(async (...args) => (await node.run(...args)).stdout)).toMatchObject(stored.shown);
+    const shown = await shownHistory(async (...args) => (await node.run(...args)).stdout);
+    expect(shown).toMatchObject({ ...stored.shown, entries: stored.shown.entries.map(withOriginalCreation) });
     expect((await node.verify()).problems).toEqual([]);
     expect([await scrape(stored.token), await scrape(stored.token, "/v1/entries")]).toEqual([200, 403]);
   };
