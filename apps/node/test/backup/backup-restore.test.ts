@@ -148,13 +148,17 @@ describe("concordat restore", () => {
     const before = [await node.digest(), await databases(node)];
     const flipped = Buffer.from(whole);
     flipped[whole.length >> 1] = (flipped[whole.length >> 1] as number) ^ 4;
-    const damaged = [flipped, whole.subarray(0, whole.length - 1), Buffer.from("something else")];
+    const damaged = [
+      [flipped, "incomplete or damaged"],
+      [whole.subarray(0, whole.length - 1), "incomplete or damaged"],
+      [Buffer.from("something else"), "not a Concordat backup"],
+    ] as const;
     const refuse = async (): Promise<void> => {
-      for (const bytes of damaged) {
+      for (const [bytes, cause] of damaged) {
         await writeFile(file, bytes);
         const { exitCode, stderr } = await node.run("restore", file, "--discard-local-changes");
         expect(exitCode).toBe(1);
-        expect(stderr).toContain("incomplete or damaged");
+        expect(stderr).toContain(cause);
       }
     };
     await refuse();

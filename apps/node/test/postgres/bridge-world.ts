@@ -18,7 +18,9 @@ import {
   postgresBridge,
 } from "./order-database.js";
 
-const { cancel, kinds, readStock, sell } = await import(new URL("shop.mjs", EXAMPLE).href);
+const { cancel, kinds: exampleKinds, readStock, sell } = await import(new URL("shop.mjs", EXAMPLE).href);
+/** The example's kinds, with an attribute that the shops own and the bridge never publishes. */
+const kinds = { ...exampleKinds, product: { ...exampleKinds.product, shelf: { type: "string" } } };
 const { memoryStorage, openReplica, serve } = concordat;
 
 export const SHOPS = ["north", "south"] as const;

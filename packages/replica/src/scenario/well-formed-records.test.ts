@@ -5,6 +5,7 @@ import { encodeEntry } from "@concordat/protocol";
 import { expect, test } from "vitest";
 import { CommitBuilder } from "../database/commit-builder.js";
 import { entryKey } from "../database/key-space.js";
+import { FORMAT } from "../database/meta.js";
 import { storedEntryOf } from "../database/rows.js";
 import { backupOf, inPieces } from "../testing/backups.js";
 import { DAY_MS, elapseAndPurge, historyNodes } from "../testing/history-nodes.js";
@@ -78,7 +79,7 @@ test("a malformed state is made well-formed before it is committed", async () =>
   await expectConverged([a, b]);
 });
 
-/** Damages the live creation without using `WriteBatch`, which would repair it. */
+/** Damages the live creation as version 0.6.0 did, in a database of its format. `WriteBatch` would repair it. */
 const storeMalformed = ({ replica }: TestNode, server: ServerUuid): Promise<unknown> =>
   replica.transact(async (tx) => {
     const { batch, database } = ownTransaction(tx);
@@ -90,6 +91,7 @@ const storeMalformed = ({ replica }: TestNode, server: ServerUuid): Promise<unkn
     const builder = new CommitBuilder(database);
     builder.rewriteEntry({ uuid, kind, stored, record: encodeEntry(state, database.table.indexOf) }, stored);
     await builder.commit();
+    await database.store.commit({ operations: [FORMAT.write(3)] });
   });
 
 test.each(["a restart", "a purge and a restart", "a restore"])(
