@@ -51,18 +51,20 @@ export const importRows = (
   });
 };
 
-const toCsv = (rows: readonly Values[]): string =>
-  [Object.keys(rows[0] ?? {}), ...rows.map((row) => Object.values(row))]
-    .map((cells) => `${cells.map(toCell).join()}\n`)
+const toCsv = (rows: readonly Values[]): string => {
+  const header = Object.keys(rows[0] ?? {});
+  return [header, ...rows.map((row) => Object.values(row))]
+    .map((cells) => `${cells.map((value) => toCell(value, header.includes("uuid"))).join()}\n`)
     .join("");
+};
 
-const toCell = (value: unknown): string => {
+const toCell = (value: unknown, hasUuids: boolean): string => {
   if (value instanceof Date) return value.toISOString();
   if (value instanceof Uint8Array) return `\\x${Buffer.from(value).toString("hex")}`;
   if (Array.isArray(value) || isPlainObject(value)) return quote(JSON.stringify(toJson(value)));
   if (typeof value !== "string") return String(value);
-  // A cell that is valid JSON is read as JSON, so such a string needs the quotes of JSON too.
-  return quote(value.startsWith("[") ? JSON.stringify(value) : value);
+  // A declared string is stored as it is written. Only a file with UUIDs may use an export's JSON notation for it.
+  return quote(hasUuids && value.startsWith("[") ? JSON.stringify(value) : value);
 };
 
 const quote = (text: string): string => `"${text.replaceAll('"', '""')}"`;
