@@ -106,8 +106,10 @@ test.each(["a restart", "a purge and a restart", "a restore"])(
     await storeMalformed(a, b.replica.serverUuid);
     await expect(heal([a, b])).rejects.toThrow("a causal context must list only earlier changes");
 
-    if (way === "a restore") await a.replica.restore({ backup: inPieces(await backupOf(a)) });
-    else await restart(a);
+    if (way === "a restore") {
+      const outcome = await a.replica.restore({ backup: inPieces(await backupOf(a)), discardLocalChanges: true });
+      expect(outcome.kind).toBe("restored");
+    } else await restart(a);
     await heal([a, b]);
     await expectConverged([a, b]);
     expect((await b.replica.get(PAGE))?.attributes).toEqual({ title: "second" });
