@@ -8,6 +8,7 @@ import { signIn, type Tokens } from "./issuer.js";
 import { type Attributes, expectRows, KINDS } from "./ledger.js";
 import type { Plan } from "./plan.js";
 import { acceptWaitingWrites, RETENTION_KEEP_MS, runRetention } from "./procedures.js";
+import { reviewResentSets } from "./resent-sets.js";
 import type { Tablet } from "./tablet.js";
 
 /** A node accepts a token for this long after its expiry, because the issuer's clock may differ. */
@@ -26,6 +27,7 @@ export const audit = async (chain: Chain, plan: Plan, earlyTokens: ReadonlyMap<T
     expect([...receivedAreas], `the areas that ${settings.name} has received`).toEqual([settings.area]);
   await checkSqlView(chain);
   if (findArchiver(plan)) await checkArchive(chain);
+  for (const node of openNodes) await reviewResentSets(chain, node);
   await Promise.all(openNodes.map((node) => checkHealth(chain, node)));
   await Promise.all(tablets.map((tablet) => checkTokens(chain, tablet, earlyTokens.get(tablet) as Tokens)));
   await Promise.all(tablets.map((tablet) => tablet.close()));

@@ -32,6 +32,8 @@ export class Chain {
   readonly network = new Network();
   readonly nodes: ChainNode[] = [];
   readonly closedShops = new Set<ChainNode>();
+  /** The nodes that have lost confirmed sales in a procedure. Their tablets resend those sales. */
+  readonly restoredNodes = new Set<ChainNode>();
   readonly tablets: Tablet[] = [];
   readonly writers: ApiWriter[] = [];
   readonly backups: Backup[] = [];

@@ -8,6 +8,7 @@ import { followDoctor } from "./follow-doctor.js";
 import { ManualSection } from "./manual-section.js";
 import { confirmUnsentSales, sellAt } from "./operator-steps.js";
 import { moveToSpare, restoreShop } from "./procedures.js";
+import { reviewResentSets } from "./resent-sets.js";
 
 const REPLACEMENT = new ManualSection("guides/disaster-recovery.md", "Replace a lost node");
 const REBUILD = new ManualSection("guides/disaster-recovery.md", "Rebuild headquarters");
@@ -128,6 +129,7 @@ export const RUNBOOKS = {
 export const finishDrill = async (chain: Chain): Promise<void> => {
   const { timeline } = chain;
   await Promise.all(chain.tablets.map((tablet) => tablet.sync()));
+  for (const node of chain.openNodes) await reviewResentSets(chain, node);
   // A shop comes before the hubs, which only repeat its findings.
   const nodes = [...SHOPS.map((name) => chain.node(name)), ...chain.hubs];
   await timeline.until("no condition is open, and the SQL tables agree with the ledger", async () => {

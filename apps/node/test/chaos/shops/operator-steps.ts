@@ -1,6 +1,7 @@
 import type { Chain } from "./chain.js";
 import type { ChainNode } from "./chain-node.js";
 import { ManualSection } from "./manual-section.js";
+import { reviewResentSets } from "./resent-sets.js";
 
 export const UNSENT = new ManualSection("guides/operating-sites.md", "Check that the writes have been sent");
 
@@ -10,6 +11,9 @@ export const UNSENT = new ManualSection("guides/operating-sites.md", "Check that
  * paused.
  */
 export const confirmUnsentSales = async (chain: Chain, node: ChainNode, manual = UNSENT): Promise<() => void> => {
+  // The findings of an earlier procedure would lose their details together with the node's data.
+  await reviewResentSets(chain, node);
+  chain.restoredNodes.add(node);
   await chain.writerAt(node).pause();
   await node.runPatiently(...manual.command("unsent --wait"));
   const survivors = chain.hubs.filter((hub) => hub !== node);

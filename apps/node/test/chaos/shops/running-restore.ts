@@ -3,11 +3,11 @@ import { type Chain, LMDB_HUB } from "./chain.js";
 import type { ChainNode } from "./chain-node.js";
 import { ManualSection } from "./manual-section.js";
 import { confirmUnsentSales, sellAt, sellOnTablets } from "./operator-steps.js";
+import { acknowledgeLoss } from "./resent-sets.js";
 import type { Tablet } from "./tablet.js";
 
 const BACKUP = new ManualSection("guides/backup-and-recovery.md", "Make a backup by hand");
 const RESTORE = new ManualSection("guides/backup-and-recovery.md", "Restore a node");
-const LOSSES = new ManualSection("guides/damaged-disks.md", "Acknowledge lost writes");
 
 const BACKUP_FILE = "running.concordat";
 const BUSY_PAUSE_MS = 250;
@@ -39,10 +39,9 @@ const restore = async (chain: Chain, node: ChainNode): Promise<void> => {
   // A tablet resends only after its node has waited 30 seconds for replication. At a hub, no step depends on that.
   if (!node.settings.areas) return;
   await sellOnTablets(chain, node);
-  // A site reports the sales that it has discarded. A gap or a write of unknown order must still fail the run.
+  // A site reports the sales that it has discarded. A gap or a write of unknown order must stay listed.
   for (const { gaps, id, origin, unorderedWrites } of losses)
-    if (!gaps && !origin && !unorderedWrites)
-      await chain.node(LMDB_HUB).runPatiently(...LOSSES.command("acknowledge-loss").slice(0, -1), id);
+    if (!gaps && !origin && !unorderedWrites) await acknowledgeLoss(chain.node(LMDB_HUB), id);
 };
 
 /** Makes a tablet sell several times a second until `work` has finished. */

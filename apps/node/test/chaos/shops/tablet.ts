@@ -24,7 +24,7 @@ export class Tablet extends Seller {
 
   constructor(
     settings: SellerSettings,
-    private readonly till: Uuid,
+    readonly till: Uuid,
     private readonly issuer: Issuer,
     /** The version of the client that the next load of the page gets. */
     public library: Installation["client"],
