@@ -208,6 +208,38 @@ describe("a database that is opened by another version of the application", () =
     await after.close();
   });
 
+  test.each([
+    ["the newest value", undefined],
+    ["an older value", "red"],
+  ])("a set accepts valid elements and rejects invalid elements if %s has another type", async (_, label) => {
+    const storage = exposedStorage();
+    const withFlags = await reopened(storage, { product: { tags: { type: "boolean" } } });
+    const uuid = await withFlags.kinds.product.create({ tags: true });
+    await withFlags.close();
+    const withStrings = await reopened(storage, { product: { tags: { type: "string" } } });
+    if (label) await withStrings.kinds.product.modify(uuid, { tags: label });
+    await withStrings.close();
+    const withSets = await reopened(storage, { product: { tags: { type: "string", merge: "set" } } });
+    const { product } = withSets.kinds;
+    const expectRejected = (tags: unknown): Promise<void> =>
+      expect(product.modify(uuid, { tags } as never)).rejects.toMatchObject({ code: "entry_invalid" });
+    await expectRejected([7]);
+    await product.modify(uuid, { tags: ["green"] });
+    await product.modify(uuid, { tags: { add: ["new"] } });
+    await expectRejected({ add: [7] });
+    expect(new Set((await product.get(uuid))?.attributes.tags)).toEqual(new Set(["green", "new"]));
+    expect((await withSets.get(uuid))?.attributes.tags).toContain(true);
+    await withSets.close();
+  });
+
+  test("an entry cannot move to a kind that cannot read its values", async () => {
+    const kinds = { flag: { value: { type: "boolean" } }, label: { value: { type: "string" } } } as const;
+    const replica = await reopened(exposedStorage(), kinds);
+    const uuid = await replica.kinds.flag.create({ value: true });
+    await expect(replica.modify(uuid, { kind: "label" })).rejects.toMatchObject({ code: "entry_invalid" });
+    await replica.close();
+  });
+
   test("opening a database logs a warning if the schema drops attributes that earlier application versions require", async () => {
     const storage = exposedStorage();
     await (await reopened(storage, first)).close();
