@@ -112,12 +112,12 @@ it.for(SETTINGS)("adding or removing %j never doubles a row", async (setting) =>
     await expectOneEntryPerRow(order.map((settings, at) => [settings, at === 0 ? rows : []]));
 });
 
-it("no sequence of declarations and flags doubles a row of a growing file", { timeout: 120_000 }, async () => {
+it("no sequence of declarations and flags doubles a row of a growing file", async () => {
   const anyStep = fc.tuple(fc.subarray([...SETTINGS], { maxLength: 3 }), fc.array(anyRow, { minLength: 1 }));
   await fc.assert(fc.asyncProperty(fc.array(anyStep, { minLength: 2, maxLength: 4 }), expectOneEntryPerRow));
 });
 
-it("rows that are identical in only some readings are neither doubled nor lost", { timeout: 120_000 }, async () => {
+it("rows that are identical in only some readings are neither doubled nor lost", async () => {
   const similarRow = fc
     .tuple(fc.constantFrom("N/A", ""), fc.constantFrom("0", ""))
     .map(([item, code]) => `${item};$4;1;${code};;;t;;`);

@@ -66,7 +66,7 @@ test("each edit counts once, and an import stops only if both sides have changed
     { numRuns: 40 },
   );
   expect(counts.stops).toBeLessThan(counts.imports / 5);
-}, 120_000);
+});
 
 test("two nodes that import a sheet before they replicate add its stock once", async () => {
   const { load, meet, one, read } = await openPair();
