@@ -2,11 +2,23 @@
 // client may have been tampered with, sends the same requests to both, and must get the same responses.
 
 import { bucketSums, partialTag, type SyncResponse } from "@concordat/client/protocol";
-import type { Uuid } from "@concordat/replica";
+import { defineKinds, type Uuid } from "@concordat/replica";
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { KINDS } from "../testing/board-kinds.js";
 import { SyncWorld, type TestNode } from "../testing/sync-world.js";
 import { entryUuidOf, hashedUuid } from "../write/hashed-uuid.js";
+
+const remark = { type: "string" } as const;
+
+/** The board's schema, with an attribute that `writeSecret` can modify in every kind that it creates. */
+const kinds = defineKinds({
+  ...KINDS,
+  task: { ...KINDS.task, remark },
+  comment: { ...KINDS.comment, remark },
+  review: { ...KINDS.review, remark },
+  salary: { ...KINDS.salary, remark },
+});
 
 const own = (at: number): Uuid => entryUuidOf("ann", `${at}`);
 const shared = (at: number): Uuid => hashedUuid("shared", at);
@@ -91,7 +103,7 @@ const writeSecret = async ({ db }: TestNode, write: typeof secretWrite extends f
 };
 
 const openSide = async () => {
-  const world = new SyncWorld();
+  const world = new SyncWorld({ replica: { kinds } });
   const node = await world.addNode();
   world.grant("ann", ["north", "south", "all"], { writes: ["north", "south"] });
   const { task, project } = node.db.kinds;
