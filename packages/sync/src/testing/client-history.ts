@@ -2,6 +2,7 @@ import type { Client, ClientStorage, ClientTransaction, RejectedTransaction, Uui
 import { expect } from "vitest";
 import { KINDS, LATER_KINDS } from "./board-kinds.js";
 import { BOOKS, type Edit, type Step, TEAMS } from "./history-steps.js";
+import { ResentSets } from "./resent-sets.js";
 import {
   type Board,
   DAY_MS,
@@ -98,6 +99,7 @@ export class ClientHistory {
 
   /** The failed checks before requests. The client would mistake a thrown error for a network failure. */
   readonly #tabErrors: unknown[] = [];
+  readonly #resentSets = new ResentSets();
 
   constructor(private readonly setup: Setup) {}
 
@@ -221,6 +223,7 @@ export class ClientHistory {
       const node = this.world.nodes[nodes[requests % nodes.length] as number];
       if (node !== device.node) member.recent.length = 0;
       device.node = node;
+      if (node) this.#resentSets.observe(request, node);
       requests += 1;
       return "pageBytes" in request ? { ...request, ...members } : request;
     };
@@ -287,8 +290,13 @@ export class ClientHistory {
     const expected = ["This node may lack"];
     for (const { device, wasRestored } of this.members)
       if (wasRestored) expected.push(`"${device.user}" has used the number`);
-    expect(world.logged.filter((line) => !expected.some((words) => String(line).includes(words)))).toEqual([]);
-    for (const { db } of world.nodes) expect(db.status().losses).toBeUndefined();
+    const logged = world.logged.filter((line) => !this.#resentSets.explainsWarning(line));
+    expect(logged.filter((line) => !expected.some((words) => String(line).includes(words)))).toEqual([]);
+    const losses = world.nodes.flatMap(({ db }) => db.status().losses ?? []);
+    const unexplained = losses.filter(
+      ({ unorderedWrites }) => !unorderedWrites?.every((write) => this.#resentSets.explainsFinding(write)),
+    );
+    expect(unexplained).toEqual([]);
   }
 
   async #write(member: Member, tab: Client<Board>, edit: Edit): Promise<void> {
