@@ -29,6 +29,8 @@ const COMMON = {
 const line = { order: { reference: "order", belongs: "cascade" } } as const;
 const BEFORE: Kinds = { order: { ...COMMON, dropped: { type: "string" } }, line };
 const AFTER: Kinds = { order: { ...COMMON, serial: { type: "integer" } }, line };
+/** The schema of the application version that writes. Each archiving version lacks one of its attributes. */
+const WRITING: Kinds = { order: { ...COMMON, dropped: { type: "string" }, serial: { type: "json" } }, line };
 
 const directory = mkdtempSync(join(tmpdir(), "concordat-archive-"));
 const archive = join(directory, "archive");
@@ -67,7 +69,7 @@ const addOrder = async (transaction: Transaction, hasSerial: boolean): Promise<v
 
 /** Removes a tag from some orders that survived the last kill, and adds orders. */
 const write = async (kinds: Kinds): Promise<void> => {
-  const db = await openReplica({ storage: lmdbStorage(join(directory, "data")), kinds });
+  const db = await openReplica({ storage: lmdbStorage(join(directory, "data")), kinds: WRITING });
   const { entries } = await db.list({ limit: 10 });
   const surviving = (await db.count()) / 2;
   await db.transact(async (transaction) => {
