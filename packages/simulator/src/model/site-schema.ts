@@ -1,7 +1,12 @@
 import type { Kinds, Schema } from "@concordat/replica";
 import type { SiteFeatures } from "../schedule/plan.js";
 
-export const SITE_SCHEMA: Schema = { area: { index: true }, tags: { merge: "set" }, hits: { merge: "counter" } };
+export const SITE_SCHEMA: Schema = {
+  area: { index: true },
+  tags: { merge: "set" },
+  hits: { merge: "counter" },
+  note: {},
+};
 
 /** The schema that nodes switch to during a run with sites. It has different indexes. */
 export const NEXT_SITE_SCHEMA: Schema = {
