@@ -223,7 +223,7 @@ export class ClientHistory {
       const node = this.world.nodes[nodes[requests % nodes.length] as number];
       if (node !== device.node) member.recent.length = 0;
       device.node = node;
-      if (node) this.#resentSets.observe(request, node);
+      if (node) this.#resentSets.observe(device, request, node);
       requests += 1;
       return "pageBytes" in request ? { ...request, ...members } : request;
     };

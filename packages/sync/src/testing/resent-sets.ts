@@ -1,6 +1,6 @@
 import type { SyncRequest } from "@concordat/client/protocol";
 import { describeUnorderedWrites } from "@concordat/replica/internal";
-import type { TestNode } from "./sync-world.js";
+import type { Device, TestNode } from "./sync-world.js";
 
 type UnorderedWrite = Parameters<typeof describeUnorderedWrites>[0][number];
 
@@ -11,16 +11,19 @@ const warningOf = (write: UnorderedWrite): string => `createSync: ${describeUnor
  * such a change, and a set has no conflicts, so the node reports a finding. Any other such finding is a false alarm.
  */
 export class ResentSets {
-  /** The nodes to which each transaction has been sent, by nonce. */
-  readonly #recipients = new Map<number, Set<TestNode>>();
+  readonly #sentNonces = new Set<number>();
+  /** The nodes that each device has used. A node cannot tell which of them has received an unanswered transaction. */
+  readonly #usedNodes = new Map<Device, Set<TestNode>>();
   readonly #warnings = new Set<unknown>();
 
-  observe({ user, writes }: SyncRequest, node: TestNode): void {
+  observe(device: Device, { user, writes }: SyncRequest, node: TestNode): void {
+    const usedNodes = this.#usedNodes.get(device) ?? new Set<TestNode>();
+    this.#usedNodes.set(device, usedNodes.add(node));
     const isBehind = node.db.status().partners.some(({ state }) => state !== "in-sync");
     for (const { nonce, operations = [] } of writes) {
-      const recipients = this.#recipients.get(nonce) ?? new Set<TestNode>();
-      this.#recipients.set(nonce, recipients.add(node));
-      if (!isBehind || recipients.size === 1) continue;
+      const isResent = this.#sentNonces.has(nonce);
+      this.#sentNonces.add(nonce);
+      if (!isResent || !isBehind || usedNodes.size === 1) continue;
       for (const { changes, uuid } of operations.filter(({ op }) => op === "modify"))
         for (const [attribute, { merge }] of Object.entries(changes))
           if (merge === "set") this.#warnings.add(warningOf({ attribute, user, uuid }));
