@@ -33,9 +33,12 @@ describe.each(HISTORY_RELEASES)("a node with history stored by version %s", (rel
     await rm(directory, { recursive: true, force: true });
   });
 
-  /** The release returned the time of the revert as the `createdAt` of a restored entry. */
+  /**
+   * The release returned the time of the revert as the `createdAt` of a restored entry. The first release with a
+   * history did not store which entry it had restored, so that time is all that its data has.
+   */
   const withOriginalCreation = (entry: EntryJson): object =>
-    entry.uuid === order || entry.uuid === line
+    release !== HISTORY_RELEASES[0] && (entry.uuid === order || entry.uuid === line)
       ? { ...entry, createdAt: expect.toSatisfy((time: string) => time < entry.createdAt) }
       : entry;
 
