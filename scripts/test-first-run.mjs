@@ -13,6 +13,8 @@ import { exitWithUsage, parseNames } from "./lib/usage.mjs";
 
 const LOGS = join(import.meta.dirname, "../node_modules/.cache/first-run");
 const FAILURE_LINES_MAX = 60;
+/** The lines of `npm test` that would only bury a failure. */
+const PROGRESS = /^(passed |SKIPPED in |\[\d+\/\d+\] )/;
 
 const { values, names } = parseNames("environment", Object.keys(ENVIRONMENTS), {
   step: { type: "string", multiple: true, default: Object.keys(STEPS) },
@@ -39,7 +41,11 @@ for (const name of names.length > 0 ? names : Object.keys(ENVIRONMENTS)) {
     const seconds = Math.round((performance.now() - startedAtMs) / 1_000);
     process.stdout.write(`${failure ? "FAILED" : "passed"} ${name}, ${step} (${seconds} s)\n`);
     if (!failure) continue;
-    const lastLines = machine.transcript().split("\n").slice(-FAILURE_LINES_MAX).join("\n");
+    const lines = machine.transcript().split("\n");
+    const lastLines = lines
+      .filter((line) => !PROGRESS.test(line))
+      .slice(-FAILURE_LINES_MAX)
+      .join("\n");
     process.stdout.write(`${lastLines}\n${failure.message}\nThe whole output is in ${log}\n\n`);
     failed.push(`node scripts/test-first-run.mjs ${name} --step ${step} --commit ${values.commit}`);
   }
