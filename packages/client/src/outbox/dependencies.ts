@@ -62,6 +62,20 @@ export const groupIntoItems = <T extends LocalTransaction & Pick<StoredRejection
   return items.map(withCreationsFirst).filter((item): item is [T, ...T[]] => item.length > 0);
 };
 
+/** Returns the same items as `groupIntoItems`. If only whole items have gone since `former`, it keeps the others. */
+export const regroup = <T extends LocalTransaction & Pick<StoredRejection, "waitedFor">>(
+  former: readonly (readonly [T, ...T[]])[],
+  rejections: readonly T[],
+): (readonly [T, ...T[]])[] => {
+  const listed = new Set(rejections);
+  const kept = former.filter((item) => item.every((one) => listed.has(one)));
+  const hasOnlyLost = kept.reduce((count, item) => count + item.length, 0) === rejections.length;
+  // Only a counter lets one item affect the others, by making a transaction that deletes an entry a reversal.
+  const hasDeletion = (one: T): boolean => one.operations.some(({ op }) => op === "delete");
+  const isReversal = (one: T): boolean => hasDeletion(one) && countsOf(writesOf(one), -1).length > 0;
+  return hasOnlyLost && !rejections.some(isReversal) ? kept : groupIntoItems(rejections);
+};
+
 /**
  * Moves each retried creation in front of the first transaction that needs the new entry. The retry can have been
  * queued behind the resends that follow its original. Every other transaction keeps its place.

@@ -72,6 +72,8 @@ export class UploadOrder {
   }
 
   *#holds(uploads: readonly Upload[]): Generator<Hold> {
+    const pending = uploads.length > 0 ? this.outbox.pending() : [];
+    if (pending.length === 0) return;
     const uploadsByEntry = new Map<unknown, Upload[]>();
     for (const upload of uploads.filter(({ token }) => !token))
       for (const uuid of this.#relativesOf(upload).reach)
@@ -80,7 +82,6 @@ export class UploadOrder {
           .get(uuid)
           ?.push(upload);
     if (uploadsByEntry.size === 0) return;
-    const pending = this.outbox.pending();
     for (const [at, transaction] of pending.entries()) {
       const ordered = transaction.operations.filter(isOrdered);
       const concerning = new Set(ordered.flatMap(({ uuid }) => uploadsByEntry.get(uuid) ?? []));
