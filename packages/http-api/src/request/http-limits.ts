@@ -10,6 +10,8 @@ export const HTTP_LIMITS = {
   smallBodyBytesMax: 64 * 1024,
   /** The number of large bodies that a process holds at once. */
   largeBodiesMax: 4,
+  /** The total size of the large bodies that have been parsed, and not yet answered. One body may have it all. */
+  parsedBytesMax: 16 * 1024 * 1024,
   /** A large body is rejected if no byte of it arrives for this long, so that a stalled upload frees its place. */
   bodyIdleMsMax: 10_000,
   /** The default number of seconds that a request waits for the write identified by its consistency token. */

@@ -57,21 +57,24 @@ test("only a few large bodies are read at once, and a stalled one gives up its p
   expect((await waiting.response).status).toBe(201);
 });
 
-test("a large body is parsed only once the previous large write has been answered", async () => {
+test("while a large write waits, another body is parsed only if both fit into memory", async () => {
   const api = await openApi();
   let release = (): void => undefined;
   const blocked = new Promise<void>((resolve) => {
     release = resolve;
   });
   const blocking = api.replica.transact(() => blocked);
-  const first = api.send("POST", "/v1/entries", LARGE);
+  const halfOfQuota = JSON.stringify(LARGE).padEnd(HTTP_LIMITS.parsedBytesMax / 2 + 1);
+  const first = api.send("POST", "/v1/entries", halfOfQuota);
+  const sendMalformed = (body: string) => api.send("POST", "/v1/entries", `${body}]`).then(({ status }) => status);
+  for (let count = 0; count < 20; count += 1) await sendMalformed("");
+  expect(await sendMalformed(JSON.stringify(LARGE))).toBe(400);
+
   const order: number[] = [];
-  const malformed = api
-    .send("POST", "/v1/entries", `${JSON.stringify(LARGE)}]`)
-    .then(({ status }) => order.push(status));
-  for (let count = 0; count < 20; count += 1) await api.send("POST", "/v1/entries", "]");
+  const second = sendMalformed(halfOfQuota).then((status) => order.push(status));
+  for (let count = 0; count < 20; count += 1) await sendMalformed("");
   expect(order).toEqual([]);
   release();
-  await Promise.all([blocking, first, malformed]);
+  await Promise.all([blocking, first, second]);
   expect(order).toEqual([400]);
 });
