@@ -47,10 +47,10 @@ export class FollowedQuery {
     }
   }
 
-  /** Returns the matches on the page of `query`, and one more if another page follows. */
-  page({ after, limit = Number.POSITIVE_INFINITY }: ParsedQuery): Uuid[] {
-    const start = after ? this.#countUpTo(after) : 0;
-    return this.#sorted.slice(start, start + limit + 1).map(({ uuid }) => uuid);
+  /** Yields the matches after `position` in order, or all of them. */
+  *after(position: OrderPosition | undefined): Generator<Uuid> {
+    for (let at = position ? this.#countUpTo(position) : 0; at < this.#sorted.length; at += 1)
+      yield (this.#sorted[at] as OrderPosition).uuid;
   }
 
   /** Counts the matches that do not come after `position`. */

@@ -3,8 +3,10 @@ import { encodeIndexed, type IndexedValue, indexedBytes } from "../constraint/in
 import type { DeclaredMerges } from "../database/constraint-index.js";
 import { hasSeveral } from "../view/entry-view.js";
 import { FollowedQuery } from "./followed-query.js";
+import { FollowedTotals } from "./followed-totals.js";
+import type { GroupTotals } from "./group-totals.js";
 import { isMetByNone } from "./matching.js";
-import { nameOfQuery, type ParsedQuery } from "./parsed-query.js";
+import { hasOwnFilter, nameOfQuery, nameOfSearch, type ParsedQuery } from "./parsed-query.js";
 import { hasTest, soughtValues } from "./parsed-where.js";
 
 type States = ReadonlyMap<Uuid, EntryState | undefined>;
@@ -26,7 +28,7 @@ export class WrittenEntries extends Map<Uuid, EntryState> {
   /** For each attribute that has been queried, the entries that have or had each value. */
   readonly #byValue = new Map<string, Map<IndexedValue, Set<Uuid>>>();
   /** The latest queries by name, least recent first. A query is followed from its second use on. */
-  readonly #queries = new Map<unknown, FollowedQuery | undefined>();
+  readonly #queries = new Map<unknown, FollowedQuery | FollowedTotals | undefined>();
   #earlier: States | undefined;
 
   /**
@@ -89,14 +91,25 @@ export class WrittenEntries extends Map<Uuid, EntryState> {
 
   /** Returns the results of a repeated query so far, or `undefined` if using `soughtBy` is cheaper. */
   follow(query: ParsedQuery): FollowedQuery | undefined {
+    return this.#follow(query, "", () => new FollowedQuery(query, this.uncommitted()));
+  }
+
+  /** Like `follow`, for the totals that `totals` collects. */
+  followTotals(query: ParsedQuery, totals: GroupTotals): FollowedTotals | undefined {
+    const { name } = totals;
+    return name ? this.#follow(query, name, () => new FollowedTotals(totals, this.uncommitted())) : undefined;
+  }
+
+  #follow<T extends FollowedQuery | FollowedTotals>(query: ParsedQuery, use: string, start: () => T): T | undefined {
     // The result of a function may depend on anything.
-    if (this.uncommittedCount <= FEW_CANDIDATES || query.filter || hasTest(query, "predicate")) return undefined;
-    if (query.keys.some(({ read }) => read)) return undefined;
+    if (this.uncommittedCount <= FEW_CANDIDATES || hasOwnFilter(query) || hasTest(query, "predicate")) return undefined;
+    if (query.keys.some(({ read }) => read) || hasTest(query, "reference")) return undefined;
     const groups = this.#narrowestGroups(query);
     if (groups && sizeOf(groups) <= FEW_CANDIDATES) return undefined;
-    const name = nameOfQuery({ ...query, include: [], limit: undefined, after: undefined });
-    const known = this.#queries.get(name);
-    const followed = this.#queries.delete(name) ? (known ?? new FollowedQuery(query, this.uncommitted())) : undefined;
+    const asked = nameOfQuery({ ...query, include: [], limit: undefined, after: undefined, filter: undefined });
+    const name = JSON.stringify([use, nameOfSearch(query), asked]);
+    const known = this.#queries.get(name) as T | undefined;
+    const followed = this.#queries.delete(name) ? (known ?? start()) : undefined;
     this.#queries.set(name, followed);
     if (this.#queries.size > FOLLOWED_MAX) this.#queries.delete(this.#queries.keys().next().value);
     return followed;

@@ -20,6 +20,7 @@ interface Task {
 }
 
 const times = <T>(length: number, make: (at: number) => T): T[] => Array.from({ length }, (_, at) => make(at));
+const BY_AREA = { by: "area" } as const;
 const task = fc.record({ area: fc.constantFrom("north", "south"), points: fc.nat(9) });
 
 test("counts and pages agree with a plain list after each write", async () => {
@@ -49,6 +50,19 @@ test("counts and pages agree with a plain list after each write", async () => {
           const second = first.next ? await kinds.task.query({ ...options, after: first.next }) : { entries: [] };
           const found = [...first.entries, ...second.entries].map((entry) => entry.uuid);
           expect(found).toEqual(sorted.slice(0, 6).map(([one]) => one));
+          const hasParity = ({ attributes }: { attributes: Partial<Task> }) =>
+            Number(attributes.points) % 2 === number % 2;
+          const filtered = await kinds.task.query({ ...options, filter: hasParity });
+          const accepted = sorted.filter(([, attributes]) => hasParity({ attributes }));
+          expect(filtered.entries.map((entry) => entry.uuid)).toEqual(accepted.slice(0, 3).map(([one]) => one));
+          for (const area of ["north", "south"]) {
+            const points = [...model.values()].flatMap((one) => (one.area === area ? one.points : []));
+            const found = await kinds.task.query({ search: area, searchIn: ["area"] });
+            const [sums, maxima] = [await kinds.task.sum("points", BY_AREA), await kinds.task.max("points", BY_AREA)];
+            const expected =
+              points.length > 0 ? [points.reduce((a, b) => a + b), Math.max(...points)] : [undefined, undefined];
+            expect([found.entries.length, sums.get(area), maxima.get(area)]).toEqual([points.length, ...expected]);
+          }
           const lowest = await kinds.task.query({ limit: 2 });
           expect(lowest.entries.map((entry) => entry.uuid)).toEqual([...model.keys()].sort().slice(0, 2));
         }
@@ -59,9 +73,16 @@ test("counts and pages agree with a plain list after each write", async () => {
   );
 }, 120_000);
 
+// Totals and searches read the stored entries in every call, as they do outside a transaction.
 type Tasks = KindReplica<typeof kinds>["kinds"]["task"];
 
-test.for<[string, (tasks: Pick<Tasks, "count" | "first">, at: number) => Promise<unknown>]>([
+test.for<
+  [
+    name: string,
+    read: (tasks: Pick<Tasks, "count" | "first" | "max" | "sum">, at: number) => Promise<unknown>,
+    isScanning?: true,
+  ]
+>([
   [
     "a lookup whose first condition matches every entry",
     (tasks, at) => tasks.first({ where: { area: "north", code: `c${at}` } }),
@@ -69,7 +90,11 @@ test.for<[string, (tasks: Pick<Tasks, "count" | "first">, at: number) => Promise
   ["a count of one value", (tasks, at) => tasks.count({ code: `c${at}` })],
   ["a count of all entries", (tasks) => tasks.count({ area: "north" })],
   ["a sorted query", (tasks) => tasks.first({ orderBy: "points", reverse: true })],
-])("%s examines only a few of the transaction's writes", async ([, read]) => {
+  ["a sum", (tasks) => tasks.sum("points", { where: { code: { startsWith: "c" } } }), true],
+  ["a maximum by group", (tasks) => tasks.max("points", BY_AREA), true],
+  ["a search", (tasks) => tasks.first({ search: "absent" }), true],
+  ["a filter that most entries pass", (tasks) => tasks.first({ filter: () => true })],
+])("%s examines only a few of the transaction's writes", async ([, read, isScanning]) => {
   const db = await openReplica({ storage: countingStorage(), kinds });
   onTestFinished(() => db.close());
   await Promise.all(times(300, (at) => db.kinds.task.create({ area: "north", code: `c${at}`, points: at })));
@@ -84,5 +109,5 @@ test.for<[string, (tasks: Pick<Tasks, "count" | "first">, at: number) => Promise
     }),
   );
   // Examining every write in each call would take 45,000 steps.
-  expect(examine.mock.calls.length + entries).toBeLessThan(9_000);
+  expect(examine.mock.calls.length + (isScanning ? 0 : entries)).toBeLessThan(9_000);
 });
