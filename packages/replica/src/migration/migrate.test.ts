@@ -79,6 +79,34 @@ test("converts an old database when the replica opens", async () => {
   await expectConverted(node, storage);
 });
 
+test("logs the start of a conversion before its first commit, but not that of a retry", async () => {
+  const { disk, storage } = await oldNode();
+  const log = { ...SILENT_LOG, info: vi.fn() };
+  await withDatabase(storage, async (database) => {
+    disk.commitsLeft = 0;
+    for (const _ of ["first", "retry"]) await expect(migrate(database, { log })).rejects.toThrow("The disk is full.");
+  });
+  expect(log.info.mock.calls.map(([event]) => event)).toEqual(["migration_started"]);
+});
+
+test.for([
+  { rows: "purge rows", title: "a", count: 5_000, hasCombined: false },
+  { rows: "rebuilt indexes", title: "a".repeat(100), count: 1_200, hasCombined: true },
+])("does not start without disk space for the $rows", async ({ count, hasCombined, title }) => {
+  const { node, room, storage } = await oldNode();
+  await restart(node);
+  await createEntries(node, count, title);
+  await node.replica.close();
+  await withDatabase(storage, async (database) => {
+    await database.store.commit({ operations: AGEING });
+    database.hasCombined = hasCombined;
+    // One MiB always stays free. The rest suffices for the metadata, and for the purge rows of 1,200 entries.
+    room.diskBytes = 2 ** 20 + 170_000;
+    await expect(migrate(database, { log: SILENT_LOG })).rejects.toMatchObject({ code: "store_full" });
+    expect(await FORMAT.read(database.store)).toBe(3);
+  });
+});
+
 test("converts the rows of an old backup", async () => {
   const { node, room } = await oldNode();
   room.diskBytes = 0;

@@ -43,6 +43,11 @@ export const migrate = async (database: Database, options: MigrateOptions): Prom
     let neededBytes = METADATA_BYTES;
     for (const step of remaining) neededBytes += (await step.estimateBytes?.(database)) ?? 0;
     await expectRoom(database.store, neededBytes, "the conversion", true);
+    // The storage may copy its whole file in the first commit, and may reject that commit in many attempts.
+    if (database.commitRejection === undefined)
+      log.info("migration_started", `Converting the database to format ${FORMAT_VERSION}. A large one takes minutes.`, {
+        format: FORMAT_VERSION,
+      });
     database.rejectCommits(undefined);
     await runSteps(database, remaining, progress?.position, options);
     log.info("database_migrated", `Converted the database to format ${FORMAT_VERSION}.`, { format: FORMAT_VERSION });

@@ -8,6 +8,7 @@ import { isInHole } from "../database/holes.js";
 import { intactStateOf } from "../database/intact-state.js";
 import { ALL_ENTRIES, entryKey, NOTHING, purgeKey, SPACES, uuidAtEnd } from "../database/key-space.js";
 import { storedEntryOf } from "../database/rows.js";
+import { estimateRebuildBytes } from "../reindex/index-space.js";
 import { invalidateIndexes } from "./invalidate-indexes.js";
 import type { MigrationStep } from "./migration-step.js";
 import { stepOverRows } from "./step-over-rows.js";
@@ -17,9 +18,14 @@ import { stepOverRows } from "./step-over-rows.js";
  * purge rows therefore differ from those that `purgeableSince` gives.
  */
 
+/** The disk space of a purge row, in pages that are half full. */
+const PURGE_ROW_BYTES = 80;
+
 /** Adds the purge rows that are missing. */
 export const ADD_PURGE_ROWS: MigrationStep = {
   name: "add-purge-rows",
+  // Counting the missing rows would take another pass over all entries. A tombstone already has its row.
+  estimateBytes: ({ state }) => state.totals.liveEntries * PURGE_ROW_BYTES,
   run: (database, context) =>
     stepOverRows(database, context, ALL_ENTRIES, async (rows) => {
       const keys = rows.flatMap(({ value }) => purgeKeyOf(database, value) ?? []);
@@ -55,6 +61,8 @@ export const REMOVE_PURGE_ROWS: MigrationStep = {
  */
 export const CHECK_COMBINED_ROWS: MigrationStep = {
   name: "check-combined-rows",
+  // The earlier steps that cause a rebuild concern the same entries, and one rebuild serves them all.
+  estimateBytes: (database) => (database.hasCombined ? estimateRebuildBytes(database.store) : 0),
   run: (database, context) =>
     stepOverRows(database, context, SPACES.together, async (page) => {
       const rows = page.filter(({ key }) => !isInHole(database, uuidAtEnd(key)));

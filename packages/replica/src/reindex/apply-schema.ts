@@ -17,6 +17,7 @@ import { allRowsOf, checkedRowsOf } from "../view/derived-rows.js";
 import { nextAffected } from "./affected-entries.js";
 import type { BuildProgress } from "./build-progress.js";
 import { BulkRows } from "./bulk-rows.js";
+import { bytesOf, storedIndexBytes, WRITTEN_SHARE } from "./index-space.js";
 import { appliedOperations, reinterpretedAttributes, VIEWS, viewSchemaOf } from "./view-schema.js";
 
 /**
@@ -61,7 +62,7 @@ const moveEntriesWith = async (database: Database, attributes: ReadonlySet<strin
     for (const { value } of rows) {
       const state = stateOf(database, value, attributes);
       if (state.kind === "live" && [...attributes].some((name) => state.attributes.has(name)))
-        builder.moveEntry(state.uuid, value);
+        builder.moveEntry(state.uuid, storedEntryOf(value));
     }
     await builder.commit();
   }
@@ -105,8 +106,7 @@ export const expectSpaceForRows = async (database: Database, index = database.in
       () => false,
     );
     if (isKnownToFit) return;
-    let presentBytes = 0;
-    for (const range of ROWS_OF_SCHEMA) for await (const rows of pagesIn(store, range)) presentBytes += bytesOf(rows);
+    const presentBytes = await storedIndexBytes(store);
     return expectRoom(store, Math.max(0, neededBytes - presentBytes), "building the additional indexes", true);
   }
 };
@@ -125,18 +125,6 @@ const expectSpaceForSome = async (
   if (sampledBytes > 0)
     await expectRoom(store, (sampledBytes / states.length) * total, "building the additional indexes", true);
 };
-
-/**
- * The peak disk usage relative to the index size. The last sorted run rewrites half of all pages before the old ones
- * are freed.
- */
-const WRITTEN_SHARE = 1.5;
-
-/** The storage overhead of a row in addition to its key and value, allowing for pages that are not full. */
-const ROW_BYTES = 40;
-
-const bytesOf = (rows: readonly Row[]): number =>
-  rows.reduce((sum, { key, value }) => sum + key.length + value.length + ROW_BYTES, 0);
 
 /** Recomputes which entries are invalid, because the application's validators may have changed. */
 const checkEntries = async (database: Database, signal?: AbortSignal): Promise<void> => {
