@@ -1,4 +1,5 @@
 import { type ChangeId, seenIn, type Uuid } from "@concordat/crdt";
+import { DeferredFollowers } from "../batch/deferred-followers.js";
 import { ownChangeIn } from "../batch/own-change.js";
 import { WriteBatch } from "../batch/write-batch.js";
 import { type BackgroundJob, type Locked, NOW } from "../database/background-job.js";
@@ -9,6 +10,7 @@ import type { ReplicaContext } from "../database/replica-context.js";
 import { pageOf } from "../database/snapshot-reads.js";
 import { hexadecimal } from "../runtime/hexadecimal.js";
 import { sha256Of } from "../runtime/sha256-of.js";
+import { commitWithFollowers } from "./commit-followers.js";
 import { FAMILIES_PLACED, moveChildren } from "./keep-areas.js";
 import { parentRulesOf } from "./parents.js";
 
@@ -93,9 +95,10 @@ const sweepPage = async (sweep: Sweep): Promise<Uuid | undefined> => {
   const { rows, more } = await withSurviving(database, (visible) => pageOf(visible, entriesAfter(reached)));
   const uuids = rows.map(({ key }) => uuidAtEnd(key));
   const batch = new WriteBatch(database);
+  batch.deferred = new DeferredFollowers();
   await moveChildren(batch, uuids, attribute as string, ownChangeIn(batch));
   if (!more) batch.builder.addOperations([FAMILIES_PLACED.write(fingerprint)]);
-  await batch.commit();
+  await commitWithFollowers(batch, attribute);
   return more ? uuids.at(-1) : undefined;
 };
 

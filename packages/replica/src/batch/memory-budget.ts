@@ -139,5 +139,5 @@ const valueCountOf = ({ set }: AttributeState): number => set?.elements.size ?? 
 const tooLarge = (bytesMax: number): ReplicaError =>
   new ReplicaError(
     "entry_too_large",
-    `Transaction rolled back: it needs more than the ${Math.round(bytesMax / MIB)} MiB of memory that this node allows for one transaction. Split it into several transactions, or raise --max-old-space-size if the machine has enough memory. To delete or move an entry with many children, first delete those children, or give them a new parent, in batches.`,
+    `Transaction rolled back: it needs more than the ${Math.round(bytesMax / MIB)} MiB of memory that this node allows for one transaction. Split it into several transactions, or raise --max-old-space-size if the machine has enough memory. To delete or move an entry with very many children, first delete those children, or give them a new parent, in batches.`,
   );

@@ -47,7 +47,7 @@ export const withEntrySnapshot = <T>(queries: Queries, read: (snapshot: EntrySna
   queries.byIndex(({ database }) => {
     // The vector is read first, so that an entry that arrives in between does not look deleted.
     const [{ ruv }, newest] = [database.state, newestPosition(database)];
-    return withSnapshot(database.store, async (stored) => {
+    return withSnapshot(database.readable, async (stored) => {
       const writes = await WriteReader.open(database, stored, ruv);
       return read(new EntrySnapshot(database, visibleIn(database, stored), newest, writes));
     });

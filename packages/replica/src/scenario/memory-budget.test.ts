@@ -3,12 +3,11 @@ import { memoryStorage } from "@concordat/storage";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { imitateSmallHeap } from "../../../../scripts/testing/small-heap.js";
 import { WriteBatch } from "../batch/write-batch.js";
-import { defineKinds, openReplica, type Uuid } from "../index.js";
+import { defineKinds, openReplica } from "../index.js";
 
 const kinds = defineKinds({
   project: { area: { type: "string", index: true }, name: { type: "string" } },
   photo: { project: { reference: "project", belongs: "cascade" }, image: { type: "bytes" } },
-  scan: { project: { reference: "project" }, image: { type: "bytes" } },
   list: { numbers: { type: "integer", merge: "set" } },
 });
 
@@ -23,33 +22,17 @@ const open = async () => {
   return { db, project: await db.kinds.project.create({ area: "north" }) };
 };
 
-test.for(["photo", "scan"] as const)(
-  "rejects the deletion of a project with many large entries of the kind %s",
-  async (name) => {
-    const { db, project } = await open();
-    const kind = db.kinds[name] as typeof db.kinds.photo;
-    for (let count = 0; count < 20; count += 1) await kind.create({ project, image });
-    const [deletion, neighbour] = [db.kinds.project.delete(project), db.kinds.project.create({ area: "south" })];
-    await expect(deletion).rejects.toMatchObject(TOO_LARGE);
-    await neighbour;
-    expect([await db.kinds.project.count(), await kind.count({ project })]).toEqual([2, 20]);
-
-    await kind.deleteAll({ project }, { batchSize: 100 });
-    await db.kinds.project.delete(project);
-    expect((await db.verify()).problems).toEqual([]);
-  },
-);
-
-test("rejects the move of a project with many photos, and moves a project with a few", async () => {
+test("rejects the deletion of a project whose photos do not fit into memory once", async () => {
   const { db, project } = await open();
-  const photos = await Promise.all(times(20, () => db.kinds.photo.create({ project, image })));
-  await expect(db.kinds.project.modify(project, { area: "south" })).rejects.toMatchObject(TOO_LARGE);
-  expect((await db.kinds.project.get(project))?.attributes.area).toBe("north");
-  await db.kinds.project.modify(project, { name: "Bridge" });
+  for (let count = 0; count < 100; count += 1) await db.kinds.photo.create({ project, image });
+  const [deletion, neighbour] = [db.kinds.project.delete(project), db.kinds.project.create({ area: "south" })];
+  await expect(deletion).rejects.toMatchObject(TOO_LARGE);
+  await neighbour;
+  expect([await db.kinds.project.count(), await db.kinds.photo.count({ project })]).toEqual([2, 100]);
 
-  for (const uuid of photos.slice(10)) await db.kinds.photo.delete(uuid);
-  await db.kinds.project.modify(project, { area: "south" });
-  expect(await db.get(photos[0] as Uuid)).toMatchObject({ attributes: { area: "south" } });
+  await db.kinds.photo.deleteAll({ project }, { batchSize: 100 });
+  await db.kinds.project.delete(project);
+  expect((await db.verify()).problems).toEqual([]);
 });
 
 test("rolls a transaction back even if its callback has caught the error", async () => {

@@ -5,7 +5,11 @@ import { parentOf, parentRulesOf } from "../areas/parents.js";
 import type { WriteBatch } from "../batch/write-batch.js";
 import { isIn, placementOf } from "../database/area.js";
 import { expectAllowed } from "../database/damage-state.js";
+import { isCopy } from "../database/line-note.js";
 import { isBookkeeping } from "../database/receipt.js";
+import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
+
+const NO_UUIDS: ReadonlySet<Uuid> = new Set();
 
 /** The subset of a local transaction that is needed to apply the parent-child rules. */
 export interface FamilyTransaction {
@@ -41,19 +45,39 @@ export const placeChild = async (transaction: FamilyTransaction, uuid: Uuid, nam
  * Applies the `belongs` rules at the end of a transaction. If the transaction has set a child's parent, the child moves
  * to that parent's area. A cascading deletion removes the children that are stored on this node.
  *
- * @returns the entries that refer to a deleted entry, if a cascade had to load them.
  * @throws ReplicaError `invalid_change` if the transaction puts a child in a different area from its parent.
  */
-export const completeFamilies = async (transaction: FamilyTransaction): Promise<ReadonlySet<Uuid> | undefined> => {
+export const completeFamilies = async (transaction: FamilyTransaction): Promise<void> => {
   const { area, batch, written } = transaction;
   if (area !== undefined) for (const uuid of [...written.keys()]) await followParent(transaction, uuid, area);
   const deleted = deletedBy(transaction);
   const mayCascade = deleted.size > 0 && [...parentRulesOf(batch.database).values()].some(({ cascades }) => cascades);
-  return mayCascade ? deleteChildren(transaction, deleted) : undefined;
+  if (mayCascade) await deleteChildren(transaction, deleted);
+};
+
+/**
+ * Returns the large children that the transaction has only deleted with their parent, and for which its commit has no
+ * space. Later commits delete them with the same change.
+ */
+export const deferrableDeletions = ({ batch, written }: FamilyTransaction): ReadonlySet<Uuid> => {
+  const { database, deferred, loadedBytes } = batch;
+  if (deferred === undefined || loadedBytes < REPLICA_LIMITS.followerBytesMax) return NO_UUIDS;
+  const [uuids, earlier] = [new Set<Uuid>(), new Set<Uuid>()];
+  for (const [uuid, { attributes, kind }] of written) {
+    if (kind === "live") continue;
+    const bytes = batch.storedBytesOf(uuid);
+    const [child, other] = bytes < REPLICA_LIMITS.deferredDeletionBytesMin ? [] : batch.creationsOf(uuid);
+    const isAsStored = child?.attributes === attributes && batch.before(child) === child;
+    const parent = isAsStored && !other && !isCopy(child) ? parentOf(database, child) : undefined;
+    // The parent must come first, because the later commits delete only the children of deleted entries.
+    if (parent?.cascades && earlier.has(parent.uuid) && !deferred.tryAdmit(uuid, bytes)) uuids.add(uuid);
+    earlier.add(uuid);
+  }
+  return uuids;
 };
 
 /** Returns the entries that a transaction has deleted so far. */
-export const deletedBy = ({ batch, written }: FamilyTransaction): Set<Uuid> => {
+const deletedBy = ({ batch, written }: FamilyTransaction): Set<Uuid> => {
   const deleted = new Set<Uuid>();
   for (const state of written.values()) {
     // A receipt is a tombstone that was never live, so it has no children.
@@ -98,11 +122,8 @@ const topmostAncestor = async (transaction: FamilyTransaction, entry: EntryState
   return topmost;
 };
 
-/**
- * Deletes descendants level by level, and returns all referrers that it has found. A site skips the children that it is
- * not allowed to write.
- */
-const deleteChildren = async (transaction: FamilyTransaction, roots: Set<Uuid>): Promise<Set<Uuid>> => {
+/** Deletes descendants level by level. A site skips the children that it is not allowed to write. */
+const deleteChildren = async (transaction: FamilyTransaction, roots: Set<Uuid>): Promise<void> => {
   const { batch, changeId, written } = transaction;
   const { database } = batch;
   // A lost child would survive its parent.
@@ -111,11 +132,9 @@ const deleteChildren = async (transaction: FamilyTransaction, roots: Set<Uuid>):
   let deleted = roots;
   // The reference rows do not yet reflect this transaction, or earlier transactions in the same commit.
   const uncommitted = [...batch.staged().keys(), ...written.keys()];
-  const referrers = new Set<Uuid>();
   while (deleted.size > 0) {
     const parents = deleted;
     const found = await batch.referrersOf([...parents]);
-    for (const uuid of found) referrers.add(uuid);
     const candidates = [...new Set([...found, ...uncommitted])];
     await batch.load(candidates);
     deleted = new Set();
@@ -128,7 +147,6 @@ const deleteChildren = async (transaction: FamilyTransaction, roots: Set<Uuid>):
       deleted.add(uuid);
     }
   }
-  return referrers;
 };
 
 const isWrittenBy = (value: { readonly changeId: ChangeId } | undefined, changeId: ChangeId): boolean =>

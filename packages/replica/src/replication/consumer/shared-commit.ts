@@ -159,7 +159,8 @@ export class SharedCommit {
     if (!(await stream.merge(draft, states))) return "unusual";
     if (draft.loaded.some((uuid) => this.#written.has(uuid))) return "dependent";
     if ([...draft.searched].some((uuid) => this.#referenced.has(uuid))) return "dependent";
-    const writesOnlyEntries = draft.localNotes.size === 0 && !draft.builder.hasRows;
+    const writesOnlyEntries =
+      draft.localNotes.size === 0 && !draft.builder.hasRows && draft.deferred?.isEmpty !== false;
     return writesOnlyEntries && writesInPlace(site, draft, entries) ? undefined : "unusual";
   }
 

@@ -1,0 +1,186 @@
+// Deletes and moves a project whose photos need several commits. The limit is lowered, so that two photos fill one.
+import type { Uuid } from "@concordat/crdt";
+import { memoryStorage, type Storage } from "@concordat/storage";
+import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
+import { undelete } from "../conflict/undelete.js";
+import { Database } from "../database/database.js";
+import { defineKinds, type Replica } from "../index.js";
+import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
+import { fillingDisk } from "../testing/filling-disk.js";
+import { Gate } from "../testing/gate.js";
+import { gatedCommits } from "../testing/gated-commits.js";
+import { openShops } from "../testing/shops.js";
+import { closeAll, expectConverged, pullOnce, refreshFrom, restart, testNode } from "../testing/test-topology.js";
+
+const kinds = defineKinds({
+  project: { area: { type: "string", index: true } },
+  photo: {
+    project: { reference: "project", belongs: "cascade" },
+    code: { type: "string", unique: true },
+    image: { type: "bytes" },
+  },
+  crop: { photo: { reference: "photo", belongs: "cascade" }, image: { type: "bytes" } },
+  scan: { project: { reference: "project" }, image: { type: "bytes" } },
+});
+
+const image = new Uint8Array(50_000);
+const { followerBytesMax } = REPLICA_LIMITS;
+
+beforeEach(() => void Object.assign(REPLICA_LIMITS, { followerBytesMax: 2 * image.length }));
+afterEach(() => void Object.assign(REPLICA_LIMITS, { followerBytesMax }));
+
+/** Creates a project with six photos, each of which has a crop. */
+const createProject = async (replica: Replica): Promise<{ project: Uuid; children: Uuid[] }> => {
+  const project = await replica.create({ kind: "project", area: "north" });
+  const children: Uuid[] = [];
+  for (let at = 0; at < 6; at += 1) {
+    const photo = await replica.create({ kind: "photo", project, code: `c${at}`, image });
+    children.push(photo, await replica.create({ kind: "crop", photo, image }));
+  }
+  return { project, children };
+};
+
+const openPair = async (storage: Storage = memoryStorage()) => {
+  const options = { kinds, attributes: {}, area: "area", history: true };
+  const [node, partner] = [await testNode("node", { ...options, storage }), await testNode("partner", options)];
+  onTestFinished(() => closeAll([node, partner]));
+  const family = await createProject(node.replica);
+  await refreshFrom(partner, node);
+  return { node, partner, ...family };
+};
+
+/** Returns a function that counts the images in the largest commit from now on. */
+const watchCommits = (): (() => number) => {
+  const commit = vi.spyOn(Database.prototype, "commit");
+  onTestFinished(() => commit.mockRestore());
+  const imagesIn = ({ operations }: Parameters<Database["commit"]>[0]): number =>
+    operations.filter(({ value }) => value && value.length > image.length).length;
+  return () => Math.max(...commit.mock.calls.map(([batch]) => imagesIn(batch)));
+};
+
+/** Returns the distinct areas of some entries. A deleted entry has `undefined`. */
+const areasOf = async (replica: Replica, uuids: readonly Uuid[]): Promise<unknown[]> => [
+  ...new Set(await Promise.all(uuids.map(async (uuid) => (await replica.get(uuid))?.attributes.area))),
+];
+
+const WRITES = [
+  { name: "deletion", area: undefined, write: (replica: Replica, project: Uuid) => replica.delete(project) },
+  { name: "move", area: "south", write: (replica: Replica, uuid: Uuid) => replica.modify(uuid, { area: "south" }) },
+];
+
+test.for(WRITES)("a $name takes several small commits, and is complete when it resolves", async ({ area, write }) => {
+  const { children, node, partner, project } = await openPair();
+  const largest = watchCommits();
+  await write(node.replica, project);
+  expect(await areasOf(node.replica, children)).toEqual([area]);
+  await pullOnce(partner, node);
+  expect(await areasOf(partner.replica, children)).toEqual([area]);
+  // A chunk of the partner has two entries of its own.
+  expect(largest()).toBeLessThanOrEqual(4);
+  await pullOnce(node, partner);
+  await expectConverged([node, partner]);
+  expect((await partner.replica.conflicts()).conflicts).toEqual([]);
+});
+
+test.for(WRITES)("readers, writers and partners see no part of a $name", async ({ area, write }) => {
+  const storage = gatedCommits(memoryStorage());
+  const { children, node, partner, project } = await openPair(storage);
+  const gate = new Gate();
+  storage.holdCommit(gate, 1);
+  const { replica } = node;
+  const written = write(replica, project);
+  const later = replica.transact((transaction) => transaction.get(children.at(-1) as Uuid));
+  await gate.reached;
+  const [read, listed, pulled] = [areasOf(replica, children), replica.list(), pullOnce(partner, node)];
+  // Reads that do not wait finish within a few turns of the event loop.
+  for (let turn = 0; turn < 50; turn += 1) await new Promise(setImmediate);
+  gate.open();
+  await Promise.all([written, pulled]);
+  expect(await read).toEqual([area]);
+  expect((await later).result?.attributes.area).toBe(area);
+  expect((await listed).entries.map(({ attributes }) => attributes.area)).toEqual(area ? Array(13).fill(area) : []);
+  expect(await areasOf(partner.replica, children)).toEqual([area]);
+});
+
+test.for(WRITES)("an interrupted $name is completed after a restart, on partners too", async ({ area, write }) => {
+  const disk = fillingDisk();
+  const { children, node, partner, project } = await openPair(disk);
+  disk.commitsLeft = 2;
+  await write(node.replica, project);
+  expect(await areasOf(node.replica, children)).toContain("north");
+  await pullOnce(partner, node);
+  await node.replica.close().catch(() => undefined);
+  disk.commitsLeft = Number.POSITIVE_INFINITY;
+  await restart(node);
+  await expect.poll(() => areasOf(node.replica, children)).toEqual([area]);
+  await pullOnce(partner, node);
+  await pullOnce(node, partner);
+  expect(await areasOf(partner.replica, children)).toEqual([area]);
+  await expectConverged([node, partner]);
+});
+
+test("an interrupted deletion spares a child that has got a new parent", async () => {
+  const disk = fillingDisk();
+  const { children, node, project } = await openPair(disk);
+  const [other, photo] = [await node.replica.create({ kind: "project", area: "north" }), children.at(-2) as Uuid];
+  disk.commitsLeft = 1;
+  await node.replica.delete(project);
+  await expect.poll(() => disk.commitsLeft).toBeLessThan(-1);
+  disk.commitsLeft = Number.POSITIVE_INFINITY;
+  await node.replica.modify(photo, { project: other });
+  await restart(node);
+  await expect.poll(() => areasOf(node.replica, children.slice(0, -2))).toEqual([undefined]);
+  expect(await areasOf(node.replica, children.slice(-2))).toEqual(["north"]);
+});
+
+test("the children are deleted by their parent's change, so an undelete restores them all", async () => {
+  const { children, node, project } = await openPair();
+  await node.replica.delete(project);
+  await node.replica.transact((transaction) => undelete(transaction, project));
+  expect(await areasOf(node.replica, children)).toEqual(["north"]);
+});
+
+test("a transaction can reuse the unique value of a child whose deletion is deferred", async () => {
+  const { node, partner, project } = await openPair();
+  const { result: photo } = await node.replica.transact(async (transaction) => {
+    await transaction.delete(project);
+    return transaction.create({ kind: "photo", code: "c5" });
+  });
+  expect((await node.replica.get(photo))?.attributes.code).toBe("c5");
+  expect((await node.replica.conflicts()).conflicts).toEqual([]);
+  await pullOnce(partner, node);
+  await expectConverged([node, partner]);
+});
+
+test("the change feed reports all large entries that refer to a deleted entry", async () => {
+  const { node } = await openPair();
+  const project = await node.replica.create({ kind: "project", area: "north" });
+  const scans = new Set<unknown>();
+  for (let at = 0; at < 7; at += 1) scans.add(await node.replica.create({ kind: "scan", project, image }));
+  const earlier = node.replica.changes({ follow: false });
+  for await (const _ of earlier);
+  const feed = node.replica.changes({ after: earlier.position });
+  const largest = watchCommits();
+  await node.replica.delete(project);
+  for await (const { uuid } of feed) if (scans.delete(uuid) && scans.size === 0) break;
+  expect(largest()).toBeLessThanOrEqual(2);
+});
+
+test("a site's deletion and a site's move reach all nodes whole", async () => {
+  const rights = ({ name }: { readonly name: string }) => ({
+    reads: [name],
+    writes: [name],
+    gives: ["north", "south"],
+  });
+  const { hq, hq2, north, south, sync } = await openShops({ kinds, rights });
+  const { children, project } = await createProject(north.replica);
+  await sync();
+  await north.replica.modify(project, { area: "south" });
+  const largest = watchCommits();
+  await sync();
+  expect(largest()).toBeLessThanOrEqual(4);
+  for (const { replica } of [hq, hq2, south]) expect(await areasOf(replica, children)).toEqual(["south"]);
+  await south.replica.delete(project);
+  await sync();
+  for (const { replica } of [hq, hq2, south]) expect(await areasOf(replica, children)).toEqual([undefined]);
+});
