@@ -95,6 +95,23 @@ export const randomUuid = <U extends Uuid | ServerUuid | DomainUuid = Uuid>(rand
   uuidFromBytes<U>(withVersion(randomBytes.slice(0, UUID_BYTES), 4));
 
 /**
+ * Creates a version 7 UUID (RFC 9562) from a time and 16 random bytes. Such UUIDs sort by `micros`, and keep 62 random
+ * bits.
+ *
+ * @internal
+ */
+export const timedUuid = (micros: number, randomBytes: Uint8Array): Uuid => {
+  const bytes = randomBytes.slice(0, UUID_BYTES);
+  // The 12 bits after the version hold the fraction of the millisecond, as in method 3 of the RFC.
+  const fraction = Math.floor((micros % 1_000) * 4.096);
+  bytes[6] = fraction >> 8;
+  bytes[7] = fraction;
+  for (let at = 5, rest = Math.floor(micros / 1_000); at >= 0; at -= 1, rest = Math.floor(rest / 256))
+    bytes[at] = rest % 256;
+  return uuidFromBytes<Uuid>(withVersion(bytes, 7));
+};
+
+/**
  * Creates a name-based version 5 UUID (RFC 9562) from a SHA-1 hash.
  *
  * @internal

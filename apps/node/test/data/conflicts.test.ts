@@ -111,7 +111,7 @@ describe("concordat conflicts", () => {
     }
     expect(await succeeds(a, "conflicts", "list")).toContain(conflict.id);
     expect(shown).toContain(`${uuid} (by b)`);
-    await succeeds(b, "conflicts", "resolve", `overwrite.${uuid.slice(0, 8)}.title`, "--keep", "loser");
+    await succeeds(b, "conflicts", "resolve", `overwrite.${uuid.slice(-8)}.title`, "--keep", "loser");
     await goneOnBoth();
     await converge(a, b);
     expect((await a.entry(uuid)).attributes).toEqual({ title: "by a" });

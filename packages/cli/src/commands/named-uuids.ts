@@ -1,3 +1,4 @@
+import { shortUuid } from "@concordat/http-api/names";
 import type { EntryNames } from "../client/entry-names.js";
 import { printable } from "../terminal/printable.js";
 import { truncated } from "../terminal/table.js";
@@ -22,5 +23,5 @@ export const withNames = (text: string, names: EntryNames): string =>
     names.has(uuid) ? `${match} (${nameText(uuid, names)})` : match,
   );
 
-/** Shortens each UUID to its first eight digits. */
-export const withShortUuids = (text: string): string => text.replace(UUIDS, (uuid) => uuid.slice(0, 8));
+/** Shortens each UUID to eight digits. */
+export const withShortUuids = (text: string): string => text.replace(UUIDS, shortUuid);

@@ -31,3 +31,12 @@ export const nameAttributeOf = (attributes: JsonObject, declared: NamingRules = 
     (name) => !SHARED.includes(name) && Object.hasOwn(attributes, name) && isName(name, attributes[name]),
   );
 };
+
+/**
+ * Returns eight digits that tell an entry's UUID from others. They are the first ones, unless those state a time.
+ *
+ * @internal
+ */
+export const shortUuid = (uuid: string): string => (uuid[VERSION_AT] === "7" ? uuid.slice(-8) : uuid.slice(0, 8));
+
+const VERSION_AT = "00000000-0000-".length;

@@ -18,7 +18,7 @@ import {
 
 const UUID_VERSION_AT = "00000000-0000-".length;
 
-/** Returns whether a client may have chosen the UUID. Clients use version 8, whereas `save` and `create` use version 4. */
+/** Returns whether a client may have chosen the UUID. Clients use version 8, `save` uses 4, and `create` uses 7. */
 export const hasClientUuid = ({ conflictOf, uuid }: EntryState): boolean =>
   (conflictOf ?? uuid)[UUID_VERSION_AT] === "8";
 

@@ -1,8 +1,9 @@
+import { shortUuid } from "@concordat/http-api/names";
 import { useState } from "preact/hooks";
 import { targetKindOf, useTargets } from "../../daemon/use-related.js";
 import { goTo } from "../../daemon/use-route.js";
 import { mayWrite } from "../../model/data/areas.js";
-import { kindIn, shortUuid } from "../../model/data/columns.js";
+import { kindIn } from "../../model/data/columns.js";
 import { type Choice, choicesOf } from "../../model/data/conflict-choices.js";
 import {
   attributesIn,

@@ -1,6 +1,7 @@
 import type { AttributeRulesJson, Json } from "@concordat/http-api/json";
+import { shortUuid } from "@concordat/http-api/names";
 import type { Targets } from "../../daemon/use-related.js";
-import { labelOf, shortened, shortUuid } from "../../model/data/columns.js";
+import { labelOf, shortened } from "../../model/data/columns.js";
 import { withDecimals } from "../../model/data/decimals.js";
 import { addressOf } from "../../model/data/route.js";
 import { isFile, isObject, isTagged, shownValue, UUID } from "../../model/data/value.js";

@@ -1,5 +1,5 @@
 import type { AttributeRulesJson, EntryJson, Json, JsonObject, SchemaJson } from "@concordat/http-api/json";
-import { NAME_ATTRIBUTES, nameAttributeOf } from "@concordat/http-api/names";
+import { NAME_ATTRIBUTES, nameAttributeOf, shortUuid } from "@concordat/http-api/names";
 import { ownValue } from "./value.js";
 
 export interface Column {
@@ -100,8 +100,6 @@ export const labelOf = (
   const name = labelNameOf(values, schema);
   return name === undefined ? shortUuid(uuid) : shortened(String(values[name]), 60);
 };
-
-export const shortUuid = (uuid: string): string => uuid.slice(0, 8);
 
 /** Returns the name of the attribute that `labelOf` displays. */
 export const labelNameOf = (attributes: JsonObject, schema?: SchemaJson): string | undefined =>
