@@ -38,6 +38,6 @@ test("regrouping after any removal gives the same items as grouping from scratch
 
 test("the removal of one item keeps the arrays of the others, so that their descriptions stay valid", () => {
   const rejections = rejectionsOf(UUIDS.map((uuid) => [{ op: "delete", kind: "task", uuid, changes: {} }]));
-  const items = groupIntoItems(rejections);
+  const items = regroup([], rejections);
   expect(regroup(items, rejections.slice(1)).map((item) => items.indexOf(item))).toEqual([1, 2, 3]);
 });

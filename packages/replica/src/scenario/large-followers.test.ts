@@ -1,16 +1,16 @@
 // Deletes and moves a project whose photos need several commits. The limit is lowered, so that two photos fill one.
 import type { Uuid } from "@concordat/crdt";
-import { memoryStorage, type Storage } from "@concordat/storage";
+import { type Batch, memoryStorage, type Storage } from "@concordat/storage";
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { undelete } from "../conflict/undelete.js";
-import { Database } from "../database/database.js";
 import { defineKinds, type Replica } from "../index.js";
 import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
 import { fillingDisk } from "../testing/filling-disk.js";
 import { Gate } from "../testing/gate.js";
 import { gatedCommits } from "../testing/gated-commits.js";
 import { openShops } from "../testing/shops.js";
-import { closeAll, expectConverged, pullOnce, refreshFrom, restart, testNode } from "../testing/test-topology.js";
+import { closeAll, expectConverged, pullOnce, refreshFrom, restart, type TestNode, testNode } from "../testing/test-topology.js";
+import { databaseOf } from "../testing/waiting-sites.js";
 
 const kinds = defineKinds({
   project: { area: { type: "string", index: true } },
@@ -49,11 +49,10 @@ const openPair = async (storage: Storage = memoryStorage()) => {
   return { node, partner, ...family };
 };
 
-/** Returns a function that counts the images in the largest commit from now on. */
-const watchCommits = (): (() => number) => {
-  const commit = vi.spyOn(Database.prototype, "commit");
-  onTestFinished(() => commit.mockRestore());
-  const imagesIn = ({ operations }: Parameters<Database["commit"]>[0]): number =>
+/** Returns a function that counts the images in a node's largest commit from now on. */
+const watchCommits = (node: TestNode): (() => number) => {
+  const commit = vi.spyOn(databaseOf(node), "commit");
+  const imagesIn = ({ operations }: Batch): number =>
     operations.filter(({ value }) => value && value.length > image.length).length;
   return () => Math.max(...commit.mock.calls.map(([batch]) => imagesIn(batch)));
 };
@@ -70,13 +69,12 @@ const WRITES = [
 
 test.for(WRITES)("a $name takes several small commits, and is complete when it resolves", async ({ area, write }) => {
   const { children, node, partner, project } = await openPair();
-  const largest = watchCommits();
+  const largest = watchCommits(node);
   await write(node.replica, project);
   expect(await areasOf(node.replica, children)).toEqual([area]);
   await pullOnce(partner, node);
   expect(await areasOf(partner.replica, children)).toEqual([area]);
-  // A chunk of the partner has two entries of its own.
-  expect(largest()).toBeLessThanOrEqual(4);
+  expect(largest()).toBe(2);
   await pullOnce(node, partner);
   await expectConverged([node, partner]);
   expect((await partner.replica.conflicts()).conflicts).toEqual([]);
@@ -160,7 +158,7 @@ test("the change feed reports all large entries that refer to a deleted entry", 
   const earlier = node.replica.changes({ follow: false });
   for await (const _ of earlier);
   const feed = node.replica.changes({ after: earlier.position });
-  const largest = watchCommits();
+  const largest = watchCommits(node);
   await node.replica.delete(project);
   for await (const { uuid } of feed) if (scans.delete(uuid) && scans.size === 0) break;
   expect(largest()).toBeLessThanOrEqual(2);
@@ -176,9 +174,9 @@ test("a site's deletion and a site's move reach all nodes whole", async () => {
   const { children, project } = await createProject(north.replica);
   await sync();
   await north.replica.modify(project, { area: "south" });
-  const largest = watchCommits();
+  const largest = watchCommits(hq);
   await sync();
-  expect(largest()).toBeLessThanOrEqual(4);
+  expect(largest()).toBe(2);
   for (const { replica } of [hq, hq2, south]) expect(await areasOf(replica, children)).toEqual(["south"]);
   await south.replica.delete(project);
   await sync();

@@ -20,6 +20,8 @@ interface Task {
 }
 
 const times = <T>(length: number, make: (at: number) => T): T[] => Array.from({ length }, (_, at) => make(at));
+/** The HTTP API passes a filter to a kind, although the types of kinds do not offer one. */
+const filterBy = (filter: (entry: { attributes: Partial<Task> }) => boolean): object => ({ filter });
 const BY_AREA = { by: "area" } as const;
 const task = fc.record({ area: fc.constantFrom("north", "south"), points: fc.nat(9) });
 
@@ -52,7 +54,7 @@ test("counts and pages agree with a plain list after each write", async () => {
           expect(found).toEqual(sorted.slice(0, 6).map(([one]) => one));
           const hasParity = ({ attributes }: { attributes: Partial<Task> }) =>
             Number(attributes.points) % 2 === number % 2;
-          const filtered = await kinds.task.query({ ...options, filter: hasParity });
+          const filtered = await kinds.task.query({ ...options, ...filterBy(hasParity) });
           const accepted = sorted.filter(([, attributes]) => hasParity({ attributes }));
           expect(filtered.entries.map((entry) => entry.uuid)).toEqual(accepted.slice(0, 3).map(([one]) => one));
           for (const area of ["north", "south"]) {
@@ -93,7 +95,7 @@ test.for<
   ["a sum", (tasks) => tasks.sum("points", { where: { code: { startsWith: "c" } } }), true],
   ["a maximum by group", (tasks) => tasks.max("points", BY_AREA), true],
   ["a search", (tasks) => tasks.first({ search: "absent" }), true],
-  ["a filter that most entries pass", (tasks) => tasks.first({ filter: () => true })],
+  ["a filter that most entries pass", (tasks) => tasks.first(filterBy(() => true))],
 ])("%s examines only a few of the transaction's writes", async ([, read, isScanning]) => {
   const db = await openReplica({ storage: countingStorage(), kinds });
   onTestFinished(() => db.close());
