@@ -10,6 +10,7 @@ type Names = Readonly<Record<string, unknown>>;
  * @throws ReplicaError `invalid_argument`.
  */
 export const expectOwnKeys = (given: object, what: string, declared: Names): void => {
+  if (isLiteral(given)) return;
   expectMembers(given, what);
   if (isPlain(given)) return;
   const isEmpty = Object.keys(given).length === 0;
@@ -31,6 +32,7 @@ export const expectOwnKeys = (given: object, what: string, declared: Names): voi
  * @throws ReplicaError `invalid_argument`.
  */
 export const expectPlainChanges = (given: object, declared: Names): void => {
+  if (isLiteral(given)) return;
   expectOwnKeys(given, "changes", declared);
   if (isPlain(given)) return;
   const [unset] = Object.entries(given).find(([, value]) => value === undefined) ?? [];
@@ -40,6 +42,9 @@ export const expectPlainChanges = (given: object, declared: Names): void => {
     `The changes are an instance of a class whose field ${JSON.stringify(unset)} is undefined, which would remove the stored value. Pass a plain object with only the attributes to change.`,
   );
 };
+
+/** Recognizes the usual argument, which needs no other check. */
+const isLiteral = (given: unknown): boolean => Boolean(given) && Object.getPrototypeOf(given) === Object.prototype;
 
 /** A plain object may come from another realm, which has its own `Object.prototype`. */
 const isPlain = (given: object): boolean => {

@@ -44,10 +44,6 @@ export const followersJob = (
 ): BackgroundJob => ({
   needs: "list",
   dueAtMs: () => (context.database().followers && !context.live().readOnly ? NOW : undefined),
-  followsCommits: () => {
-    const { claimed, referring } = context.database().index.constraints;
-    return referring.length + claimed.length > 0;
-  },
   step: (locked) => locked((database) => commitSome(database, database.followers as Followers, context.placing())),
   onFailure: (message, failures) =>
     context.log.debug("children_not_moved", `Could not move or delete children with their parent: ${message}`, {

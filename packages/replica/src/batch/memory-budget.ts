@@ -31,9 +31,8 @@ const ENTRY_BYTES = 4 * MIB;
  * Every `add…` method throws ReplicaError `entry_too_large` once the budget has been exceeded.
  */
 export class MemoryBudget {
-  /** The estimate for the entries that the transaction has loaded and written. */
-  #heldBytes = 0;
-  /** The estimate for the commit. Each validation of the transaction computes it again. */
+  #bytes = 0;
+  /** The share of `#bytes` that is for the commit. Each validation of the transaction computes it again. */
   #commitBytes = 0;
   #largestStepBytes = 0;
   #bytesMax: number | undefined;
@@ -42,23 +41,23 @@ export class MemoryBudget {
   constructor(private readonly constraints: Constraints) {}
 
   get bytes(): number {
-    return this.#heldBytes + this.#commitBytes;
+    return this.#bytes;
   }
 
   /** Returns how many of `count` entries can be read at once, although their sizes are unknown. */
   readableAmong(count: number): number {
-    const fitting = (bytesMax: number): number => Math.floor((bytesMax - this.bytes) / (BYTE_COST.held * ENTRY_BYTES));
+    const fitting = (bytesMax: number): number => Math.floor((bytesMax - this.#bytes) / (BYTE_COST.held * ENTRY_BYTES));
     return count <= fitting(BUDGET_BYTES_MIN) ? count : Math.min(count, Math.max(fitting(this.#limit()), 8));
   }
 
   addLoaded(recordBytes: number): void {
-    this.#addHeld(HEAP_BYTES.loaded + BYTE_COST.held * recordBytes);
+    this.#add(HEAP_BYTES.loaded + BYTE_COST.held * recordBytes);
   }
 
   addDecoded({ attributes }: EntryState): void {
-    let bytes = 0;
-    for (const state of attributes.values()) bytes += heapBytesOf(state);
-    this.#addHeld(bytes);
+    let bytes = HEAP_BYTES.attribute * attributes.size;
+    for (const state of attributes.values()) if (state.set || state.map) bytes += partBytesOf(state);
+    this.#add(bytes);
   }
 
   /**
@@ -68,59 +67,53 @@ export class MemoryBudget {
    * @param previous the result of the transaction's previous write to the entry.
    */
   addWritten(original: EntryState | undefined, previous: EntryState | undefined, written: EntryState): void {
-    let bytes = previous ? 0 : HEAP_BYTES.written;
-    const isDeleted = written.kind === "tombstone" && (previous ?? original)?.kind === "live";
-    for (const [name, state] of written.attributes) {
-      const stored = original?.attributes.get(name);
-      const replaced = previous?.attributes.get(name) ?? stored;
-      if (state !== replaced && state !== stored) bytes += this.#costOfChange(name, stored, state);
-      if (state !== replaced && replaced && replaced !== stored) bytes -= this.#costOfChange(name, stored, replaced);
-      if (isDeleted && stored && this.#isIndexed(name)) bytes += HEAP_BYTES.indexRow * valueCountOf(stored);
-    }
-    this.#addHeld(bytes);
+    const paidBytes = previous ? this.#costOfWrite(original, previous) : 0;
+    this.#add(this.#costOfWrite(original, written) - paidBytes);
   }
 
   /** Starts the estimate for the commit. It also throws if the caller has caught an earlier error. */
   beginCommit(): void {
+    this.#bytes -= this.#commitBytes;
     this.#commitBytes = 0;
     this.expectUnexceeded();
   }
 
   addCommitted(recordBytes: number): void {
     this.#commitBytes += BYTE_COST.committed * recordBytes;
-    this.#check(BYTE_COST.committed * recordBytes);
+    this.#add(BYTE_COST.committed * recordBytes);
   }
 
   expectUnexceeded(): void {
     if (this.#error) throw this.#error;
   }
 
-  #costOfChange(name: string, stored: AttributeState | undefined, state: AttributeState): number {
-    const hasParts = state.set !== undefined || state.map !== undefined;
-    const partBytes = hasParts
-      ? Math.max(0, heapBytesOf(state) - (stored ? heapBytesOf(stored) : HEAP_BYTES.attribute))
-      : 0;
-    const bytes =
-      (stored ? 0 : HEAP_BYTES.attribute) + partBytes + BYTE_COST.held * (state.register?.value?.length ?? 0);
-    if (!this.#isIndexed(name)) return bytes;
-    // A removed element stays in its set until the purge, so only additions change the count.
-    const rows = stored ? 2 + Math.abs(valueCountOf(state) - valueCountOf(stored)) : valueCountOf(state);
-    return bytes + HEAP_BYTES.indexRow * rows;
-  }
-
-  #isIndexed(name: string): boolean {
+  /** This runs for every attribute of every write, so a register needs no further call. */
+  #costOfWrite(original: EntryState | undefined, written: EntryState): number {
     const { named, ruling, schema } = this.constraints;
-    return named.has(name) && (ruling.has(name) || Boolean(schema[name]?.index || schema[name]?.ordered));
+    const isDeleted = written.kind === "tombstone" && original?.kind === "live";
+    let bytes: number = HEAP_BYTES.written;
+    for (const [name, state] of written.attributes) {
+      const stored = original?.attributes.get(name);
+      if (state === stored && !isDeleted) continue;
+      const count = state.set?.elements.size ?? 1;
+      const storedCount = stored?.set?.elements.size ?? 1;
+      let rows = isDeleted && stored ? storedCount : 0;
+      if (state !== stored) {
+        bytes += (stored ? 0 : HEAP_BYTES.attribute) + BYTE_COST.held * (state.register?.value?.length ?? 0);
+        if (state.set || state.map) bytes += Math.max(0, partBytesOf(state) - (stored ? partBytesOf(stored) : 0));
+        // A removed element stays in its set until the purge, so only additions change the count.
+        rows += stored ? 2 + Math.abs(count - storedCount) : count;
+      }
+      if (named.has(name) && (ruling.has(name) || schema[name]?.index || schema[name]?.ordered))
+        bytes += HEAP_BYTES.indexRow * rows;
+    }
+    return bytes;
   }
 
-  #addHeld(bytes: number): void {
-    this.#heldBytes += bytes;
-    this.#check(bytes);
-  }
-
-  #check(stepBytes: number): void {
+  #add(stepBytes: number): void {
+    this.#bytes += stepBytes;
     if (stepBytes > this.#largestStepBytes) this.#largestStepBytes = stepBytes;
-    const bytes = this.bytes - this.#largestStepBytes;
+    const bytes = this.#bytes - this.#largestStepBytes;
     if (bytes > BUDGET_BYTES_MIN && bytes > this.#limit()) this.#error ??= tooLarge(this.#limit());
     if (this.#error) throw this.#error;
   }
@@ -131,10 +124,8 @@ export class MemoryBudget {
   }
 }
 
-const heapBytesOf = ({ map, set }: AttributeState): number =>
-  HEAP_BYTES.attribute + HEAP_BYTES.mapKey * (map?.keys.size ?? 0) + HEAP_BYTES.setElement * (set?.elements.size ?? 0);
-
-const valueCountOf = ({ set }: AttributeState): number => set?.elements.size ?? 1;
+const partBytesOf = ({ map, set }: AttributeState): number =>
+  HEAP_BYTES.mapKey * (map?.keys.size ?? 0) + HEAP_BYTES.setElement * (set?.elements.size ?? 0);
 
 const tooLarge = (bytesMax: number): ReplicaError =>
   new ReplicaError(

@@ -17,7 +17,8 @@ export interface BackgroundJob {
   step(locked: Locked): Promise<unknown>;
   /**
    * Returns whether a commit can make the job due. Other jobs are asked for their due time only after a change of the
-   * schema, the settings or the partners, after a repair, and after a replacement of the database.
+   * schema, the settings or the partners, after a repair, after a commit that leaves followers, and after a
+   * replacement of the database.
    */
   followsCommits?(): boolean;
   /** Replaces the bounds of the delay after a failed step, for a job whose attempts are expensive. */

@@ -9,7 +9,15 @@ import { fillingDisk } from "../testing/filling-disk.js";
 import { Gate } from "../testing/gate.js";
 import { gatedCommits } from "../testing/gated-commits.js";
 import { openShops } from "../testing/shops.js";
-import { closeAll, expectConverged, pullOnce, refreshFrom, restart, type TestNode, testNode } from "../testing/test-topology.js";
+import {
+  closeAll,
+  expectConverged,
+  pullOnce,
+  refreshFrom,
+  restart,
+  type TestNode,
+  testNode,
+} from "../testing/test-topology.js";
 import { databaseOf } from "../testing/waiting-sites.js";
 
 const kinds = defineKinds({

@@ -24,7 +24,7 @@ export class Scheduler {
   readonly #runs = new Map<BackgroundJob, Run>();
   readonly #following = new Set<BackgroundJob>();
   /** The database and its schema at the last wake-up of all jobs. It is `undefined` until the scheduler starts. */
-  #seen: (Pick<Database, "index" | "rules"> & { readonly database: Database }) | undefined;
+  #seen: (Pick<Database, "followers" | "index" | "rules"> & { readonly database: Database }) | undefined;
 
   constructor(
     private readonly context: SchedulerContext,
@@ -33,7 +33,7 @@ export class Scheduler {
 
   start(): void {
     const database = this.context.database();
-    this.#seen = { database, index: database.index, rules: database.rules };
+    this.#seen = { database, followers: database.followers, index: database.index, rules: database.rules };
     for (const job of this.jobs) this.#wake(job);
   }
 
@@ -44,10 +44,11 @@ export class Scheduler {
     if (this.#seen) this.start();
   }
 
-  /** Wakes only the jobs that follow commits, unless the database or its schema has changed. */
+  /** Wakes only the jobs that follow commits, unless the database, its schema or its followers have changed. */
   observeCommit(): void {
     const [database, seen] = [this.context.database(), this.#seen];
-    if (seen?.database !== database || seen.index !== database.index || seen.rules !== database.rules) this.wake();
+    const isSame = seen?.database === database && seen.index === database.index && seen.rules === database.rules;
+    if (!isSame || seen.followers !== database.followers) this.wake();
     else for (const job of this.#following) this.#wake(job);
   }
 

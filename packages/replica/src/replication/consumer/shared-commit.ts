@@ -142,7 +142,7 @@ export class SharedCommit {
       await draft.loadFor(states);
       for (const state of states) {
         const stored = draft.current(state.uuid);
-        if (stored === undefined) absent.push(state.uuid);
+        if (stored === undefined && !isHistoryRecord(state)) absent.push(state.uuid);
         const parent = parentOf(database, state) ?? parentOf(database, stored);
         if (parent) parents.push(parent.uuid);
       }
