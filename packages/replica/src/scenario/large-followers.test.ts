@@ -9,6 +9,7 @@ import { fillingDisk } from "../testing/filling-disk.js";
 import { Gate } from "../testing/gate.js";
 import { gatedCommits } from "../testing/gated-commits.js";
 import { openShops } from "../testing/shops.js";
+import { give } from "../testing/sites.js";
 import {
   closeAll,
   expectConverged,
@@ -183,8 +184,9 @@ test("a site's deletion and a site's move reach all nodes whole", async () => {
   await sync();
   await north.replica.modify(project, { area: "south" });
   const largest = watchCommits(hq);
-  await sync();
+  await give(north, hq);
   expect(largest()).toBe(2);
+  await sync();
   for (const { replica } of [hq, hq2, south]) expect(await areasOf(replica, children)).toEqual(["south"]);
   await south.replica.delete(project);
   await sync();
