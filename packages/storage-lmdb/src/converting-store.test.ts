@@ -55,11 +55,12 @@ describe.each(["checksums", "plain"] as const)("a database in the format %s", (f
     const store = await database.open();
     const earlier = await store.snapshot();
     const commits = [store.commit({ operations: [rowOf(501, 10)] }), store.integrity.check()];
-    for (let isDone = false; !isDone; await new Promise(setImmediate)) {
+    for (let isDone = false, turn = 1; !isDone; turn += 1, await new Promise(setImmediate)) {
       const [first, added] = await store.getMany([keyOf(0), ADDED.key]);
       expect(first).toHaveLength(100);
       isDone = added !== undefined;
-      commits.push(store.commit({ operations: [ADDED] }));
+      // One commit per turn would make the test's work grow with the slowness of the disk.
+      if (isDone || Number.isInteger(Math.log2(turn))) commits.push(store.commit({ operations: [ADDED] }));
     }
     await Promise.all(commits);
     expect(linesOf((await earlier.scan(ALL_KEYS, { rowsMax: 1e6, bytesMax: 1e9 })).rows)).toEqual(linesOf(ROWS));
@@ -80,7 +81,7 @@ describe.each(["checksums", "plain"] as const)("a database in the format %s", (f
     expect(await scan(store)).toEqual(linesOf(ROWS));
     expect(contentOf(database)).toEqual(before);
     free.mockRestore();
-    await expect.poll(() => currentOf(database), { timeout: 20_000 }).toBe(formatCurrent("main", "converted"));
+    await expect.poll(() => currentOf(database)).toBe(formatCurrent("main", "converted"));
     await expectConverted(database, ROWS);
   });
 
@@ -127,7 +128,7 @@ it("leaves no file behind if the disk fills up during the copy", async () => {
   const commit = () => store.commit({ operations: [ADDED] }).catch((error: unknown) => error);
   expect(await commit()).toMatchObject({ code: "store_full", message: expect.stringMatching(/needs up to 2 MiB/) });
   expect(contentOf(database)).toEqual(before);
-  await expect.poll(commit, { timeout: 20_000 }).toBeUndefined();
+  await expect.poll(commit).toBeUndefined();
   await expectConverted(database);
 });
 

@@ -51,7 +51,7 @@ it("starts with a small map, and grows it while snapshots and reads are in progr
     await store.close();
   }
   await storage.close();
-}, 120_000);
+});
 
 it("reports a database from a 32-bit system as intact, and leaves it unchanged", async () => {
   const page = Buffer.alloc(4_096);
@@ -81,8 +81,8 @@ it("does not accumulate closed databases in memory", async () => {
     collectGarbage();
     return closed.filter((reference) => reference.deref() !== undefined).length;
   };
-  await expect.poll(countRetained, { timeout: 10_000 }).toBe(0);
-}, 30_000);
+  await expect.poll(countRetained).toBe(0);
+});
 
 it("starts the writing thread only once a large batch is complete", async () => {
   const environment = await openEnvironment(join(directory, "main.mdb"));
@@ -97,4 +97,4 @@ it("starts the writing thread only once a large batch is complete", async () => 
   });
   expect(wait).not.toHaveBeenCalled();
   await environment.close();
-}, 30_000);
+});
