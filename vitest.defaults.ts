@@ -7,6 +7,12 @@ import { sourceAliases } from "./scripts/bundle/workspace-sources.mjs";
 const LATE_COMPILATION = process.versions.node.startsWith("20.") ? ["--interrupt-budget=1000000"] : [];
 
 /**
+ * Many tests damage disks, clocks and links on purpose, and a replica without a `log` prints a warning for each fault.
+ * A test of such a warning passes a `log`, or watches `process.emitWarning`.
+ */
+export const QUIET_REPLICAS = ["--disable-warning=ConcordatWarning"];
+
+/**
  * Timeouts exist only to detect hung tests. A busy machine can take ten times as long as an idle one, and some tests of
  * the slower suites need a minute.
  */
@@ -25,7 +31,7 @@ export const TEST_DEFAULTS = {
   // Sibling packages are imported from source, so a change can be tested without a build. The slower suites build every
   // package anyway. They import those builds, which run faster and are what users install.
   alias: process.env.CONCORDAT_TEST_BUILT === "true" ? [] : sourceAliases,
-  execArgv: LATE_COMPILATION,
+  execArgv: [...LATE_COMPILATION, ...QUIET_REPLICAS],
   testTimeout: HANG_TIMEOUT_MS,
   hookTimeout: HANG_TIMEOUT_MS,
   expect: { poll: { timeout: 100_000 } },

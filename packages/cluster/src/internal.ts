@@ -1,7 +1,6 @@
 // Exports for sibling packages. They may change in any release.
 
 export { isSubstitute, MemberFileKeeper, type MemberRecord, readMemberFile } from "./files/member-file.js";
-export { createFallbackLog } from "./log/fallback-log.js";
 export { loggerOfPort } from "./log/log-of-port.js";
 export { RecentWarnings } from "./log/recent-warnings.js";
 export type { NodeFindings } from "./membership/own-report.js";

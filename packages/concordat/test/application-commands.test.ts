@@ -160,7 +160,9 @@ it("says why commands cannot reach an application in a directory that all users 
   const warn = vi.spyOn(process, "emitWarning").mockImplementation(() => undefined);
   onTestFinished(() => warn.mockRestore());
   await getDb();
-  expect(warn.mock.calls).toEqual([[expect.stringContaining("0777"), { code: "admin_unavailable" }]]);
+  expect(warn.mock.calls).toEqual([
+    [expect.stringContaining("0777"), { type: "ConcordatWarning", code: "admin_unavailable" }],
+  ]);
   for (const line of ["backup copy", "status"]) expect((await errorOf(line)).message).toContain("0777");
 });
 

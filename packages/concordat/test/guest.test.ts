@@ -125,7 +125,7 @@ describe("another copy of the package", () => {
 
   it("serves the HTTP API with the right actor and status codes", async () => {
     const db = await open(first);
-    const api = second.createApi({ replica: db, version: "1" });
+    const api = second.createApi({ access: "unchecked", replica: db, version: "1" });
     const post = async (): Promise<number> => {
       const body = JSON.stringify({ attributes: { kind: "note", title: "Tea" } });
       const request = new Request("http://localhost/v1/entries", {
@@ -146,7 +146,7 @@ describe("another release", () => {
     const [db, directory] = [await open(later), temporaryFolder()];
     const calls = [
       async () => first.createSync(db, { rightsOf }),
-      async () => first.createApi({ replica: db, version: "1" }),
+      async () => first.createApi({ access: "unchecked", replica: db, version: "1" }),
       () => first.serve(db, { directory }),
       () => first.inspect(db),
     ];

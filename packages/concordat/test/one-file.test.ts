@@ -17,7 +17,7 @@ const run = async () => {
   const replica = await openReplica({ storage: memoryStorage() });
   const served = await serve(replica, { directory: "./keys", origin: "repl://localhost:8444", bindAddress: "127.0.0.1:0" });
   const id = await replica.create({ title: "hello" });
-  const answer = await createApi({ replica, version: "1" }).fetch(new Request("http://localhost/v1/entries/" + id));
+  const answer = await createApi({ access: "unchecked", replica, version: "1" }).fetch(new Request("http://localhost/v1/entries/" + id));
   console.log((await answer.json()).attributes.title);
   await replica.close();
   await openReplica({ storage: lmdbStorage("./data") }).catch((error) => console.log(error.code, error.message));

@@ -14,7 +14,7 @@ it.each(["", "/data"])("opens its replica on demand when it is mounted at %j", a
   let replica = await open();
   const failures = [new Error("The directory is locked.")];
   const source = async () => (failures.length > 0 ? Promise.reject(failures.pop()) : replica);
-  const app = new Hono().route(prefix, createApi({ replica: source, version: "1" }));
+  const app = new Hono().route(prefix, createApi({ access: "unchecked", replica: source, version: "1" }));
   const readNew = async () => (await app.request(`${prefix}/v1/entries/${await replica.create({ a: 1 })}`)).status;
   expect([await readNew(), await readNew()]).toEqual([503, 200]);
   replica = await open();
@@ -24,7 +24,11 @@ it.each(["", "/data"])("opens its replica on demand when it is mounted at %j", a
 
 it.each(["/v1/changes", "/v1/history/feed"])("ends %s, and is not ready, once the process stops", async (path) => {
   const [replica, stopping] = [await open(), new AbortController()];
-  const api = createApi({ replica: Object.assign(async () => replica, { stopping: stopping.signal }), version: "1" });
+  const api = createApi({
+    access: "unchecked",
+    replica: Object.assign(async () => replica, { stopping: stopping.signal }),
+    version: "1",
+  });
   const feed = await api.request(path);
   stopping.abort();
   expect(await feed.text()).toMatch(/^:/);
@@ -34,5 +38,7 @@ it.each(["/v1/changes", "/v1/history/feed"])("ends %s, and is not ready, once th
 it("reports the body size limit of the HTTP server", async () => {
   const body = new ReadableStream({ start: (stream) => stream.error({ status: 413 }) });
   const init = { method: "POST", headers: { "content-type": "application/json" }, body, duplex: "half" } as const;
-  expect((await createApi({ replica: await open(), version: "1" }).request("/v1/entries", init)).status).toBe(413);
+  expect(
+    (await createApi({ access: "unchecked", replica: await open(), version: "1" }).request("/v1/entries", init)).status,
+  ).toBe(413);
 });

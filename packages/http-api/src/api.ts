@@ -1,7 +1,9 @@
 import { Problem, problemOfError, problemResponse } from "@concordat/json";
-import { type Replica, type ReplicaSource, SILENT_LOG } from "@concordat/replica";
-import { findInternals } from "@concordat/replica/internal";
-import { Hono } from "hono";
+import { type Log, type Replica, ReplicaError, type ReplicaSource } from "@concordat/replica";
+import { createDefaultLog, findInternals } from "@concordat/replica/internal";
+import { expectOnlyOptions } from "@concordat/replica/portable";
+import { type ErrorHandler, Hono } from "hono";
+import { checkAccess } from "./guard/check-access.js";
 import { HTTP_LIMITS } from "./request/http-limits.js";
 import { largeBodiesInTurn } from "./request/large-bodies.js";
 import { expectWholeAddress } from "./request/request-address.js";
@@ -24,9 +26,11 @@ import { statusJson } from "./status/status-json.js";
 /**
  * Creates the HTTP data API for a replica, as a Hono application.
  *
- * The API does not authenticate requests, so the server in front of it has to. It handles every path, so mount it last.
+ * The option `access` decides which requests are admitted. The API handles every path, so mount it last.
  * Errors are returned as `application/problem+json` (RFC 9457), and server errors are logged as `http_request_failed`.
  * Change feeds end when the replica closes. `replica` may also be the result of `sharedReplica`.
+ *
+ * @throws ReplicaError `invalid_argument` if `access` is missing, or if an option is unknown.
  *
  * @example
  * ```ts
@@ -34,26 +38,51 @@ import { statusJson } from "./status/status-json.js";
  * import { createApi } from "concordat/http";
  *
  * const replica = await openReplica({ storage: memoryStorage() });
- * const api = createApi({ replica, version: "1.0.0" });
+ * const access = (request: Request) => request.method === "GET"; // Anybody may read, and nobody may write.
+ * const api = createApi({ replica, access, version: "1.0.0" });
  * const response = await api.request("/v1/entries");
  * ```
  */
-export const createApi = ({
-  replica,
-  ...options
-}: Omit<ApiOptions, "replica"> & { readonly replica: Replica | ReplicaSource<Replica> }): Hono =>
-  typeof replica === "function" ? createLazyApi(replica, options) : createRoutes({ replica, ...options });
+export const createApi = (
+  given: Omit<ApiOptions, "replica"> & { readonly replica: Replica | ReplicaSource<Replica> },
+): Hono => {
+  expectOnlyOptions(given, OPTIONS);
+  const { replica, ...options } = given;
+  if (typeof options.access !== "function" && options.access !== "unchecked")
+    throw new ReplicaError(
+      "invalid_argument",
+      'createApi() needs the option "access", because its routes can read and delete every entry. Pass a function that returns true for each request that may use them. If your server guards the route itself, pass "unchecked".',
+    );
+  return typeof replica === "function" ? createLazyApi(replica, options) : createRoutes({ replica, ...options });
+};
+
+const OPTIONS = {
+  replica: true,
+  access: true,
+  version: true,
+  status: true,
+  sites: true,
+  isStopping: true,
+  metrics: true,
+  log: true,
+  bodyBytesMax: true,
+  heartbeatIntervalMs: true,
+};
 
 /** Creates the routes with the first request, and again if the replica has been reopened. */
-const createLazyApi = (source: ReplicaSource<Replica>, options: Omit<ApiOptions, "replica">): Hono => {
+const createLazyApi = (source: ReplicaSource<Replica>, { access, ...options }: Omit<ApiOptions, "replica">): Hono => {
   const mounted = new Map<string, { readonly replica: Replica; readonly app: Hono }>();
-  return new Hono().all("*", async ({ env, req }) => {
+  const log = options.log ?? createDefaultLog();
+  const outer = new Hono().onError(respondWithProblem(log));
+  // A request that is not admitted must not open the replica.
+  if (access !== "unchecked") outer.use(checkAccess(access));
+  return outer.all("*", async ({ env, req }) => {
     let replica: Replica;
     try {
       replica = await source();
     } catch (error) {
       const fields = { method: req.method, path: req.path, code: "shutting_down", error };
-      options.log?.error("http_request_failed", `${req.method} ${req.path} could not open the replica.`, fields);
+      log.error("http_request_failed", `${req.method} ${req.path} could not open the replica.`, fields);
       return problemResponse(new Problem("shutting_down", "The database is not available. Try again later."));
     }
     // The application may have mounted the API below a path.
@@ -62,7 +91,7 @@ const createLazyApi = (source: ReplicaSource<Replica>, options: Omit<ApiOptions,
     const app =
       known?.replica === replica
         ? known.app
-        : new Hono().route(prefix, createRoutes({ replica, ...options }, source.stopping));
+        : new Hono().route(prefix, createRoutes({ replica, access: "unchecked", ...options }, source.stopping));
     mounted.set(prefix, { replica, app });
     const response = await app.fetch(req.raw, env);
     // A connection that is kept alive would delay the shutdown of the HTTP server.
@@ -71,20 +100,21 @@ const createLazyApi = (source: ReplicaSource<Replica>, options: Omit<ApiOptions,
   });
 };
 
-const createRoutes = (options: ApiOptions, stopping?: AbortSignal): Hono => {
+const createRoutes = ({ access, ...options }: ApiOptions, stopping?: AbortSignal): Hono => {
   // Reject a replica from another release now, and not with the first query.
-  findInternals(options.replica);
+  const internals = findInternals(options.replica);
   const context: ApiContext = {
     bodyBytesMax: HTTP_LIMITS.bodyBytesMax,
     heartbeatIntervalMs: HTTP_LIMITS.heartbeatIntervalMs,
-    log: SILENT_LOG,
     stopping,
     isStopping: () => stopping?.aborted === true,
     status: (detail) => statusJson(options.replica.status(), options.version, undefined, detail),
     ...options,
+    log: options.log ?? internals?.log ?? createDefaultLog(),
   };
   const app = new Hono();
   if (context.metrics) app.use(requestTiming(context.metrics.observeRequest));
+  if (access !== "unchecked") app.use(checkAccess(access));
   app.use(async ({ req }, next) => {
     expectWholeAddress(req.url);
     await next();
@@ -109,13 +139,16 @@ const createRoutes = (options: ApiOptions, stopping?: AbortSignal): Hono => {
   app.all("*", ({ req }) => {
     throw new Problem("route_not_found", `No route matches ${req.path}. GET /openapi.json lists all routes.`);
   });
-  app.onError((error, { req }) => {
+  return app.onError(respondWithProblem(context.log));
+};
+
+const respondWithProblem =
+  (log: Log): ErrorHandler =>
+  (error, { req }) => {
     const problem = problemOfError(error);
     if (problem.status >= 500) {
       const fields = { method: req.method, path: req.path, code: problem.code, error: problem.cause ?? problem };
-      context.log.error("http_request_failed", `${req.method} ${req.path} failed: ${error.message}`, fields);
+      log.error("http_request_failed", `${req.method} ${req.path} failed: ${error.message}`, fields);
     }
     return problemResponse(problem);
-  });
-  return app;
-};
+  };

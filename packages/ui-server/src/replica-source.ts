@@ -15,7 +15,7 @@ export interface ReplicaSourceOptions {
 
 /** Creates a web UI source for a replica in this process. The UI then omits the features that need a daemon. */
 export const replicaSource = (replica: Replica, { name, isReadOnly }: ReplicaSourceOptions): UiSource => {
-  const api = createApi({ replica, version: VERSION });
+  const api = createApi({ access: "unchecked", replica, version: VERSION });
   const actor = `ui ${userName()}`;
   const startedAt = new Date().toISOString();
   return {

@@ -73,7 +73,7 @@ export const openLargeEntry = async (shape: Shape, size: number): Promise<Step[]
     });
   };
 
-  const api = createApi({ replica: hub.db, version: "bench" });
+  const api = createApi({ access: "unchecked", replica: hub.db, version: "bench" });
   const request = async (method: string, path: string, json?: Value): Promise<string> => {
     const type = method === "PATCH" ? "application/merge-patch+json" : "application/json";
     const body = json === undefined ? null : JSON.stringify(json);

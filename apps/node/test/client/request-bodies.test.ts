@@ -94,7 +94,7 @@ describe.each([10, 100_000])("a paused request with %i bytes", (length) => {
   it("creates an entry through the HTTP API", async () => {
     const replica = await openReplica({ storage: memoryStorage(), kinds });
     onTestFinished(() => replica.close());
-    const url = await serve(createApi({ replica, version: "1.0.0" }).fetch, pause);
+    const url = await serve(createApi({ access: "unchecked", replica, version: "1.0.0" }).fetch, pause);
     const body = JSON.stringify({ attributes: { kind: "note", text: "x".repeat(length) } });
     const headers = { "content-type": "application/json" };
     expect((await fetch(`${url}/v1/entries`, { method: "POST", headers, body })).status).toBe(201);

@@ -58,7 +58,7 @@ export const printedEntryCanBePutBack = async (shop: Shop): Promise<void> => {
 const serveCommands = async ({ replica, world }: Shop) => {
   const directory = mkdtempSync(join(tmpdir(), "concordat-operator-"));
   world.onClose(() => rmSync(directory, { recursive: true }));
-  const api = createApi({ replica, version: "1.2.0" });
+  const api = createApi({ access: "unchecked", replica, version: "1.2.0" });
   const server = await listenHttp(
     (request) => api.fetch(request),
     { path: join(directory, "concordat.sock") },

@@ -48,6 +48,7 @@ export const createEmbeddedApi = (parts: EmbeddedParts, onMetrics: (metrics: Nod
     return collected.text();
   };
   const data = createApi({
+    access: "unchecked",
     replica,
     status,
     sites,

@@ -1,14 +1,8 @@
 import { join } from "node:path";
-import {
-  createFallbackLog,
-  findServedNode,
-  loggerOfPort,
-  RecentWarnings,
-  rememberNodeHost,
-} from "@concordat/cluster/internal";
+import { findServedNode, loggerOfPort, RecentWarnings, rememberNodeHost } from "@concordat/cluster/internal";
 import type { BackupConfig } from "@concordat/config";
-import { type Log, type Replica, type ReplicaOptions, SILENT_LOG } from "@concordat/replica";
-import { internalsOf, routeReportsOf } from "@concordat/replica/internal";
+import type { Log, Replica, ReplicaOptions } from "@concordat/replica";
+import { createDefaultLog, internalsOf, routeReportsOf } from "@concordat/replica/internal";
 import { onAbort } from "@concordat/replica/portable";
 import type { Storage } from "@concordat/storage";
 import type { Hono } from "hono";
@@ -52,8 +46,8 @@ export interface EmbeddedNode {
 const FIRST_BACKUP_DELAY_MS = 1_000;
 
 /** Prepares the node in the data directory of an application. */
-export const prepareNode = async (directory: string, given: Log = SILENT_LOG): Promise<PreparedNode> => {
-  const ownLog = given === SILENT_LOG ? createFallbackLog() : given;
+export const prepareNode = async (directory: string, given: Log | undefined): Promise<PreparedNode> => {
+  const ownLog = given ?? createDefaultLog();
   const warnings = new RecentWarnings();
   const log = recordWarnings(ownLog, warnings);
   const logger = loggerOfPort(log);
@@ -107,7 +101,7 @@ export const prepareNode = async (directory: string, given: Log = SILENT_LOG): P
   return {
     onDiscard: keepDiscarded(discardedFiles, logger),
     // `openReplica` explains what is wrong with anything that is not a log or a storage.
-    log: typeof ownLog?.warn === "function" ? log : given,
+    log: typeof ownLog.warn === "function" ? log : ownLog,
     watch: (storage) => (typeof storage?.openStore === "function" ? timedStorage(storage, observeCommit) : storage),
     attach,
   };

@@ -17,13 +17,15 @@ const actors = hiddenProperty<Request, string>("actor");
  * import { memoryStorage, openReplica } from "concordat";
  * import { createApi, setActor } from "concordat/http";
  *
- * const replica = await openReplica({ storage: memoryStorage(), history: true });
- * const api = createApi({ replica, version: "1.0.0" });
+ * declare const findUser: (request: Request) => Promise<string | undefined>;
  *
- * export const answer = (request: Request, user: string) => {
- *   setActor(request, `user ${user}`);
- *   return api.fetch(request);
+ * const replica = await openReplica({ storage: memoryStorage(), history: true });
+ * const access = async (request: Request) => {
+ *   const user = await findUser(request);
+ *   if (user !== undefined) setActor(request, `user ${user}`);
+ *   return user !== undefined;
  * };
+ * export const api = createApi({ replica, access, version: "1.0.0" });
  * ```
  */
 export const setActor = (request: Request, actor: string): void => {

@@ -3,7 +3,7 @@ import { Problem } from "@concordat/json";
 import { setActor } from "../actor/request-actor.js";
 import { allows, type TokenScope } from "../token/access-token.js";
 import type { TokenCheck } from "../token/token-check.js";
-import { endWhenRevoked } from "./revocable-stream.js";
+import { endWhenRevoked, isEventStream } from "./revocable-stream.js";
 
 /**
  * Returns whether the node accepts requests for this host name, given without a port. IP addresses are always accepted.
@@ -44,7 +44,7 @@ export const guardApi = async (
   if (token === undefined) throw unauthenticated("This route requires a token.");
   setActor(request, `token ${await allowedName(tokens, token, needed)}`);
   const response = await answer();
-  if (!response.headers.get("content-type")?.startsWith("text/event-stream")) return response;
+  if (!isEventStream(response)) return response;
   return endWhenRevoked(response, async () => (await tokens.check(token)).kind === "valid");
 };
 

@@ -4,6 +4,9 @@
  */
 const LOOK_AGAIN_MS = 2_000;
 
+export const isEventStream = (response: Response): boolean =>
+  response.headers.get("content-type")?.startsWith("text/event-stream") === true;
+
 export const endWhenRevoked = (response: Response, isValid: () => Promise<boolean>): Response => {
   if (response.body === null) return response;
   const revoked = new AbortController();

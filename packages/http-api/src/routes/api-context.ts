@@ -1,4 +1,5 @@
 import type { Log, Replica, ReplicaSource } from "@concordat/replica";
+import type { AccessCheck } from "../guard/check-access.js";
 import type { ObserveRequest } from "../request/request-timing.js";
 import type { SiteJson } from "../status/site-shape.js";
 import type { StatusDetail, StatusJson } from "../status/status-json.js";
@@ -6,6 +7,12 @@ import type { StatusDetail, StatusJson } from "../status/status-json.js";
 /** The options for `createApi`. */
 export interface ApiOptions {
   readonly replica: Replica;
+  /**
+   * Decides who may use the API. The function is called for each request, and every two seconds for an open feed.
+   * Unless it returns `true`, the response has the status 401. Throw a `Problem` to send another error. Pass
+   * `"unchecked"` only if your server guards the route itself.
+   */
+  readonly access: AccessCheck | "unchecked";
   /** Returns the node's current status for `/v1/status`. Defaults to the replica's status. */
   readonly status?: (detail?: StatusDetail) => StatusJson;
   /** Returns the sites in the cluster. If this option is omitted, `/v1/sites` is not served. */
@@ -17,7 +24,7 @@ export interface ApiOptions {
   readonly isStopping?: () => boolean;
   /** The source of metrics. If this option is omitted, `/metrics` is not served. */
   readonly metrics?: ApiMetrics;
-  /** The log for server errors. By default nothing is logged. */
+  /** The log for server errors. Defaults to the replica's log. */
   readonly log?: Log;
   /** The application's version, as reported by `/openapi.json` and `/v1/status`. */
   readonly version: string;
@@ -34,6 +41,6 @@ export interface ApiMetrics {
   readonly observeRequest: ObserveRequest;
 }
 
-export type ApiContext = Required<Omit<ApiOptions, "metrics" | "sites">> &
+export type ApiContext = Required<Omit<ApiOptions, "access" | "metrics" | "sites">> &
   Pick<ApiOptions, "metrics" | "sites"> &
   Pick<ReplicaSource<Replica>, "stopping">;

@@ -31,7 +31,15 @@ export const openApi = async (
   const log: Log = { ...SILENT_LOG, error: (event) => errors.push(event) };
   const replica = await openReplica({ storage: memoryStorage(), ...replicaOptions });
   onTestFinished(() => replica.close());
-  const app = createApi({ replica, metrics: NO_METRICS, sites: () => [], log, version: "1.2.3", ...apiOptions });
+  const app = createApi({
+    access: "unchecked",
+    replica,
+    metrics: NO_METRICS,
+    sites: () => [],
+    log,
+    version: "1.2.3",
+    ...apiOptions,
+  });
   const send: ApiUnderTest["send"] = async (method, path, body, headers = {}) => {
     const answer = await app.request(path, {
       method,

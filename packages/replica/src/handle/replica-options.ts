@@ -8,7 +8,7 @@ import type { HistorySettingsChange } from "../api/history.js";
 import { LIVE_DEFAULTS, type LiveChanges } from "../api/live-settings.js";
 import { expectOptionValues } from "../api/option-values.js";
 import type { PartnerOptions } from "../api/partner.js";
-import { type Clock, type CreateHash, type Log, type Random, SILENT_LOG } from "../api/ports.js";
+import type { Clock, CreateHash, Log, Random } from "../api/ports.js";
 import type { RetentionRule } from "../api/retention.js";
 import type { Schema } from "../api/schema.js";
 import type { KnownRules } from "../api/typed-attributes.js";
@@ -17,6 +17,7 @@ import { WRITER_BUDGET } from "../lineage/writer-budget.js";
 import type { DiscardedEntry } from "../replacement/lost-changes.js";
 import { type ChunkLimits, DEFAULT_CHUNK } from "../replication/session/chunk-limits.js";
 import { parseRules } from "../retention/parsed-rule.js";
+import { createDefaultLog } from "../runtime/default-log.js";
 import { systemClock, systemHash, systemRandom } from "../runtime/system-ports.js";
 
 /** Options for `openReplica`. */
@@ -99,7 +100,7 @@ export interface ReplicaOptions<S extends Schema = Schema, All extends Kinds | u
   readonly clock?: Clock | undefined;
   /** The source of randomness. The default is the system's secure generator. */
   readonly random?: Random | undefined;
-  /** Receives log events. By default, they are discarded. */
+  /** Receives log events. By default, each warning and error is printed once, as a process warning. */
   readonly log?: Log | undefined;
   /** The SHA-256 implementation. The default uses `node:crypto`. */
   readonly createHash?: CreateHash | undefined;
@@ -132,7 +133,7 @@ export const DEFAULTS = {
   remedies: "calls",
   clock: systemClock,
   random: systemRandom,
-  log: SILENT_LOG,
+  log: undefined,
   createHash: systemHash,
 } satisfies Readonly<Record<keyof ReplicaOptions, unknown>>;
 
@@ -141,7 +142,7 @@ export type ReplicaSettings = {
   readonly [Name in keyof ReplicaOptions]-?: (typeof DEFAULTS)[Name] extends undefined
     ? ReplicaOptions[Name]
     : NonNullable<ReplicaOptions[Name]>;
-};
+} & { readonly log: Log };
 
 /**
  * Applies default values for omitted options.
@@ -154,5 +155,6 @@ export const settingsOf = (options: ReplicaOptions): ReplicaSettings => {
   parseHistoryOption(options.history ?? false);
   parseRules(options.retention ?? {});
   const names = Object.keys(DEFAULTS) as (keyof ReplicaOptions)[];
-  return Object.fromEntries(names.map((name) => [name, options[name] ?? DEFAULTS[name]])) as unknown as ReplicaSettings;
+  const defaults = { ...DEFAULTS, log: createDefaultLog() };
+  return Object.fromEntries(names.map((name) => [name, options[name] ?? defaults[name]])) as unknown as ReplicaSettings;
 };

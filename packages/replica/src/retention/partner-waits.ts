@@ -32,10 +32,11 @@ export class PartnerWaits {
 
   /** Logs a rule's wait, unless it has been logged already. */
   log(kind: string): void {
-    const { message, state } = this.statusOf(kind) ?? {};
+    const { message, state, waitsFor = [] } = this.statusOf(kind) ?? {};
     if (state === undefined || this.#logged.has(kind)) return;
     this.#logged.add(kind);
-    this.context.log.warn("retention_stopped", `Retention of "${kind}" is waiting. ${message}`, { kind, state });
+    const fields = { kind, state, waitsFor: waitsFor.map(({ origin }) => origin) };
+    this.context.log.warn("retention_stopped", `Retention of "${kind}" is waiting. ${message}`, fields);
   }
 
   statusOf(kind: string): Pick<RetentionStatus, "state" | "message" | "waitsFor"> | undefined {

@@ -2,11 +2,12 @@ import crypto, { createHash, getRandomValues, randomInt } from "node:crypto";
 import { performance } from "node:perf_hooks";
 import process from "node:process";
 import zlib from "node:zlib";
-import type { Clock, Crc32, CreateHash, Log, Random } from "../api/ports.js";
+import type { Clock, Crc32, CreateHash, Random } from "../api/ports.js";
 import { onAbort } from "./on-abort.js";
 
-/** Prints warnings for an application that has no log. */
-export const processWarnings: Pick<Log, "warn"> = { warn: (code, message) => process.emitWarning(message, { code }) };
+/** Prints a warning, which `node --disable-warning` can suppress by its code or by the type `ConcordatWarning`. */
+export const emitWarning = (code: string, message: string, detail: string | undefined): void =>
+  process.emitWarning(message, { type: "ConcordatWarning", code, detail });
 
 /** The default clock. Its wall time follows the system clock, including jumps. */
 export const systemClock: Clock = {

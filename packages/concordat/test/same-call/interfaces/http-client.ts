@@ -5,7 +5,7 @@ import { asReplica, type Node } from "../world.js";
 export type Send = (method: string, path: string, body?: unknown) => Promise<string>;
 
 export const httpClientOf = (node: Node): Send => {
-  const api = productOf(node).http.createApi({ replica: asReplica(node), version: "1.0.0" });
+  const api = productOf(node).http.createApi({ access: "unchecked", replica: asReplica(node), version: "1.0.0" });
   return async (method, path, body) => {
     const init = { method, headers: { "content-type": "application/json" }, body: JSON.stringify(body) };
     const response = await api.fetch(new Request(`http://localhost/v1${path}`, init));

@@ -1,0 +1,57 @@
+import process from "node:process";
+import { memoryStorage } from "@concordat/storage";
+import { expect, it, onTestFinished, vi } from "vitest";
+import { SILENT_LOG } from "../api/ports.js";
+import { internalsOf } from "../internals/internals-of.js";
+import { openReplica } from "../open-replica.js";
+import { createDefaultLog } from "./default-log.js";
+
+const captureWarnings = () => {
+  const emitWarning = vi.spyOn(process, "emitWarning").mockReturnValue();
+  onTestFinished(() => emitWarning.mockRestore());
+  return emitWarning.mock.calls;
+};
+
+it("prints each warning and error once, with its cause or remedy, and nothing below a warning", () => {
+  const [warnings, log] = [captureWarnings(), createDefaultLog()];
+  for (const attempt of [1, 2]) {
+    log.debug("pull_applied", "Applied changes.");
+    log.info("refresh_done", "Copied the entries.");
+    log.warn("refresh_refused", `Attempt ${attempt} failed.`, { remedy: "Pass onDiscard." });
+    log.error("backup_failed", `Backup ${attempt} failed.`, { err: new Error("The disk is full.") });
+  }
+  expect(warnings).toEqual([
+    ["Attempt 1 failed.", { type: "ConcordatWarning", code: "refresh_refused", detail: "Pass onDiscard." }],
+    ["Backup 1 failed.", { type: "ConcordatWarning", code: "backup_failed", detail: "The disk is full." }],
+  ]);
+});
+
+it("stays quiet about an offline partner, and prints every other problem of each partner", () => {
+  const [warnings, log] = [captureWarnings(), createDefaultLog()];
+  for (const origin of ["a", "b", "a"])
+    for (const state of ["unreachable", "name-not-resolved", "certificate-refused", "storage-full"])
+      log.warn("partner_failed", `${origin} ${state}`, { origin, state });
+  expect(warnings.map(([message]) => message)).toEqual([
+    "a certificate-refused",
+    "a storage-full",
+    "b certificate-refused",
+    "b storage-full",
+  ]);
+});
+
+it("prints a retention rule that needs a confirmation, but not a rule that waits for an offline partner", () => {
+  const [warnings, log] = [captureWarnings(), createDefaultLog()];
+  log.warn("retention_stopped", "offline", { kind: "order", state: "waiting", waitsFor: ["repl://b"] });
+  log.warn("retention_stopped", "unconfirmed", { kind: "order", state: "waiting" });
+  expect(warnings.map(([message]) => message)).toEqual(["unconfirmed"]);
+});
+
+it("is the log of each replica that was opened without a log", async () => {
+  const warnings = captureWarnings();
+  for (const [name, log] of Object.entries({ first: undefined, second: undefined, silent: SILENT_LOG })) {
+    const replica = await openReplica({ storage: memoryStorage(), log });
+    internalsOf(replica).log.warn("purge_failed", name);
+    await replica.close();
+  }
+  expect(warnings.map(([message]) => message)).toEqual(["first", "second"]);
+});

@@ -1,0 +1,25 @@
+import { type Log, type LogFields, SILENT_LOG } from "../api/ports.js";
+import type { LinkState } from "../api/replica-status.js";
+import { emitWarning } from "./system-ports.js";
+
+/** Creates the log of an application that has none. It prints each warning and error once, as a process warning. */
+export const createDefaultLog = (): Log => {
+  const printed = new Set<string>();
+  const print: Log["warn"] = (event, message, fields = {}) => {
+    if (isAboutOfflinePartner(event, fields)) return;
+    const { code, err, kind, origin, remedy, state } = fields;
+    // The message cannot identify a problem, because it may contain a time or a count.
+    const problem = [event, origin, kind, state, code].join(" ");
+    if (printed.has(problem)) return;
+    printed.add(problem);
+    const detail = err instanceof Error ? err.message : remedy;
+    emitWarning(event, message, typeof detail === "string" && !message.includes(detail) ? detail : undefined);
+  };
+  return { ...SILENT_LOG, warn: print, error: print };
+};
+
+const OFFLINE_STATES: ReadonlySet<unknown> = new Set<LinkState>(["unreachable", "name-not-resolved"]);
+
+/** Working offline is normal, and `status()` reports it. */
+const isAboutOfflinePartner = (event: string, { state, waitsFor }: LogFields): boolean =>
+  event === "partner_failed" ? OFFLINE_STATES.has(state) : event === "retention_stopped" && waitsFor !== undefined;
