@@ -323,7 +323,9 @@ test.each([
 test.each([
   ['Tea, "green"', '"Tea, ""green"""'],
   ["Éclair", '"Éclair"'],
-  ...["=1+1", "+1", "-1", "@A1", "\t=1", "1/2", "TRUE", "May 5"].map((name) => [name, `"'${name}"`]),
+  ...["=1+1", "+1", "-1", "@A1", "1/2", "TRUE", "May 5"].map((name) => [name, `"'${name}"`]),
+  ["\t=1", `"'\t'=1"`],
+  ["Tea;=1+1", `"Tea;'=1+1"`],
 ])("the export keeps the name %j as text, and negates a refund", async (name, cell) => {
   const { node, ann, owner, syncTills } = await openTestShop();
   await ann.refund(await ann.orderTwoTeas("paid"));

@@ -27,13 +27,19 @@ export const writeArchiveFile: typeof writeWholeFile = (path, options, write) =>
 /** Durably creates a folder unless it exists, and returns its path. */
 export const durableFolder = async (parent: string, name: string): Promise<string> => {
   const path = join(parent, name);
-  await mkdir(path).catch(ignoring("EEXIST"));
+  await mkdir(path, { mode: 0o770 }).catch(ignoring("EEXIST"));
   await share.syncDirectory(parent).catch(naming("create", path));
   return path;
 };
 
-/** Returns the permissions for the archive's files. Everyone who may read the directory may read the files. */
-export const fileModeIn = async (directory: string): Promise<number> => (await stat(directory)).mode & 0o644;
+/**
+ * Returns the permissions for the archive's files. The group may read them only if the directory admits the group and
+ * nobody else. The usual mode 0755 is no such decision, and on some systems all users share one group.
+ */
+export const fileModeIn = async (directory: string): Promise<number> => {
+  const { mode } = await stat(directory);
+  return (mode & 0o007) === 0 ? mode & 0o640 : 0o600;
+};
 
 export const readText = (path: string): Promise<string | undefined> =>
   readFile(path, "utf8").catch(ignoring("ENOENT")).catch(naming("read", path));

@@ -5,7 +5,7 @@ import { type AuthenticationPolicy, authenticationPolicy, connectWithPolicy } fr
 import { parseBytea } from "./bytea.js";
 import { sqlState } from "./medium-error.js";
 import { type ServerAddress, unusableAddress } from "./server-address.js";
-import { type Encryption, encryptionsToTry } from "./ssl-mode.js";
+import { type Encryption, encryptionsToTry, isLoopback } from "./ssl-mode.js";
 import { socketFolders, userName, variable } from "./this-machine.js";
 
 const CONNECT_TIMEOUT_MS = 10_000;
@@ -111,7 +111,7 @@ export class Connector {
 
   #encryptionsFor({ host, hostaddr = host }: Host): readonly Encryption[] {
     const { parameters } = this.address;
-    const ways = host.startsWith("/") ? [false as const] : encryptionsToTry(parameters, isThisMachine(hostaddr));
+    const ways = host.startsWith("/") ? [false as const] : encryptionsToTry(parameters, isLoopback(hostaddr));
     if (this.#policy.channelBinding !== "require") return ways;
     const encrypted = ways.filter((ssl) => ssl !== false);
     if (encrypted.length > 0) return encrypted;
@@ -163,8 +163,6 @@ const connectTimeoutMs = ({ parameters }: ServerAddress): number => {
     throw unusableAddress(`connect_timeout=${seconds} is not valid. Use a whole number of seconds`);
   return Number(seconds) > 0 ? Number(seconds) * 1_000 : CONNECT_TIMEOUT_MS;
 };
-
-const isThisMachine = (host: string): boolean => /^(localhost|127\.[\d.]+|::1)$/.test(host);
 
 /**
  * Returns the hosts to try. Like libpq, it falls back to the environment variables and then to the Unix socket. If

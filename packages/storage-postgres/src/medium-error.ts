@@ -50,7 +50,11 @@ const CONNECTION_REMEDIES: readonly (readonly [pattern: RegExp, remedy: string])
   [/no host in the URL accepts writes/, ". Wait for the failover to finish, or add the primary to [storage] url."],
   [
     /certificate|altnames/,
-    ". Specify the server's certificate authority in [storage] url with sslmode=verify-full&sslrootcert=FILE.",
+    ". Add sslrootcert=FILE to the URL, with the file of the server's certificate authority, and use the host name in the certificate. To encrypt without verifying the server, set sslmode=require instead.",
+  ],
+  [
+    /not support SSL/,
+    ". Turn on ssl on the server, and add sslrootcert=FILE to the URL, with the file of its certificate authority. If you trust the network with the password and the data, set sslmode=disable instead.",
   ],
 ];
 

@@ -52,7 +52,8 @@ export interface PostgresStorageOptions {
 /**
  * Returns a storage in a PostgreSQL database. `url` is `postgres://user@host/database?schema=name`, or another
  * connection string that `psql` accepts. Throws a `StorageError` if the URL is invalid, or if it has an unsupported
- * parameter that affects security or the choice of server, such as `service`.
+ * parameter that affects security or the choice of server, such as `service`. Unless the URL sets `sslmode`, a server
+ * on another machine must present a certificate that can be verified.
  *
  * The storage uses only the given schema, which defaults to `concordat`, so several nodes can share a server. An
  * advisory lock ensures that only one storage has the schema open at a time, and every commit also checks that no other

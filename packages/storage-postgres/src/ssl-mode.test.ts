@@ -1,12 +1,15 @@
 import { execFileSync } from "node:child_process";
+import dns from "node:dns";
 import { chownSync, mkdtempSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, beforeAll, describe, expect, inject, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, inject, it, onTestFinished, vi } from "vitest";
 import { Connection } from "./connection.js";
 import { Connector } from "./connector.js";
+import { postgresStorage } from "./postgres-storage.js";
+import { probePostgres } from "./probe-postgres.js";
 import { parseAddress } from "./server-address.js";
-import { encryptionsToTry } from "./ssl-mode.js";
+import { encryptionsToTry, isLoopback } from "./ssl-mode.js";
 import { type PostgresServer, startPostgres } from "./testing/postgres-server.js";
 
 /** Opens a session, and returns whether it is encrypted. */
@@ -21,6 +24,24 @@ const isEncrypted = async (server: PostgresServer, query: string, host = "localh
   return row?.ssl === "t";
 };
 
+/** A name that is not loopback by its spelling. */
+const REMOTE = "db.example";
+
+/** Resolves every name to the test's own server until the test ends. */
+const resolveToLoopback = (): void => {
+  const { lookup } = dns;
+  const toLoopback = (_name: string, ...rest: unknown[]): unknown => Reflect.apply(lookup, dns, ["127.0.0.1", ...rest]);
+  const spy = vi.spyOn(dns, "lookup").mockImplementation(toLoopback);
+  onTestFinished(() => spy.mockRestore());
+};
+
+const expectRemoteRefused = async (server: PostgresServer): Promise<void> => {
+  const url = server.url.replace("127.0.0.1", REMOTE);
+  const message = expect.stringMatching(/sslrootcert=.*sslmode=/);
+  await expect(postgresStorage(url).open()).rejects.toMatchObject({ code: "store_io", message });
+  expect(await probePostgres(url)).toEqual({ kind: "refused", message });
+};
+
 describe.runIf(inject("postgresUrl") !== undefined)("sslmode compatibility with libpq", () => {
   let server: PostgresServer;
   let folder = "";
@@ -33,7 +54,7 @@ describe.runIf(inject("postgresUrl") !== undefined)("sslmode compatibility with 
   beforeAll(async () => {
     server = (await startPostgres({ fsync: false })) as PostgresServer;
     folder = mkdtempSync(join(tmpdir(), "concordat-ssl-"));
-    certificate("server", "-addext", "subjectAltName=DNS:localhost");
+    certificate("server", "-addext", "subjectAltName=DNS:localhost,DNS:db.example");
     certificate("stranger");
   });
   afterAll(async () => {
@@ -45,6 +66,14 @@ describe.runIf(inject("postgresUrl") !== undefined)("sslmode compatibility with 
     for (const mode of ["disable", "allow", "prefer"]) expect(await isEncrypted(server, `sslmode=${mode}`)).toBe(false);
     for (const mode of ["require", "verify-full"])
       await expect(isEncrypted(server, `sslmode=${mode}`)).rejects.toThrow(/SSL/);
+  });
+
+  it("refuses a remote server without TLS, unless sslmode allows it", async () => {
+    resolveToLoopback();
+    await expectRemoteRefused(server);
+    for (const query of ["sslmode=disable", "sslmode=prefer", "hostaddr=127.0.0.1"])
+      expect(await isEncrypted(server, query, REMOTE), query).toBe(false);
+    expect(await isEncrypted(server, "")).toBe(false);
   });
 
   it("honors each sslmode on a server with a self-signed certificate", async () => {
@@ -66,6 +95,12 @@ describe.runIf(inject("postgresUrl") !== undefined)("sslmode compatibility with 
     await expect(isEncrypted(server, `sslmode=verify-full&${right}`, "127.0.0.1")).rejects.toThrow(/altnames/);
     for (const query of [`sslmode=require&${wrong}`, `sslmode=verify-ca&${wrong}`, "sslmode=verify-full"])
       await expect(isEncrypted(server, query), query).rejects.toThrow(/certificate/);
+
+    // A remote server needs a verified certificate by default.
+    resolveToLoopback();
+    await expectRemoteRefused(server);
+    for (const query of [right, "sslmode=require"]) expect(await isEncrypted(server, query, REMOTE), query).toBe(true);
+    await expect(isEncrypted(server, right, "other.example")).rejects.toThrow(/altnames/);
 
     // The connection goes to hostaddr, and the certificate must match host.
     const verified = `sslmode=verify-full&${right}`;
@@ -91,9 +126,15 @@ it("uses the system trust store for sslrootcert=system, and requires verify-full
   expect(() => encryptionsToTry(new Map([...parameters, ["sslmode", "require"]]))).toThrow(/verify-full/);
 });
 
-it("prefers TLS if sslmode is not set, but on localhost uses TLS only if the server requires it", () => {
+it("verifies the server if sslmode is not set, but on localhost uses TLS only if the server requires it", () => {
   const unverified = { rejectUnauthorized: false };
-  expect(encryptionsToTry(new Map())).toEqual([unverified, false]);
+  expect(encryptionsToTry(new Map())).toEqual([{}]);
   expect(encryptionsToTry(new Map(), true)).toEqual([false, unverified]);
   expect(encryptionsToTry(new Map([["sslmode", "prefer"]]), true)).toEqual([unverified, false]);
+});
+
+it("takes only the names and addresses of loopback for this machine", () => {
+  const local = ["localhost", "LocalHost", "127.0.0.1", "127.8.0.2", "::1"];
+  const remote = ["db", "localhost.example", "127.0.0.1.example", "127.0.0.1.1", "192.0.2.1", "2001:db8::1"];
+  expect([...local, ...remote].filter(isLoopback)).toEqual(local);
 });

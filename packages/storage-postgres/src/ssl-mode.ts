@@ -8,8 +8,8 @@ export type Encryption = Exclude<ClientConfig["ssl"], true | undefined>;
 type TlsVersion = Exclude<Encryption, false>["minVersion"];
 
 /**
- * Returns the TLS options to try, in order, so that `sslmode` behaves as it does in libpq. The default is `verify-full`
- * if `sslrootcert` is set. Otherwise, unless `ssl` is set, it is `prefer`, or `allow` for a server on this machine.
+ * Returns the TLS options to try, in order, so that `sslmode` behaves as it does in libpq. Unlike in libpq, the default
+ * is `verify-full`. For a server on this machine it is `allow`, unless `sslrootcert` or `ssl` is set.
  *
  * Throws a `StorageError` for a combination that libpq rejects, and for a file that cannot be read.
  */
@@ -27,7 +27,7 @@ export const encryptionsToTry = (
   const mode =
     given("sslmode") ??
     (isSystem || given("sslrootcert") ? "verify-full" : modeOfDriver(parameters)) ??
-    (isThisMachine ? "allow" : "prefer");
+    (isThisMachine ? "allow" : "verify-full");
   if (isSystem && mode !== "verify-full")
     throw unusableAddress(`sslrootcert=system requires sslmode=verify-full, but got ${mode}`);
   if (mode === "disable") return [false];
@@ -69,6 +69,9 @@ export const encryptionsToTry = (
       throw unusableAddress(`sslmode=${mode} is not a valid mode. Use require, or verify-full with sslrootcert=FILE`);
   }
 };
+
+/** Returns whether a host is loopback by its spelling. DNS is not asked, because its answer could be forged. */
+export const isLoopback = (host: string): boolean => /^(localhost|127(\.\d{1,3}){1,3}|::1)$/i.test(host);
 
 /** Derives an `sslmode` from the `ssl` parameter that other drivers accept, or from libpq's deprecated `requiressl`. */
 const modeOfDriver = (parameters: ReadonlyMap<string, string>): string | undefined => {

@@ -1,6 +1,5 @@
 import type { Replica } from "@concordat/replica";
 import type { EntryKind } from "@concordat/replica/portable";
-import { misspelt } from "@concordat/replica/text";
 import { DistinctWarnings } from "./request/distinct-warnings.js";
 import type { Layout } from "./request/user-rights.js";
 
@@ -9,22 +8,19 @@ interface GivenGrant {
   readonly reads: readonly string[];
   readonly writes?: readonly string[] | undefined;
   readonly kinds: readonly string[];
-  readonly allows?: unknown;
-  readonly onDemand?: unknown;
 }
 
 interface GivenRights extends GivenGrant {
   readonly grants?: readonly GivenGrant[] | undefined;
 }
 
-/** Warns once about each mistake that keeps valid rights from doing what their author meant. */
+/** Warns once about each mistake that makes valid rights grant less than their author meant. */
 export class RightsWarnings {
   readonly #warnings: DistinctWarnings;
   readonly #checkedKinds = new WeakSet<EntryKind>();
 
   constructor(
     private readonly replica: Replica,
-    private readonly hasSubscriptions: boolean,
     onWarning: (message: string) => void,
   ) {
     this.#warnings = new DistinctWarnings(onWarning);
@@ -32,29 +28,8 @@ export class RightsWarnings {
 
   observe(rights: GivenRights, layout: Layout): void {
     for (const grant of [rights, ...(rights.grants ?? [])]) {
-      this.#checkRules(grant, rights);
       this.#checkAreas(grant);
       this.#checkKinds(grant, layout);
-    }
-    if (!this.hasSubscriptions && rights.grants?.some(({ onDemand }) => onDemand === true))
-      this.#warnings.warn(
-        "onDemand",
-        'A grant has "onDemand", which is ignored without the option "subscriptionsOf", so the user receives all entries of that grant. Pass "subscriptionsOf" to createSync.',
-      );
-  }
-
-  /** An application may spread its session into its rights, so only functions that look like a rule are reported. */
-  #checkRules(grant: GivenGrant, rights: GivenRights): void {
-    if (grant === rights && rights.allows !== undefined) return;
-    // Only the suspicious members are read, because a session may have getters.
-    for (const name of ["allows", ...Object.keys(grant)]) {
-      const member: unknown = resemblesAllows(name) ? Reflect.get(grant, name) : undefined;
-      if (typeof member !== "function" || member === rights.allows) continue;
-      const place = grant === rights ? "in the rights" : "inside a grant";
-      this.#warnings.warn(
-        `${name} ${place}`,
-        `The function "${name}" ${place} is never called, so it rejects no write. Return it as "allows" at the top level of the rights, where it checks the writes of all grants.`,
-      );
     }
   }
 
@@ -82,10 +57,6 @@ export class RightsWarnings {
     }
   }
 }
-
-/** The first letter rules out other words that are only two edits away, such as "follows". */
-const resemblesAllows = (name: string): boolean =>
-  /^allows?(writes?|changes?)?$/i.test(name) || (/^[al]/i.test(name) && misspelt(name, ["allows"]) !== undefined);
 
 /** Returns whether a kind or one of its ancestors declares the area attribute. */
 const canHaveArea = (kind: EntryKind, { areaAttribute, kinds }: Layout): boolean => {

@@ -15,13 +15,15 @@ const WINDOWS = `
 by = "soldAt"
 keep = "7d"
 always = { title = "open" }
+`;
 
+const UNFIT_WINDOW = `
 [sync.windows.line]
 by = "soldAt"
 keep = "1d"
 `;
 
-it("a reload applies the windows, and configtest reports a window on a cascading child", async () => {
+it("a reload applies the windows, and a window on a cascading child stops the sync with a warning of configtest", async () => {
   const { node, openTablet } = await configureSync(await createNode());
   await node.start();
   await applyKinds(node, KINDS);
@@ -31,12 +33,16 @@ it("a reload applies the windows, and configtest reports a window on a cascading
   expect(await tablet.kinds.sale.count()).toBe(2);
 
   await node.editConfig((text) => text + WINDOWS);
-  const ignored = { ok: true, warnings: [{ about: "sync.windows.line" }] };
-  expect(await node.json("configtest")).toMatchObject(ignored);
   expect((await node.run("reload", "--json")).stdout).toContain("sync.windows.sale.keep");
   await tablet.sync();
   expect((await tablet.kinds.sale.query()).entries).toMatchObject([{ attributes: { title: "open" } }]);
 
+  await node.editConfig((text) => text + UNFIT_WINDOW);
+  const unfit = { ok: true, warnings: [{ about: "sync.windows.line" }] };
+  expect(await node.json("configtest")).toMatchObject(unfit);
+  await node.run("reload");
+  await expect(tablet.sync()).rejects.toMatchObject({ code: "server_error" });
+
   await node.stop();
-  expect(await node.json("configtest")).toMatchObject(ignored);
+  expect(await node.json("configtest")).toMatchObject(unfit);
 });

@@ -28,7 +28,7 @@ export const addConfigtest = (program: Command): void => {
     const warnings = [
       ...(await configCautions(result.config)),
       ...(await unaskedServer(result.config)),
-      ...(await ignoredWindows(context, result.config)),
+      ...(await unfitWindows(context, result.config)),
     ];
     for (const { message } of warnings) terminal.say(`warning: ${message}`);
     if (hasPartners(result.config)) {
@@ -40,7 +40,7 @@ export const addConfigtest = (program: Command): void => {
 };
 
 /** Checks the windows in `[sync]` against the node's schema. */
-const ignoredWindows = async (context: CommandContext, { sync }: Config): Promise<readonly ConfigCaution[]> => {
+const unfitWindows = async (context: CommandContext, { sync }: Config): Promise<readonly ConfigCaution[]> => {
   const windows = sync?.windows;
   if (windows === undefined) return [];
   const { windowCautions } = await import("@concordat/daemon/internal");

@@ -116,6 +116,39 @@ it("a CSV export round-trips through import, even after a spreadsheet has saved 
   );
 });
 
+it("no exported cell or header becomes a formula at another separator, and the export imports unchanged", async () => {
+  const pieces = fc.constantFrom(..."a1,;|=+-@ \t\n\r\"'\\]");
+  const risky = fc.array(pieces, { minLength: 1, maxLength: 8 }).map((all) => all.join(""));
+  const values = fc.oneof(risky, fc.array(fc.oneof(risky, fc.integer({ min: -9, max: 9 })), { minLength: 1 }));
+  const attributes = fc.dictionary(
+    risky.map((name) => `n${name}x`),
+    values,
+    { minKeys: 1, maxKeys: 4, noNullPrototype: true },
+  );
+  const known = { "a;=1+1;x": "a;=1+1;", list: ["a", "=1+1,", -2], lines: "a\n@b" };
+  await fc.assert(
+    fc.asyncProperty(attributes, fc.constantFrom("point", "comma"), async (given, decimal) => {
+      const { replica, import: importTable, exported } = await nodeUnderTest({});
+      await replica.create(given);
+      const before = await exported();
+      const chunks: Uint8Array[] = [];
+      for await (const chunk of tableOf(() => ReadableStream.from([Buffer.from(before)]), decimal)) chunks.push(chunk);
+      const table = Buffer.concat(chunks).toString();
+      for (const field of table.split(/[,;|\t\r\n]/))
+        expect(field, table).not.toMatch(/^["\s]*(?:[=+@]|-(?!\d+(?:$|\])))/);
+      const { failure, badRow } = await importTable(Buffer.from(table));
+      expect({ failure, badRow, table }).toEqual({ failure: undefined, badRow: undefined, table });
+      expect(await exported(), table).toBe(before);
+    }),
+    {
+      examples: [
+        [known, "point"],
+        [known, "comma"],
+      ],
+    },
+  );
+});
+
 it("a map with different keys in each entry is exported as one column and round-trips", async () => {
   const { replica, import: importTable, exported } = await nodeUnderTest(SCHEMA);
   const attributes = async () => (await replica.list()).entries.map((one) => one.attributes);

@@ -80,6 +80,18 @@ test("a very large limit returns all entries in one page", async () => {
   expect((await replica.list({ limit: Number.POSITIVE_INFINITY })).entries).toHaveLength(1);
 });
 
+test("rejects a plain function as a validator", () => {
+  const kinds = { sale: { cents: { validate: (cents: number) => cents >= 0 } } };
+  expect(() => defineKinds(kinds as never)).toThrow(expect.objectContaining({ code: "invalid_schema" }));
+});
+
+test.each(["type", "validate"])("the JSON of the kinds shows a callable Standard Schema in %s", (rule) => {
+  const standard = { version: 1, vendor: "test", validate: (value: unknown) => ({ value }) };
+  const callable = Object.assign(() => undefined, { "~standard": standard });
+  const kinds = defineKinds({ sale: { cents: { [rule]: callable } } } as never);
+  expect(JSON.parse(JSON.stringify(kinds))).toEqual({ sale: { cents: { [rule]: {} } } });
+});
+
 test("rejects a misspelled rule with an error that names it, and keeps the current schema", async () => {
   const misspelt = { email: { uniqe: true } } as Schema;
   const refusal = { code: "invalid_schema", message: expect.stringMatching(/"email".*"uniqe".*unique/) };

@@ -43,3 +43,6 @@ export interface PartnerOptions {
  * copies the property to the partner's options, because its origins name only the link.
  */
 export const NODE_ID = Symbol.for("concordat.nodeId");
+
+/** The key under which `connect` tells a link that a mismatch of the domains is about to end without an operator. */
+export const IS_JOINING = Symbol.for("concordat.isJoining");

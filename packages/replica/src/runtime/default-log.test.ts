@@ -4,12 +4,20 @@ import { expect, it, onTestFinished, vi } from "vitest";
 import { SILENT_LOG } from "../api/ports.js";
 import { internalsOf } from "../internals/internals-of.js";
 import { openReplica } from "../open-replica.js";
+import { connect } from "../replication/in-process/connect.js";
 import { createDefaultLog } from "./default-log.js";
 
 const captureWarnings = () => {
   const emitWarning = vi.spyOn(process, "emitWarning").mockReturnValue();
   onTestFinished(() => emitWarning.mockRestore());
   return emitWarning.mock.calls;
+};
+
+const openWith = async (entries: number) => {
+  const replica = await openReplica({ storage: memoryStorage() });
+  onTestFinished(() => replica.close());
+  for (let made = 0; made < entries; made += 1) await replica.create({ made });
+  return replica;
 };
 
 it("prints each warning and error once, with its cause or remedy, and nothing below a warning", () => {
@@ -54,4 +62,29 @@ it("is the log of each replica that was opened without a log", async () => {
     await replica.close();
   }
   expect(warnings.map(([message]) => message)).toEqual(["first", "second"]);
+});
+
+it.each([
+  ["both are empty", 0, 0],
+  ["the first is empty", 0, 1],
+  ["the second is empty", 1, 0],
+])("connecting two replicas prints nothing if %s", async (_, ...counts) => {
+  const warnings = captureWarnings();
+  const [left, right] = [await openWith(counts[0]), await openWith(counts[1])];
+  connect(left, right);
+  await expect.poll(() => left.domainUuid === right.domainUuid).toBe(true);
+  for (const [writer, reader] of [
+    [left, right],
+    [right, left],
+  ] as const) {
+    await writer.create({ title: "Tea" });
+    await reader.waitFor(writer.token());
+  }
+  expect(warnings).toEqual([]);
+});
+
+it("connecting two replicas with unrelated data prints that they cannot replicate", async () => {
+  const warnings = captureWarnings();
+  connect(await openWith(1), await openWith(1));
+  await expect.poll(() => warnings[0]?.[1]).toMatchObject({ code: "domain_mismatch" });
 });

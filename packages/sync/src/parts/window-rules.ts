@@ -37,8 +37,8 @@ export interface Follower {
 export interface WindowRules {
   readonly windows: ReadonlyMap<string, KindWindow>;
   readonly followers: ReadonlyMap<string, Follower>;
-  /** The windows that do not fit the schema. Refusing to sync instead would also stop the clients' writes. */
-  readonly ignored: readonly { readonly kind: string; readonly message: string }[];
+  /** The windows that do not fit the schema. The route serves no entries while there are any. */
+  readonly unfit: readonly { readonly kind: string; readonly message: string }[];
 }
 
 /**
@@ -64,12 +64,13 @@ export const parseWindows = (given: object = {}): ReadonlyMap<string, WindowSett
 /** Applies windows to a schema, and finds the kinds that follow them through `belongs`. */
 export const resolveWindows = (given: ReadonlyMap<string, WindowSettings>, kinds: EntryKinds): WindowRules => {
   const windows = new Map<string, KindWindow>();
-  const ignored: WindowRules["ignored"][number][] = [];
+  const unfit: WindowRules["unfit"][number][] = [];
   for (const [name, settings] of given) {
     try {
       windows.set(name, resolveWindow(settings, kinds.byName.get(name)));
     } catch (error) {
-      ignored.push({ kind: name, message: `The window of the kind "${name}" is ignored. ${messageOf(error)}` });
+      const message = `Devices cannot sync, because the window of the kind "${name}" does not fit the schema. ${messageOf(error)}`;
+      unfit.push({ kind: name, message });
     }
   }
   const followers = new Map<string, Follower>();
@@ -80,7 +81,7 @@ export const resolveWindows = (given: ReadonlyMap<string, WindowSettings>, kinds
       limited.add(follower.kind.name);
       followers.set(follower.kind.name, follower);
     }
-  return { windows, followers, ignored };
+  return { windows, followers, unfit };
 };
 
 /** Returns the kinds that belong to the kind `parent`. */

@@ -1,5 +1,5 @@
 import type { PartName } from "@concordat/client/protocol";
-import type { Clock, Entry, Uuid } from "@concordat/replica";
+import { type Clock, type Entry, ReplicaError, type Uuid } from "@concordat/replica";
 import { acceptedOf, type EntryKind, type Where } from "@concordat/replica/portable";
 import type { Follower, KindWindow, WindowRules } from "./window-rules.js";
 
@@ -32,6 +32,12 @@ export class Windows {
     private readonly clock: Clock,
   ) {
     this.#nowMs = this.#currentStepMs();
+  }
+
+  /** @throws ReplicaError `invalid_argument` if a window does not fit the schema. */
+  expectFit(): void {
+    const [unfit] = this.rules.unfit;
+    if (unfit) throw new ReplicaError("invalid_argument", unfit.message);
   }
 
   /** Whether `takeSearches` has nothing to yield. */

@@ -164,22 +164,10 @@ test("parts on demand count towards the limit on parts only if they have subscri
   expect([await held(), world.logged.at(-1)]).toEqual([[first], expect.stringContaining("4001")]);
 });
 
-test("without subscriptionsOf, onDemand is ignored with one warning", async () => {
-  const { createIssue, openDevice, world } = await open({ subscriptionsOf: undefined, windows: undefined });
-  const family = await createIssue("south");
-  const { db, held } = await openDevice("ann");
+test("onDemand must be a boolean, and subscriptionsOf must be a function", async () => {
+  const { grant, openDevice, server } = await open({ windows: undefined });
+  const { db } = await openDevice("ann");
   await db.sync();
-  await db.sync();
-  expect([await held(), world.logged]).toEqual([family.toSorted(), [expect.stringContaining("onDemand")]]);
-});
-
-test("onDemand counts only inside a grant, where it must be a boolean", async () => {
-  const { createIssue, grant, openDevice, server } = await open({ windows: undefined });
-  const family = await createIssue("north");
-  grant("ann", { onDemand: true } as object);
-  const { db, held } = await openDevice("ann");
-  await db.sync();
-  expect(await held()).toEqual(family.toSorted());
   grant("ann", { grants: [{ reads: ["south"], kinds: ["issue"], onDemand: "yes" as never }] });
   await expect(db.sync()).rejects.toMatchObject({ code: "server_error" });
   expect(() => createSync(server(), { rightsOf: () => undefined, subscriptionsOf: [] as never })).toThrow(

@@ -152,14 +152,19 @@ test("the entries on a tablet, and the rows that the server reads for it, do not
 });
 
 test.for([
-  ["a cascading child", { line: { by: "quantity", keepMs: 1 } }, /"line" is ignored.*topmost parent/],
-  ["an unknown kind", { bill: { by: "placedAt", keepMs: 1 } }, /"bill" is ignored.*no such kind/],
-  ["an attribute that is no date", { order: { by: "tip", keepMs: 1 } }, /"order" is ignored.*"tip"/],
-  ["an unknown attribute in always", { order: { ...WINDOWS.order, always: { state: "open" } } }, /ignored.*"state"/],
-] as const)("a window with %s is ignored with a warning", async ([, windows, warning]) => {
+  ["a cascading child", { line: { by: "quantity", keepMs: 1 } }, /"line" does not fit.*topmost parent/],
+  ["an unknown kind", { bill: { by: "placedAt", keepMs: 1 } }, /"bill" does not fit.*no such kind/],
+  ["an attribute that is no date", { order: { by: "tip", keepMs: 1 } }, /"order" does not fit.*"tip"/],
+  [
+    "an unknown attribute in always",
+    { order: { ...WINDOWS.order, always: { state: "open" } } },
+    /does not fit.*"state"/,
+  ],
+] as const)("a window with %s makes the route fail", async ([, windows, error]) => {
   const { openTablet, place, world } = await openShop(windows as never);
   await place(30);
-  expect([await countsOf(await openTablet()), world.logged]).toEqual([[1, 1], [expect.stringMatching(warning)]]);
+  await expect(openTablet()).rejects.toMatchObject({ code: "server_error" });
+  expect(world.logged.map(String)).toEqual([expect.stringMatching(error)]);
 });
 
 test.for(

@@ -1,7 +1,7 @@
 import type { DomainUuid } from "@concordat/crdt";
 import { channelPair } from "@concordat/protocol";
 import { processWide } from "@concordat/storage/internal";
-import { NODE_ID } from "../../api/partner.js";
+import { IS_JOINING, NODE_ID } from "../../api/partner.js";
 import type { Replica } from "../../api/replica.js";
 import { ReplicaError } from "../../api/replica-error.js";
 import { isBusy } from "../../replacement/refresh-service.js";
@@ -44,10 +44,17 @@ export const connect = (left: Replica, right: Replica): Connection => {
   const names = { left: freeOrigin(right, "repl://left"), right: freeOrigin(left, "repl://right") };
   ageOf(left);
   ageOf(right);
-  const removals = [link(left, right, names.left, names.right), link(right, left, names.right, names.left)];
+  let isMerging = isEmpty(left) && isEmpty(right);
+  const isJoining = (): boolean => isMerging || isEmpty(left) || isEmpty(right) || left.domainUuid === right.domainUuid;
+  const removals = [
+    link(left, right, names.left, names.right, isJoining),
+    link(right, left, names.right, names.left, isJoining),
+  ];
   const domains = connectedDomains();
-  if (isEmpty(left) && isEmpty(right))
-    domains.joined = domains.joined.then(() => join(left, right, names)).catch(() => undefined);
+  const endMerging = (): void => {
+    isMerging = false;
+  };
+  if (isMerging) domains.joined = domains.joined.then(() => join(left, right, names)).then(endMerging, endMerging);
   return {
     disconnect: () => {
       for (const remove of removals) remove();
@@ -76,10 +83,10 @@ interface Domains {
 
 const connectedDomains = (): Domains => processWide("domains", () => ({ joined: Promise.resolve(), ages: new Map() }));
 
-const link = (from: Replica, to: Replica, fromName: string, toName: string): (() => void) =>
+const link = (from: Replica, to: Replica, fromName: string, toName: string, isJoining: () => boolean): (() => void) =>
   from.addPartner({
     origin: toName,
-    ...{ [NODE_ID]: Reflect.get(to, NODE_ID) },
+    ...{ [NODE_ID]: Reflect.get(to, NODE_ID), [IS_JOINING]: isJoining },
     type: "mutual-pull",
     connect: async () => {
       const [near, far] = channelPair({ partners: [toName, fromName] });

@@ -8,17 +8,19 @@ const folder = fileURLToPath(new URL("..", import.meta.url));
 /** Runs a script that never closes its resources, and returns its output once the process has exited on its own. */
 const outputOf = async (program: string): Promise<string> => {
   const start = `
+    import { ProtocolError } from "@concordat/protocol";
     import { connect, openReplica } from "@concordat/replica";
     import { memoryStorage } from "@concordat/storage";
     const open = (options) => openReplica({ storage: memoryStorage(), ...options });`;
   const args = ["--input-type=module", "--eval", start + program];
-  const child = spawn(process.execPath, args, { cwd: folder, stdio: ["ignore", "pipe", "inherit"], timeout: 300_000 });
+  const child = spawn(process.execPath, args, { cwd: folder, stdio: ["ignore", "pipe", "pipe"], timeout: 300_000 });
   let output = "";
-  child.stdout.on("data", (chunk: Buffer) => {
-    output += chunk;
-  });
+  for (const stream of [child.stdout, child.stderr])
+    stream.on("data", (chunk: Buffer) => {
+      output += chunk;
+    });
   const [exitCode] = await once(child, "close");
-  expect(exitCode).toBe(0);
+  expect(exitCode, output).toBe(0);
   return output;
 };
 
@@ -49,7 +51,7 @@ test("a process whose partner is unreachable keeps running and retrying", async 
       tries += 1;
       if (tries === 3) console.log("tried again");
       if (tries === 3) process.exit();
-      throw new Error("away");
+      throw new ProtocolError("connection_refused", "The partner is offline.", { blame: "network" });
     };
     await open({ partners: [{ origin: "repl://b:8444", type: "pull", connect: away, automaticRefresh: true }] });
     console.log("done");`;
