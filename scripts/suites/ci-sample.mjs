@@ -4,7 +4,7 @@
  */
 export const CI_SAMPLE = [
   "packages/!(concordat)/**",
-  "packages/concordat/test/{client-size,manifest,public-api,same-call/{every-match,same-call},shared-replica,starter,starter-ledger}",
+  "packages/concordat/test/{client-size,manifest,public-api,same-call/{every-match,same-call},shared-replica,starter,starter-ledger,unknown-options}",
   "apps/{bench,whole-application}/**",
   "apps/node/test/{repository,security,backup,chaos/shops}/**",
   "apps/node/test/chaos/{kill,full-disk}",

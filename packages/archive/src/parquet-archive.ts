@@ -2,6 +2,7 @@ import { randomBytes } from "node:crypto";
 import { readdir, readFile, rm } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { type Archive, type ArchiveRow, pacing, ReplicaError, systemClock } from "@concordat/replica";
+import { expectOnlyOptions } from "@concordat/replica/portable";
 import { leftoversIn } from "@concordat/system/files";
 import { durableFolder, fileModeIn, writeArchiveFile } from "./archive-files.js";
 import { archiveMarker } from "./archive-marker.js";
@@ -35,7 +36,8 @@ export interface ParquetArchiveOptions {
  * await db.close();
  * ```
  */
-export const parquetArchive = (directory: string, { node }: ParquetArchiveOptions = {}): Archive => {
+export const parquetArchive = (directory: string, options: ParquetArchiveOptions = {}): Archive => {
+  expectOnlyOptions(options, { node: true });
   if (typeof directory !== "string" || directory === "")
     throw new ReplicaError("invalid_argument", "parquetArchive() needs the path of a directory.");
   const root = resolve(directory);
@@ -51,7 +53,7 @@ export const parquetArchive = (directory: string, { node }: ParquetArchiveOption
       throw error;
     }
   };
-  return Object.assign(archive, { marker: archiveMarker(root, node) });
+  return Object.assign(archive, { marker: archiveMarker(root, options.node) });
 };
 
 interface FileContent extends Pick<ArchiveRow, "kind" | "types"> {

@@ -8,6 +8,7 @@ import {
   createIdentity,
   decodeIdentity,
   encodeIdentity,
+  expectIdentityOptions,
   type Identity,
   type RenewIdentityOptions,
   renewIdentity,
@@ -74,15 +75,20 @@ export const saveIdentity = async (directory: string, identity: Identity): Promi
  * console.log(identity.certificate.fingerprintSha256);
  * ```
  */
-export const loadOrCreateIdentity = (directory: string, options: CreateIdentityOptions): Promise<Identity> =>
-  loadOrCreate(identityFilePath(directory), () => createIdentity(options));
+export const loadOrCreateIdentity = async (directory: string, options: CreateIdentityOptions): Promise<Identity> => {
+  expectIdentityOptions(options);
+  return loadOrCreate(identityFilePath(directory), () => createIdentity(options));
+};
 
 /** Like `loadOrCreateIdentity`, but loads or creates the successor of `identity`. */
-export const loadOrCreateSuccessor = (
+export const loadOrCreateSuccessor = async (
   directory: string,
   identity: Identity,
   options: RenewIdentityOptions,
-): Promise<Identity> => loadOrCreate(successorFilePath(directory), () => renewIdentity(identity, options));
+): Promise<Identity> => {
+  expectIdentityOptions(options);
+  return loadOrCreate(successorFilePath(directory), () => renewIdentity(identity, options));
+};
 
 /**
  * Atomically replaces the identity in `directory` with its successor, which deletes the old key. Once the promise

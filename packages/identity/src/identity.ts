@@ -1,3 +1,4 @@
+import { findUnknownOption, type KnownOptions } from "@concordat/storage/internal";
 import { type Certificate, readCertificate } from "./certificate.js";
 import { CERTIFICATE_LABEL } from "./certificate-text.js";
 import { ED25519_KEY_BYTES, ed25519PublicKey } from "./ed25519.js";
@@ -102,7 +103,16 @@ export const decodeIdentity = (text: string): Identity => {
   return { certificate, privateKeyPem: encodePrivateKey(seed) };
 };
 
+const OPTIONS: KnownOptions<RenewIdentityOptions> = { origin: true, nowMs: true, randomBytes: true, seed: true };
+
+/** @throws IdentityError `argument_invalid` for an unknown option. */
+export const expectIdentityOptions = (options: RenewIdentityOptions): void => {
+  const unknown = findUnknownOption(options, OPTIONS);
+  if (unknown) throw new IdentityError("argument_invalid", unknown.message);
+};
+
 const issue = (options: RenewIdentityOptions, hosts: readonly Host[]): Identity => {
+  expectIdentityOptions(options);
   const seed = exactly(ED25519_KEY_BYTES, options.seed ?? options.randomBytes(ED25519_KEY_BYTES), "The seed");
   const serial = exactly(SERIAL_BYTES, options.randomBytes(SERIAL_BYTES), "The result of randomBytes");
   const certificate = readCertificate(issueCertificate({ seed, serial, hosts, nowMs: options.nowMs }));

@@ -1,4 +1,5 @@
 import { type Archive, type Replica, ReplicaError } from "@concordat/replica";
+import { expectOnlyOptions } from "@concordat/replica/portable";
 import { BridgeHealth } from "./bridge-health.js";
 import { catchUp, runBridge } from "./bridge-loop.js";
 import { type PostgresBridgeStatus, readStatus } from "./bridge-status.js";
@@ -75,9 +76,10 @@ export const postgresBridge = (options: PostgresBridgeOptions): PostgresBridge =
   };
 };
 
-const parseSignal = (options: unknown): AbortSignal | undefined => {
-  const { signal, ...others } = Object(options);
-  const isValid = typeof options === "object" && !(options instanceof AbortSignal) && Object.keys(others).length === 0;
-  if (isValid && (signal === undefined || signal instanceof AbortSignal)) return signal;
+const parseSignal = (options: { readonly signal?: AbortSignal | undefined }): AbortSignal | undefined => {
+  if (!(options instanceof AbortSignal)) {
+    expectOnlyOptions(options, { signal: true });
+    if (options.signal === undefined || options.signal instanceof AbortSignal) return options.signal;
+  }
   throw new ReplicaError("invalid_argument", "The options of run are invalid. Pass an AbortSignal as { signal }.");
 };

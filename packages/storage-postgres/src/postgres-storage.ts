@@ -1,4 +1,5 @@
 import { assertDatabaseName, type Storage, StorageError, type Store, type StoreSupport } from "@concordat/storage";
+import { expectKnownOptions } from "@concordat/storage/internal";
 import type { Connection } from "./connection.js";
 import { ConnectionPool } from "./connection-pool.js";
 import { Connector } from "./connector.js";
@@ -72,6 +73,7 @@ export interface PostgresStorageOptions {
  * ```
  */
 export const postgresStorage = (url: string, options: PostgresStorageOptions = {}): Storage => {
+  expectKnownOptions(options, OPTIONS);
   const { snapshotsMax = SNAPSHOTS_MAX_DEFAULT, lockWaitMs = 5_000, reconnectMs = 60_000 } = options;
   const { answerWaitMs = 10_000, cacheBytesMax = CACHE_BYTES_MAX_DEFAULT, onWarning = warn } = options;
   if (!Number.isInteger(snapshotsMax) || snapshotsMax < 1)
@@ -82,6 +84,16 @@ export const postgresStorage = (url: string, options: PostgresStorageOptions = {
   for (const message of address.warnings) onWarning(message);
   const limits = { snapshotsMax, cacheBytesMax, lockWaitMs, reconnectMs, answerWaitMs };
   return new PostgresStorage(address, limits, options.entries);
+};
+
+const OPTIONS = {
+  snapshotsMax: true,
+  cacheBytesMax: true,
+  lockWaitMs: true,
+  reconnectMs: true,
+  answerWaitMs: true,
+  entries: true,
+  onWarning: true,
 };
 
 const SNAPSHOTS_MAX_DEFAULT = 16;

@@ -3,4 +3,4 @@
 export { codeOf, isError } from "./error-code.js";
 export { misspelt } from "./misspelt.js";
 export { brand, type HiddenProperty, hiddenProperty, processWide } from "./package-copies.js";
-export { findUnknownOption, type KnownOptions } from "./unknown-option.js";
+export { expectKnownOptions, findUnknownOption, type KnownOptions } from "./unknown-option.js";

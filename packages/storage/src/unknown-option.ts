@@ -22,6 +22,16 @@ export const findUnknownOption = (options: object | undefined, known: object): U
   return undefined;
 };
 
+/**
+ * Rejects an unknown option, for a package whose own errors describe only failures at run time.
+ *
+ * @throws TypeError with the code `invalid_argument`.
+ */
+export const expectKnownOptions = <T extends object>(options: T | undefined, known: KnownOptions<T>): void => {
+  const unknown = findUnknownOption(options, known);
+  if (unknown) throw Object.assign(new TypeError(unknown.message), { code: "invalid_argument" });
+};
+
 const remedyFor = (name: string, known: object): string => {
   const names = Object.keys(known);
   const meant = misspelt(name, names);

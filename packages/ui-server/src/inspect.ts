@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { type ChangeFeed, type Replica, ReplicaError } from "@concordat/replica";
+import { expectOnlyOptions } from "@concordat/replica/portable";
 import { replicaSource } from "./replica-source.js";
 import { serveUi } from "./serve-ui.js";
 
@@ -28,9 +29,11 @@ export interface InspectedReplica {
  */
 export const inspect = async (
   replica: Replica,
-  { port = 0, readOnly = false }: InspectOptions,
+  given: InspectOptions,
   directory: () => string,
 ): Promise<InspectedReplica> => {
+  expectOnlyOptions(given, { port: true, readOnly: true });
+  const { port = 0, readOnly = false } = given;
   const closed = new AbortController();
   const changes = replica.changes({ signal: closed.signal });
   const source = replicaSource(replica, { name: "this application", isReadOnly: readOnly });

@@ -135,7 +135,7 @@ it("no exported cell or header becomes a formula at another separator, and the e
       for await (const chunk of tableOf(() => ReadableStream.from([Buffer.from(before)]), decimal)) chunks.push(chunk);
       const table = Buffer.concat(chunks).toString();
       for (const field of table.split(/[,;|\t\r\n]/))
-        expect(field, table).not.toMatch(/^["\s]*(?:[=+@]|-(?!\d+(?:$|\])))/);
+        expect(field, table).not.toMatch(/^\s*"{0,2}\s*(?:[=+@]|-(?!\d+(?:$|\])))/);
       const { failure, badRow } = await importTable(Buffer.from(table));
       expect({ failure, badRow, table }).toEqual({ failure: undefined, badRow: undefined, table });
       expect(await exported(), table).toBe(before);

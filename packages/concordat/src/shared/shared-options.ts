@@ -9,6 +9,7 @@ import {
   RECIPIENTS_MAX,
 } from "@concordat/config/internal";
 import { type Kinds, type OpenedReplica, ReplicaError, type ReplicaOptions, type Schema } from "@concordat/replica";
+import { REPLICA_DEFAULTS } from "@concordat/replica/internal";
 import { expectOnlyOptions } from "@concordat/replica/portable";
 import type { Storage } from "@concordat/storage";
 
@@ -46,10 +47,13 @@ export interface BackupSchedule {
   readonly recipients?: readonly string[] | undefined;
 }
 
-/** Validates the options that `openReplica` does not have. */
+const OWN_OPTIONS = { directory: true, lockTimeoutMs: true, admin: true, backup: true, onOpen: true };
+
+/** Rejects unknown options, and validates the options that `openReplica` does not have. */
 export const expectSharedOptions = (options: SharedReplicaOptions | undefined): void => {
   const { admin = true, backup, directory, lockTimeoutMs = 0, onOpen, storage } = options ?? {};
   if (typeof directory !== "string" || directory === "") throw invalid("directory", "the path of a directory");
+  expectOnlyOptions(options, { ...REPLICA_DEFAULTS, ...OWN_OPTIONS });
   if (storage !== undefined && typeof storage !== "function")
     throw invalid("storage", "a function, such as (directory) => lmdbStorage(directory)");
   if (!(typeof lockTimeoutMs === "number" && lockTimeoutMs >= 0))

@@ -1,5 +1,6 @@
 import { isLoopbackHost } from "@concordat/config";
 import { Problem } from "@concordat/json";
+import { expectOnlyOptions } from "@concordat/replica/portable";
 import { setActor } from "../actor/request-actor.js";
 import { allows, type TokenScope } from "../token/access-token.js";
 import type { TokenCheck } from "../token/token-check.js";
@@ -29,10 +30,12 @@ export interface ApiGuard {
  * @throws Problem `unauthenticated`, `insufficient_scope`, `foreign_host` or `foreign_origin`
  */
 export const guardApi = async (
-  { tokens, isKnownHost, proxyHost }: ApiGuard,
+  guard: ApiGuard,
   request: Request,
   answer: () => Response | Promise<Response>,
 ): Promise<Response> => {
+  expectOnlyOptions(guard, { tokens: true, isKnownHost: true, proxyHost: true });
+  const { tokens, isKnownHost, proxyHost } = guard;
   refuseWebPages(request, isKnownHost, proxyHost);
   const { pathname } = new URL(request.url);
   const needed = neededScope(request.method, pathname);

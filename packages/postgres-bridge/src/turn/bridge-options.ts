@@ -1,5 +1,6 @@
 import type { ChangeId, Uuid } from "@concordat/crdt";
 import { type Attributes, type Replica, ReplicaError } from "@concordat/replica";
+import { expectOnlyOptions } from "@concordat/replica/portable";
 import { kindsInForce, siteAreasOf } from "@concordat/replica/sync";
 import type { Pool } from "../sql/sql-transaction.js";
 import { TIMEOUT_MS_MAX } from "../sql/time-limit.js";
@@ -41,15 +42,19 @@ export interface PostgresBridgeOptions {
 
 export type Tables = PostgresBridgeOptions["tables"];
 
+const OPTIONS = {
+  pool: true,
+  published: true,
+  tables: true,
+  compareEveryMs: true,
+  searchPath: true,
+  timeoutMs: true,
+};
+
 /** @throws ReplicaError `invalid_argument`. */
 export const expectBridgeOptions = (options: PostgresBridgeOptions): void => {
-  const { pool, published, tables, compareEveryMs, searchPath, timeoutMs, ...others }: PostgresBridgeOptions =
-    Object(options);
-  const [unknown] = Object.keys(others);
-  if (unknown)
-    throw invalid(
-      `The bridge has no option "${unknown}". Its options are pool, published, tables, compareEveryMs, searchPath and timeoutMs.`,
-    );
+  expectOnlyOptions(options, OPTIONS);
+  const { pool, published, tables, compareEveryMs, searchPath, timeoutMs }: PostgresBridgeOptions = Object(options);
   if (typeof pool?.connect !== "function") throw invalid('"pool" must be a Pool of the package pg.');
   if (!Array.isArray(published)) throw invalid('"published" must be an array of kinds, such as ["product"].');
   if (typeof tables !== "object" || tables === null || Array.isArray(tables))
@@ -63,6 +68,7 @@ export const expectBridgeOptions = (options: PostgresBridgeOptions): void => {
   for (const [kind, table] of Object.entries(tables)) {
     if (typeof table?.name !== "string" || typeof table.toColumns !== "function")
       throw invalid(`The table for the kind "${kind}" must have a string "name" and a function "toColumns".`);
+    expectOnlyOptions(table, { name: true, toColumns: true });
     if (published.includes(kind))
       throw invalid(`The kind "${kind}" is in both "published" and "tables". Give each kind one owner.`);
   }

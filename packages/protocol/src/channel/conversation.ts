@@ -1,3 +1,4 @@
+import { expectKnownOptions } from "@concordat/storage/internal";
 import { DEFLATE_FEATURE, PROGRESS_FEATURE, type ProtocolLimits, serversMaxFor } from "../limits.js";
 import { decodeMessage } from "../messages/decode-message.js";
 import { encodeMessage } from "../messages/encode-message.js";
@@ -79,7 +80,10 @@ export interface Conversation<R extends Role> {
 export const openConversation = <R extends Role>(
   channel: Channel,
   options: { readonly role: R; readonly limits: ConversationLimits },
-): Required<Conversation<R>> => new ChannelConversation(channel, options.role, options.limits);
+): Required<Conversation<R>> => {
+  expectKnownOptions(options, { role: true, limits: true });
+  return new ChannelConversation(channel, options.role, options.limits);
+};
 
 class ChannelConversation<R extends Role> implements Conversation<R> {
   readonly role: R;

@@ -1,3 +1,4 @@
+import { expectKnownOptions } from "@concordat/storage/internal";
 import { DEFAULT_LIMITS } from "../limits.js";
 import { joinedBytes } from "../messagepack/joined-bytes.js";
 import { ProtocolError } from "../protocol-error.js";
@@ -20,6 +21,7 @@ export interface ChannelPairOptions {
  * Payloads are copied, as they would be on a network. The channels have no timeouts.
  */
 export const channelPair = (options: ChannelPairOptions = {}): readonly [Channel, Channel] => {
+  expectKnownOptions(options, { partners: true, queueFramesMax: true, frameBytesMax: true });
   const { partners = ["memory://second", "memory://first"], queueFramesMax = 4 } = options;
   const { frameBytesMax = DEFAULT_LIMITS.replyFrameBytesMax } = options;
   const there = new FrameQueue(queueFramesMax);

@@ -1,5 +1,6 @@
 import { isIP, type TcpSocketConnectOpts } from "node:net";
 import { type ConnectionOptions, connect } from "node:tls";
+import { expectKnownOptions } from "@concordat/storage/internal";
 import type { Channel } from "../channel/channel.js";
 import type { ProtocolLimits } from "../limits.js";
 import { ProtocolError } from "../protocol-error.js";
@@ -47,6 +48,19 @@ export interface ConnectTlsOptions {
 /** Caches the last parsed pins, so that repeated attempts to reach a partner do not parse the same pins again. */
 let lastPins: PinSet | undefined;
 
+const OPTIONS = {
+  host: true,
+  port: true,
+  partner: true,
+  identity: true,
+  pins: true,
+  limits: true,
+  supplies: true,
+  queueTimeoutMs: true,
+  signal: true,
+  nowMs: true,
+};
+
 /**
  * Connects to a partner as its consumer or supplier. Resolves once the partner has authenticated with a pinned
  * certificate.
@@ -61,6 +75,7 @@ let lastPins: PinSet | undefined;
  * @throws TypeError if a pin is not a certificate. An invalid identity causes an error from OpenSSL.
  */
 export const connectTls = async (options: WithAnyIdentity<ConnectTlsOptions>): Promise<Channel> => {
+  expectKnownOptions(options, OPTIONS);
   const pins = parsePins(new Map([[options.partner, options.pins]]), lastPins);
   lastPins = pins;
   const { supplies = false, limits } = options;

@@ -1,5 +1,6 @@
 import type { AddressInfo, Socket } from "node:net";
 import { createServer, type Server, type TLSSocket } from "node:tls";
+import { expectKnownOptions } from "@concordat/storage/internal";
 import type { Channel } from "../channel/channel.js";
 import type { ProtocolLimits } from "../limits.js";
 import { ProtocolError } from "../protocol-error.js";
@@ -92,6 +93,20 @@ export interface TlsListener {
   close(): Promise<void>;
 }
 
+const OPTIONS = {
+  host: true,
+  port: true,
+  takeBound: true,
+  identity: true,
+  partners: true,
+  limits: true,
+  onChannel: true,
+  onCall: true,
+  onMeeting: true,
+  onRefusal: true,
+  nowMs: true,
+};
+
 /**
  * Listens for TLS connections from partners, and passes each authenticated channel to `onChannel`.
  *
@@ -101,6 +116,7 @@ export interface TlsListener {
  * @throws RangeError if there are too many pins.
  */
 export const listenTls = async (options: WithAnyIdentity<ListenTlsOptions>): Promise<TlsListener> => {
+  expectKnownOptions(options, OPTIONS);
   const listener = new Listener(options);
   await listener.open();
   return listener;
@@ -184,6 +200,7 @@ class Listener implements TlsListener {
   }
 
   update(options: Parameters<TlsListener["update"]>[0]): void {
+    expectKnownOptions(options, { identity: true, partners: true });
     const pins = options.partners === undefined ? this.#pins : parsePins(options.partners, this.#pins);
     if (options.identity !== undefined) this.#server.setSecureContext(secureContextOptions(options.identity));
     this.#pins = pins;

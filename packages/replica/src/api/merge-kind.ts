@@ -1,4 +1,5 @@
 import { type ChangeId, isNamedKind, KIND_NAME_BYTES_MAX, type NamedKind, type Value } from "@concordat/crdt";
+import { expectOnlyOptions } from "./arguments.js";
 import { ReplicaError } from "./replica-error.js";
 
 /**
@@ -58,6 +59,7 @@ export interface DefinedKind<T = unknown> extends Required<MergeKindDefinition<T
  * ```
  */
 export const defineMergeKind = <T>(definition: MergeKindDefinition<T>): DefinedKind<T> => {
+  expectOnlyOptions(definition, DEFINITION);
   const { name, empty } = definition;
   if (!isNamedKind(name)) {
     throw new ReplicaError(
@@ -76,6 +78,8 @@ export const defineMergeKind = <T>(definition: MergeKindDefinition<T>): DefinedK
     show: (value) => (definition.show ? definition.show(value) : definition.encode(value)),
   });
 };
+
+const DEFINITION = { name: true, empty: true, join: true, encode: true, decode: true, change: true, show: true };
 
 /** Returns whether `merge` is a custom merge type, even if another copy of this package created it. */
 export const isDefinedKind = (merge: unknown): merge is DefinedKind => {

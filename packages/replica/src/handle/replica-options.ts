@@ -137,6 +137,14 @@ export const DEFAULTS = {
   createHash: systemHash,
 } satisfies Readonly<Record<keyof ReplicaOptions, unknown>>;
 
+const KNOWN_LIMITS = {
+  ...DEFAULT_LIMITS,
+  partedServersMax: true,
+  pagedServersMax: true,
+  wholeRowsMax: true,
+  pageRowsMax: true,
+};
+
 /** The options of a replica, with defaults filled in. */
 export type ReplicaSettings = {
   readonly [Name in keyof ReplicaOptions]-?: (typeof DEFAULTS)[Name] extends undefined
@@ -151,6 +159,8 @@ export type ReplicaSettings = {
  */
 export const settingsOf = (options: ReplicaOptions): ReplicaSettings => {
   expectOnlyOptions(options, DEFAULTS);
+  expectOnlyOptions(options.limits ?? undefined, KNOWN_LIMITS);
+  expectOnlyOptions(options.chunk ?? undefined, DEFAULT_CHUNK);
   expectOptionValues(options, DEFAULTS);
   parseHistoryOption(options.history ?? false);
   parseRules(options.retention ?? {});

@@ -1,6 +1,7 @@
 import { type ServerUuid, sameBytes, type Value, type ValueBytes } from "@concordat/crdt";
 import { DEFAULT_LIMITS, decodeValue, encodeValue } from "@concordat/protocol";
 import { brand } from "@concordat/storage/internal";
+import { expectOnlyOptions } from "../api/arguments.js";
 import type { DefinedKind } from "../api/merge-kind.js";
 import { messageOf } from "../api/replica-error.js";
 
@@ -84,8 +85,10 @@ export interface CheckMergeKindOptions {
 export const checkMergeKind = <T>(
   kind: DefinedKind<T>,
   samples: readonly T[] | ((random: () => number) => T),
-  { seed = 1, rounds = 1_000, writes = [] }: CheckMergeKindOptions = {},
+  options: CheckMergeKindOptions = {},
 ): void => {
+  expectOnlyOptions(options, { seed: true, rounds: true, writes: true });
+  const { seed = 1, rounds = 1_000, writes = [] } = options;
   const random = seeded(seed);
   const trial = new LawTrial(kind, seed);
   trial.value(kind.empty);

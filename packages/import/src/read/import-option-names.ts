@@ -1,0 +1,24 @@
+import type { KnownOptions } from "@concordat/storage/internal";
+import type { RunOptions } from "./run-import.js";
+
+/** The options that `importFile` and `importUpload` share. */
+export const IMPORT_OPTION_NAMES: KnownOptions<Omit<RunOptions, "name" | "file" | "textsAmong">> = {
+  kind: true,
+  key: true,
+  area: true,
+  bare: true,
+  rows: true,
+  separator: true,
+  columns: true,
+  text: true,
+  date: true,
+  reference: true,
+  decimal: true,
+  timeZone: true,
+  null: true,
+  encoding: true,
+  replace: true,
+  keepChanges: true,
+  dryRun: true,
+  restart: true,
+};
