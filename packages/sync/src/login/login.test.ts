@@ -21,12 +21,13 @@ test("only a current access token of the issuer for this audience is accepted", 
     ...[undefined, "Till", "tills", [["till"]]].map((aud) => ["401 audience", { aud }] as const),
     ...["logout+jwt", ["JWT"], null].map((typ) => ["401 token_type", {}, { typ }] as const),
     ...[{ typ: "ID" }, { events: {} }, { cnf: {} }].map((claims) => ["401 token_type", claims] as const),
-    ...[{ nonce: "n" }, { at_hash: "h" }, { c_hash: "h" }, { token_use: "id" }].map(
+    ...[{ nonce: "n", scope: undefined }, { at_hash: "h" }, { c_hash: "h" }, { token_use: "id" }].map(
       (claims) => ["401 token_type", claims, { typ: "JWT" }] as const,
     ),
-    ["ok", { nonce: "n" }, { typ: "at+jwt" }],
-    ...[{ typ: "Bearer" }, { token_use: "access" }, { scp: "sell" }].map(
-      (mark) => ["ok", { nonce: "n", ...mark }, { typ: "JWT" }] as const,
+    ["ok", { nonce: "n" }, { typ: "JWT" }],
+    ["ok", { at_hash: "h" }, { typ: "at+jwt" }],
+    ...[{ typ: "Bearer" }, { token_use: "access" }].map(
+      (mark) => ["ok", { at_hash: "h", ...mark }, { typ: "JWT" }] as const,
     ),
     ...[undefined, 7, " ", "a\nb"].map((sub) => ["401 no_user", { sub }] as const),
     ["401 no_rule", { scope: "openid shop_" }],

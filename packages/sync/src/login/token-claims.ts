@@ -34,14 +34,13 @@ export const checkClaims = (token: SignedToken, settings: Settings): Validity =>
   return { fromMs: Math.max(parseTime("iat", iat), parseTime("nbf", nbf)), untilMs: parseTime("exp", exp) };
 };
 
-/** OpenID Connect Core defines these claims for ID tokens. */
-const ID_TOKEN_CLAIMS = ["at_hash", "c_hash", "nonce"];
-
-/** Some issuers copy the `nonce` into their access tokens, so any mark of an access token takes precedence. */
+/** Recognizes an ID token by the claims that OpenID Connect Core defines for it, unless the token states its use. */
 const isIdToken = ({ claims, header }: SignedToken): boolean => {
-  if (claims.token_use !== undefined) return claims.token_use !== "access";
-  const isMarked = [header.typ, claims.typ].some((typ) => /(at\+jwt|bearer)$/i.test(`${typ}`)) || "scp" in claims;
-  return !isMarked && ID_TOKEN_CLAIMS.some((name) => name in claims);
+  if (claims.token_use === "id" || claims.token_use === "access") return claims.token_use === "id";
+  if ([header.typ, claims.typ].some((typ) => /(at\+jwt|bearer)$/i.test(`${typ}`))) return false;
+  if ("at_hash" in claims || "c_hash" in claims) return true;
+  // Some issuers copy the nonce into their access tokens, which also list their scopes.
+  return "nonce" in claims && !("scope" in claims || "scp" in claims);
 };
 
 const checkAudience = ({ claims, header }: SignedToken, { audience, audienceClaim }: Settings): void => {
@@ -51,7 +50,7 @@ const checkAudience = ({ claims, header }: SignedToken, { audience, audienceClai
   if ((audienceClaim === undefined || aud !== undefined) && !isAccepted(aud)) throw mismatch("audience", aud, accepted);
   if (audienceClaim === undefined) return;
   // Every ID token has `aud`, and some issuers also name the client in other claims of an ID token.
-  const isAccessToken = use === "access" || aud === undefined || /at\+jwt$/i.test(`${header.typ}`);
+  const isAccessToken = use === undefined ? aud === undefined || /at\+jwt$/i.test(`${header.typ}`) : use === "access";
   if (!isAccessToken) throw new Refusal("token_type", "The token may be an ID token. Send an access token.");
   const client = claims[audienceClaim];
   if (!isAccepted(client)) throw mismatch("audience", client, accepted, `claim ${describe(audienceClaim)}`);
