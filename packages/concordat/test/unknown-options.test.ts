@@ -10,12 +10,14 @@ import { afterAll, describe, expect, it } from "vitest";
 import * as archive from "../src/archive.js";
 import * as clientConformance from "../src/client/conformance.js";
 import * as client from "../src/client/index.js";
-import * as react from "../src/client/react.js";
 import * as sqlite from "../src/client/sqlite.js";
 import * as http from "../src/http.js";
 import * as library from "../src/index.js";
 import * as parts from "../src/parts.js";
 import * as postgres from "../src/postgres.js";
+
+// The type check must not follow this import, because React's types would hide the DOM types of Playwright.
+const react: object = await import("../src/client/react.js" as string);
 
 /** An option that no call has. */
 const UNKNOWN = { colour: "red" };
