@@ -16,8 +16,8 @@ const faults = [
     name: "HTTP does not rename the attributes in seen",
     seed: 12,
     file: "packages/http-api/src/entry/write-entry.ts",
-    find: "seen: operation.seen && rename(operation.seen)",
-    replace: "seen: operation.seen",
+    find: "withAdjustments(rename(operation.seen),",
+    replace: "withAdjustments(operation.seen,",
   },
   {
     name: "lte is ignored next to gte",

@@ -42,7 +42,7 @@ export const DATA_STEPS: readonly Step[] = [
     },
   },
   {
-    title: "The form merges increments and set elements, but stops at a replaced value.",
+    title: "The form merges set elements, but stops at a replaced value and at another count.",
     calls: ["entry-editor acts.perform"],
     run: async ({ hq, page, click, expectWrites, teas }) => {
       await visit(page, `/entry/${teas.darjeeling}`);
@@ -54,7 +54,7 @@ export const DATA_STEPS: readonly Step[] = [
       await expectWrites(() => click("Save"), "Nothing was saved");
       await page.getByRole("textbox", { name: "price" }).fill("31");
       await expectWrites(() => click("Save"), /Changed (stock, tags|tags, stock) of Darjeeling/, {
-        [teas.darjeeling]: { stock: 17, tags: expect.arrayContaining(["black", "first flush", "india"]) },
+        [teas.darjeeling]: { stock: 7, tags: expect.arrayContaining(["black", "first flush", "india"]) },
       });
     },
   },

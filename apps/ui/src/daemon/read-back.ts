@@ -1,5 +1,5 @@
 import type { SchemaJson } from "@concordat/http-api/json";
-import type { EntryChange } from "../model/data/entry-change.js";
+import type { EntryChange, EntryContent } from "../model/data/entry-change.js";
 import { type SentChange, withStoredValues } from "../model/data/stored-change.js";
 import { isEqual } from "../model/data/value.js";
 import type { Commit, DataApi } from "./data-api.js";
@@ -25,15 +25,25 @@ export const readBack = async (
     if (change.after === undefined) return { ...change, deletedAt: committedAt };
     const listed = entries.get(change.uuid);
     if (listed === undefined) return change;
-    const stored = withStoredValues(sent, listed, schema);
-    if (listed.modifiedAt <= committedAt || isEqual(stored.after?.attributes, change.after.attributes)) return stored;
+    if (listed.modifiedAt <= committedAt) return withStoredValues(sent, listed, schema);
+    const stored = withStoredValues(sent, withOwnAdjustments(listed, sent), schema);
+    if (isEqual(stored.after?.attributes, change.after.attributes)) return stored;
     // Someone else has written the entry since. Only a single entry says when each of its values was written.
     const { entry } = await api.entry(change.uuid);
     const own = Object.entries(entry.written ?? {}).flatMap(([name, { at }]) => (at <= committedAt ? name : []));
-    return withStoredValues(sent, entry, schema, (name) => own.includes(name));
+    return withStoredValues(sent, withOwnAdjustments(entry, sent), schema, (name) => own.includes(name));
   };
   const written = await Promise.all(changes.map((sent) => readChange(sent).catch(() => sent.change)));
   return written.map((change) => (change.before ? change : { ...change, createdAt: committedAt }));
+};
+
+/** Keeps only the adjustments that the change explains, because somebody else may have assigned a counter since. */
+const withOwnAdjustments = (entry: EntryContent, { change, current }: SentChange): EntryContent => {
+  const countIn = (content: EntryContent | undefined, name: string): number => Number(content?.attributes[name] ?? 0);
+  const isOwn = ([name, adjustment]: [string, number]): boolean =>
+    adjustment - (current?.adjustments?.[name] ?? 0) === countIn(change.after, name) - countIn(change.before, name);
+  if (entry.adjustments === undefined) return entry;
+  return { ...entry, adjustments: Object.fromEntries(Object.entries(entry.adjustments).filter(isOwn)) };
 };
 
 /** Formats a timestamp as the node does, so that times can be compared as strings. */

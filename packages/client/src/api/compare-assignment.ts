@@ -1,4 +1,13 @@
-import type { Operation } from "./messages.js";
+import type { Operation, ValueChange } from "./messages.js";
+
+export type CounterChange = Extract<ValueChange, { merge: "counter" }>;
+
+/** Returns whether a change sets a counter to a number, as a stocktake does. */
+export const isAssignment = (change: ValueChange | undefined): change is CounterChange & { isAssigned: true } =>
+  change?.merge === "counter" && !!change.isAssigned;
+
+/** Returns the value of a counter, which is 0 if it has no number. */
+export const numberOf = (value: unknown): number => (typeof value === "number" ? value : 0);
 
 /** An assignment to a counter, as a client sends it. */
 interface Assignment {
@@ -19,13 +28,14 @@ export interface CounterState {
  *
  * - `apply`: Nobody else has assigned the counter since the user saw it, so the difference is added.
  * - `equal`: Somebody else has made the same assignment, so the counter stays as it is.
- * - `mismatch`: Somebody else has assigned another number.
+ * - `mismatch`: Somebody else has assigned another number, or the assignment does not say what its user saw.
  */
 export const compareAssignment = (
   { adjustment: seen, increment, value }: Assignment,
   now: CounterState,
 ): "apply" | "equal" | "mismatch" => {
-  if (seen === undefined || seen === now.adjustment || seen === now.adjustment - now.included) return "apply";
+  if ([now.adjustment, now.adjustment - now.included].includes(seen ?? 0)) return "apply";
+  if (seen === undefined) return "mismatch";
   return seen + increment === now.adjustment || value === now.value ? "equal" : "mismatch";
 };
 

@@ -57,9 +57,24 @@ test("a count is rejected if a colleague has assigned another count while the fo
   const { colleague, form, stored } = await setUp();
   form.draft().set({ votes: 2 });
   await colleague({ votes: 11 });
+  expect(form.draft().conflicts).toEqual([{ attribute: "votes", theirs: 11 }]);
   await form.draft().save();
   expect(form.draft()).toMatchObject({ values: { votes: 2 }, rejected: [{ code: "version_mismatch" }] });
   expect(await stored()).toMatchObject({ votes: 11 });
+});
+
+test.for([
+  ["mine", 1],
+  ["theirs", 10],
+] as const)("a clash of two counts can be resolved as %s, and a later sale still counts", async ([choice, votes]) => {
+  const { colleague, form, stored } = await setUp();
+  form.draft().set({ votes: 2 });
+  await colleague({ votes: 11 });
+  form.draft().resolve("votes", choice);
+  await colleague({ votes: { increment: -1 } });
+  expect(form.draft().conflicts).toEqual([]);
+  await form.draft().save();
+  expect([await stored(), form.draft().rejected]).toMatchObject([{ votes }, []]);
 });
 
 test.for([

@@ -1,4 +1,4 @@
-import { isDate } from "@concordat/replica/portable/internal";
+import { COUNTER_READINGS, isDate, keepReadings } from "@concordat/replica/portable/internal";
 import { contentOf, isPlainObject, isSameList, type Members } from "./content.js";
 
 /**
@@ -20,7 +20,8 @@ const reuse = (former: unknown, next: unknown, done: Map<unknown, unknown>): unk
   done.set(next, next);
   let result = next;
   if (Array.isArray(next)) result = reuseElements(Array.isArray(former) ? former : [], next, done);
-  else if (isPlainObject(next)) result = reuseMembers(isPlainObject(former) ? former : {}, next, done);
+  else if (isPlainObject(next))
+    result = keepReadings(next, reuseMembers(isPlainObject(former) ? former : {}, next, done));
   else if (!isDate(next) && !(next instanceof Uint8Array)) return next;
   const parts = partsOf(result);
   if (isUnchanged(former, parts)) result = former;
@@ -45,9 +46,13 @@ const partsOf = (value: object): ArrayLike<unknown> => {
   if (!Array.isArray(value) && !isPlainObject(value)) return contentOf(value);
   const parts: unknown[] = Array.isArray(value)
     ? [Array, ...value]
-    : [Object, ...Object.keys(value), ...Object.values(value)];
+    : [Object, ...Object.keys(value), ...Object.values(value), ...adjustmentsOf(value)];
   return parts.some(isInstance) ? parts.concat(parts.filter(isInstance).flatMap(contentOf)) : parts;
 };
+
+/** A counter that was assigned again has changed for a form, even if increments have brought back its value. */
+const adjustmentsOf = (attributes: object): number[] =>
+  [...(COUNTER_READINGS.get(attributes)?.values() ?? [])].map(({ adjustment }) => adjustment);
 
 const isInstance = (part: unknown): boolean =>
   typeof part === "object" &&

@@ -1,7 +1,8 @@
 import type { Uuid } from "@concordat/replica/portable";
+import { isAssignment } from "../api/compare-assignment.js";
 import type { Operation } from "../api/messages.js";
 import { writesSameFile } from "../change/file-change.js";
-import { groupIntoItems, isAssignment, writesOf } from "./dependencies.js";
+import { groupIntoItems, writesOf } from "./dependencies.js";
 import type { Outbox } from "./outbox.js";
 import type { LocalTransaction, Rejection, Upload } from "./rows.js";
 

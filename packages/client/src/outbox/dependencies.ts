@@ -1,3 +1,4 @@
+import { isAssignment } from "../api/compare-assignment.js";
 import type { Operation, ValueChange } from "../api/messages.js";
 import type { LocalTransaction, StoredRejection } from "./rows.js";
 
@@ -110,9 +111,6 @@ export const mayDependOnUnreadable = (one: LocalTransaction): boolean => {
   const changes = writes.flatMap((write) => Object.values(write.changes));
   return changes.some((change) => isAssignment(change) || (overwrites && change.merge === "counter"));
 };
-
-export const isAssignment = (change: ValueChange | undefined): boolean =>
-  change?.merge === "counter" && change.isAssigned === true;
 
 /** Returns the operations of a transaction that are not conditions. */
 export const writesOf = ({ operations }: Pick<LocalTransaction, "operations">): Operation[] =>

@@ -10,15 +10,14 @@ import {
 } from "@concordat/replica/portable";
 import type { IndexedEntries } from "@concordat/replica/portable/internal";
 import type { Mismatch } from "../api/client.js";
-import { compareAssignment } from "../api/compare-assignment.js";
+import { type CounterChange, isAssignment } from "../api/compare-assignment.js";
 import { decodeValue } from "../api/decode-value.js";
 import { entryHashesOf } from "../api/entry-hashes.js";
 import type { Operation, ValueChange } from "../api/messages.js";
 import { digestOf, isDigest } from "../api/value-digest.js";
-import type { CounterChange } from "../change/counter-assignments.js";
+import { compareAdjustments } from "../change/counter-assignments.js";
 import { counterStateFor, Prediction } from "../change/prediction.js";
 import { combinedChange, isSameValue, memberOf, storedValueOf } from "../change/value-change.js";
-import { isAssignment } from "./dependencies.js";
 import type { Rejection } from "./rows.js";
 
 /** A write to a register or to one key of a map. */
@@ -86,7 +85,7 @@ export const counterMismatchesOf = (
   return [...assignments.values()].flatMap(({ change, operation: { kind, uuid }, stored }) => {
     const entry = visible.get(uuid);
     const now = entry && counterStateFor(change, entry, stored, counted);
-    if (!now || compareAssignment(change, now) !== "mismatch") return [];
+    if (!now || compareAdjustments(change, now) !== "mismatch") return [];
     const [{ increment, value = 0 }, attribute] = [
       change,
       kinds.byName.get(kind)?.byStored.get(stored)?.name ?? stored,

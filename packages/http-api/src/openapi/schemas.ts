@@ -31,7 +31,7 @@ import {
   transactionNameShape,
 } from "../history/history-shape.js";
 import { HTTP_LIMITS } from "../request/http-limits.js";
-import { AGAIN, SeenShape } from "../routes/entry-body.js";
+import { AdjustmentsShape, AGAIN, SeenShape } from "../routes/entry-body.js";
 import { RevertBody } from "../routes/reverts-route.js";
 import { OperationBody } from "../routes/transaction-body.js";
 import { sitesShape } from "../status/site-shape.js";
@@ -74,7 +74,7 @@ const FROM_SHAPES = toJsonSchemaDefs(
     ConflictResolution: conflictResolutionShape,
     ResolvedConflict: resolvedConflictShape,
     EntryPatch: shape({ attributes: attributesOf("Patch") }),
-    EntryChanges: shape({ attributes: attributesOf("Change"), seen: SeenShape }),
+    EntryChanges: shape({ attributes: attributesOf("Change"), seen: SeenShape, adjustments: AdjustmentsShape }),
     Operation: OperationBody,
     TransactionResult: transactionResultShape,
     TransactionName: transactionNameShape,
@@ -109,7 +109,7 @@ const newEntry = ({ properties, ...schema }: OpenapiObject): OpenapiObject => ({
   properties: Object.fromEntries([
     ...Object.entries(properties as Readonly<Record<string, OpenapiObject>>).map(([name, property]) => [
       name,
-      name === "uuid" || name === "attributes" ? property : { ...property, readOnly: true },
+      ["uuid", "attributes", "adjustments"].includes(name) ? property : { ...property, readOnly: true },
     ]),
     ["again", { type: "boolean", description: AGAIN }],
     [

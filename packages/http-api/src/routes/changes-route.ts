@@ -1,6 +1,6 @@
-import { entryToJson } from "@concordat/json";
 import type { Change } from "@concordat/replica";
 import type { Hono } from "hono";
+import { editableToJson } from "../entry/counter-adjustments.js";
 import { EVENT_STREAM_HEADERS, eventStream } from "../request/event-stream.js";
 import type { ApiContext } from "./api-context.js";
 
@@ -31,7 +31,7 @@ const changeEvent = (change: Change): string =>
 const changeData = (change: Change): object => {
   switch (change.kind) {
     case "put":
-      return entryToJson(change.entry);
+      return editableToJson(change.entry);
     case "delete":
       return { uuid: change.uuid };
     case "reset":

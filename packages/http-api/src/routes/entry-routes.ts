@@ -17,14 +17,19 @@ import { invalidParameter } from "../request/query-parameters.js";
 import { parseShape, readJsonBody } from "../request/request-body.js";
 import { uuidParameter } from "../request/uuid-parameter.js";
 import type { ApiContext } from "./api-context.js";
-import { AlwaysShape, Replacement, readEntryBody, SeenShape, seenFromJson } from "./entry-body.js";
+import { AdjustmentsShape, AlwaysShape, Replacement, readEntryBody, SeenShape, seenFromJson } from "./entry-body.js";
 
 const PATH = "/v1/entries/:uuid";
 
 /** This check is needed because Valibot's object schemas accept an empty array. */
 const AnyObject = v.custom<JsonObject>(isJsonObject, "must be an object");
 const EntryPatch = v.strictObject({ attributes: v.optional(attributesOf("Patch")) });
-const EntryChanges = v.strictObject({ attributes: attributesOf("Change"), seen: SeenShape, always: AlwaysShape });
+const EntryChanges = v.strictObject({
+  attributes: attributesOf("Change"),
+  seen: SeenShape,
+  adjustments: AdjustmentsShape,
+  always: AlwaysShape,
+});
 
 export const registerEntryRoutes = (app: Hono, { replica, bodyBytesMax }: ApiContext): void => {
   app.get(PATH, async (context) => {
@@ -62,12 +67,16 @@ export const registerEntryRoutes = (app: Hono, { replica, bodyBytesMax }: ApiCon
 
   app.post(`${PATH}/modify`, async (context) => {
     const target = targetOf(context);
-    const { always, attributes, seen } = parseShape(EntryChanges, await readJsonBody(context, bodyBytesMax));
+    const { adjustments, always, attributes, seen } = parseShape(
+      EntryChanges,
+      await readJsonBody(context, bodyBytesMax),
+    );
     return writeEntry(replica, context.req.raw, {
       op: "modify",
       ...target,
       changes: changesFromJson(attributes, "/attributes"),
       seen: seenFromJson(seen),
+      adjustments,
       always,
     });
   });

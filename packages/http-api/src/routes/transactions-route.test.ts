@@ -97,6 +97,21 @@ describe("a transaction over HTTP", () => {
     expect([refused.status, (await problemOf(refused)).detail]).toEqual([412, expect.stringContaining('"owner"')]);
   });
 
+  it.each(["modify", "put"])("a %s of a counter merges with a sale, but not with another count", async (op) => {
+    const { send, create } = await openApi({ attributes: { stock: { merge: "counter" } } });
+    const { uuid } = await create({ stock: 3 });
+    const set = async (stock: unknown) =>
+      (await (await send("POST", `/v1/entries/${uuid}/modify`, { attributes: { stock } })).json()) as EntryJson;
+    const { adjustments, attributes: seen } = await set(10);
+    const count = async (stock: number) => {
+      const operations = [{ op, uuid, attributes: { stock }, seen, adjustments }];
+      return (await send("POST", "/v1/transactions", { operations })).status;
+    };
+    await set({ increment: -1 });
+    expect([await count(7), await count(8)]).toEqual([200, 412]);
+    expect(await (await send("GET", `/v1/entries/${uuid}`)).json()).toMatchObject({ attributes: { stock: 6 } });
+  });
+
   it("a put with `seen` creates a missing entry, and does not double-count a repeated request", async () => {
     const nodes = await Promise.all([0, 1].map(() => openApi({ attributes: { stock: { merge: "counter" } } })));
     const uuid = randomUUID();

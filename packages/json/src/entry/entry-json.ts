@@ -27,6 +27,7 @@ const MEMBERS: Readonly<Record<keyof EntryJson, true>> = {
   hiddenValues: true,
   unread: true,
   written: true,
+  adjustments: true,
 };
 
 /**

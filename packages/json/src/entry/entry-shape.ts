@@ -31,6 +31,14 @@ const writtenShape = v.pipe(
   ),
 );
 
+const adjustmentsShape = v.pipe(
+  v.record(v.string(), v.number()),
+  v.readonly(),
+  v.description(
+    "For each counter that has been assigned, a number that only assignments change. Send it back together with `seen`. Exports omit it.",
+  ),
+);
+
 /**
  * The schema of an entry's JSON representation.
  *
@@ -62,6 +70,7 @@ export const entryShape = shape({
   ),
   unread: v.exactOptional(unreadShape),
   written: v.exactOptional(writtenShape),
+  adjustments: v.exactOptional(adjustmentsShape),
 });
 
 /**

@@ -1,3 +1,4 @@
+import { keepReadings } from "./counter-readings.js";
 import { dateAt, isDate } from "./date-value.js";
 
 /** No valid argument is nested this deeply. The limit ends the copying of a circular structure. */
@@ -39,7 +40,7 @@ const deepCopy = (value: object, depth: number): unknown => {
     }
     return elements;
   }
-  if (Object.getPrototypeOf(value) === Object.prototype) copy = { ...value };
+  if (Object.getPrototypeOf(value) === Object.prototype) copy = keepReadings(value, { ...value });
   else if (isDate(value)) return dateAt(value.getTime());
   else if (isBytes(value)) return new Uint8Array(value);
   else if (hasMembers(value)) copy = sameClassAs(value);

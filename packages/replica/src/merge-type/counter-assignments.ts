@@ -11,6 +11,7 @@ import {
   versionsOf,
 } from "@concordat/crdt";
 import { encodeValue } from "@concordat/protocol";
+import { ADJUSTMENT_STEP } from "../api/counter-readings.js";
 import { encodeRows, mergedRows, type Rows, sumOfRows } from "./client-counts.js";
 import { isSeenRow, missedCompensations, seenRowsOf } from "./compensations.js";
 
@@ -30,8 +31,8 @@ const rowsIn = (notes: readonly Version[]): Rows => mergedRows(notes.map(({ valu
 
 const CLIENT_PREFIX = "+";
 
-/** Keeps the contribution of a timestamp to an adjustment far within the range of exact integers. */
-const TIME_MODULUS = 2 ** 32;
+/** A prime that keeps the contribution of a timestamp to an adjustment within the range of exact integers. */
+const TIME_MODULUS = 999_983;
 
 /**
  * Returns a counter's adjustment, which is the net amount by which assignments have changed the counter. Increments do
@@ -39,7 +40,8 @@ const TIME_MODULUS = 2 ** 32;
  */
 export const adjustmentOf = (state: AttributeState, createdAt: ChangeId): number => {
   const micros = state.register?.changeId.ts ?? DEFAULT_MICROS;
-  const plain = micros === DEFAULT_MICROS || micros === createdAt.ts ? 0 : micros % TIME_MODULUS;
+  const plain =
+    micros === DEFAULT_MICROS || micros === createdAt.ts ? 0 : (1 + (micros % TIME_MODULUS)) * ADJUSTMENT_STEP;
   return state.named?.has(ASSIGNED) ? plain + sumOfRows(amountsIn(notesOf(state))) : plain;
 };
 

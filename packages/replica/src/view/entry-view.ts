@@ -25,7 +25,7 @@ import { firstCreationOf } from "../database/line-note.js";
 import { type SoleType, soleTypeOf } from "../merge-type/sole-type.js";
 import { isAlone, visibleState } from "../merge-type/visible-state.js";
 import { mergeInEntry, setOwn, stateFor, unreadView, visibleValue } from "../merge-type/visible-value.js";
-import { setAdjustments } from "./adjustments.js";
+import { setReadings } from "./assigned-counters.js";
 import { entryVersion, withheldVersion } from "./entry-version.js";
 import { type NewestMatching, SEVERAL_VALUES } from "./several-values.js";
 
@@ -46,7 +46,7 @@ export const entryView = (state: LiveEntry, merges: DeclaredMerges, mask: Mask =
   };
   for (const one of state.attributes.values())
     if (hasSeveral(one)) SEVERAL_VALUES.set(view, newestMatchingIn(state, merges));
-  setAdjustments(view, state.attributes, (name) => mergeInEntry(state.attributes, name, merges) === "counter");
+  setReadings(view, state.attributes, (name) => mergeInEntry(state.attributes, name, merges) === "counter");
   return view;
 };
 

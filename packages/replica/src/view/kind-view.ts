@@ -1,6 +1,7 @@
 import type { Value } from "@concordat/crdt";
 import { hiddenProperty } from "@concordat/storage/internal";
 import { copyOf } from "../api/copy-of.js";
+import { keepReadings } from "../api/counter-readings.js";
 import type { Attributes, Entry, UnreadAttribute } from "../api/entry.js";
 import { type EntryAttribute, type EntryKind, KIND } from "../api/entry-kinds.js";
 import { storedValue } from "../api/given-value.js";
@@ -17,7 +18,7 @@ export const kindView = (entry: Entry, kind: EntryKind): Entry | undefined => {
   if (!isOfKind(entry, kind)) return undefined;
   const values = valuesOf(entry);
   const newestMatching = SEVERAL_VALUES.get(entry);
-  const attributes: Record<string, Value> = {};
+  const attributes = keepReadings<Record<string, Value>>(entry.attributes, {});
   let known = Object.hasOwn(values, KIND) ? 1 : 0;
   for (const attribute of kind.attributes.values()) {
     const newest = visibleOf(ownOf(values, attribute.stored), attribute);

@@ -136,7 +136,9 @@ describe.for(["lose-request", "lose-response", "delay"] as const)("after the fau
         rejectNext();
         for (const typed of [title.slice(0, 2), title]) await writer.kinds.task.modify(id, { title: typed });
         await writer.sync();
-        await writer.kinds.task.modify(id, { votes: title.length });
+        // A node rejects a count from version 1.5.0, because this counter has been assigned.
+        const increment = title.length - Number((await onServer())?.votes);
+        await writer.kinds.task.modify(id, { votes: writer === db ? title.length : { increment } });
         await other.sync();
         expect(other.status().rejected).not.toEqual([]);
         for (const item of other.status().rejected) await other[choice](item.id);

@@ -1,5 +1,6 @@
 // Two assignments to a counter never add up silently, whoever makes them. The stock is 10 at first.
 import { describe, expect, onTestFinished, test } from "vitest";
+import { loadClient } from "../testing/released-library.js";
 import { Device, SyncWorld, type TestNode } from "../testing/sync-world.js";
 
 /** An entry that was created again, or an attribute that had no counter, stores its assignments as plain numbers. */
@@ -111,18 +112,97 @@ test("a count that two nodes apply counts once, without a conflict", async () =>
   expect([await stock(), (await node.db.conflicts()).conflicts, one.status().rejected]).toEqual([5, [], []]);
 });
 
-test.for([
-  { meanwhile: 7, typed: 7, stock: 7, rejected: 0 },
-  { meanwhile: 8, typed: 7, stock: 8, rejected: 1 },
-  { meanwhile: { increment: -1 }, typed: 7, stock: 6, rejected: 0 },
-])("a form that was open during $meanwhile leaves $stock", async ({ meanwhile, typed, ...expected }) => {
+test("a retried count keeps the sales since the count", async () => {
+  const { id, node, one, other, set, stock } = await setUp();
+  await set(one, 8);
+  for (const votes of [7, { increment: -1 }]) await set(other, votes);
+  for (const db of [one, other]) await db.sync();
+  const [item] = other.status().rejected;
+  expect(item?.mismatches).toMatchObject([{ entry: id, seen: 10, written: 7, current: 7 }]);
+  await set(node.db, { increment: -2 });
+  await other.sync();
+  await other.retry(item?.id as string);
+  await other.sync();
+  expect([await stock(), other.status().rejected]).toEqual([4, []]);
+});
+
+test("a count that does not say what its user saw is accepted only as the first assignment", async () => {
+  const { id, node, stock, world } = await setUp();
+  const codes = [];
+  for (const _ of ["first", "second"]) {
+    const old = await new Device(world, "ann", node).openTab({}, await loadClient());
+    await old.sync();
+    await old.kinds.task.modify(id, { votes: Number(await stock()) - 3 });
+    await old.sync();
+    codes.push(old.status().rejected.map(({ code }) => code));
+  }
+  expect([await stock(), codes]).toEqual([7, [[], ["version_mismatch"]]]);
+});
+
+const sell = (amount: number) => ({ increment: -amount });
+
+/** Each form shows 10, after `earlier`. A stock that is `undefined` means that the form's number is rejected. */
+const FORMS = [
+  { earlier: [], meanwhile: [8], typed: 7, stock: undefined },
+  { earlier: [], meanwhile: [sell(1)], typed: 7, stock: 6 },
+  { earlier: [], meanwhile: [sell(1)], typed: 7, stock: 6, isCopied: true },
+  { earlier: [], meanwhile: [12, sell(3)], typed: 11, stock: undefined },
+  { earlier: [], meanwhile: [12, sell(3)], typed: 11, stock: undefined, isCopied: true },
+  { earlier: [12, sell(2)], meanwhile: [sell(1)], typed: 7, stock: 6 },
+  { earlier: [12, sell(2)], meanwhile: [8], typed: 7, stock: undefined },
+  { earlier: [12, sell(2)], meanwhile: [8], typed: 7, stock: undefined, isCopied: true },
+  { earlier: [12, sell(2)], meanwhile: [], typed: 7, stock: 7, isCopied: true },
+  { earlier: [sell(5), 15, sell(5)], meanwhile: [sell(2)], typed: 7, stock: 5 },
+];
+
+describe.for(["device", "server"])("a form on a %s", (place) => {
+  test.for(BEGINNINGS.flatMap((beginning) => FORMS.map((form) => ({ ...form, beginning }))))(
+    "that saves $typed after $earlier and during $meanwhile leaves $stock (created $beginning, copied: $isCopied)",
+    async ({ beginning, earlier, isCopied, meanwhile, typed, stock: expected }) => {
+      for (const colleague of ["device", "server"]) {
+        const { id, node, one, other, set, stock } = await setUp(beginning);
+        const { task } = (place === "device" ? other : node.db).kinds;
+        const write = async (changes: typeof meanwhile): Promise<void> => {
+          for (const votes of changes) {
+            await set(colleague === "device" ? one : node.db, votes);
+            for (const db of [one, other]) await db.sync();
+            await task.get(id);
+          }
+        };
+        await write(earlier);
+        const read = (await task.get(id))?.attributes;
+        await write(meanwhile);
+        const before = await stock();
+        const seen = isCopied ? { ...read } : read;
+        const thrown = await task.modify(id, { votes: typed }, { seen }).then(
+          () => [],
+          (error: unknown) => [error],
+        );
+        await other.sync();
+        expect([await stock(), [...thrown, ...other.status().rejected]]).toMatchObject(
+          expected === undefined ? [before, [{ code: "version_mismatch" }]] : [expected, []],
+        );
+      }
+    },
+  );
+});
+
+test("a device's form that repeats a colleague's count keeps the sales since that count", async () => {
   const { id, one, other, set, stock } = await setUp();
   await set(one, 20);
   for (const db of [one, other]) await db.sync();
   const seen = (await other.kinds.task.get(id))?.attributes;
-  await set(one, meanwhile);
+  for (const votes of [22, sell(3)]) await set(one, votes);
   for (const db of [one, other]) await db.sync();
-  await other.kinds.task.modify(id, { votes: typed }, { seen });
+  await other.kinds.task.modify(id, { votes: 22 }, { seen });
   await other.sync();
-  expect({ stock: await stock(), rejected: other.status().rejected.length }).toEqual(expected);
+  expect([await stock(), other.status().rejected]).toEqual([19, []]);
+});
+
+test("a device notices a count that a form on the server has saved", async () => {
+  const { id, node, one, set, stock } = await setUp();
+  await node.db.kinds.task.modify(id, { votes: 8 }, { seen: { votes: 10 } });
+  await set(one, 7);
+  await one.sync();
+  expect([await stock(), one.status().rejected]).toMatchObject([8, [{ code: "version_mismatch" }]]);
 });

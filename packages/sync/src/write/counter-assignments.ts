@@ -1,6 +1,7 @@
-import { compareAssignment, mayRecordDifference } from "@concordat/client/internal";
+import { type CounterChange, compareAssignment, isAssignment, mayRecordDifference } from "@concordat/client/internal";
 import type { Operation, ValueChange } from "@concordat/client/protocol";
-import { ADJUSTMENTS, clientCountOf, recordAssignments } from "@concordat/replica/sync";
+import { COUNTER_READINGS } from "@concordat/replica/portable/internal";
+import { clientCountOf, recordAssignments } from "@concordat/replica/sync";
 import type { UnpackedWrite } from "../request/received-request.js";
 import { type Counter, keyOfCounter } from "./counter-increments.js";
 import { includesOriginal } from "./counter-writes.js";
@@ -13,8 +14,6 @@ import { firstStepOf } from "./running-total.js";
  * still count. Two such differences must never add up. A node therefore compares each assignment with the earlier ones
  * that it has, and records it in the counter. Concurrent records on two nodes become a conflict.
  */
-
-type CounterChange = Extract<ValueChange, { merge: "counter" }>;
 
 interface AssignmentContext extends ConditionContext {
   /** The client ID under which counters store this client's running totals. */
@@ -34,9 +33,6 @@ export interface AssignmentPlan {
   /** Records the other assignments. Call it after the operations have been applied. */
   record(): Promise<void>;
 }
-
-const isAssignment = (change: ValueChange): change is CounterChange =>
-  change.merge === "counter" && !!change.isAssigned;
 
 /** Returns whether a transaction assigns a value to a counter, as a stocktake does. */
 export const assignsCounter = ({ operations }: UnpackedWrite): boolean =>
@@ -93,7 +89,7 @@ const judge = async (
   if (!entry || !rights.mayRead(entry.attributes) || !rights.mayWrite(entry.attributes)) return "apply";
   if (kindOf(entry, rights.layout)?.byStored.get(attribute)?.rules.merge !== "counter") return "apply";
   const whole = { adjustment: changes[0].adjustment, increment: sumOf(changes), value: changes.at(-1)?.value };
-  const adjustment = ADJUSTMENTS.get(entry)?.get(attribute) ?? 0;
+  const adjustment = COUNTER_READINGS.get(entry.attributes)?.get(attribute)?.adjustment ?? 0;
   return compareAssignment(whole, { adjustment, value: Number(entry.attributes[attribute] ?? 0), included });
 };
 

@@ -2,7 +2,7 @@ import type { JsonObject } from "@concordat/http-api/json";
 import { useState } from "preact/hooks";
 import { DaemonProblem, PossiblyWritten } from "../../daemon/daemon-problem.js";
 import { draftOf, useDraft } from "../../daemon/use-draft.js";
-import type { ChangedEntry } from "../../model/data/entry-change.js";
+import { type ChangedEntry, isReassigned } from "../../model/data/entry-change.js";
 import type { Field } from "../../model/data/field.js";
 import { formFields, rebasedForm } from "../../model/data/form-fields.js";
 import { mergePatchBetween } from "../../model/data/merge-patch.js";
@@ -58,7 +58,9 @@ export const EntryEditor = ({ entry, onEnd }: EntryEditorProps) => {
     } catch (error) {
       if (!(error instanceof DaemonProblem && error.status === 412)) throw error;
       const { entry: latest } = await api.entry(uuid);
-      const form = rebasedForm(schema, { base: shown, fields: fieldsNow() }, latest.attributes);
+      const form = rebasedForm(schema, { base: shown, fields: fieldsNow() }, latest.attributes, (name) =>
+        isReassigned(base, latest, name),
+      );
       const isPossiblyOwn = error instanceof PossiblyWritten;
       setDraft({
         // If a counter may already include the user's edit, the next attempt must not add that difference again.

@@ -42,3 +42,12 @@ it("guards an update with the values of changed maps and filtered attributes, an
   const { tags: _, ...visible } = SEEN;
   expect(guardedValues(changeOf(undefined), { attributes: SEEN, hidden: ["tags"] }, schema, [])).toEqual(visible);
 });
+
+it.each([
+  { meanwhile: "a sale", adjustment: -2, overwritten: [] },
+  { meanwhile: "another count", adjustment: -3, overwritten: ["stock"] },
+])("a count overwrites $overwritten after $meanwhile", ({ adjustment, overwritten }) => {
+  const change = { ...changeOf({ stock: 7 }), before: { attributes: SEEN, adjustments: { stock: -2 } } };
+  const now = { ...seenWith({ stock: 4 }), adjustments: { stock: adjustment } };
+  expect(overwrittenBy(change, now, schema)).toEqual(overwritten);
+});

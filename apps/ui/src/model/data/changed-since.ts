@@ -2,7 +2,7 @@ import type { EntryJson, Json, JsonObject, SchemaJson } from "@concordat/http-ap
 import { formatCount, formatEntries } from "../quantity.js";
 import { kindIn, labelOf, rulesOf, schemaFor } from "./columns.js";
 import { listed } from "./decision.js";
-import { changedNames, type EntryChange, type EntryContent, storedValue } from "./entry-change.js";
+import { changedNames, type EntryChange, type EntryContent, isReassigned, storedValue } from "./entry-change.js";
 import { changedKeys, comparisonKey, isEqual, isObject, ownValue } from "./value.js";
 
 /**
@@ -18,7 +18,8 @@ export const overwrittenBy = (change: EntryChange, now: EntryContent, schema: Sc
     const merge = rulesOf(own, name)?.merge;
     const [seen, current, written] = [before, now, after].map((content) => content && storedValue(content, name));
     if (written === undefined) return !isSameAs(merge, seen, current);
-    if (merge === "counter" || merge === "set") return false;
+    if (merge === "counter") return !isEqual(seen, current) && isReassigned(before, now, name);
+    if (merge === "set") return false;
     if (merge !== "map" || !isObject(written)) return !isEqual(seen, current);
     const theirs = changedKeys(seen, current);
     return changedKeys(seen, written).some((key) => theirs.includes(key));

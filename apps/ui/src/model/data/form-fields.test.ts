@@ -36,11 +36,12 @@ it("keeps the user's input and updates the other fields after a concurrent chang
   const base = { kind: "product", name: "Tea", stock: 5 };
   const typed: Readonly<Record<string, string>> = { name: "Green tea", stock: "7" };
   const fields = formFields(schema, base).map((field) => ({ ...field, text: typed[field.name] ?? field.text }));
-  const form = rebasedForm(schema, { base, fields }, { ...base, name: "Chai", stock: 4, supplier: "Ada" });
+  const form = rebasedForm(schema, { base, fields }, { ...base, name: "Chai", stock: 4, supplier: "Ada" }, () => false);
   expect(form.base).toMatchObject({ name: "Chai", stock: 5 });
   expect(readForm(form.fields)).toMatchObject({
     attributes: { name: "Green tea", stock: 7, supplier: "Ada" },
   });
+  expect(rebasedForm(schema, { base, fields }, { ...base, stock: 4 }, () => true).base).toMatchObject({ stock: 4 });
 });
 
 it("labels an entry according to its kind's schema, even if its name is a hidden duplicate", () => {

@@ -52,8 +52,17 @@ export interface EditedForm {
   readonly fields: readonly Field[];
 }
 
-/** Rebases a form onto its entry's latest values. The fields that the user has edited keep their input. */
-export const rebasedForm = (schema: SchemaJson, { base, fields }: EditedForm, latest: JsonObject): EditedForm => {
+/**
+ * Rebases a form onto its entry's latest values. The fields that the user has edited keep their input.
+ *
+ * @param isReassigned returns whether somebody else has assigned a counter. The user's number then replaces theirs.
+ */
+export const rebasedForm = (
+  schema: SchemaJson,
+  { base, fields }: EditedForm,
+  latest: JsonObject,
+  isReassigned: (name: string) => boolean,
+): EditedForm => {
   const [old, now] = [formFields(schema, base), formFields(schema, latest)];
   const find = (among: readonly Field[], name: string) => among.find((field) => field.name === name);
   const isEdited = ({ name, text }: Field): boolean => text !== find(old, name)?.text;
@@ -67,7 +76,9 @@ export const rebasedForm = (schema: SchemaJson, { base, fields }: EditedForm, la
   // editing.
   const merging = fields.filter((field) => {
     const merge = rulesOf(schemaFor(schema, kindIn(base)), field.name)?.merge;
-    return isEdited(field) && hasValue(field) && (merge === "set" || merge === "counter");
+    return (
+      isEdited(field) && hasValue(field) && (merge === "set" || (merge === "counter" && !isReassigned(field.name)))
+    );
   });
   const values = merging.reduce((all, { name }) => withValue(all, name, ownValue(base, name)), latest);
   return { base: values, fields: [...kept, ...added] };

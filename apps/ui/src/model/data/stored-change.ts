@@ -29,6 +29,8 @@ export const withStoredValues = (
   const own = schemaFor(schema, kindIn(after.attributes));
   const names = before ? changedNames(change) : changedKeys(after.attributes, stored.attributes);
   let { attributes } = after;
+  // An undo is based on the counters as this write has left them.
+  const { adjustments } = stored;
   for (const name of names.filter(isOwn)) {
     const merge = rulesOf(own, name)?.merge;
     // A counter has no transform, and its value may include increments that arrived just before the write.
@@ -36,7 +38,7 @@ export const withStoredValues = (
     const [seen, from, to] = [before, current, stored].map((content) => content && storedValue(content, name));
     attributes = withValue(attributes, name, isEqual(seen, from) ? to : withDifference(seen, from, to, merge));
   }
-  return { ...change, after: { ...after, attributes } };
+  return { ...change, after: { ...after, attributes, ...(adjustments && { adjustments }) } };
 };
 
 /** Applies the difference between two values of a set or a map to a third value. */

@@ -1,0 +1,43 @@
+import { hiddenProperty } from "@concordat/storage/internal";
+
+/** A counter as somebody has read it. */
+export interface CounterReading {
+  readonly value: number;
+  /** The net amount by which assignments have changed the counter. Increments do not affect it. */
+  readonly adjustment: number;
+}
+
+/**
+ * Maps the `attributes` of an entry to the readings of its counters that have been assigned, by stored name. The
+ * library's own copies keep the readings. If the application passes the object back as `seen`, a write can therefore
+ * tell another user's assignment from increments.
+ */
+export const COUNTER_READINGS = /* @__PURE__ */ hiddenProperty<object, ReadonlyMap<string, CounterReading>>(
+  "counterReadings",
+);
+
+/** Gives `target` the counter readings of `source`, and returns `target`. */
+export const keepReadings = <T extends object>(source: object, target: T): T => {
+  const readings = COUNTER_READINGS.get(source);
+  if (readings) COUNTER_READINGS.set(target, readings);
+  return target;
+};
+
+/**
+ * The size of the steps in which a plain number changes an adjustment. The number that it has replaced is unknown, so
+ * the change is arbitrary. A difference between two adjustments is a real amount if it is below half a step.
+ */
+export const ADJUSTMENT_STEP = 2 ** 32;
+
+/**
+ * Returns a counter's adjustment at the time when a user saw the number `seen`. If that is unknown, the whole change
+ * since then is attributed to an assignment, so that the user's number is never added to somebody else's.
+ *
+ * @param then the reading that came with the seen values, if any.
+ * @param now the current reading, or `undefined` if the counter has never been assigned.
+ */
+export const adjustmentAt = (seen: number, then?: CounterReading, now?: CounterReading): number => {
+  if (seen === now?.value) return now.adjustment;
+  if (seen === then?.value) return then.adjustment;
+  return now ? now.adjustment - (now.value - seen) : 0;
+};

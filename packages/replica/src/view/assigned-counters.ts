@@ -1,0 +1,33 @@
+import { ASSIGNED, type AttributeState, type ChangeId } from "@concordat/crdt";
+import { COUNTER_READINGS, type CounterReading } from "../api/counter-readings.js";
+import type { Entry } from "../api/entry.js";
+import { adjustmentOf } from "../merge-type/counter-assignments.js";
+import { visibleValue } from "../merge-type/visible-value.js";
+
+/** Returns the reading of a counter, or `undefined` if the counter has never been assigned. */
+export const readAssigned = (state: AttributeState, createdAt: ChangeId): CounterReading | undefined => {
+  const adjustment = adjustmentOf(state, createdAt);
+  if (adjustment === 0 && !state.named?.has(ASSIGNED)) return undefined;
+  return { value: countOf(state), adjustment };
+};
+
+/** Returns the value of a counter, which is 0 if it has no number. */
+export const countOf = (state: AttributeState): number => {
+  const value = visibleValue(state, "counter");
+  return typeof value === "number" ? value : 0;
+};
+
+/** @param isCounter returns whether an attribute that may only have a plain value is a counter. */
+export const setReadings = (
+  { attributes, createdAt }: Entry,
+  states: Iterable<readonly [string, AttributeState]>,
+  isCounter: (name: string, state: AttributeState) => boolean,
+): void => {
+  let readings: Map<string, CounterReading> | undefined;
+  for (const [name, state] of states) {
+    const isAssigned = state.named?.has(ASSIGNED) || adjustmentOf(state, createdAt) !== 0;
+    const reading = isAssigned && (state.counter || isCounter(name, state)) && readAssigned(state, createdAt);
+    if (reading) readings = (readings ?? new Map()).set(name, reading);
+  }
+  if (readings) COUNTER_READINGS.set(attributes, readings);
+};
