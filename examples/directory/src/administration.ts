@@ -4,9 +4,6 @@ import { PARTNER_WAIT_MS, SESSION_MS } from "./authentication.js";
 import { type Database, sshKey } from "./kinds.js";
 import { hashPassword } from "./password-hash.js";
 
-/** Stores a write even if this node already shows its result, so that it wins over earlier writes on other nodes. */
-const ALWAYS = { always: true } as const;
-
 const PASSWORD_LENGTH_MIN = 8;
 
 // People manage their own keys. These limits keep their entry small, because every log-in reads it.
@@ -50,20 +47,20 @@ export class Administration {
   }
 
   async addMember(group: Uuid, person: Uuid): Promise<void> {
-    await this.db.kinds.person.modify(person, { memberOf: { add: [group] } }, ALWAYS);
+    await this.db.kinds.person.modify(person, { memberOf: { add: [group] } });
   }
 
   removeMember(group: Uuid, person: Uuid): Promise<SentOutcome> {
-    return this.#revoke(this.db.kinds.person.modify(person, { memberOf: { remove: [group] } }, ALWAYS));
+    return this.#revoke(this.db.kinds.person.modify(person, { memberOf: { remove: [group] } }));
   }
 
   /** Makes all members of `subgroup` indirect members of `group`. */
   async addSubgroup(group: Uuid, subgroup: Uuid): Promise<void> {
-    await this.db.kinds.group.modify(subgroup, { memberOf: { add: [group] } }, ALWAYS);
+    await this.db.kinds.group.modify(subgroup, { memberOf: { add: [group] } });
   }
 
   removeSubgroup(group: Uuid, subgroup: Uuid): Promise<SentOutcome> {
-    return this.#revoke(this.db.kinds.group.modify(subgroup, { memberOf: { remove: [group] } }, ALWAYS));
+    return this.#revoke(this.db.kinds.group.modify(subgroup, { memberOf: { remove: [group] } }));
   }
 
   /** Adds a key, or replaces the key with the same label. Throws if the key is invalid or exceeds a limit. */
@@ -76,14 +73,14 @@ export class Administration {
       const labels = new Set(Object.keys((await kinds.person.get(person))?.attributes.sshKeys ?? {})).add(label);
       if (labels.size > SSH_KEYS_MAX)
         throw new RangeError(`A person can have ${SSH_KEYS_MAX} SSH keys. Remove one first.`);
-      await kinds.person.modify(person, { sshKeys: { set: { [label]: line } } }, ALWAYS);
+      await kinds.person.modify(person, { sshKeys: { set: { [label]: line } } });
     });
   }
 
-  removeSshKey(person: Uuid, label: string): Promise<SentOutcome> {
-    // With `always`, the entry stores the label until the purge, even if no key has that label.
-    const always = label.length <= LABEL_LENGTH_MAX;
-    return this.#revoke(this.db.kinds.person.modify(person, { sshKeys: { remove: [label] } }, { always }));
+  async removeSshKey(person: Uuid, label: string): Promise<SentOutcome> {
+    // The entry stores the label until the purge, even if no key has that label.
+    if (label.length > LABEL_LENGTH_MAX) throw new RangeError(`A label can have ${LABEL_LENGTH_MAX} characters.`);
+    return this.#revoke(this.db.kinds.person.modify(person, { sshKeys: { remove: [label] } }));
   }
 
   /**
@@ -95,7 +92,7 @@ export class Administration {
     const passwordHash = await hashPassword(password);
     return this.#revoke(
       this.db.transact(async ({ kinds }) => {
-        await kinds.person.modify(person, { passwordHash }, ALWAYS);
+        await kinds.person.modify(person, { passwordHash });
         await kinds.attempt.deleteAll({ person });
       }),
     );
@@ -110,11 +107,11 @@ export class Administration {
 
   /** Disables an account, and permanently ends its sessions, including those that this node has not received yet. */
   disable(person: Uuid): Promise<SentOutcome> {
-    return this.#revoke(this.db.kinds.person.modify(person, { disabled: true, sessionEpoch: randomUUID() }, ALWAYS));
+    return this.#revoke(this.db.kinds.person.modify(person, { disabled: true, sessionEpoch: randomUUID() }));
   }
 
   async enable(person: Uuid): Promise<void> {
-    await this.db.kinds.person.modify(person, { disabled: false }, ALWAYS);
+    await this.db.kinds.person.modify(person, { disabled: false });
   }
 
   async #revoke(write: Promise<unknown>): Promise<SentOutcome> {

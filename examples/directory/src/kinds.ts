@@ -11,7 +11,6 @@ export const sshKey = z
     'An SSH key must be one line, such as "ssh-ed25519 AAAA… comment".',
   );
 
-// No kind has a `uniqueWith` key, because a write with `always` can pass such a key to a duplicate.
 export const kinds = defineKinds({
   person: {
     name: { type: personName, required: true, unique: true },

@@ -74,16 +74,12 @@ test("a log-in with a name that is not valid Unicode is rejected", async () => {
   expect(await auth.logIn("ann\ud800", "secret")).toEqual({ kind: "rejected" });
 });
 
-test("removing an SSH key with an overlong label stores nothing, unless the person has that key", async () => {
+test("removing an SSH key with an overlong label is rejected, and stores nothing", async () => {
   const { admin, db } = await openMemoryNode();
   const [person, label] = [await admin.createPerson("ann"), "x".repeat(1_000)];
   const before = await db.kinds.person.get(person);
-  await admin.removeSshKey(person, label);
+  await expect(admin.removeSshKey(person, label)).rejects.toThrow(RangeError);
   expect(await db.kinds.person.get(person)).toEqual(before);
-
-  await db.kinds.person.modify(person, { sshKeys: { set: { [label]: "ssh-ed25519 AAAA" } } });
-  await admin.removeSshKey(person, label);
-  expect((await db.kinds.person.get(person))?.attributes.sshKeys).toBeUndefined();
 });
 
 test("a person whose entry is full can be disabled", async () => {

@@ -15,7 +15,7 @@ export const openMemoryNode = async (options: Partial<Pick<ReplicaOptions, "stor
 /** Stores a hash with the lowest settings of scrypt, so that a test can afford thousands of log-ins. */
 export const setCheapPassword = async (db: Database, person: Uuid, password: string): Promise<void> => {
   const passwordHash = await hashPassword(password, { ln: 1, r: 1, p: 1 });
-  await db.kinds.person.modify(person, { passwordHash }, { always: true });
+  await db.kinds.person.modify(person, { passwordHash });
 };
 
 /** Adds ever smaller values to an entry with `add`, until the entry has no space for another byte. */

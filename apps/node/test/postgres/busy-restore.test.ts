@@ -201,7 +201,7 @@ it.for(["before", "after"])(
     await cluster.disconnectSecond();
     await second.kinds.group.modify(group, { members: { add: [dismissed] } });
     cluster.time.aheadMs += 1_000;
-    await hub.kinds.group.modify(group, { members: { remove: [dismissed] } }, { always: true });
+    await hub.kinds.group.modify(group, { members: { remove: [dismissed] } });
     cluster.time.aheadMs += OUTAGE_MS;
     await hub.purge();
 

@@ -7,7 +7,7 @@ import { PERSON_UUID, ROLE_KINDS, type StoredRevocation } from "./shown-revoked.
 
 /**
  * Creates the nodes `granter` and `revoker` in `directory`. While they were disconnected, the first node granted the
- * role "admin", and the second node then revoked that role with `always`. The second node has also been restored, and
+ * role "admin", and the second node then revoked that role. The second node has also been restored, and
  * has lost a write of its former server UUID.
  */
 export const makeRevocation = async (directory: string): Promise<StoredRevocation> => {
@@ -23,7 +23,7 @@ export const makeRevocation = async (directory: string): Promise<StoredRevocatio
   await revoker.kinds.person.modify(PERSON_UUID, { roles: { add: ["lost"] } });
   const lostToken = revoker.token();
   await revoker.restore({ backup: Readable.from([backup]), discardLocalChanges: true });
-  await revoker.kinds.person.modify(PERSON_UUID, { roles: { remove: ["admin"] } }, { always: true });
+  await revoker.kinds.person.modify(PERSON_UUID, { roles: { remove: ["admin"] } });
 
   await Promise.all([granter.close(), revoker.close()]);
   return { shownAt: new Date().toISOString(), lostToken };

@@ -137,9 +137,10 @@ export class TeamWork {
         if (chance.is(0.15)) await kinds[row.kind].expect(row.uuid, { status: row.fields.status });
         const tags = [...row.tags, ...write.addedTags].filter((tag) => !write.removedTags.includes(tag));
         const note = "note" in write.fields ? {} : { [party.schemaVersion === 1 ? "note" : "remark"]: row.fields.note };
-        // A form also sends the values that it has not changed, which are no writes.
-        const form = chance.is(0.25) ? { tags, ...note } : {};
-        await kinds[row.kind].modify(row.uuid, { ...changesOf(write, party.schemaVersion), ...form });
+        // A form also sends the values that it has not changed. In a whole set or with `seen`, they are no writes.
+        const isForm = chance.is(0.25);
+        await kinds[row.kind].modify(row.uuid, { ...changesOf(write, party.schemaVersion), ...(isForm && { tags }) });
+        if (isForm) await kinds[row.kind].modify(row.uuid, note, { seen: note });
         writes.push(write);
       }
     });

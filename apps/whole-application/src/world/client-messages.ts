@@ -39,8 +39,6 @@ export const writeOfOperation = (operation: Operation): Write => {
     else if (change.merge === "set")
       write = { ...write, addedTags: change.add.map(String), removedTags: change.remove.map(String) };
     else if (change.merge === "register") {
-      // Such a default is stored only if the attribute has no value, so readers see no change.
-      if (change.isDefault) continue;
       fields[name] = scalarOf(name, change.value);
       seen[name] = scalarOf(name, change.seen);
     } else {

@@ -28,9 +28,3 @@ test("an empty object empties a map", async () => {
   await product.modify(id, { labels: {} });
   expect((await product.get(id))?.attributes.labels ?? {}).toEqual({});
 });
-
-test("the option always is rejected, because a queued write that changes nothing is not sent", async () => {
-  const { product, id } = await open();
-  const modified = product.modify(id, { tags: { remove: ["hot"] } }, { always: true } as never);
-  await expect(modified).rejects.toMatchObject({ code: "invalid_argument" });
-});

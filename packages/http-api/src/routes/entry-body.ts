@@ -32,15 +32,6 @@ export const AdjustmentsShape = v.optional(
   ),
 );
 
-export const AlwaysShape = v.optional(
-  v.pipe(
-    v.boolean("must be true or false"),
-    v.description(
-      "Stores every assignment, addition and removal in `attributes`, even if the node already shows that result. The write then wins over an earlier write that has not reached the node yet. It is rejected together with `seen`, for counters and custom merge types, and for a whole set or map.",
-    ),
-  ),
-);
-
 /** Converts the `seen` property of a modification or a replacement. */
 export const seenFromJson = (seen: JsonObject | undefined, pointer = "/seen"): Attributes | undefined =>
   seen && attributesFromJson(seen, pointer);

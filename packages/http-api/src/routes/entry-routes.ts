@@ -17,7 +17,7 @@ import { invalidParameter } from "../request/query-parameters.js";
 import { parseShape, readJsonBody } from "../request/request-body.js";
 import { uuidParameter } from "../request/uuid-parameter.js";
 import type { ApiContext } from "./api-context.js";
-import { AdjustmentsShape, AlwaysShape, Replacement, readEntryBody, SeenShape, seenFromJson } from "./entry-body.js";
+import { AdjustmentsShape, Replacement, readEntryBody, SeenShape, seenFromJson } from "./entry-body.js";
 
 const PATH = "/v1/entries/:uuid";
 
@@ -28,7 +28,6 @@ const EntryChanges = v.strictObject({
   attributes: attributesOf("Change"),
   seen: SeenShape,
   adjustments: AdjustmentsShape,
-  always: AlwaysShape,
 });
 
 export const registerEntryRoutes = (app: Hono, { replica, bodyBytesMax }: ApiContext): void => {
@@ -67,17 +66,13 @@ export const registerEntryRoutes = (app: Hono, { replica, bodyBytesMax }: ApiCon
 
   app.post(`${PATH}/modify`, async (context) => {
     const target = targetOf(context);
-    const { adjustments, always, attributes, seen } = parseShape(
-      EntryChanges,
-      await readJsonBody(context, bodyBytesMax),
-    );
+    const { adjustments, attributes, seen } = parseShape(EntryChanges, await readJsonBody(context, bodyBytesMax));
     return writeEntry(replica, context.req.raw, {
       op: "modify",
       ...target,
       changes: changesFromJson(attributes, "/attributes"),
       seen: seenFromJson(seen),
       adjustments,
-      always,
     });
   });
 

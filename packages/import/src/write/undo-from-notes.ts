@@ -118,7 +118,7 @@ class Undo {
     const receipts = await readReceipts(transaction, uuid);
     const standing = receipts.filter(({ run }) => !this.isUndone(run));
     if (standing.length < receipts.length) await writeReceipts(transaction, uuid, standing);
-    await transaction.modify(uuid, changesOf(life.schema, writes), { transform: "none" });
+    await transaction.modify(uuid, changesOf(life.schema, writes), { compares: true, transform: "none" });
     this.restored.add(uuid);
   }
 

@@ -15,7 +15,8 @@ export interface IncomingWrites {
 /**
  * Merges `writes` into the entry in `record` without decoding either. This works in the common case, where each write
  * either sets a register to one value and the writer had seen the previous value, or raises a server's existing total
- * in a counter. Otherwise the function returns `undefined`, and the caller must use `mergeEntry`.
+ * in a counter. Otherwise the function returns `undefined`, and the caller must use `mergeEntry`. So it does if
+ * the writes only repeat the stored values, which the caller has to notice.
  *
  * Without this fast path, a pull is about a sixth slower.
  *
@@ -45,6 +46,7 @@ export const overwrittenRecord = (
   const places: (Place | RaisedTotal)[] = [];
   let left = count;
   let added = 0;
+  let changesValue = false;
   for (let writesLeft = writesCount; writesLeft > 0; writesLeft -= 1) {
     const start = theirs.reader.at;
     const name = theirs.next()?.text;
@@ -55,6 +57,7 @@ export const overwrittenRecord = (
       const raised = passed && raisedTotals(record, ours.reader.at, writes.record, theirs.reader.at, writes.indexOf);
       if (!raised) return undefined;
       places.push(...raised);
+      changesValue = true;
       left -= passed;
       skipState(ours);
       skipState(theirs);
@@ -91,6 +94,7 @@ export const overwrittenRecord = (
       const before = order === 0 ? record.subarray(heldAt, heldEnd) : undefined;
       if (!isHarmless?.(name, before, writes.record.subarray(valueAt, context))) return undefined;
     }
+    changesValue ||= order !== 0 || !isSameRange(record, heldAt, heldEnd, writes.record, valueAt, context);
     if (order === 0) left -= 1;
     else {
       ours.back(from);
@@ -98,6 +102,7 @@ export const overwrittenRecord = (
     }
     places.push({ from, to: ours.reader.at, write });
   }
+  if (!changesValue) return undefined;
   return writtenBytes((writer) => {
     writer.raw(record, 0, mapStart);
     writer.map(count + added);
@@ -123,6 +128,19 @@ const seekOther = (entry: PlainRecord, name: string, left: number): number => {
     else skipState(entry);
   }
   return 0;
+};
+
+const isSameRange = (
+  one: Uint8Array,
+  start: number,
+  end: number,
+  other: Uint8Array,
+  otherStart: number,
+  otherEnd: number,
+): boolean => {
+  if (end - start !== otherEnd - otherStart) return false;
+  for (let at = start; at < end; at += 1) if (one[at] !== other[otherStart + at - start]) return false;
+  return true;
 };
 
 const skipState = ({ reader }: PlainRecord): void => {

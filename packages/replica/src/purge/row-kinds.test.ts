@@ -40,6 +40,7 @@ const ROW_KINDS: Readonly<Record<string, { readonly goesWith: string; readonly l
   n: { goesWith: "the entry with the counter", leftMax: 0 },
   o: { goesWith: "the entry that shows the value", leftMax: 0 },
   p: { goesWith: "the purge that it is for", leftMax: 0 },
+  q: { goesWith: "the next change of a value, or the deletion of the entry", leftMax: 0 },
   r: { goesWith: "nothing: there is one for each server that ever wrote", leftMax: 4 },
   t: { goesWith: "the later creations of the uuid", leftMax: 0 },
   u: { goesWith: "the entries that claim the value", leftMax: 0 },

@@ -58,6 +58,7 @@ const ENTRIES_MAX = 7;
 const SITUATIONS = [
   "expired records",
   "refreshes",
+  "repeated values",
   "reverts at the site",
   "reverts on several nodes at once",
   "reverts of reverts",
@@ -77,6 +78,20 @@ const note = (situation: Situation, count = 1): void =>
   void reached.set(situation, (reached.get(situation) ?? 0) + count);
 
 const productsIn = (tx: Transaction) => (tx as KindTransaction<typeof kinds>).kinds.product;
+
+/** Returns the names that a flat entry has for the registers, set elements and map keys in `changes`. */
+const fieldsNamedBy = ({ size, stock: _, tags, ...registers }: AttributeChanges): string[] => {
+  const { remove = [], set = {} } = (size ?? {}) as { remove?: string[]; set?: object };
+  const elements = Object.values((tags ?? {}) as Record<string, string[]>).flat();
+  const keys = [...remove, ...Object.keys(set)];
+  return [...Object.keys(registers), ...elements.map((tag) => `tags.${tag}`), ...keys.map((key) => `size.${key}`)];
+};
+
+/** Returns the fields with a listed conflict, which a repeated value leaves alone. */
+const disputedFieldsOn = async ({ replica }: TestNode): Promise<Set<string>> => {
+  const overwrites = (await replica.conflicts({ limit: 1_000 })).conflicts.filter(({ kind }) => kind === "overwrite");
+  return new Set(overwrites.map(({ attribute, key, uuid }) => `${uuid} ${attribute}${key ? `.${key}` : ""}`));
+};
 
 type FullNodes = readonly [hub: TestNode, b: TestNode, c: TestNode];
 
@@ -219,12 +234,13 @@ class World {
       ? [returning]
       : new Set(Array.from({ length: 1 + this.#below(3) }, () => this.#pick(candidates)));
     const writes: ModelWrite[] = [];
+    const disputed = await disputedFieldsOn(node);
     const work = async (tx: Transaction): Promise<void> => {
       for (const uuid of chosen) {
         const mayCreate = candidates.length <= ENTRIES_MAX && node.replica.status().history?.enabled;
         const write =
           uuid && !returning
-            ? await this.#change(node, tx, uuid)
+            ? await this.#change(node, tx, uuid, disputed)
             : (returning || mayCreate) && (await this.#create(node, tx, uuid));
         if (write) writes.push(write);
       }
@@ -258,7 +274,12 @@ class World {
     return { uuid, action: "created", values, amount: Number(stock) - Number(before.stock), isAssignment: true };
   }
 
-  async #change(node: TestNode, tx: Transaction, uuid: Uuid): Promise<ModelWrite | undefined> {
+  async #change(
+    node: TestNode,
+    tx: Transaction,
+    uuid: Uuid,
+    disputed: ReadonlySet<string>,
+  ): Promise<ModelWrite | undefined> {
     const attributes = (await productsIn(tx).get(uuid))?.attributes;
     if (attributes === undefined || (node === this.site && attributes.area !== "shop")) return undefined;
     if (this.#below(7) === 0 && node.replica.status().history?.enabled) {
@@ -272,12 +293,15 @@ class World {
       flatEntry((await productsIn(tx).get(uuid))?.attributes ?? {}),
     ];
     const names = Object.keys({ ...before, ...after }).filter((name) => before[name] !== after[name]);
-    if (names.length === 0 && had === has) return undefined;
+    const repeated = fieldsNamedBy(changes).filter((name) => !names.includes(name) && !disputed.has(`${uuid} ${name}`));
+    if (names.length + repeated.length === 0 && had === has) return undefined;
+    note("repeated values", repeated.length);
     const values = Object.fromEntries(names.map((name) => [name, after[name]]));
     return {
       uuid,
       action: "changed",
       values,
+      repeats: Object.fromEntries(repeated.map((name) => [name, after[name]])),
       amount: Number(has) - Number(had),
       isAssignment: typeof changes.stock === "number",
     };

@@ -26,6 +26,8 @@ export interface ModelWrite {
   readonly action: "created" | "changed" | "deleted";
   /** The fields that the write changed. A value of `undefined` means that the field was removed. */
   readonly values: FlatEntry;
+  /** The fields that the write named but did not change. They count only if another node has changed them meanwhile. */
+  readonly repeats?: FlatEntry;
   readonly amount: number;
   readonly isAssignment: boolean;
 }
@@ -91,8 +93,10 @@ export class RevertModel {
     for (const write of writes) {
       const entry = this.#entries.get(write.uuid) ?? { writes: [], values: {}, stock: 0, isLive: true, births: [] };
       this.#entries.set(write.uuid, entry);
-      entry.writes.push({ ...write, of, isCounted: true, isUndone: false });
-      entry.values = { ...entry.values, ...write.values };
+      const winning = Object.entries(write.repeats ?? {}).filter(([name, value]) => entry.values[name] !== value);
+      const values = { ...write.values, ...Object.fromEntries(winning) };
+      entry.writes.push({ ...write, values, of, isCounted: true, isUndone: false });
+      entry.values = { ...entry.values, ...values };
       entry.stock += write.amount;
       if (write.action !== "changed") entry.isLive = write.action === "created";
       if (write.action === "created") entry.births.push(of.micros);

@@ -1,12 +1,15 @@
 import type { Uuid } from "@concordat/crdt";
+import { rulesOf } from "../api/schema.js";
 import type { Transaction } from "../api/transaction.js";
 import { withRemovalStamp } from "../batch/removal-stamp.js";
+import { kindOfEntry } from "../merge-type/visible-value.js";
 import { ownTransaction } from "./own-transaction.js";
 import { type AttributePart, restated } from "./restated-values.js";
+import { needsStandings, withStandings } from "./write-notes.js";
 
 /**
- * Writes the current value of a part of a live entry again, even if that value is absent. An ordinary write of the
- * current value stores nothing, and so cannot replace an earlier write that has yet to reach this node.
+ * Writes the current value of a part of a live entry again, even if that value is absent. The write then wins over an
+ * earlier write that has yet to reach this node.
  */
 export const restate = async (
   transaction: Transaction,
@@ -17,7 +20,18 @@ export const restate = async (
   const own = ownTransaction(transaction);
   const entry = await own.stateOf(uuid);
   if (entry?.kind !== "live") return;
-  const state = entry.attributes.get(attribute) ?? {};
-  const attributes = new Map(entry.attributes).set(attribute, restated(state, part, own.changeId));
-  own.written.set(uuid, withRemovalStamp(entry, { ...entry, attributes }, own.changeId));
+  const { changeId, constraints } = own;
+  const before = entry.attributes.get(attribute);
+  const written = restated(before, part, changeId);
+  if (written === undefined || written === before) return;
+  const kind = kindOfEntry(entry.attributes, constraints);
+  const rules = kind?.byStored.get(attribute)?.rules ?? rulesOf(constraints.schema, attribute);
+  const after =
+    before && needsStandings(before, attribute, rules, kind)
+      ? withStandings(entry, attribute, written, { changeId, merges: constraints.merges })
+      : written;
+  own.written.set(
+    uuid,
+    withRemovalStamp(entry, { ...entry, attributes: new Map(entry.attributes).set(attribute, after) }, changeId),
+  );
 };

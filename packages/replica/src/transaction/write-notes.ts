@@ -8,6 +8,8 @@ import {
   type Value,
 } from "@concordat/crdt";
 import { encodeValue, readValue } from "@concordat/protocol";
+import type { EntryKind } from "../api/entry-kinds.js";
+import type { AttributeSchema } from "../api/schema.js";
 import { visibleValues } from "../constraint/ruled-values.js";
 import type { DeclaredMerges } from "../database/constraint-index.js";
 import { countedRowsOf } from "../merge-type/client-counts.js";
@@ -23,6 +25,21 @@ export interface StandingWrite {
   /** Whether references in the attribute are kept even though their targets no longer exist. */
   readonly isAccepted?: boolean;
 }
+
+/**
+ * Returns whether a write to an attribute must go through `withStandings`. A value that is written again keeps its claim
+ * to a unique value or a composite key, and a dangling reference that was accepted stays accepted.
+ */
+export const needsStandings = (
+  before: AttributeState,
+  name: string,
+  rules: AttributeSchema | undefined,
+  kind: EntryKind | undefined,
+): boolean => {
+  if (rules?.unique || before.named?.has(STANDING)) return true;
+  for (const { key } of kind?.attributes.values() ?? []) if (key?.some(({ stored }) => stored === name)) return true;
+  return false;
+};
 
 /**
  * Records which existing values the change has rewritten, as metadata in `state` (the attribute's new state). These
@@ -41,9 +58,12 @@ export const withStandings = (
   for (const one of standingsOf(state)) if (after.has(keyOf(one[0]))) standings.set(keyOf(one[0]), one);
   for (const [key, { bytes, changeId: written }] of after) {
     const since = written.ts === changeId.ts && before.get(key)?.changeId;
-    if (since) standings.set(key, [readValue(bytes), changeId.ts, since.ts, since.server, isAccepted]);
+    if (!since || since.ts === changeId.ts) continue;
+    const wasAccepted = standings.get(key)?.[4] === true;
+    standings.set(key, [readValue(bytes), changeId.ts, since.ts, since.server, isAccepted || wasAccepted]);
   }
-  if (standings.size === 0) return state;
+  // The note repeats the values, so it must not outlive them.
+  if (standings.size === 0 && standingsOf(state).length === 0) return state;
   return writeNamed(state, STANDING, encodeValue([...standings.values()] as unknown as Value), changeId);
 };
 

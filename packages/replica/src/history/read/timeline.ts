@@ -103,7 +103,14 @@ export const timelineOf = <C extends LoggedChange>(
       const values = [...(hasPartialRemovals ? unhiddenValues(known, written, versions[0]) : []), ...known].sort(
         newestFirst,
       );
-      fields.push({ attribute, type, part, current: versions[0]?.value, values, writes: written });
+      fields.push({
+        attribute,
+        type,
+        part,
+        current: versions[0]?.value,
+        values: withoutRepeats(values, written),
+        writes: written,
+      });
     }
   }
   return { types, fields, counters };
@@ -120,6 +127,20 @@ export const storedDefaultOf = <C extends LoggedChange>(
   const next = writes.find(({ change }) => microsOf(change) > createdMicros)?.row;
   if (next) return next.beforeMicros === DEFAULT_MICROS ? { micros: DEFAULT_MICROS, value: next.before } : undefined;
   return values.find(({ micros, value }) => micros === DEFAULT_MICROS && sameValue(value, current));
+};
+
+/** A write that has only repeated the value before it shares the fate of that value, and so does not block its revert. */
+const withoutRepeats = <C extends LoggedChange>(
+  values: KnownValue<C>[],
+  writes: readonly Write<C, FieldChange>[],
+): KnownValue<C>[] => {
+  // A repeated removal has no row in its record.
+  const edits = new Set(writes.filter(({ row }) => !sameValue(row.before, row.after)).map(({ change }) => change));
+  const isRepeat = (change: C): boolean =>
+    change.action === "changed" && !edits.has(change) && !isRevert(change) && !change.record.resolvesConflict;
+  return values.filter(
+    ({ change, value }, at) => !(change && isRepeat(change) && sameValue(value, values[at + 1]?.value)),
+  );
 };
 
 export const typeOfRow = (row: FieldChange | CountChange): AttributeType => ("amount" in row ? "counter" : row.type);

@@ -1,0 +1,83 @@
+import type { Operation } from "@concordat/client/protocol";
+import type { AttributeChange, AttributeChanges, Attributes, Entry, Value } from "@concordat/replica";
+import { acceptedOf, type EntryAttribute, type EntryKind, isRecord } from "@concordat/replica/portable";
+import { type Assignment, checkedChange } from "./attribute-change.js";
+import { isClaimAllowed } from "./expect-allowed.js";
+import { splitFields } from "./field-changes.js";
+import type { ConditionContext } from "./preconditions.js";
+
+/** The changes of one operation, by the names that the server's kind declares. */
+export interface SplitChanges {
+  /** The changes to write only where they differ from the entry. */
+  readonly edits: AttributeChanges;
+  /** The changes to store although they keep the entry's values. */
+  readonly confirmations: AttributeChanges;
+}
+
+/**
+ * Separates the registers and map keys that a client has written although it showed those values already. Such a write
+ * wins over concurrent writes, but `allows` sees no change. It is therefore dropped, unless the user could change the
+ * value and change it back. Set elements have their own check in `UnchangedFields`.
+ */
+export const splitConfirmations = async (
+  context: ConditionContext,
+  operation: Operation,
+  kind: EntryKind,
+  readEntry: () => Entry,
+  changes: AttributeChanges,
+): Promise<SplitChanges> => {
+  const edits: Record<string, AttributeChange> = { ...changes };
+  const confirmations: Record<string, AttributeChange> = {};
+  for (const [stored, given] of Object.entries(operation.changes)) {
+    const attribute = kind.byStored.get(stored) as EntryAttribute;
+    const { name } = attribute;
+    if (!Object.hasOwn(changes, name) || given.merge === "counter" || given.merge === "set") continue;
+    const entry = readEntry();
+    const now = acceptedOf(entry, attribute);
+    const isConfirmed = (change: Assignment): boolean => {
+      const { changesValue, repeated } = checkedChange(change, now, attribute, false);
+      return !changesValue && !repeated;
+    };
+    const keys = splitFields(given, now).flatMap(({ change, key }) => (isConfirmed(change) ? key : []));
+    if (keys.length === 0) continue;
+    const mayChangeTo = (other: Value | undefined) => isReversible(context, entry, stored, other);
+    if (given.merge === "register") {
+      // Even a write that compares would store a default.
+      delete edits[name];
+      const visible = now ?? attribute.default;
+      const hasOther = typeof visible === "boolean" || (visible !== undefined && visible !== attribute.default);
+      if (
+        !context.rights.hasAllows ||
+        (hasOther && (await mayChangeTo(typeof visible === "boolean" ? !visible : undefined)))
+      )
+        confirmations[name] = changes[name];
+      continue;
+    }
+    const members = Object.entries(isRecord(now) ? now : {}) as [string, Value][];
+    const [named, present] = [new Set(keys), new Set(members.map(([key]) => key))];
+    const others = members.filter(([key]) => !named.has(key));
+    // No other value is known for a key that is absent.
+    const remove = context.rights.hasAllows ? [] : keys.filter((key) => !present.has(key));
+    const isAllowed =
+      !context.rights.hasAllows ||
+      (others.length < members.length &&
+        (await mayChangeTo(others.length > 0 ? Object.fromEntries(others) : undefined)));
+    if (isAllowed) confirmations[name] = { set: Object.fromEntries(members.filter(([key]) => named.has(key))), remove };
+  }
+  return { edits, confirmations };
+};
+
+/** Returns whether `allows` would let the user change an attribute to `other`, and then back. */
+const isReversible = async (
+  context: ConditionContext,
+  entry: Entry,
+  stored: string,
+  other: Value | undefined,
+): Promise<boolean> => {
+  const { [stored]: _, ...rest } = entry.attributes;
+  const changed = { ...entry, attributes: (other === undefined ? rest : { ...rest, [stored]: other }) as Attributes };
+  return (
+    (await isClaimAllowed(context, { before: entry, after: changed })) &&
+    isClaimAllowed(context, { before: changed, after: entry })
+  );
+};
