@@ -23,7 +23,7 @@ import { placementOf } from "../database/area.js";
 import { isErased } from "../database/erased-tombstone.js";
 import { uuidAtEnd, uuidsOfReferenceKey } from "../database/key-space.js";
 import { creationsOf, readStates } from "../database/stored-state.js";
-import { standingsOf } from "../merge-type/visible-state.js";
+import { standingsOf } from "../merge-type/standings.js";
 import { contentView } from "../view/entry-view.js";
 import { type ConflictsAt, conflictNames, deletedEntryOf } from "./entry-conflicts.js";
 

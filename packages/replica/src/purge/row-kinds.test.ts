@@ -135,7 +135,8 @@ test("the rows of every key space are eventually removed or bounded in number", 
   // Other entries violate the schema too, so some invalid rows remain when this entry is gone.
   const gone = (await a.replica.find({ attribute: "state", value: "new" })).entries[0]?.uuid as Uuid;
   const [counted, ...others] = (await uuidsOf(a)).filter((uuid) => uuid !== gone) as [Uuid, ...Uuid[]];
-  await a.replica.modify(counted, { hits: { increment: 1 } });
+  await a.replica.modify(counted, { hits: { increment: 1 }, size: 1 });
+  await a.replica.modify(counted, { size: 1 });
   await a.replica.delete(gone);
 
   const full = await countsOf(a);

@@ -27,6 +27,10 @@ const query = fc.record(
   { requiredKeys: ["orderBy"] },
 );
 
+/** A write that changes no value wakes no live query, although it advances `version` and `modifiedAt`. */
+const contentOf = (entries: readonly Entry[]) =>
+  entries.map((entry) => ({ ...entry, version: undefined, modifiedAt: undefined }));
+
 test("a live query has the entries and cursors of the equivalent query, and its incremental changes add up to the same result", async () => {
   await fc.assert(
     fc.asyncProperty(
@@ -66,7 +70,8 @@ test("a live query has the entries and cursors of the equivalent query, and its 
           // Cursors are compared by the pages that they lead to. The cursor of a query may lead to an empty page.
           const hasMore = (await replica.query({ ...all, limit: 10_000 })).entries.length > found.length;
           const expected = await neighboursOf({ next, previous, ...(!hasMore && { [onward]: undefined }) });
-          const check = async () => expect([shown, await neighboursOf(cursors)]).toEqual([found, expected]);
+          const check = async () =>
+            expect([contentOf(shown), await neighboursOf(cursors)]).toEqual([contentOf(found), expected]);
           await vi.waitFor(check, { interval: 1 });
           expect(new Set(followed.values())).toEqual(new Set(shown));
         };

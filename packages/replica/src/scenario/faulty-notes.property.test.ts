@@ -25,7 +25,11 @@ const NOTES = [...HIDDEN_NOTES.keys(), "x.concordat/history", RECEIPT, AFTER_GAP
 const number = fc.constantFrom<Value>(0, 1, 2, -1, 1.5, 2 ** 53, 1e308);
 const text = fc.constantFrom<Value>("", "=", "~", "~x", "+x", "@=x", `=x ${LIAR}`, `-${LIAR}`, LIAR, "false");
 const scalar = fc.oneof(number, text, fc.constantFrom<Value>(true, false, new Uint8Array(16), {}));
-const row = fc.oneof(fc.array(scalar, { maxLength: 5 }), fc.tuple(text, number, number, text));
+const row = fc.oneof(
+  fc.array(scalar, { maxLength: 5 }),
+  fc.tuple(text, number, number, text),
+  fc.tuple(number, text, scalar, scalar),
+);
 const value = fc.oneof(scalar, row, fc.array(row, { maxLength: 2 }), fc.tuple(scalar, scalar, fc.array(row)));
 const note = fc.record({
   type: fc.constantFrom(...NOTES),

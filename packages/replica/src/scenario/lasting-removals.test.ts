@@ -1,6 +1,7 @@
 // A removal wins over an earlier write, even if the removal has been purged before the two meet, or if the two are in
 // different creations of the entry.
-import { TRACES, type Uuid } from "@concordat/crdt";
+import { elementKey, TRACES, traceByteOf, type Uuid } from "@concordat/crdt";
+import { encodeValue } from "@concordat/protocol";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { type AttributeChanges, type Attributes, type DiscardedEntry, recoverDiscarded } from "../index.js";
 import { backupOf } from "../testing/backups.js";
@@ -167,6 +168,18 @@ describe.each(RIGHTS)("the removal of $field", ({ grant, granted, revoke, value 
     await purgeAfterMonth(...nodes);
     await expectEverywhere({}, []);
     expect([await isStored(a, "payroll"), await isStored(b, "door")]).toEqual([false, false]);
+  });
+
+  it("lists a default that only matches a trace, because the trace may belong to another element", async () => {
+    const traceOf = (tag: string): number =>
+      traceByteOf(ANN, { attribute: "tags", type: "set", key: elementKey(encodeValue(tag)) });
+    const tags = Array.from({ length: 4_096 }, (_, at) => `tag ${at}`);
+    const similar = tags.find((tag) => traceOf(tag) === traceOf("payroll")) as string;
+    await create(a, { tags: ["payroll"] });
+    await write(a, { tags: { remove: ["payroll"] } });
+    await purgeAfterMonth(a, b);
+    await create(c, { tags: [similar] }, true);
+    await expectEverywhere({}, [similar]);
   });
 });
 

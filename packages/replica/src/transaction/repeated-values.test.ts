@@ -1,6 +1,7 @@
 import type { Uuid } from "@concordat/crdt";
 import { afterEach, describe, expect, it } from "vitest";
 import type { AttributeChanges, Attributes, Replica, ReplicaOptions } from "../index.js";
+import { backupOf } from "../testing/backups.js";
 import { max } from "../testing/custom-merge-types.js";
 import { closeAll, expectConverged, heal, restart, SCHEMA, type TestNode, topology } from "../testing/test-topology.js";
 
@@ -108,19 +109,6 @@ describe("modify", () => {
 });
 
 describe("a repeated value", () => {
-  it.each<readonly [AttributeChanges, AttributeChanges]>([
-    [{ name: "bob" }, { name: "cy" }],
-    [{ name: undefined }, { name: "cy" }],
-    [{ settings: { set: { k: 1 } } }, { settings: { set: { k: 2 } } }],
-  ])("does not resolve the conflict of %o with %o", async (earlier, later) => {
-    const [a, b, uuid] = await pairWith({ name: "ann" });
-    await a.replica.modify(uuid, earlier);
-    await b.replica.modify(uuid, later);
-    await heal(nodes);
-    await a.replica.modify(uuid, later);
-    expect((await a.replica.conflicts()).conflicts).toHaveLength(1);
-  });
-
   it("does not pass a composite key to a duplicate", async () => {
     const kinds = { seat: { row: { type: "string" }, place: { type: "integer", uniqueWith: ["row"] } } } as const;
     const [a, b] = await pairWith({ kind: "seat" }, { kinds, attributes: {} });
@@ -173,6 +161,133 @@ describe("a repeated value", () => {
     expect(await changedSince(a.replica, after)).toEqual([other, uuid]);
   });
 });
+
+const DISPUTES: readonly (readonly [string, loser: AttributeChanges, winner: AttributeChanges])[] = [
+  ["two values", { name: "bob" }, { name: "cy" }],
+  ["a removal that has lost", { name: undefined }, { name: "cy" }],
+  ["a removal that has won", { name: "bob" }, { name: undefined }],
+  ["two values of a key", { settings: { set: { k: "bob" } } }, { settings: { set: { k: "cy" } } }],
+  ["the removal of a key that has won", { settings: { set: { k: "bob" } } }, { settings: { remove: ["k"] } }],
+];
+
+describe.each(["once", "twice"])("a repeated value in an entry that was created %s", (created) => {
+  /** Lets the first node's write lose to that of the second node. */
+  const dispute = async (loser: AttributeChanges, winner: AttributeChanges) => {
+    nodes = await topology(["a", "b"]);
+    const [a, b] = nodes as [TestNode, TestNode];
+    const uuid = "00000000-0000-4000-8000-000000000001" as Uuid;
+    const start = { name: "ann", settings: { j: 1, k: "ann" } };
+    for (const { replica } of created === "once" ? [a] : nodes) await replica.create(start, { uuid });
+    await heal(nodes);
+    const write = (node: TestNode, changes: AttributeChanges) => {
+      pass(1_000);
+      return node.replica.modify(uuid, changes);
+    };
+    await write(a, loser);
+    await write(b, winner);
+    await heal(nodes);
+    const read = async ({ replica }: TestNode) => {
+      const { conflicts } = await replica.conflicts();
+      const losers = conflicts.map(({ id, losers }) => [id, losers.map(({ value }) => value)]);
+      return { attributes: (await replica.get(uuid))?.attributes, losers };
+    };
+    const disputed = await read(a);
+    const expectUnchanged = async (): Promise<void> => {
+      await heal(nodes);
+      for (const node of nodes) expect(await read(node), node.name).toEqual(disputed);
+      await expectConverged(nodes);
+    };
+    return { a, b, disputed, expectUnchanged, read, write };
+  };
+
+  it.each(DISPUTES)("keeps the conflict of %s on any node, and after the purge", async (_, loser, winner) => {
+    const { a, b, expectUnchanged, write } = await dispute(loser, winner);
+    const after = b.replica.changes().position;
+    for (const writers of [[a], [b], [a, b], [a, a]]) {
+      for (const node of writers) await write(node, winner);
+      await expectUnchanged();
+    }
+    expect(await changedSince(b.replica, after)).toEqual([]);
+    await purge();
+    await expectUnchanged();
+  });
+
+  it.each(DISPUTES)("wins over an earlier write during the conflict of %s", async (_, loser, winner) => {
+    const { a, b, disputed, read, write } = await dispute(loser, winner);
+    await write(b, loser);
+    await write(a, winner);
+    await heal(nodes);
+    await heal(nodes);
+    const { attributes, losers } = await read(b);
+    expect(attributes).toEqual(disputed.attributes);
+    expect(losers).toEqual(expect.arrayContaining(disputed.losers));
+  });
+
+  it.each(DISPUTES)("lets a resolution end the conflict of %s, and erase the loser", async (_, loser, winner) => {
+    const { a, b, disputed, read, write } = await dispute(loser, winner);
+    await write(a, winner);
+    await purge();
+    for (const { id } of (await b.replica.conflicts()).conflicts)
+      await b.replica.resolveConflict(id, { action: "keep-winner" });
+    await purge();
+    expect(await read(a)).toEqual({ ...disputed, losers: [] });
+    expect(await isStored(a, "bob")).toBe(false);
+  });
+
+  it.each(DISPUTES)("lets a new value end the conflict of %s", async (_, loser, winner) => {
+    const { a, read, write } = await dispute(loser, winner);
+    await write(a, winner);
+    await write(a, { name: "dan", settings: { set: { k: "dan" } } });
+    expect((await read(a)).losers).toEqual([]);
+    expect(await isStored(a, "bob")).toBe(false);
+  });
+});
+
+describe("a repeated element of a unique set", () => {
+  const attributes = { mails: { merge: "set", unique: true } } as const;
+
+  it("keeps its own claim, next to the other elements of the same write", async () => {
+    const [a, b, uuid] = await pairWith({ mails: ["early 1", "early 2"] }, { attributes });
+    const other = await b.replica.create({ mails: ["late", "new"] });
+    a.clock.advance(2_000);
+    await a.replica.modify(uuid, { mails: { add: ["late"] } });
+    await b.replica.modify(uuid, { mails: { remove: ["early 1", "early 2"] } });
+    pass(2_000);
+    await b.replica.modify(other, { mails: { add: ["early 1", "early 2"] } });
+    pass(2_000);
+    await a.replica.modify(uuid, { mails: { add: ["early 1", "early 2", "late", "new"] } });
+    await heal(nodes);
+    expect((await a.replica.get(uuid))?.attributes).toEqual({ mails: ["early 1", "early 2"] });
+    expect((await a.replica.get(other))?.attributes.mails).toEqual(["new", "late"].sort());
+  });
+
+  it.each<readonly [string, (a: Replica, b: Replica, uuid: Uuid) => Promise<unknown>]>([
+    ["put", (a, _, uuid) => a.transact((transaction) => transaction.put(uuid, {}))],
+    ["a concurrent write", (_, b, uuid) => b.modify(uuid, { mails: { remove: ["secret"] } })],
+  ])("is erased after %s has removed it", async (_, remove) => {
+    const [a, b, uuid] = await pairWith({ mails: ["secret", "other"] }, { attributes });
+    await a.replica.modify(uuid, { mails: { add: ["secret", "new"] } });
+    pass(1_000);
+    await remove(a.replica, b.replica, uuid);
+    await purge();
+    expect(await isStored(a, "secret")).toBe(false);
+  });
+});
+
+const pass = (ms: number): void => {
+  for (const { clock } of nodes) clock.micros += ms * 1_000;
+};
+
+const purge = async (): Promise<void> => {
+  await heal(nodes);
+  await heal(nodes);
+  pass(30 * 86_400_000);
+  await heal(nodes);
+  for (const { replica } of nodes) await replica.purge();
+};
+
+const isStored = async (node: TestNode, text: string): Promise<boolean> =>
+  Buffer.from(await backupOf(node)).includes(text);
 
 const changedSince = async (replica: Replica, after: string): Promise<(Uuid | undefined)[]> => {
   const uuids: (Uuid | undefined)[] = [];

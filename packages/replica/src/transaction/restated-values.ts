@@ -4,9 +4,7 @@ import {
   compareChangeIds,
   type ElementKey,
   elementKey,
-  type RegisterState,
   type SetElement,
-  sameValue,
   type Value,
   visibleKind,
 } from "@concordat/crdt";
@@ -14,10 +12,12 @@ import { encodeValue } from "@concordat/protocol";
 import type { AttributeChange } from "../api/entry.js";
 import { operationOf } from "../api/parsed-change.js";
 import type { AttributeWrite, WriteAttribute } from "../batch/write-attribute.js";
+import { asKeptLosers, keepLosers } from "../merge-type/kept-losers.js";
 import { withKeys, withPlainValue } from "../merge-type/merge-type-writes.js";
+import { soleTypeOf } from "../merge-type/sole-type.js";
 import { visibleState } from "../merge-type/visible-state.js";
 import { visibleValue } from "../merge-type/visible-value.js";
-import { hasLostValues, isWithheld } from "../view/visible-conflicts.js";
+import { overwritesAmong } from "../view/visible-conflicts.js";
 
 /** A register, or some elements of a set, or some keys of a map. */
 export type AttributePart =
@@ -27,8 +27,7 @@ export type AttributePart =
 
 /**
  * Adapts `write`, so that it also stores the fields that a change names but does not alter. The write then wins over
- * earlier writes that have yet to arrive. A field with a listed conflict is left alone, because the write would resolve
- * that conflict unnoticed. Such an earlier write then joins the conflict.
+ * earlier writes that have yet to arrive.
  */
 export const restating =
   (write: WriteAttribute): WriteAttribute =>
@@ -51,15 +50,12 @@ const partNamedBy = (change: AttributeChange, { merge, held = merge }: Attribute
 
 /** The stored value may be a set, a map or a counter that only other nodes declare. */
 const isRestatable = (state: AttributeState | undefined): boolean =>
-  state === undefined ||
-  (visibleKind(visibleState(state, undefined)) === "register" &&
-    !isDisputed(state.register) &&
-    !hasLostValues(state, "register"));
+  state === undefined || visibleKind(visibleState(state, undefined)) === "register";
 
-const isDisputed = (register: RegisterState | undefined): boolean =>
-  register?.siblings.some(({ value }) => !sameValue(value, register.value)) ?? false;
-
-/** Returns `state` with the visible value of `part` written again under `changeId`. An element or a key with a conflict is left alone. */
+/**
+ * Returns `state` with the visible value of `part` written again under `changeId`. The conflicts of a register or a map
+ * key stay listed. The removal of a withheld element does end its conflict, because that element is no longer in doubt.
+ */
 export const restated = (
   state: AttributeState | undefined,
   part: AttributePart,
@@ -69,29 +65,30 @@ export const restated = (
   const visible = visibleState(state ?? {}, part.merge);
   const isOwn = (field: { readonly changeId: ChangeId } | undefined): boolean =>
     field !== undefined && compareChangeIds(field.changeId, changeId) === 0;
+  const keepingLosers = (written: AttributeState, keys: readonly (string | undefined)[]): AttributeState => {
+    const conflicts = state && !soleTypeOf(state) ? overwritesAmong("", state, part.merge) : [];
+    const losers = conflicts.flatMap(({ key, losers }) => (keys.includes(key) ? asKeptLosers(losers, key) : []));
+    return keepLosers(written, losers, changeId);
+  };
   switch (part.merge) {
     case "register": {
+      if (isOwn(state?.register)) return state;
       const value = visibleValue(visible, undefined);
-      return isOwn(state?.register)
-        ? state
-        : withPlainValue(state ?? {}, value === undefined ? value : encodeValue(value), changeId);
+      const written = withPlainValue(state ?? {}, value === undefined ? value : encodeValue(value), changeId);
+      return keepingLosers(written, [undefined]);
     }
     case "map": {
-      const keys = part.keys.filter(
-        (key) => !isOwn(state?.map?.keys.get(key)) && !isDisputed(visible.map?.keys.get(key)),
-      );
-      return withKeys(
-        state,
-        keys.map((key) => ({ key, value: visible.map?.keys.get(key)?.value, changeId })),
-      );
+      const keys = part.keys.filter((key) => !isOwn(state?.map?.keys.get(key)));
+      if (keys.length === 0) return state;
+      const writes = keys.map((key) => ({ key, value: visible.map?.keys.get(key)?.value, changeId }));
+      return keepingLosers(withKeys(state ?? {}, writes), keys);
     }
     case "set": {
       let elements: Map<ElementKey, SetElement> | undefined;
       for (const key of part.elements.map((element) => elementKey(encodeValue(element)))) {
-        const element = visible.set?.elements.get(key);
-        if (isOwn(state?.set?.elements.get(key)) || (element && isWithheld(element))) continue;
+        if (isOwn(state?.set?.elements.get(key))) continue;
         elements ??= new Map(state?.set?.elements);
-        elements.set(key, { changeId, present: element?.present ?? false });
+        elements.set(key, { changeId, present: visible.set?.elements.get(key)?.present ?? false });
       }
       return elements ? { ...state, set: { elements } } : state;
     }

@@ -2,7 +2,9 @@ import {
   ASSIGNED,
   type AttributeState,
   type ChangeId,
+  COMBINED_STANDING,
   type EntryState,
+  elementBytes,
   elementKey,
   STANDING,
   type Value,
@@ -16,7 +18,7 @@ import { countedRowsOf } from "../merge-type/client-counts.js";
 import { newestCopyIn } from "../merge-type/copy-rows.js";
 import { assignmentNote } from "../merge-type/counter-assignments.js";
 import { writeNamed } from "../merge-type/merge-type-writes.js";
-import { type Standing, standingsOf } from "../merge-type/visible-state.js";
+import { type DatedValue, type Standing, standingsFor, standingsOf } from "../merge-type/standings.js";
 import { visibleValue } from "../merge-type/visible-value.js";
 
 export interface StandingWrite {
@@ -51,20 +53,25 @@ export const withStandings = (
   state: AttributeState,
   { changeId, merges, isAccepted = false }: StandingWrite,
 ): AttributeState => {
-  const visibleBy = (one: EntryState) =>
-    new Map(visibleValues(one, [attribute], merges).map((value) => [elementKey(value.bytes), value]));
-  const [before, after] = [visibleBy(entry), visibleBy({ ...entry, attributes: new Map([[attribute, state]]) })];
-  const standings = new Map<string, Standing>();
-  for (const one of standingsOf(state)) if (after.has(keyOf(one[0]))) standings.set(keyOf(one[0]), one);
-  for (const [key, { bytes, changeId: written }] of after) {
-    const since = written.ts === changeId.ts && before.get(key)?.changeId;
-    if (!since || since.ts === changeId.ts) continue;
-    const wasAccepted = standings.get(key)?.[4] === true;
-    standings.set(key, [readValue(bytes), changeId.ts, since.ts, since.server, isAccepted || wasAccepted]);
-  }
-  // The note repeats the values, so it must not outlive them.
-  if (standings.size === 0 && standingsOf(state).length === 0) return state;
-  return writeNamed(state, STANDING, encodeValue([...standings.values()] as unknown as Value), changeId);
+  const visibleIn = (one: AttributeState) =>
+    visibleValues({ ...entry, attributes: new Map([[attribute, one]]) }, [attribute], merges);
+  const before = visibleIn(entry.attributes.get(attribute) ?? {});
+  const originals = new Map(before.map((value) => [elementKey(value.bytes), value.changeId]));
+  const named = new Map([...(state.named ?? [])].filter(([type]) => type !== STANDING && type !== COMBINED_STANDING));
+  const values = visibleIn({ ...state, named }).map(({ bytes, changeId: written }): DatedValue => {
+    const key = elementKey(bytes);
+    return { key, written, since: originals.get(key) ?? written };
+  });
+  const former = standingsOf(state);
+  const wereAccepted = new Set(former.flatMap(([value, , , , wasAccepted]) => (wasAccepted ? keyOf(value) : [])));
+  const accepted = values
+    .filter(({ key, written }) => wereAccepted.has(key) || (isAccepted && written.ts === changeId.ts))
+    .map(
+      ({ key, since, written }): Standing => [readValue(elementBytes(key)), written.ts, since.ts, since.server, true],
+    );
+  const standings = [...standingsFor(values), ...accepted];
+  if (standings.length === 0 && former.length === 0) return state;
+  return writeNamed(state, STANDING, encodeValue(standings as unknown as Value), changeId);
 };
 
 const keyOf = (value: Value): string => elementKey(encodeValue(value));

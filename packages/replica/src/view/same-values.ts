@@ -10,6 +10,7 @@ import {
 } from "@concordat/crdt";
 import { isSameGiven } from "../api/same-given.js";
 import type { DeclaredMerges } from "../database/constraint-index.js";
+import { withKeptLosers } from "../merge-type/kept-losers.js";
 import { hasOtherTypes } from "../merge-type/visible-state.js";
 import { mergeInEntry, visibleValue } from "../merge-type/visible-value.js";
 import { hasLostValues, isWithheld } from "./visible-conflicts.js";
@@ -26,7 +27,7 @@ export const hasSameValues = (
   if (before?.kind !== "live" || after?.kind !== "live" || !sameCreation(before, after)) return false;
   for (const [name, has] of after.attributes) {
     const had = before.attributes.get(name);
-    if (had === has || isHiddenNote(name) || hasSameFields(had ?? {}, has)) continue;
+    if (had === has || isHiddenNote(name) || hasSameFields(withKeptLosers(had ?? {}), withKeptLosers(has))) continue;
     if (!isMixed(has) || !hasSameMixedValue(had ?? {}, has, mergeInEntry(after.attributes, name, merges))) return false;
   }
   for (const [name, had] of before.attributes)

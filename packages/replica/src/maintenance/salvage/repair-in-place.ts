@@ -178,7 +178,8 @@ const planBuilds = async (snapshot: Snapshot): Promise<Operation[]> => {
 const removeOutdatedRows = async (store: Store, gaps: readonly KeyRange[]): Promise<void> => {
   const headKey = commitKey((await withSnapshot(store, readHead)).sequence);
   const isOutdated = (key: Uint8Array): boolean => key[0] !== SPACES.entry.byte && !sameBytes(key, headKey);
-  for (const range of [...gaps, SPACES.purge])
+  // Without the quiet rows, a reader of the feed may see an entry once more, but misses no change.
+  for (const range of [...gaps, SPACES.purge, SPACES.quiet])
     for await (const rows of freshPagesIn(store, range))
       await store.commit({ operations: removalsOfRows(rows.filter(({ key }) => isOutdated(key))) });
   await withSnapshot(store, async (snapshot) => {
