@@ -73,7 +73,7 @@ test("a live query has the entries and cursors of the equivalent query, and its 
           const check = async () =>
             expect([contentOf(shown), await neighboursOf(cursors)]).toEqual([contentOf(found), expected]);
           await vi.waitFor(check, { interval: 1 });
-          expect(new Set(followed.values())).toEqual(new Set(shown));
+          expect(new Set(contentOf([...followed.values()]))).toEqual(new Set(contentOf(shown)));
         };
         await expectShown();
         for (const batch of batches) {

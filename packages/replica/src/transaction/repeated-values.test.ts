@@ -258,7 +258,7 @@ describe("a repeated element of a unique set", () => {
     await a.replica.modify(uuid, { mails: { add: ["early 1", "early 2", "late", "new"] } });
     await heal(nodes);
     expect((await a.replica.get(uuid))?.attributes).toEqual({ mails: ["early 1", "early 2"] });
-    expect((await a.replica.get(other))?.attributes.mails).toEqual(["new", "late"].sort());
+    expect((await a.replica.get(other))?.attributes.mails).toEqual(["new", "late"]);
   });
 
   it.each<readonly [string, (a: Replica, b: Replica, uuid: Uuid) => Promise<unknown>]>([

@@ -2,7 +2,7 @@ import { asConflict, randomUuid, type Uuid, uuidToBytes } from "@concordat/crdt"
 import { DEFAULT_LIMITS, decodeEntry, encodeEntry } from "@concordat/protocol";
 import { faultyStorage, memoryStorage, type Operation, type Row } from "@concordat/storage";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { entryKey, feedKey, metaKey, numberBytes, writeNumber } from "../../database/key-space.js";
+import { entryKey, feedKey, metaKey, numberBytes, numberOfKey, quietKey, writeNumber } from "../../database/key-space.js";
 import { NOT_IN_FEED, ruvRowBytes, ruvRowOf, storedEntryOf } from "../../database/rows.js";
 import { openReplica } from "../../index.js";
 import {
@@ -81,6 +81,12 @@ const found: readonly (readonly [name: string, problem: RegExp, damage: Damage])
     /feed row of entry \S+ is missing/,
     ({ f }) => [{ ...pick(f), value: pick(f, 1).value }],
   ],
+  [
+    "a quiet row without the entry's last change",
+    /does not lead to the last change/,
+    ({ f }) => [{ key: quietKey(numberOfKey(pick(f, -1).key)), value: numberBytes(1) }],
+  ],
+  ["a quiet row that is left over", /keep an entry at a feed number/, ({ f }) => [{ ...pick(f), key: quietKey(1) }]],
   ["a malformed feed row", /Malformed feed row/, ({ f }) => [{ ...pick(f), value: new Uint8Array(3) }]],
   [
     "two feed rows for one entry",
