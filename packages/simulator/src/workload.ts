@@ -26,8 +26,9 @@ export interface WorkloadContext {
 }
 
 /**
- * Makes one write on one node. Throwing a `ReplicaError` other than `database_corrupt` means that no write was
- * possible. Any other error is a violation, unless a simulated disk fault caused it.
+ * Makes one write on one node. A `ReplicaError` that depends on the state of the node, such as `unique_violation`, means
+ * that no write was possible. Any other error, such as `invalid_argument`, is a violation, unless a simulated disk fault
+ * caused it.
  */
 export type Workload = (context: WorkloadContext) => Promise<void>;
 
@@ -123,6 +124,28 @@ export const drawChanges = (random: SeededRandom, turn: number): AttributeChange
   }
 };
 
-/** Returns whether an error from a workload is expected, such as a rejected write. */
+/** The rejections that a correct application meets, because of concurrent writes or because its node is stopping. */
+const EXPECTED_CODES: ReadonlySet<ReplicaError["code"]> = new Set([
+  "area_not_writable",
+  "closed",
+  "conflict_not_found",
+  "database_replaced",
+  "entry_deleted",
+  "entry_exists",
+  "entry_invalid",
+  "entry_not_found",
+  "entry_too_large",
+  "read_only",
+  "transaction_not_found",
+  "unique_violation",
+  "version_mismatch",
+] as const);
+
+/**
+ * Returns whether an error from a workload is an expected rejection. A mistaken call is not, because the run would then
+ * pass without the writes that it is meant to check.
+ */
 export const isNothingToDo = (error: unknown): boolean =>
-  error instanceof ReplicaError && error.code !== "database_corrupt";
+  error instanceof ReplicaError &&
+  // The workloads try to move children and entries with fixed areas on purpose.
+  (EXPECTED_CODES.has(error.code) || (error.code === "invalid_change" && /\bthe area\b/.test(error.message)));

@@ -128,6 +128,17 @@ describe("a repeated value", () => {
     expect((await replica.get(uuid))?.attributes).toEqual({ price: 480, tags: ["x"] });
   });
 
+  it("is not assumed if one transaction has deleted the entry and created it with the same value", async () => {
+    const [{ replica }, , uuid] = await pairWith({ name: "ann" }, { history: true });
+    await replica.transact(async (transaction) => {
+      await transaction.delete(uuid);
+      await transaction.create({ name: "ann" }, { uuid, again: true });
+    });
+    const at = await replica.announce();
+    await replica.modify(uuid, { price: 1 });
+    expect((await replica.get(uuid, { at }))?.attributes).toEqual({ name: "ann" });
+  });
+
   it.each(OPPOSITES)("is no change for readers on either node: %s", async (_, start, __, repeat) => {
     const [a, b, uuid] = await pairWith({ name: "ann", ...start });
     const readers = nodes.map(({ replica }) => ({

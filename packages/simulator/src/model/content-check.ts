@@ -1,5 +1,5 @@
 import type { ChangeId, Ruv, Value } from "@concordat/crdt";
-import type { Entry } from "@concordat/replica";
+import type { Conflict, Entry } from "@concordat/replica";
 import type { AttributeHistory, Claimed } from "./attribute-history.js";
 import { entryExemption, mayRepeatWrites } from "./entry-exemption.js";
 import { whyNotShown } from "./expected-content.js";
@@ -15,6 +15,7 @@ import {
   type RecordedChange,
 } from "./history.js";
 import { traceOf } from "./traces.js";
+import { valueName } from "./value-name.js";
 import { whyNotWritten } from "./written-values.js";
 
 /** The recorded history of one UUID, and the changes that the replica has. */
@@ -24,7 +25,9 @@ interface Expected {
   /** The creation that the replica returns, which is the earliest live one. */
   readonly first: ChangeId | undefined;
   readonly history: History;
-  readonly claimed: Omit<Claimed, "exempt" | "haveSameTrace">;
+  readonly claimed: Omit<Claimed, "exempt" | "haveSameTrace" | "isListed">;
+  /** The conflicts that the replica lists for any entry. */
+  readonly conflicts: readonly Conflict[];
 }
 
 /**
@@ -36,7 +39,7 @@ interface Expected {
 export const contentProblem = (
   uuid: string,
   entry: Entry | undefined,
-  ruv: Ruv,
+  { conflicts, ruv }: { readonly conflicts: readonly Conflict[]; readonly ruv: Ruv },
   history: History,
 ): string | undefined => {
   const claimed: Expected["claimed"] = {
@@ -51,6 +54,7 @@ export const contentProblem = (
     first: entry?.restoredAt ?? entry?.createdAt,
     history,
     claimed,
+    conflicts,
   };
   const why = entry ? whyNotLive(entry, expected) : whyNotMissing(expected);
   return why && `entry ${uuid} ${why}`;
@@ -65,7 +69,7 @@ export const inventedValueProblem = (entry: Entry, history: History): string | u
     hasRestamped: never,
     isPurged: never,
   };
-  const expected = { uuid, creations: history.creationsOf(uuid), first: undefined, history, claimed };
+  const expected = { uuid, creations: history.creationsOf(uuid), first: undefined, history, claimed, conflicts: [] };
   const why = whyNotAttributes(entry, expected, true);
   return why && `entry ${uuid} ${why}`;
 };
@@ -124,6 +128,7 @@ const whyNotAttribute = (
   const claimed: Claimed = {
     ...expected.claimed,
     haveSameTrace: (type, one, other) => traceOf(uuid, name, type, one) === traceOf(uuid, name, type, other),
+    isListed: (part) => expected.conflicts.some((one) => one.uuid === uuid && concerns(one, name, part)),
     exempt: (exemption) => exemptions.grant(exemption, `${uuid} ${name}`),
   };
   // An entry that no writer has created is a copy of some other entry.
@@ -147,6 +152,14 @@ const whyNotAttribute = (
   const dependsOnHealing = kindsWritten(operations).has("counter") ? isForked : creations.length > 1;
   return why && dependsOnHealing && mayRepeat() ? whyNotWritten(shown, operations, claimed, mayRepeat) : why;
 };
+
+/** Returns whether a conflict lists a value that has lost in a register, or in the set element or map key `part`. */
+const concerns = ({ attribute, key, kind, losers }: Conflict, name: string, part: Value | undefined): boolean =>
+  kind === "overwrite" &&
+  attribute === name &&
+  losers.some(
+    ({ value }) => value !== undefined && (part === undefined || valueName(key ?? value) === valueName(part)),
+  );
 
 /**
  * Checks that `modifiedAt` is no earlier than any write that the replica must have, even if the write was a removal.

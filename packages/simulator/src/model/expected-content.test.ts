@@ -23,6 +23,7 @@ const claimed: Claimed = {
   hasRestamped: () => false,
   isPurged: () => false,
   haveSameTrace: () => false,
+  isListed: () => false,
   exempt: () => true,
 };
 const purged = { ...claimed, isPurged: () => true };
@@ -59,6 +60,17 @@ test("a purged removal hides the earlier writes that its writer had not seen", (
   expect(whyNot("b", writes)).toContain("the newest write was");
   expect(whyNot("a", writes, purged)).toContain("the newest write was");
   expect(whyNot(undefined, writes, purged)).toBeUndefined();
+});
+
+test("an element that has the trace of a purged removal may be missing only if it is listed", () => {
+  const writes = [
+    at(1, { kind: "set", present: ["a"], absent: [] }),
+    at(2, { kind: "set", present: [], absent: ["b"] }),
+  ];
+  const colliding = { ...purged, haveSameTrace: () => true };
+  expect(whyNot(undefined, writes, { ...colliding, isListed: (part) => part === "a" })).toBeUndefined();
+  expect(whyNot(undefined, writes, colliding)).toContain("the newest write was");
+  expect(whyNot(undefined, writes, { ...purged, isListed: () => true })).toContain("the newest write was");
 });
 
 test("a write with a corrected timestamp replaces the values that its writer had seen", () => {

@@ -103,7 +103,7 @@ const whyNotElements: Check = (shown, creations, claimed) => {
         : [];
     const collides = (effect: Effect): boolean =>
       effect.kind === "set" && effect.absent.some((one) => !isMeant(one) && claimed.haveSameTrace("set", one, meant));
-    const why = whyNotField(elements.find(isMeant), creations, claimed, valuesOf, collides);
+    const why = whyNotField(elements.find(isMeant), creations, claimed, valuesOf, { name: meant, collides });
     if (why) return `element ${name} ${why}`;
   }
   return undefined;
@@ -124,7 +124,7 @@ const whyNotKeys: Check = (shown, creations, claimed) => {
     };
     const collides = (effect: Effect): boolean =>
       effect.kind === "map" && effect.removed.some((one) => one !== key && claimed.haveSameTrace("map", one, key));
-    const why = whyNotField(values.get(key), creations, claimed, valuesOf, collides);
+    const why = whyNotField(values.get(key), creations, claimed, valuesOf, { name: key, collides });
     if (why) return `key ${key} ${why}`;
   }
   return undefined;

@@ -1,5 +1,5 @@
 import type { Ruv } from "@concordat/crdt";
-import type { Entry } from "@concordat/replica";
+import type { Conflict, Entry } from "@concordat/replica";
 import { contentProblem, inventedValueProblem } from "../model/content-check.js";
 import { isProduct } from "../model/product-ledger.js";
 import { areaOfLabel } from "../model/site-ledger.js";
@@ -7,9 +7,10 @@ import type { Checker } from "../violation.js";
 import { isHiddenByFork } from "./known-gap.js";
 import type { World } from "./world.js";
 
-/** The entries that a node returns, and its version vector from before the read. */
+/** The entries and the conflicts that a node returns, and its version vector from before the read. */
 export interface VisibleContent {
   readonly entries: readonly Entry[];
+  readonly conflicts: readonly Conflict[];
   readonly ruv: Ruv;
 }
 
@@ -19,14 +20,15 @@ export interface ContentProblem {
 }
 
 /** Describes the first entry that contradicts the recorded history. This check is valid at any time during a run. */
-export const recordedContentProblem = (world: World, { entries, ruv }: VisibleContent): string | undefined => {
+export const recordedContentProblem = (world: World, content: VisibleContent): string | undefined => {
+  const { entries } = content;
   const live = new Map<string, Entry>(entries.map((entry) => [entry.uuid, entry]));
   const duplicate = entries.find((entry) => live.get(entry.uuid) !== entry);
   if (duplicate) return `two live entries have the UUID ${duplicate.uuid}`;
   const recorded = [...world.history.creations.values()].map(({ creation }) => creation.uuid);
   for (const uuid of new Set([...live.keys(), ...recorded])) {
     const entry = live.get(uuid);
-    const problem = isProduct(uuid) ? undefined : contentProblem(uuid, entry, ruv, world.history);
+    const problem = isProduct(uuid) ? undefined : contentProblem(uuid, entry, content, world.history);
     if (problem === undefined) continue;
     const remaining = isHiddenByFork(world, uuid) ? entry && inventedValueProblem(entry, world.history) : problem;
     if (remaining) return remaining;

@@ -2,7 +2,7 @@ import type { Value } from "@concordat/crdt";
 import { type Entry, mergeKindOf, type Schema } from "@concordat/replica";
 import { valueName } from "../model/value-name.js";
 import { finalContentProblem } from "./content-problems.js";
-import { entriesOf, members, replicaOf } from "./members.js";
+import { conflictsOf, entriesOf, members, replicaOf } from "./members.js";
 import type { World } from "./world.js";
 
 /** For each type of corruption, how often it was tried, and how often the checker accepted the wrong result. */
@@ -19,10 +19,12 @@ export const measureCorruptions = async (world: World): Promise<CorruptionCounts
   const counts: CorruptionCounts = {};
   const replica = replicaOf(members(world)[0] ?? world.node(0));
   const entries = await world.until(entriesOf(replica), "reading the entries to corrupt");
+  const conflicts = await world.until(conflictsOf(replica), "reading the conflicts");
   for (const [index, entry] of entries.entries()) {
     for (const [type, corrupted] of corruptionsOf(world, entry, replica.schema)) {
       const content = {
         entries: corrupted ? entries.with(index, corrupted) : entries.toSpliced(index, 1),
+        conflicts,
         ruv: replica.ruv(),
       };
       const problem = world.history.exemptions.uncounted(() => finalContentProblem(world, content));

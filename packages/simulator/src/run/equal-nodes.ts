@@ -6,7 +6,7 @@ import { isPurging } from "../schedule/plan.js";
 import { Violation } from "../violation.js";
 import { DEADLINES_MS } from "./heal.js";
 import { isForkHidden, isHiddenByFork } from "./known-gap.js";
-import { entriesOf, members, replicaOf } from "./members.js";
+import { conflictsOf, entriesOf, members, replicaOf } from "./members.js";
 import { lastingState } from "./removals-left.js";
 import { SETTINGS } from "./settings.js";
 import { stateDifferences } from "./state-difference.js";
@@ -88,6 +88,8 @@ const schemaVersionOf = (replica: Replica): string => {
 interface View {
   readonly entries: readonly Entry[];
   readonly conflicts: readonly Conflict[];
+  /** The UUIDs of the deleted entries that the node has not purged yet. */
+  readonly deleted: ReadonlySet<unknown>;
 }
 
 const differenceInViews = async (world: World): Promise<string | undefined> => {
@@ -99,7 +101,12 @@ const differenceInViews = async (world: World): Promise<string | undefined> => {
     const conflicts = await world.until(conflictsOf(replica), `reading the conflicts of node ${node.index}`);
     const [problem] = constraintProblems(entries, node.schema);
     if (problem) world.fail("same-views", `node ${node.index}: ${problem}`);
-    const view = { entries, conflicts };
+    const tombstones = storedRecords(node.disk).filter(({ state }) => state.kind === "tombstone");
+    const view = {
+      entries,
+      conflicts,
+      deleted: new Set(tombstones.map(({ state }) => state.conflictOf ?? state.uuid)),
+    };
     const first = firstByVersion.get(node.kinds) ?? view;
     firstByVersion.set(node.kinds, first);
     const [actual, expected] = [comparableText(world, view, first), comparableText(world, first, view)];
@@ -130,28 +137,26 @@ const comparableText = (world: World, view: View, other: View): string => {
     const differsInRemovals = hasLosingRemoval && left.has(uuid) && removalsIn(view, id) !== removalsIn(other, id);
     return differsInRemovals && world.exempt("removal-conflict", id);
   };
+  // A conflict describes its deleted target, and offers to restore it, only until the target is purged or erased.
+  const knowsOtherTarget = ({ id, kind, losers, target }: Conflict): boolean =>
+    kind === "reference" &&
+    (view.deleted.has(losers[0]?.value) !== other.deleted.has(losers[0]?.value) ||
+      !target !== !other.conflicts.find((one) => one.id === id)?.target);
   return JSON.stringify({
     entries: view.entries.filter(({ uuid }) => !forked.has(uuid)).map(comparable),
-    conflicts: view.conflicts.filter((one) => !isExempt(one)).map(withoutTarget),
+    conflicts: view.conflicts
+      .filter((one) => !isExempt(one))
+      .map((one) => withoutTarget(knowsOtherTarget(one) ? withoutRemedy(one) : one)),
   });
 };
 
-/** A conflict includes its deleted target, describes it and offers to restore it only until the target is purged. */
-const withoutTarget = ({ target: _, ...conflict }: Conflict): Conflict =>
-  conflict.kind === "reference"
-    ? { ...conflict, message: "", resolutions: conflict.resolutions.filter((action) => action !== "bring-back") }
-    : conflict;
+const withoutTarget = ({ target: _, ...conflict }: Conflict): Conflict => conflict;
 
-const conflictsOf = async (replica: Replica): Promise<Conflict[]> => {
-  const all: Conflict[] = [];
-  let after: string | undefined;
-  do {
-    const page = await replica.conflicts(after === undefined ? { limit: 1_000 } : { limit: 1_000, after });
-    all.push(...page.conflicts);
-    after = page.next;
-  } while (after !== undefined);
-  return all;
-};
+const withoutRemedy = (conflict: Conflict): Conflict => ({
+  ...conflict,
+  message: "",
+  resolutions: conflict.resolutions.filter((action) => action !== "bring-back"),
+});
 
 const firstDifference = (left: string, right: string): string => {
   let at = 0;

@@ -1,4 +1,4 @@
-import type { Entry, Replica } from "@concordat/replica";
+import type { Conflict, Entry, Replica } from "@concordat/replica";
 import { isProduct } from "../model/product-ledger.js";
 import type { SimulatedNode } from "../node/simulated-node.js";
 import { Violation } from "../violation.js";
@@ -17,6 +17,17 @@ export const entriesOf = async (replica: Replica): Promise<Entry[]> => {
   const entries: Entry[] = [];
   for await (const entry of replica.entries()) entries.push(entry);
   return entries;
+};
+
+export const conflictsOf = async (replica: Replica): Promise<Conflict[]> => {
+  const all: Conflict[] = [];
+  let after: string | undefined;
+  do {
+    const page = await replica.conflicts(after === undefined ? { limit: 1_000 } : { limit: 1_000, after });
+    all.push(...page.conflicts);
+    after = page.next;
+  } while (after !== undefined);
+  return all;
 };
 
 /** Returns the entries that the workload and the simulated operators may write: all entries except the products. */

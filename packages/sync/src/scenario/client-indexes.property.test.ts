@@ -121,8 +121,9 @@ const scannerOf = async (tasks: Reads, uuids: readonly Uuid[]): Promise<Reads> =
   return new KindReader(kinds.byName.get("task") as EntryKind, source);
 };
 
+/** A live query keeps the former `version` after a write that has changed no value. */
 const summaryOf = ({ entries, next, previous }: Awaited<ReturnType<Reads["query"]>>) => ({
-  entries: entries.map(({ uuid, version }) => uuid + version),
+  entries: entries.map(({ attributes, uuid }) => ({ uuid, attributes })),
   next,
   previous,
 });

@@ -102,8 +102,9 @@ describe("reads", () => {
 describe("writes", () => {
   test("a write that passes complete attribute values is merged with other users' concurrent changes", async () => {
     const { node, server, id, db, task } = await withTask();
-    const form = { ...(await attributesOf(db, id)), votes: 12, tags: ["c"], notes: { a: 2, b: 1 }, due: new Date(5) };
-    await task.modify(id, form);
+    const seen = await attributesOf(db, id);
+    const form = { ...seen, votes: 12, tags: ["c"], notes: { a: 2, b: 1 }, due: new Date(5) };
+    await task.modify(id, form, { seen });
     await server.task.modify(id, {
       title: "y",
       status: "done",
@@ -114,6 +115,16 @@ describe("writes", () => {
     await db.sync();
     const merged = { ...form, title: "y", status: "done", votes: 17, tags: ["c", "d"], notes: { a: 2, b: 3 } };
     for (const one of [db, node.db]) expect(await attributesOf(one, id)).toEqual(merged);
+  });
+
+  test("a form without seen is rejected after a concurrent edit, with advice to pass seen", async () => {
+    const { server, id, db, task } = await withTask();
+    await task.modify(id, { ...(await attributesOf(db, id)), due: new Date(5) });
+    await server.task.modify(id, { title: "y" });
+    await db.sync();
+    expect(db.status().rejected).toMatchObject([
+      { code: "version_mismatch", message: expect.stringContaining("seen") },
+    ]);
   });
 
   test("writes that are not awaited apply in order", async () => {

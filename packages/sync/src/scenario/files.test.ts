@@ -252,7 +252,9 @@ test("mistaken calls write nothing, and a form may save an unchanged descriptor"
     "invalid_change",
   ]);
   await comment.putFile(id, "photo", jpeg("x"));
-  await comment.modify(id, { ...(await comment.get(id))?.attributes });
+  const seen = (await comment.get(id))?.attributes;
+  await comment.modify(id, { photo: seen?.photo });
+  await comment.modify(id, { ...seen }, { seen });
   expect(db.status().unsent).toBe(1);
 });
 

@@ -142,11 +142,12 @@ describe("confirmed writes keep their order without a finding", () => {
     expect([await read(), reports()]).toEqual([["void", ["void"], {}, 11], []]);
   });
 
-  test("if a later form has only stored the default", async () => {
+  test("if a later form has left the default unedited", async () => {
     const { ann, bob, id, restore, write, resend, read, reports } = await setUp();
     await bob.db.sync();
     await write(ann, { status: "done" });
-    await bob.db.kinds.task.modify(id, { status: "open", title: "Edited offline" });
+    const seen = (await bob.db.kinds.task.get(id))?.attributes;
+    await bob.db.kinds.task.modify(id, { status: "open", title: "Edited offline" }, { seen });
     await bob.db.sync();
     const before = await read();
     await restore();

@@ -108,7 +108,7 @@ export const timelineOf = <C extends LoggedChange>(
         type,
         part,
         current: versions[0]?.value,
-        values: withoutRepeats(values, written),
+        values: withoutRepeats(values, written, creations),
         writes: written,
       });
     }
@@ -133,11 +133,17 @@ export const storedDefaultOf = <C extends LoggedChange>(
 const withoutRepeats = <C extends LoggedChange>(
   values: KnownValue<C>[],
   writes: readonly Write<C, FieldChange>[],
+  creations: EntryLog["creations"],
 ): KnownValue<C>[] => {
   // A repeated removal has no row in its record.
   const edits = new Set(writes.filter(({ row }) => !sameValue(row.before, row.after)).map(({ change }) => change));
   const isRepeat = (change: C): boolean =>
-    change.action === "changed" && !edits.has(change) && !isRevert(change) && !change.record.resolvesConflict;
+    change.action === "changed" &&
+    !edits.has(change) &&
+    !isRevert(change) &&
+    !change.record.resolvesConflict &&
+    // A transaction that deletes an entry and creates it again is recorded as a change too.
+    !creations.some(({ createdAt }) => createdAt.ts === microsOf(change));
   return values.filter(
     ({ change, value }, at) => !(change && isRepeat(change) && sameValue(value, values[at + 1]?.value)),
   );

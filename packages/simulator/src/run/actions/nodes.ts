@@ -10,6 +10,7 @@ import { isNothingToDo, NEXT_SCHEMA } from "../../workload.js";
 import { recordedContentProblem } from "../content-problems.js";
 import { restartAfterDiskError } from "../disk-failures.js";
 import { expectStates } from "../expect-states.js";
+import { conflictsOf, entriesOf } from "../members.js";
 import { refreshNode } from "../replace-content.js";
 import type { World } from "../world.js";
 
@@ -101,9 +102,13 @@ export const compare = (world: World, node: SimulatedNode): boolean =>
   watched(world, node, "compare", async ({ replica }) => {
     if (replica === undefined) return;
     const ruv = replica.ruv();
-    const entries = [];
-    for await (const entry of replica.entries()) entries.push(entry);
-    const problem = recordedContentProblem(world, { entries, ruv });
+    // A conflict can begin or end while the entries are read.
+    const [earlier, entries, later] = [
+      await conflictsOf(replica),
+      await entriesOf(replica),
+      await conflictsOf(replica),
+    ];
+    const problem = recordedContentProblem(world, { entries, conflicts: [...earlier, ...later], ruv });
     if (problem) world.violate("content", `node ${node.index}: ${problem}`);
     expectStates(world, node);
   });
