@@ -40,6 +40,7 @@ it("the minimal peer passes all applicable conformance requirements, and the tes
     "consumer.progress",
     "consumer.ahead",
     "follow.changed",
+    "mirror.withholds",
     "incremental.refresh-required",
     "follow.at-once",
     "follow.waits",

@@ -1,5 +1,6 @@
 import valueVectors from "@concordat/protocol/vectors/values.json" with { type: "json" };
-import { bytesToHex, hexToBytes } from "@noble/hashes/utils.js";
+import { sha1 } from "@noble/hashes/legacy.js";
+import { bytesToHex, concatBytes, hexToBytes, utf8ToBytes } from "@noble/hashes/utils.js";
 import { derivedUuid } from "../derived-uuid.js";
 import {
   type ChangeText,
@@ -14,7 +15,7 @@ import { Encoded, encoded, type Item } from "../message-pack.js";
 import { type Requirement, requirementsOf } from "../requirement.js";
 import type { Stream } from "../stream.js";
 import type { Trial } from "../trial.js";
-import { NotTested } from "../violation.js";
+import { NotTested, violation } from "../violation.js";
 import { Creations, Mirror } from "./mirror.js";
 
 const stream = requirementsOf("both", "7.3 The stream");
@@ -87,6 +88,25 @@ export const mirrorRequirements: readonly Requirement[] = [
   mirrors("mirror.traces", "supplies the traces and markers of purged removals in incremental pulls", ({ a, b }) => [
     [element(a(0), "x"), traced(b(1), 7), traced(a(2), 200), traced(b(3), 7)],
   ]),
+  stream("mirror.withholds", "withholds a late set element only if that element matches a trace", async (trial) => {
+    await findStart(trial);
+    const [writers, uuid] = [createWriters(trial), trial.runner.madeUuid()];
+    const { a, b, late } = writers;
+    const other = KEYS.find((name) => traceOf(uuid, name) !== traceOf(uuid, "late")) as string;
+    const history = [element(a(0), "x"), traced(b(1), traceOf(uuid, "late")), element(late(2), other)];
+    for (const [batch, part] of [...history, element(late(3), "late")].entries())
+      await supplyBatch(trial, writers, batch, [completeRecord(uuid, writers, part)]);
+    const stored = [...(await trial.refreshed()).records.values()].find((record) => record.uuid === uuid);
+    const [kept, withheld] = [other, "late"].map((name) =>
+      stored?.attributes.mirrored?.set?.find((one) => one.element === bytesToHex(encoded(name))),
+    );
+    if (!kept?.present || kept.change !== late(2)) violation("a late element that matches no trace was changed");
+    if (withheld?.present && withheld.change === late(3))
+      throw new NotTested("the peer leaves the withholding of late elements to its partners");
+    if (!withheld || withheld.present || !serverOf(withheld.change).endsWith("1a7e1a7e1a7e"))
+      violation("a late element was not removed under a server UUID that ends in 1a7e1a7e1a7e");
+    else if (timeOf(withheld.change) <= timeOf(b(1))) violation("the removal of a late element is not after its trace");
+  }),
   mirrors(
     "mirror.deletions",
     "supplies deletions, and later changes to tombstones, in incremental pulls",
@@ -233,6 +253,9 @@ const element = (change: ChangeText, value: Item, present = true): PartialRecord
   attribute({ set: [{ change, present, element: bytesToHex(encoded(value)) }] });
 
 const TRACES = "x.concordat/traces";
+
+const traceOf = (uuid: string, value: Item): number =>
+  sha1(concatBytes(hexToBytes(uuid.replaceAll("-", "")), utf8ToBytes("mirrored\0"), encoded(value)))[0] as number;
 
 /** Returns what a purge leaves of a set element whose trace is `byte`. */
 const traced = (change: ChangeText, byte: number): PartialRecord => ({

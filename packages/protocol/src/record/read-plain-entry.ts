@@ -8,6 +8,7 @@ import {
   uuidFromBytes,
   type Value,
 } from "@concordat/crdt";
+import { writtenBytes } from "../messagepack/byte-writer.js";
 import { itemEnd } from "../messagepack/item-end.js";
 import { malformed } from "../messagepack/malformed.js";
 import { takeValue } from "../messagepack/read-value.js";
@@ -19,7 +20,9 @@ import { takeAttribute } from "./decode-entry.js";
 import { ENTRY_UUID_OFFSET } from "./entry-record.js";
 import { PlainRecord } from "./plain-record.js";
 import type { AttributeName } from "./recurring-attributes.js";
-import { takeRemovalStamp } from "./removal-stamp.js";
+import { takeBytes, takeRemovalStamp } from "./removal-stamp.js";
+
+const TRACES_NAME = writtenBytes((writer) => writer.text(TRACES)).slice();
 
 /** An entry in the common form: it is live, has no UUID conflict, and has only registers with a single value. */
 export interface PlainEntry {
@@ -103,11 +106,12 @@ export const readPlainEntryTo = (
     if (name === undefined || !entry.hasValue) {
       if (sink.removalStamp === undefined) return false;
       if (name) entry.end();
+      // Readers never see the traces. Their name usually sorts last, and finding their end then costs nothing.
+      else if (left === 1 && sink.state && takeBytes(reader, TRACES_NAME)) reader.at = end;
       else if (!readRemovalStampTo(sink, servers, reader)) {
         if (sink.state === undefined) return false;
         const other = entry.otherName();
-        // Readers never see the traces. Their name usually sorts last, and finding their end then costs nothing.
-        if (other === TRACES) reader.at = left === 1 ? end : itemEnd(bytes, reader.at, end);
+        if (other === TRACES) reader.at = itemEnd(bytes, reader.at, end);
         else sink.state(other, takeAttribute(reader, servers));
       }
       continue;

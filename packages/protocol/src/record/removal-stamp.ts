@@ -46,7 +46,8 @@ const takeRemovals = (reader: WireReader, changes: IndexedChange[]): boolean => 
   return true;
 };
 
-const takeBytes = (reader: WireReader, expected: Uint8Array): boolean => {
+/** Advances the reader if `expected` comes next, and returns whether it does. */
+export const takeBytes = (reader: WireReader, expected: Uint8Array): boolean => {
   const { at, bytes } = reader;
   for (let index = 0; index < expected.length; index += 1) if (bytes[at + index] !== expected[index]) return false;
   reader.at += expected.length;
