@@ -122,6 +122,7 @@ describe.each(["an application", "a daemon"])("on %s", (host) => {
     const { patch, read } = await open({ cents: 7, colour: "red", sizes: { a: 1, b: 2 } });
     expect((await patch({ cents: null, colour: null, sizes: { a: null }, unknown: null })).status).toBe(200);
     expect(await read()).toEqual({ price: 480, sizes: { b: 2 } });
+    expect((await patch({ unknown: 1 })).status).toBe(422);
   });
 
   test("the configured area attribute is never undeclared", async () => {

@@ -7,7 +7,7 @@ const open = async () => {
   /** Returns the status, and whether the request has stored anything. */
   const write = async (method: string, route: string, body: object): Promise<[number, boolean]> => {
     const before = replica.token();
-    const headers = method === "PATCH" ? { "content-type": "application/merge-patch+json" } : {};
+    const headers = method === "PATCH" ? { "Content-Type": "application/merge-patch+json" } : {};
     const { status } = await send(method, `/v1/entries/${uuid}${route}`, body, headers);
     return [status, replica.token() !== before];
   };
