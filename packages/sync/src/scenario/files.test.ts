@@ -258,6 +258,24 @@ test("mistaken calls write nothing, and a form may save an unchanged descriptor"
   expect(db.status().unsent).toBe(1);
 });
 
+test.each(["x", undefined])(
+  "a repeated write of the file %s wins over an earlier write on another node",
+  async (text) => {
+    const { comment, commentsOf, db, id, node, onNode, world } = await photoWorld();
+    const write = () => (text ? comment.putFile(id, "photo", jpeg(text)) : comment.deleteFile(id, "photo"));
+    if (text) await write();
+    await db.sync();
+    const other = await world.addNode();
+    await world.pull(node, other);
+    await commentsOf(other).modify(id, { photo: storedFile("earlier") });
+    world.nowMs += 1_000;
+    await write();
+    await db.sync();
+    await world.pull(node, other);
+    expect(await onNode()).toBe(text);
+  },
+);
+
 test("a first sync of 100 photos transfers under 50 KB, and a search finds only their names", async () => {
   const { addDevice, comments, task } = await photoWorld();
   for (let at = 0; at < 100; at += 1) await comments.create({ task, photo: storedFile(`${at}`.repeat(2_000)) });
