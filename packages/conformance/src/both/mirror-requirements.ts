@@ -5,6 +5,7 @@ import { derivedUuid } from "../derived-uuid.js";
 import {
   type ChangeText,
   type DescribedRecord,
+  type Part,
   recordOf,
   serverOf,
   timeOf,
@@ -97,8 +98,9 @@ export const mirrorRequirements: readonly Requirement[] = [
     for (const [batch, part] of [...history, element(late(3), "late")].entries())
       await supplyBatch(trial, writers, batch, [completeRecord(uuid, writers, part)]);
     const stored = [...(await trial.refreshed()).records.values()].find((record) => record.uuid === uuid);
+    const elements = (stored?.attributes.mirrored?.set ?? []) as readonly Part[];
     const [kept, withheld] = [other, "late"].map((name) =>
-      stored?.attributes.mirrored?.set?.find((one) => one.element === bytesToHex(encoded(name))),
+      elements.find((one) => one.element === bytesToHex(encoded(name))),
     );
     if (!kept?.present || kept.change !== late(2)) violation("a late element that matches no trace was changed");
     if (withheld?.present && withheld.change === late(3))
@@ -158,7 +160,9 @@ export const mirrorRequirements: readonly Requirement[] = [
   ),
 ];
 
-/** Defines a requirement that supplies histories in batches, and compares a refresh and two mirrors after each batch. */
+/**
+ * Defines a requirement that supplies histories in batches, and compares a refresh and two mirrors after each batch.
+ */
 function mirrors(id: string, sentence: string, describe: (writers: Writers) => readonly History[]): Requirement {
   return stream(id, sentence, async (trial) => {
     const { rows, end } = await findStart(trial);
