@@ -19,9 +19,12 @@ import { encodeValue, readValue } from "@concordat/protocol";
 import { noteRows } from "./note-rows.js";
 
 /*
- * A write that repeats the visible value of a register or a map key must win over concurrent writes, but must not resolve
- * a conflict. The register cannot keep the losers, because a write always supersedes the earlier writes of its own server.
- * The `LOSERS` note keeps them instead, until a write changes the value or resolves the conflict.
+ * A write that repeats the visible value of a register or a map key must win over concurrent writes, but must not
+ * resolve a conflict. The register cannot keep the losers, because a write always supersedes the earlier writes of its
+ * own server. The `LOSERS` note keeps them instead, until a write changes the value or resolves the conflict.
+ *
+ * The note can also hold the visible value itself. That value is then a loser as soon as a concurrent write replaces
+ * it.
  */
 
 /** One row of a `LOSERS` note. `key` is `false` for a register, and a removal has no `value`. */

@@ -2,6 +2,8 @@ import type { Uuid } from "@concordat/crdt";
 import { rulesOf } from "../api/schema.js";
 import type { Transaction } from "../api/transaction.js";
 import { withRemovalStamp } from "../batch/removal-stamp.js";
+import { asKeptLosers, keepLosers } from "../merge-type/kept-losers.js";
+import { storableState } from "../merge-type/visible-state.js";
 import { kindOfEntry } from "../merge-type/visible-value.js";
 import { ownTransaction } from "./own-transaction.js";
 import { type AttributePart, restated } from "./restated-values.js";
@@ -34,4 +36,30 @@ export const restate = async (
     uuid,
     withRemovalStamp(entry, { ...entry, attributes: new Map(entry.attributes).set(attribute, after) }, changeId),
   );
+};
+
+/**
+ * Records that a register, or the map keys `keys`, were written again by somebody who may not change them. Such a write
+ * must not win. A write that has yet to reach this node therefore replaces the values, but lists them as a conflict.
+ * Fields without a value are skipped, and so is the area.
+ */
+export const restateAsLoser = async (
+  transaction: Transaction,
+  uuid: Uuid,
+  attribute: string,
+  keys?: readonly string[],
+): Promise<void> => {
+  const own = ownTransaction(transaction);
+  const entry = await own.stateOf(uuid);
+  const before = entry?.attributes.get(attribute);
+  if (entry?.kind !== "live" || before === undefined || attribute === own.area) return;
+  const visible = storableState(before, keys ? "map" : "register");
+  // Each row has the change ID of the visible value, so that it is older than every write that can replace that value.
+  const losers = (keys ?? [undefined]).flatMap((key) => {
+    const field = key === undefined ? visible.register : visible.map?.keys.get(key);
+    return field?.value === undefined ? [] : asKeptLosers([field], key);
+  });
+  if (losers.length === 0) return;
+  const attributes = new Map(entry.attributes).set(attribute, keepLosers(before, losers, own.changeId));
+  own.written.set(uuid, { ...entry, attributes });
 };

@@ -12,11 +12,13 @@ export interface SplitChanges {
   readonly edits: AttributeChanges;
   /** The changes to store although they keep the entry's values. */
   readonly confirmations: AttributeChanges;
+  /** The repeated registers and map keys that the user may not change, by their stored names. */
+  readonly losers: readonly { readonly stored: string; readonly keys?: readonly string[] }[];
 }
 
 /**
  * Separates the registers and map keys that a client has written although it showed those values already. Such a write
- * wins over concurrent writes, but `allows` sees no change. It is therefore dropped, unless the user could change the
+ * wins over concurrent writes, but `allows` sees no change. It may therefore win only if the user could change the
  * value and change it back. Set elements have their own check in `UnchangedFields`.
  */
 export const splitConfirmations = async (
@@ -28,6 +30,7 @@ export const splitConfirmations = async (
 ): Promise<SplitChanges> => {
   const edits: Record<string, AttributeChange> = { ...changes };
   const confirmations: Record<string, AttributeChange> = {};
+  const losers: SplitChanges["losers"][number][] = [];
   for (const [stored, given] of Object.entries(operation.changes)) {
     const attribute = kind.byStored.get(stored) as EntryAttribute;
     const { name } = attribute;
@@ -51,6 +54,7 @@ export const splitConfirmations = async (
         (hasOther && (await mayChangeTo(typeof visible === "boolean" ? !visible : undefined)))
       )
         confirmations[name] = changes[name];
+      else losers.push({ stored });
       continue;
     }
     const members = Object.entries(isRecord(now) ? now : {}) as [string, Value][];
@@ -63,8 +67,9 @@ export const splitConfirmations = async (
       (others.length < members.length &&
         (await mayChangeTo(others.length > 0 ? Object.fromEntries(others) : undefined)));
     if (isAllowed) confirmations[name] = { set: Object.fromEntries(members.filter(([key]) => named.has(key))), remove };
+    else losers.push({ stored, keys });
   }
-  return { edits, confirmations };
+  return { edits, confirmations, losers };
 };
 
 /** Returns whether `allows` would let the user change an attribute to `other`, and then back. */
