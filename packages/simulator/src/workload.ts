@@ -26,9 +26,9 @@ export interface WorkloadContext {
 }
 
 /**
- * Makes one write on one node. A `ReplicaError` that depends on the state of the node, such as `unique_violation`, means
- * that no write was possible. Any other error, such as `invalid_argument`, is a violation, unless a simulated disk fault
- * caused it.
+ * Makes one write on one node. A `ReplicaError` that depends on the state of the node, such as `unique_violation`,
+ * means that no write was possible. Any other error, such as `invalid_argument`, is a violation, unless a simulated
+ * disk fault caused it.
  */
 export type Workload = (context: WorkloadContext) => Promise<void>;
 

@@ -43,8 +43,8 @@ export const quietOperations = async (
 };
 
 /**
- * Reads one page of the feed after the number `after`, with each entry at its last real change. `end` is the last number
- * that the page covers.
+ * Reads one page of the feed after the number `after`, with each entry at its last real change. `end` is the last
+ * number that the page covers.
  */
 export const readRealChanges = async (
   snapshot: Snapshot,

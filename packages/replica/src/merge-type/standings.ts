@@ -18,9 +18,9 @@ import { noteRows } from "./note-rows.js";
 /**
  * One row of a `STANDING` note, which stores the original change ID of a rewritten value.
  *
- * The note can outlive a value, and must not defeat its erasure. A row therefore names its set elements by `prefix`, the
- * fewest bits of a hash that tell them from the other elements of the same write. A row without a prefix has the `value`
- * itself. Such a row is written only for a reference that `isAccepted`, although its target no longer exists.
+ * The note can outlive a value, and must not defeat its erasure. A row therefore names its set elements by `prefix`,
+ * the fewest bits of a hash that tell them from the other elements of the same write. A row without a prefix has the
+ * `value` itself. Such a row is written only for a reference that `isAccepted`, although its target no longer exists.
  */
 export type Standing = readonly [
   value: Value,

@@ -29,8 +29,8 @@ export interface StandingWrite {
 }
 
 /**
- * Returns whether a write to an attribute must go through `withStandings`. A value that is written again keeps its claim
- * to a unique value or a composite key, and a dangling reference that was accepted stays accepted.
+ * Returns whether a write to an attribute must go through `withStandings`. A value that is written again keeps its
+ * claim to a unique value or a composite key, and a dangling reference that was accepted stays accepted.
  */
 export const needsStandings = (
   before: AttributeState,

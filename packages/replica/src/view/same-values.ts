@@ -16,8 +16,8 @@ import { mergeInEntry, visibleValue } from "../merge-type/visible-value.js";
 import { hasLostValues, isWithheld } from "./visible-conflicts.js";
 
 /**
- * Returns whether two states of a live entry have the same values and the same losers of conflicts, so that readers need
- * not hear of the change. It stops at the first difference, and skips the attributes that both states share.
+ * Returns whether two states of a live entry have the same values and the same losers of conflicts, so that readers
+ * need not hear of the change. It stops at the first difference, and skips the attributes that both states share.
  */
 export const hasSameValues = (
   before: EntryState | undefined,

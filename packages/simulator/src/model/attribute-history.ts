@@ -25,7 +25,9 @@ export interface Claimed {
   readonly isPurged: (change: RecordedChange) => boolean;
   /** Returns whether two set elements or map keys of the attribute that is being checked have the same trace. */
   readonly haveSameTrace: (type: "set" | "map", one: Value, other: Value) => boolean;
-  /** Returns whether the replica lists a value of the attribute's register, or of the element or key `part`, as a loser. */
+  /**
+   * Returns whether the replica lists a value of the attribute's register, or of the element or key `part`, as a loser.
+   */
   readonly isListed: (part?: Value) => boolean;
   /** Counts an exemption for the attribute that is being checked. */
   readonly exempt: (name: ExemptionName) => true;

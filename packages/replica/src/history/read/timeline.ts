@@ -129,7 +129,9 @@ export const storedDefaultOf = <C extends LoggedChange>(
   return values.find(({ micros, value }) => micros === DEFAULT_MICROS && sameValue(value, current));
 };
 
-/** A write that has only repeated the value before it shares the fate of that value, and so does not block its revert. */
+/**
+ * A write that has only repeated the value before it shares the fate of that value, and so does not block its revert.
+ */
 const withoutRepeats = <C extends LoggedChange>(
   values: KnownValue<C>[],
   writes: readonly Write<C, FieldChange>[],

@@ -2,7 +2,15 @@ import { asConflict, randomUuid, type Uuid, uuidToBytes } from "@concordat/crdt"
 import { DEFAULT_LIMITS, decodeEntry, encodeEntry } from "@concordat/protocol";
 import { faultyStorage, memoryStorage, type Operation, type Row } from "@concordat/storage";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { entryKey, feedKey, metaKey, numberBytes, numberOfKey, quietKey, writeNumber } from "../../database/key-space.js";
+import {
+  entryKey,
+  feedKey,
+  metaKey,
+  numberBytes,
+  numberOfKey,
+  quietKey,
+  writeNumber,
+} from "../../database/key-space.js";
 import { NOT_IN_FEED, ruvRowBytes, ruvRowOf, storedEntryOf } from "../../database/rows.js";
 import { openReplica } from "../../index.js";
 import {
