@@ -6,8 +6,9 @@ import { acceptedOf, ownOf } from "../view/kind-view.js";
 /**
  * Removes from a write the values that a read has substituted, so that saving a form never turns them into data.
  *
- * A read substitutes a placeholder or the default for a stored value that it cannot use. A write that names only such
- * attributes is returned unchanged, because that is how an application repairs an invalid value.
+ * A read substitutes a placeholder for a required value that is missing, and a placeholder or the default for a value
+ * that it cannot use. A write that names only such attributes is returned unchanged, because that is how an application
+ * repairs an invalid value. A missing value may really be `""`, 0 or `false`, so those placeholders are always written.
  *
  * @param given the written values, by their stored names.
  * @param read returns the entry. It is called only if a written value equals a substitute.
@@ -35,8 +36,13 @@ export const isUnreadable = (entry: Entry, attribute: EntryAttribute): boolean =
   return isStored && acceptedOf(entry, attribute) === undefined;
 };
 
-const isSubstituted = (entry: Entry, attribute: EntryAttribute | undefined): boolean =>
-  attribute !== undefined && isUnreadable(entry, attribute);
+const isSubstituted = (entry: Entry, attribute: EntryAttribute | undefined): boolean => {
+  if (attribute === undefined || acceptedOf(entry, attribute) !== undefined) return false;
+  const isArtificial = attribute.default === undefined && !ORDINARY_PLACEHOLDERS.includes(attribute.absent);
+  return isArtificial || isUnreadable(entry, attribute);
+};
+
+const ORDINARY_PLACEHOLDERS: readonly unknown[] = [undefined, "", 0, false];
 
 /** Returns whether `given` is what a read returns for an attribute without a readable value. */
 const equalsAbsent = (given: AttributeChange, attribute: EntryAttribute | undefined): boolean =>

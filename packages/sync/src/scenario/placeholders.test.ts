@@ -1,5 +1,6 @@
 // An old version of an application reads a value that it cannot use, or a required value that is missing, and gets a
-// placeholder or the default. Saving the form must not store that substitute.
+// placeholder or the default. Saving the form must not store that substitute, unless it is a plausible value such as 0
+// and replaces nothing.
 
 import { defineKinds, type KindReplica, type Kinds, type Uuid } from "@concordat/replica";
 import { describe, expect, onTestFinished, test } from "vitest";
@@ -31,12 +32,12 @@ const STORED = { area: "north", code: "a", quantity: 2.5, weight: 1.5, height: 0
 type OldKind = KindReplica<typeof OLD>["kinds"]["task"];
 
 /** Creates an entry with the new schema, and returns the old version's API for it on a replica or on a client. */
-const setUp = async (side: "replica" | "client") => {
+const setUp = async (side: "replica" | "client", values: Partial<typeof STORED> = STORED) => {
   const world = new SyncWorld({ replica: { kinds: NEW, area: "area" } });
   onTestFinished(() => world.close());
   const node = await world.addNode();
   const taskOf = <All extends Kinds>() => (node.db as unknown as KindReplica<All>).kinds;
-  const id = await taskOf<typeof NEW>().task.create(STORED);
+  const id = await taskOf<typeof NEW>().task.create(values);
   world.grant("ann", ["north"], { kinds: ["task"] });
   const client = await new Device(world, "ann").openTab({ kinds: OLD });
   await client.sync();
@@ -66,6 +67,12 @@ describe.for(WRITES)("on a %s, %s", ([side, method, write]) => {
     expect(form).toMatchObject({ quantity: 0, weight: 1, sizes: [], due: new Date(0) });
     await write(old, id, { ...form, note: "urgent" });
     expect([await stored(), client.status().rejected]).toEqual([{ ...STORED, note: "urgent" }, []]);
+  });
+
+  test("stores a 0 for a missing required value together with other attributes", async () => {
+    const { form, id, old, stored } = await setUp(side, { area: "north", code: "a" });
+    await write(old, id, { ...form, note: "urgent" });
+    expect(await stored()).toMatchObject({ quantity: 0, note: "urgent" });
   });
 
   // `save` always names its key too.

@@ -115,7 +115,8 @@ test.for([
 test("a default that a form writes back neither conflicts with somebody else's value nor replaces it", async () => {
   const { db, id, node, onServer, task } = await strictServer();
   await node.db.kinds.task.modify(id, { status: "done" });
-  await task.modify(id, { ...(await task.get(id))?.attributes, title: "mine" });
+  const seen = (await task.get(id))?.attributes;
+  await task.modify(id, { ...seen, title: "mine" }, { seen });
   await db.sync();
   expect([db.status().rejected, await onServer()]).toMatchObject([[], { status: "done", title: "mine" }]);
 });
