@@ -177,17 +177,18 @@ test.for(UNDONE)("a write that undoes a lost upload is not silently replaced: %o
   expect([await onNode(), codes]).toEqual([former, [[], ["version_mismatch"]]]);
 });
 
-test("a file that is removed after its upload has failed causes no write", async () => {
-  const { node, device, db, id } = await photoWorld();
+test("a file that is removed after its upload has failed is not uploaded", async () => {
+  const { device, db, id, onNode } = await photoWorld();
   const { intercept } = device;
   device.intercept = () => Promise.reject(new TypeError("offline"));
   await db.kinds.comment.putFile(id, "photo", jpeg("blurred"));
   await expect(db.sync()).rejects.toMatchObject({ code: "offline" });
   device.intercept = intercept;
   await db.kinds.comment.deleteFile(id, "photo");
-  const token = node.db.token();
+  device.requests.length = 0;
   await db.sync();
-  expect([node.db.token(), db.status().rejected]).toEqual([token, []]);
+  expect(device.requests).not.toContain("PUT");
+  expect([await onNode(), db.status().rejected]).toEqual([undefined, []]);
 });
 
 test.for([undefined, "sharp"])("a write that replaces a lost upload survives another restore: %s", async (last) => {

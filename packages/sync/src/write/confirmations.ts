@@ -1,7 +1,8 @@
 import type { Operation } from "@concordat/client/protocol";
 import type { AttributeChange, AttributeChanges, Attributes, Entry, Value } from "@concordat/replica";
+import type { EntryOutline } from "@concordat/replica/internal";
 import { acceptedOf, type EntryAttribute, type EntryKind, isRecord } from "@concordat/replica/portable";
-import { type Assignment, checkedChange } from "./attribute-change.js";
+import { type Assignment, checkedChange, compareChange } from "./attribute-change.js";
 import { isClaimAllowed } from "./expect-allowed.js";
 import { splitFields } from "./field-changes.js";
 import type { ConditionContext } from "./preconditions.js";
@@ -25,7 +26,7 @@ export const splitConfirmations = async (
   context: ConditionContext,
   operation: Operation,
   kind: EntryKind,
-  readEntry: () => Entry,
+  before: EntryOutline,
   changes: AttributeChanges,
 ): Promise<SplitChanges> => {
   const edits: Record<string, AttributeChange> = { ...changes };
@@ -35,11 +36,13 @@ export const splitConfirmations = async (
     const attribute = kind.byStored.get(stored) as EntryAttribute;
     const { name } = attribute;
     if (!Object.hasOwn(changes, name) || given.merge === "counter" || given.merge === "set") continue;
-    const entry = readEntry();
+    const entry = before.view();
     const now = acceptedOf(entry, attribute);
     const isConfirmed = (change: Assignment): boolean => {
-      const { changesValue, repeated } = checkedChange(change, now, attribute, false);
-      return !changesValue && !repeated;
+      const found = compareChange(change, now, attribute);
+      // A page need not know the default that the node has stored.
+      if (found === "own") return change.merge === "register" && change.seen === undefined && before.hasDefault(stored);
+      return found === "seen" && !checkedChange(change, now, attribute, false).changesValue;
     };
     const keys = splitFields(given, now).flatMap(({ change, key }) => (isConfirmed(change) ? key : []));
     if (keys.length === 0) continue;
