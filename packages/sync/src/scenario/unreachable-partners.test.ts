@@ -27,6 +27,21 @@ test.for([true, false])("a resent change of a set is reported if a partner is mi
   expect(findingsOn(node)).toMatchObject(isMissing ? [{ uuid: id, attribute: "tags" }] : []);
 });
 
+test.for([
+  { area: "north", findings: 1 },
+  { area: "south", findings: 0 },
+])("an offline site that reads $area causes $findings findings for a set in north", async ({ area, findings }) => {
+  const { db, id, node, world } = await oneDevice(1);
+  await world.addNode({ site: { reads: [area], writes: [] } });
+  const restore = await node.backUp();
+  await db.sync();
+  await db.kinds.task.modify(id, { tags: { add: ["admin"] } });
+  await db.sync();
+  await restore();
+  await db.sync();
+  expect(findingsOn(node)).toHaveLength(findings);
+});
+
 test("a resent increment of a deleted entry is reported if a partner is missing", async () => {
   const { db, id, node, world } = await oneDevice(1, { sync: { deletedReferences: "accept" } });
   const [partner, restore] = [await world.addNode(), await node.backUp()];

@@ -1,5 +1,5 @@
 import type { Operation } from "@concordat/client/protocol";
-import type { Transaction } from "@concordat/replica";
+import type { PartnerStatus, Transaction } from "@concordat/replica";
 import {
   describeUnorderedWrites,
   type FieldName,
@@ -27,8 +27,8 @@ export interface OrderContext extends ApplyContext, Pick<PlanContext, "isOwnChan
   readonly resend: Resend;
   /** Starts or continues the wait for other clients, and returns whether it still lasts. */
   readonly awaitsOthers: () => boolean;
-  /** Returns whether a partner may have later writes that this node lacks. */
-  readonly mayLackWrites: () => boolean;
+  /** Returns the partners that may have writes which this node lacks. */
+  readonly findUnsynced: () => readonly PartnerStatus[];
 }
 
 export type OrderOutcome =
@@ -77,7 +77,7 @@ export const applyInOrder = async (context: OrderContext, write: UnpackedWrite):
   const unmerged = isSecond ? [...changedSetsOf(plan), ...increments] : [];
   const doubts = [
     ...skipped.flatMap((one) => (isSecond && one.corrects ? declaredOf(rights, one, one.corrects) : [])),
-    ...(unmerged.length > 0 && context.mayLackWrites() ? unmerged : []),
+    ...(await keepContested(context, unmerged)),
     ...plan.doubts,
     ...lateIncrements,
     ...context.doubts,
@@ -93,6 +93,19 @@ const changedSetsOf = ({ held, operations }: ResendPlan): Counter[] =>
     .flatMap(({ changes, uuid }) =>
       Object.entries(changes).flatMap(([attribute, { merge }]) => (merge === "set" ? { uuid, attribute } : [])),
     );
+
+/** Returns the fields that an unsynced partner may have changed since. A site has only the entries of its areas. */
+const keepContested = async (context: OrderContext, fields: readonly Counter[]): Promise<Counter[]> => {
+  const partners = fields.length > 0 ? context.findUnsynced() : [];
+  const contested: Counter[] = [];
+  for (const field of partners.length > 0 ? fields : []) {
+    const area = (await context.transaction.get(field.uuid))?.attributes[context.rights.layout.areaAttribute];
+    const mayHaveEntry = ({ site }: PartnerStatus): boolean =>
+      !site || typeof area !== "string" || site.reads.includes(area) || site.was?.includes(area) === true;
+    if (partners.some(mayHaveEntry)) contested.push(field);
+  }
+  return contested;
+};
 
 /** No check has seen the names in a skipped operation, and the client has chosen them. */
 const declaredOf = (rights: WriteContext["rights"], { kind, uuid }: Operation, names: readonly string[]): Counter[] =>
