@@ -1,8 +1,13 @@
 // Tests a client that meets another cluster, such as an empty one, or one that was rebuilt from an export.
 import type { Uuid } from "@concordat/client";
-import { expect, onTestFinished, test } from "vitest";
+import type { SyncResponse } from "@concordat/client/protocol";
+import { tokenOfRows } from "@concordat/replica/internal";
+import { decodeToken } from "@concordat/replica/sync";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { photoWorld, storedFile } from "../testing/photo-world.js";
 import { CLIENT_VERSIONS, loadClient } from "../testing/released-library.js";
 import { Device, type Library, SyncWorld, type TestNode } from "../testing/sync-world.js";
+import { hashedUuid } from "../write/hashed-uuid.js";
 
 const STOCK = "0b9f6c1e-5d0a-4c57-9a43-2f1e8d7c6b5a" as Uuid;
 
@@ -58,6 +63,25 @@ test.for(["GET", "PUT", "DELETE"])(
     expect([response.status, await response.json()]).toMatchObject([409, { code: "wrong_database" }]);
   },
 );
+
+test.for([200, 201, 202])("a download is refused even if the token has %i more rows", async (length) => {
+  const { addDevice, comments, id, node, world } = await photoWorld();
+  await comments.modify(id, { photo: storedFile("tea") });
+  const rows = Array.from({ length }, (_, at) => ({ server: hashedUuid("node", at) as never, seen: 1 }));
+  const device = addDevice();
+  const db = await device.open();
+  const { fetch } = device;
+  const lengthening = vi.spyOn(device, "fetch").mockImplementation(async (url, init) => {
+    const body = (await (await fetch(url, init)).json()) as SyncResponse;
+    return Response.json({ ...body, token: tokenOfRows([...decodeToken(body.token), ...rows]) });
+  });
+  await db.sync();
+  lengthening.mockRestore();
+  device.node = await world.addCluster();
+  await expect(db.kinds.comment.getFile(id, "photo")).rejects.toMatchObject({ code: "wrong_database" });
+  device.node = node;
+  expect(await (await db.kinds.comment.getFile(id, "photo"))?.text()).toBe("tea");
+});
 
 test("a switch sends the unsent writes once, and binds all tabs to the new cluster", async () => {
   const { cluster, home, device, db, visit } = await setUp();
