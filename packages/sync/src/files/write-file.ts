@@ -125,7 +125,7 @@ const commitFile = async (
         if (action === "write") await replaceFile({ rights, transaction }, found, asked, file);
         else if (await isClaimAllowed({ rights, transaction }, { before: claimedEntryOf(found), after: found.entry }))
           await restate(transaction, uuid, attribute, { merge: "register" });
-        else return confirmed && report();
+        else return confirmed || context.resendWaits.hasWaited ? report() : undefined;
         if (confirmed) await recordFirstCommit(transaction, readConfirmed(confirmed).first);
         else if (action === "restate" && !written && context.resendWaits.hasWaited)
           await recordEarlyRemoval(transaction);

@@ -263,3 +263,30 @@ test.for([1, 2, 3])("a removal that skips lost files is accepted after %i restor
   }
   expect([await onNode(), first.status().rejected, second.status().rejected]).toEqual(["sharp", [], []]);
 });
+
+test("a new removal that `allows` cannot judge is reported, because a resent upload replaces it", async () => {
+  const { world, id, first, second, restore, findings, onNode } = await setUp();
+  world.grant("ann", ["north"], {
+    allows: ({ before }) => Object(before?.attributes).photo?.name.endsWith(".jpg") ?? true,
+  });
+  await second.kinds.comment.putFile(id, "photo", jpeg("sharp"));
+  await second.sync();
+  await first.kinds.comment.deleteFile(id, "photo");
+  await restore();
+  for (const db of [first, second]) await db.sync();
+  expect([await onNode(), findings()]).toEqual(["sharp", [{ uuid: id, attribute: "image", user: "ann" }]]);
+});
+
+test("an upload that undoes a lost rename holds against a resent upload, with a finding", async () => {
+  const { world, id, first, second, findings, onNode } = await setUp();
+  const restore = await world.nodes[0]?.backUp();
+  await first.kinds.comment.putFile(id, "photo", new File(["blurred"], "other.jpg", { type: "image/jpeg" }));
+  for (const db of [first, second]) await db.sync();
+  await second.kinds.comment.putFile(id, "photo", jpeg("sharp"));
+  await second.sync();
+  await first.kinds.comment.putFile(id, "photo", jpeg("blurred"));
+  await restore?.();
+  world.nowMs += 1_000;
+  for (const db of [first, second]) await db.sync();
+  expect([await onNode(), findings().length]).toEqual(["blurred", 1]);
+});
