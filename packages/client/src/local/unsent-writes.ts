@@ -17,18 +17,21 @@ export const storeNameOf = (name: string, user: string): string => PREFIX + JSON
  * Checks the user's other stores before a client creates a store that is named after its URL. Only the application can
  * know whether the URL has changed, or whether the other store belongs to another application.
  *
- * @throws ReplicaError `invalid_argument` if another store has unsent or rejected writes.
+ * A store without unsent writes counts too. An open tab can still write to that store, and no sign-out would erase it.
+ * The developer therefore gets the error in their own browser, before a release reaches the users.
+ *
+ * @throws ReplicaError `invalid_argument` if another store has synced, or has unsent or rejected writes.
  */
 export const expectNoStrandedWrites = async (
   storage: ClientStorage,
   { url, user }: { readonly url: string; readonly user: string },
   { clock, randomId }: { readonly clock: ClientPorts["clock"]; readonly randomId: () => string },
 ): Promise<void> => {
-  const hasOnlyCopy = async (storeName: string): Promise<boolean> => {
+  const hasData = async (storeName: string): Promise<boolean> => {
     const state = new LocalState(await openInTime(storage, storeName, clock), randomId, () => clock.wallMicros());
     return state
       .refresh()
-      .then(() => state.outbox.hasOnlyCopy)
+      .then(() => state.reached.token !== undefined || state.outbox.hasOnlyCopy)
       .finally(() => state.close());
   };
   const suffix = `,${JSON.stringify(user)}]`;
@@ -36,11 +39,11 @@ export const expectNoStrandedWrites = async (
   for (const storeName of (await storage.list?.().catch(() => undefined)) ?? []) {
     const isOther =
       storeName.startsWith(`${PREFIX}[`) && storeName.endsWith(suffix) && storeName !== storeNameOf(url, user);
-    if (!isOther || !(await hasOnlyCopy(storeName).catch(() => false))) continue;
+    if (!isOther || !(await hasData(storeName).catch(() => false))) continue;
     const [former, own] = [storeName.slice(PREFIX.length + 1, -suffix.length), JSON.stringify(url)];
     throw new ReplicaError(
       "invalid_argument",
-      `This device has unsent or rejected writes in the storage named ${former}, and url ${own} would start an empty storage. ` +
+      `This device has the user's data in the storage named ${former}, and url ${own} would start an empty storage. ` +
         `If the URL has changed, pass name: ${former} to openClient. If this is another application, pass name: ${own}.`,
     );
   }

@@ -21,11 +21,17 @@ describe("a new URL", () => {
     expect(rejected.length + unsent).toBe(1);
   });
 
-  test("opens if everything has been sent, and its store still opens after further writes", async () => {
+  test("is refused even if everything has been sent, until a sign-out has erased the former store", async () => {
     const { db, device } = await oneDevice(0);
-    await db.kinds.task.create(TASK);
     await db.sync();
-    await (await device.openTab({ url: NEW })).sync();
+    await expect(device.openTab({ url: NEW })).rejects.toMatchObject({ code: "invalid_argument" });
+    await db.close({ erase: true });
+    await device.openTab({ url: NEW });
+  });
+
+  test("opens a store that already exists", async () => {
+    const { db, device } = await oneDevice(0);
+    await (await device.openTab({ url: NEW, name: NEW })).sync();
     await db.kinds.task.create(TASK);
     expect((await device.openTab({ url: NEW })).status().unsent).toBe(0);
   });
