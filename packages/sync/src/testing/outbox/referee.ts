@@ -57,8 +57,7 @@ export class Referee {
         this.#observeCommit(actions, operations.map(callOf));
       } else if (rejected && number === last + 1 && !isLate) {
         expectBasesApplied(actions);
-        const mayConflict =
-          this.circumstances.hasRivals || this.#hasRefused || actions.some((one) => this.#isOvertaken(one));
+        const mayConflict = this.circumstances.hasRivals || this.#hasRefused || actions.some(isOvertaken);
         ok(mayConflict || rejected.code !== "version_mismatch", "No bystander: a lone tablet conflicts with itself.");
         this.#observeRefusal(actions);
       }
@@ -96,15 +95,6 @@ export class Referee {
   actionsIn(operations: readonly Operation[]): Action[] {
     const ids = operations.flatMap((one) => actionIdsIn(callOf(one).values));
     return [...this.actionsById.values()].filter(({ id }) => ids.includes(id));
-  }
-
-  /**
-   * Returns whether an action is a stocktake during whose callback another tab has made a stocktake, which the server has
-   * committed. The two assignments must not add up, so the server may reject the one that arrives second.
-   */
-  #isOvertaken({ id, name }: Action): boolean {
-    const isLaterCount = (other: Action): boolean => other.name === "count" && Number(other.id) > Number(id);
-    return name === "count" && [...this.actionsById.values()].filter(isLaterCount).some(isCommitted);
   }
 
   #observeCommit(actions: readonly Action[], calls: readonly Call[]): void {
@@ -171,3 +161,10 @@ const expectBasesApplied = (actions: readonly Action[]): void => {
         `No orphan: ${describeAction(action)} reaches the server without ${describeAction(base)}.`,
       );
 };
+
+/**
+ * Returns whether an action is a stocktake during whose callback another tab has made a stocktake, which the server has
+ * committed. The two assignments must not add up, so the server may reject the one that arrives second.
+ */
+const isOvertaken = ({ name, unseenBases }: Action): boolean =>
+  name === "count" && unseenBases.some((other) => other.name === "count" && isCommitted(other));
