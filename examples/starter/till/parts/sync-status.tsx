@@ -11,6 +11,7 @@ import { useStatus } from "../queries.ts";
 import { useSession } from "../session.ts";
 import { login } from "../sign-in.ts";
 import { Receipt } from "./receipt.tsx";
+import { SwitchDatabase } from "./switch-database.tsx";
 
 /** Shows whether the till reaches its shop's node, and how many transactions exist only on this device. */
 export const SyncStatus = () => {
@@ -44,7 +45,9 @@ export const Notices = () => {
         <Notice text="The shop's computer is recovering its sales from the tills. Keep selling, and switch every till on. If headquarters is unreachable, some sales may be rejected. Keep those notices until headquarters is back." />
       )}
       {problem?.code === "wrong_database" && (
-        <Notice text="The shop's computer has another database than before. Keep selling, and tell the owner. This till keeps its sales, and sends them when the database is back." />
+        <Notice text="The shop's computer has another database than before. Keep selling, and tell the owner. This till keeps its sales, and sends them when the database is back.">
+          <SwitchDatabase />
+        </Notice>
       )}
       {problem && !needsSignIn && !isRecovering && !["offline", "wrong_database"].includes(problem.code) && (
         <Notice text={problem.message} />
