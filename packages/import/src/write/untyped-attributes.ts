@@ -1,6 +1,7 @@
 import { valueToJson } from "@concordat/json";
 import { declaredKinds, type Replica } from "@concordat/replica";
 import { DetectedType } from "./detected-type.js";
+import { sampleKind } from "./sample-entries.js";
 
 /** A register that is declared without a type. */
 export interface UntypedAttribute {
@@ -21,10 +22,9 @@ export const untypedAttributes = async (replica: Replica, kinds: readonly string
       .filter(([, { merge = "register", reference, type }]) => merge === "register" && !reference && !type)
       .map(([attribute]) => [attribute, new DetectedType()] as const);
     if (types.length === 0) continue;
-    for (const uuid of (await kind.page({ limit: ENTRIES_MAX })).uuids) {
-      const entry = await replica.get(uuid);
+    for await (const entry of sampleKind(replica, kind, ENTRIES_MAX)) {
       for (const [attribute, type] of types) {
-        const value = entry?.attributes[attribute];
+        const value = entry.attributes[attribute];
         if (value !== undefined) type.add(valueToJson(value));
       }
     }

@@ -10,6 +10,7 @@ import type { Database } from "../database/database.js";
 import { ALL_ENTRIES, ROWS_OF_SCHEMA, SPACES, uuidAtEnd } from "../database/key-space.js";
 import { FORMER_ROWS, ROWS_DESCRIPTION } from "../database/meta.js";
 import { storedEntryOf } from "../database/rows.js";
+import { samplePages } from "../database/sample-pages.js";
 import { freshPagesIn, pagesIn, pagesOf, removalsOfRows } from "../database/snapshot-reads.js";
 import { stateOf } from "../database/stored-state.js";
 import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
@@ -91,25 +92,37 @@ const makeRows = async (database: Database, progress: BuildProgress, signal?: Ab
 
 /**
  * Checks that there is enough disk space for the new indexes, before the old ones are removed. The space that the old
- * indexes occupy counts as available. The size is estimated from the first page of entries.
+ * indexes occupy counts as available. The size is estimated from a sample of the entries.
  */
 export const expectSpaceForRows = async (database: Database, index = database.index): Promise<void> => {
   const { state, store } = database;
   const { former } = database.index.constraints;
   const affected = former && (await nextAffected(database, former));
   if (affected?.total !== undefined) return expectSpaceForSome(database, index, affected.rows, affected.total);
-  for await (const states of shownStates(database, index.constraints.named)) {
-    const ofEntry = bytesOf(states.flatMap((one) => allRowsOf(one, index))) / states.length;
-    const neededBytes = WRITTEN_SHARE * ofEntry * state.totals.liveEntries;
-    const isKnownToFit = await expectRoom(store, neededBytes, "building the indexes", true).then(
-      () => true,
-      () => false,
-    );
-    if (isKnownToFit) return;
-    const presentBytes = await storedIndexBytes(store);
-    return expectRoom(store, Math.max(0, neededBytes - presentBytes), "building the additional indexes", true);
-  }
+  const ofEntry = await sampleIndexBytes(database, index);
+  if (ofEntry === undefined) return;
+  const neededBytes = WRITTEN_SHARE * ofEntry * state.totals.liveEntries;
+  const isKnownToFit = await expectRoom(store, neededBytes, "building the indexes", true).then(
+    () => true,
+    () => false,
+  );
+  if (isKnownToFit) return;
+  const presentBytes = await storedIndexBytes(store);
+  return expectRoom(store, Math.max(0, neededBytes - presentBytes), "building the additional indexes", true);
 };
+
+/** Returns the average size of an entry's rows under `index`, or `undefined` if the database has no entries. */
+const sampleIndexBytes = (database: Database, index: Database["index"]): Promise<number | undefined> =>
+  withSurviving(database, async (visible) => {
+    let [bytes, count] = [0, 0];
+    for await (const rows of samplePages(visible, database.state.clockMicros)) {
+      const states = rows.map(({ value }) => stateOf(database, value, index.constraints.named));
+      bytes += bytesOf(states.flatMap((one) => allRowsOf(one, index)));
+      count += rows.length;
+      if (count >= REPLICA_LIMITS.pageRowsMax) break;
+    }
+    return count > 0 ? bytes / count : undefined;
+  });
 
 /** Checks the disk space for an index change that affects only `total` entries, of which `rows` are a sample. */
 const expectSpaceForSome = async (
