@@ -12,9 +12,12 @@ import { mkdir, mkdtemp, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { Storage, Store } from "@concordat/storage";
-import { open } from "lmdb";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { lmdbStorage } from "./lmdb-storage.js";
+import { sharedLmdb } from "./shared-lmdb.js";
+
+// A direct import would share its list of open files with lmdb 3, if another test file has loaded that version.
+const { open } = await sharedLmdb();
 
 // Avoid the system's temporary directory, which is often in memory, where syncing has no effect.
 const scratch = fileURLToPath(new URL("../node_modules/.cache/", import.meta.url));

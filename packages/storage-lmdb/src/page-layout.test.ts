@@ -1,11 +1,14 @@
 // If the first test fails after an upgrade of lmdb, compare page-layout.ts with the structures in its mdb.c.
-import { open } from "lmdb";
 import { afterEach, expect, it, vi } from "vitest";
 import { PageFile } from "./page-file.js";
 import * as layout from "./page-layout.js";
 import { withSectorFile } from "./sector-file.js";
+import { sharedLmdb } from "./shared-lmdb.js";
 import { DAMAGED, linesOf, rowOf, rowsOf, SampleDatabase } from "./testing/sample-database.js";
 import { TreeWalk, type WalkStep } from "./tree-walk.js";
+
+// A direct import would share its list of open files with lmdb 3, if another test file has loaded that version.
+const { open } = await sharedLmdb();
 
 afterEach(() => vi.restoreAllMocks());
 

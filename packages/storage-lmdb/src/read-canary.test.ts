@@ -1,8 +1,11 @@
-import * as lmdb from "lmdb";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { CheckedRows, uncheckedRows } from "./checked-rows.js";
 import { EMPTY } from "./row-bytes.js";
+import { sharedLmdb } from "./shared-lmdb.js";
 import { keyOf, linesOf, SampleDatabase, scan } from "./testing/sample-database.js";
+
+// A direct import would share its list of open files with lmdb 3, if another test file has loaded that version.
+const lmdb = await sharedLmdb();
 
 const { nativeAddon } = lmdb as unknown as { nativeAddon: { setGlobalBuffer(buffer: unknown): void } };
 
