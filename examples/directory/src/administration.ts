@@ -27,7 +27,7 @@ export class Administration {
   ) {}
 
   /**
-   * Creates a person with a random UUID, which no other holder of the name shares. With `save`, two nodes could create
+   * Creates a person with a new UUID, which no other holder of the name shares. With `save`, two nodes could create
    * the same UUID, and a revocation would cover only the creations that its node has received.
    */
   createPerson(name: string): Promise<Uuid> {

@@ -18,7 +18,7 @@ const DAY_MS = 86_400_000;
 
 /**
  * Creates the people and groups of an OpenLDAP export in one transaction. It never changes an existing entry, so it
- * throws if a name is taken. The UUIDs are random. With the export's `entryUUID`, two nodes could create the same
+ * throws if a name is taken. The UUIDs are new. With the export's `entryUUID`, two nodes could create the same
  * entry.
  */
 export const convertLdif = async (db: Database, ldif: string): Promise<Conversion> => {
