@@ -1,5 +1,6 @@
 import { options, render } from "preact";
 import { App } from "./components/app.js";
+import { guardDoubleClicks } from "./components/double-click-guard.js";
 import { exchangeToken, httpDaemon } from "./daemon/daemon.js";
 import { keepPlace } from "./daemon/keep-place.js";
 import { loadTypeface } from "./style/typeface.js";
@@ -22,5 +23,6 @@ const page = document.querySelector("#page");
 if (page)
   void Promise.all([enter(), loadTypeface()]).then(() => {
     keepPlace();
+    guardDoubleClicks();
     render(<App daemon={httpDaemon} />, page);
   });

@@ -1,5 +1,5 @@
 import { inspect, type Replica } from "@concordat/concordat";
-import type { Browser, Locator, Page } from "playwright-core";
+import type { Browser, BrowserContextOptions, Locator, Page } from "playwright-core";
 import { afterAll, beforeAll, onTestFinished } from "vitest";
 import { launchChromium } from "./chromium.js";
 
@@ -7,14 +7,18 @@ import { launchChromium } from "./chromium.js";
  * Starts one browser for the enclosing suite. Returns a function that opens the web UI of a replica, or a link that
  * `concordat ui` has printed, at the given route. The page closes when the test ends.
  */
-export const pageOpener = (): ((source: Replica | string, route: string) => Promise<Page>) => {
+export const pageOpener = (): ((
+  source: Replica | string,
+  route: string,
+  device?: BrowserContextOptions,
+) => Promise<Page>) => {
   let browser: Browser;
   beforeAll(async () => {
     browser = await launchChromium();
   });
   afterAll(() => browser.close());
-  return async (source, route) => {
-    const page = await browser.newPage({ viewport: { width: 1_440, height: 900 } });
+  return async (source, route, device) => {
+    const page = await browser.newPage({ viewport: { width: 1_440, height: 900 }, ...device });
     page.setDefaultTimeout(100_000);
     onTestFinished(() => page.close());
     await page.goto(typeof source === "string" ? source : (await inspect(source)).url);

@@ -212,9 +212,13 @@ export const DATA_STEPS: readonly Step[] = [
         [teas.sencha]: { price: 71 },
       });
       await hq.patch(teas.oolong, { price: 72 });
-      await expectWrites(() => page.keyboard.press("ControlOrMeta+Z"), "Some values in 1 entry could not be restored", {
-        [teas.sencha]: { price: 17.5 },
-      });
+      await expectWrites(
+        () => page.keyboard.press("ControlOrMeta+Z"),
+        "“Oolong” has values that could not be restored",
+        {
+          [teas.sencha]: { price: 17.5 },
+        },
+      );
     },
   },
   {

@@ -156,10 +156,12 @@ describe.runIf(hasChromium).each(REGIONS)("the forms of the web UI with $locale"
     await page.evaluate('location.hash = "/import?kind=parcel"');
     const buffer = Buffer.from("grams,sent,product\n3750,03/04/2026,Tea\nNA,04/04/2026,Tea\n");
     await page.getByLabel("File to import").setInputFiles({ name: "parcels.csv", mimeType: "text/csv", buffer });
-    await page.getByText("File format").click();
-    await page.getByLabel("--date").fill("sent=DD/MM/YYYY");
-    await page.getByLabel("--reference").fill("product=product.name");
-    await page.getByLabel("--null").fill("grams=NA");
+    // A click could close the options, because the page opens them itself when the import stops.
+    await page.getByText("File format").waitFor();
+    await page.evaluate('document.querySelector(".import-options details").open = true');
+    await page.getByLabel("Date patterns").fill("sent=DD/MM/YYYY");
+    await page.getByLabel("Foreign keys").fill("product=product.name");
+    await page.getByLabel("Cells to read as empty").fill("grams=NA");
     await see("Create 2 entries");
     expect(await barriersOn(page)).toEqual([]);
     await press(page, "Create 2 entries");

@@ -8,7 +8,7 @@ import { pageOpener, tabAndEnter } from "../testing/data-pages.js";
 import { createNode } from "../testing/nodes.js";
 import { startUi } from "../testing/ui.js";
 
-const choose = (page: Page, name: string, text: string): Promise<void> =>
+const choose = (page: Page, name: string, text: string | Uint8Array): Promise<void> =>
   page.getByLabel("File to import").setInputFiles({ name, mimeType: "text/csv", buffer: Buffer.from(text) });
 
 describe.runIf(hasChromium)("importing a file in the web UI", () => {
@@ -54,13 +54,75 @@ describe.runIf(hasChromium)("importing a file in the web UI", () => {
     const page = await open(replica, "/import");
     await choose(page, "stock.csv", "shop,sku,counted\nnorth,T1,2024-03-05 14:30\nnorth,C1,\nsouth,T1,\n");
     await page.getByText(/has no time zone/).waitFor();
-    await page.getByText("File format", { exact: true }).click();
-    await page.getByLabel("Time zone").fill("UTC");
+    await page.getByRole("button", { name: "The times are in UTC" }).click();
     await page.getByLabel("Match rows to entries by").selectOption("shop");
     await page.getByText(/has the same shop/).waitFor();
     await page.getByLabel("Key column 2").selectOption("sku");
     await page.getByRole("button", { name: "Create 3 entries" }).click();
     await page.getByText(/created 3 entries/).waitFor();
+  });
+
+  it("offers the choice that solves each stop, and names no flag", async () => {
+    const kinds = {
+      supplier: { name: { type: "string" } },
+      product: {
+        name: { type: "string" },
+        price: { type: "number" },
+        since: { type: "string", format: "day" },
+        supplier: { reference: "supplier" },
+      },
+    } as const;
+    const replica = await openReplica({ storage: memoryStorage(), kinds });
+    onTestFinished(() => replica.close());
+    const supplier = await replica.kinds.supplier.create({ name: "Müller" });
+    const page = await open(replica, "/import?kind=product");
+    await choose(page, "excel.csv", Buffer.from("name;price;since;supplier\nKäse;1.250;24.12.2026;Müller\n", "latin1"));
+    await page.getByRole("row", { name: /^Käse, Müller Western Europe and/ }).waitFor();
+    expect(await barriersOnAnyScreen(page)).toEqual([]);
+    for (const name of [
+      "Use windows-1252",
+      "Decimal separator: comma",
+      "Read 24.12.2026 in since as 24 December 2026",
+      "Its name, such as Müller",
+    ]) {
+      const button = page.getByRole("button", { name });
+      await button.waitFor();
+      expect(await page.getByRole("main").textContent()).not.toContain("--");
+      await button.click();
+    }
+    await page.getByRole("button", { name: "Create 1 entry" }).click();
+    await page.getByText(/created 1 entry/).waitFor();
+    const product = await replica.kinds.product.first();
+    expect(product?.attributes).toEqual({ name: "Käse", price: 1250, since: "2026-12-24", supplier });
+  });
+
+  it("asks for the kind before it would create entries without a kind", async () => {
+    const kinds = { product: { sku: { type: "string", unique: true }, price: { type: "number" } } } as const;
+    const replica = await openReplica({ storage: memoryStorage(), kinds });
+    onTestFinished(() => replica.close());
+    await replica.kinds.product.create({ sku: "T1", price: 4 });
+    const page = await open(replica, "/import");
+    await choose(page, "prices.csv", "sku,price\nT1,5\nT2,6\n");
+    await page.getByText("Which kind of entry are these rows?").waitFor();
+    expect(await page.getByRole("button", { name: /^Create/ }).count()).toBe(0);
+    await page.getByRole("button", { name: "product", exact: true }).click();
+    await page.getByRole("button", { name: "Create 1 and replace values in 1 entry" }).waitFor();
+  });
+
+  it("opens the import for a file that is dropped on a table", async () => {
+    const replica = await openReplica({ storage: memoryStorage() });
+    onTestFinished(() => replica.close());
+    await replica.create({ kind: "tea", name: "Assam" });
+    const page = await open(replica, "/data?kind=tea");
+    await page.getByRole("heading", { name: "tea" }).waitFor();
+    const dataTransfer = await page.evaluateHandle(`{
+      const transfer = new DataTransfer();
+      transfer.items.add(new File(["name,price\\nSencha,12\\n"], "teas.csv"));
+      transfer;
+    }`);
+    await page.getByRole("grid").dispatchEvent("drop", { dataTransfer });
+    await page.getByRole("button", { name: "Create 1 entry" }).waitFor();
+    expect(await page.getByLabel("Kind", { exact: true }).inputValue()).toBe("tea");
   });
 
   it("keeps the strings that validators declare", async () => {

@@ -1,5 +1,6 @@
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
+import { failureText } from "../daemon/daemon-problem.js";
 import { Callout } from "./callout.js";
 import { Dialog, type DialogProps } from "./dialog.js";
 import { useShell } from "./shell-context.js";
@@ -31,7 +32,7 @@ export const ActionDialog = ({ title, command, action, run, onClose, children, .
       if (outcome === "close") onClose();
       else if (outcome !== "stay") setDone(outcome);
     } catch (error) {
-      setFailure(error instanceof Error ? error.message : String(error));
+      setFailure(failureText("Failed:", error));
     }
     setBusy(false);
     poll();
@@ -48,7 +49,7 @@ export const ActionDialog = ({ title, command, action, run, onClose, children, .
     >
       {done === undefined && children}
       <div class="outcome-lines" role="status">
-        {failure !== undefined && <Callout tone="trouble">Failed: {failure}</Callout>}
+        {failure !== undefined && <Callout tone="trouble">{failure}</Callout>}
         {done?.result}
       </div>
     </Dialog>

@@ -21,6 +21,25 @@ export class PossiblyWritten extends DaemonProblem {
   }
 }
 
+/** The error thrown when a write was sent, but no response says whether the node has applied it. */
+export class UnknownOutcome extends DaemonProblem {
+  constructor(cause: Error) {
+    const { status, remedy } = cause as Partial<DaemonProblem>;
+    super(`It is unknown whether this was saved. ${cause.message}`, status, remedy);
+  }
+}
+
+/** Rethrows the error of a request that writes. Only a rejection or a full disk proves that nothing was written. */
+export const rethrowWriteError = (error: Error): never => {
+  throw isRejection(error) || Object(error).status === 507 ? error : new UnknownOutcome(error);
+};
+
+/** Describes a failed write. The `verdict`, such as "Not saved:", is left out if the write may have succeeded. */
+export const failureText = (verdict: string, error: unknown): string => {
+  const message = error instanceof Error ? error.message : String(error);
+  return error instanceof UnknownOutcome ? message : `${verdict} ${message}`;
+};
+
 /** Returns whether an error proves that the node has not applied a write. */
 export const isRejection = (error: unknown): boolean => error instanceof DaemonProblem && (error.status ?? 500) < 500;
 

@@ -10,7 +10,7 @@ import type {
 } from "@concordat/http-api/json";
 import { hasDecimalComma } from "../model/data/number-text.js";
 import type { RevertFilter } from "../model/data/transaction-text.js";
-import { answer, json, post } from "./request.js";
+import { answer, json, post, write } from "./request.js";
 
 /** An entry with its version (ETag). */
 export interface ReadEntry {
@@ -90,7 +90,7 @@ export interface DataApi {
    */
   resolve(id: string, resolution: object): Promise<string | undefined>;
   /** Lists transactions. Each result includes only the first three changed entries. */
-  history(query: HistoryQuery, signal: AbortSignal): Promise<HistoryPageJson>;
+  history(query: HistoryQuery, signal?: AbortSignal): Promise<HistoryPageJson>;
   /** Fetches one transaction with the changes to its first 200 entries. */
   transaction(id: string, signal?: AbortSignal): Promise<HistoryPageJson>;
   deleted(query: Omit<HistoryQuery, "entry">, signal?: AbortSignal): Promise<DeletedPageJson>;
@@ -126,7 +126,7 @@ export const httpData: DataApi = {
       ? (await json<ConflictPageJson>(`api/v1/conflicts${queryOf({ cause: id, limit: "1000" })}`, {})).conflicts
       : [await json<ConflictJson>(`api/v1/conflicts/${encodeURIComponent(id)}`, {})],
   transact: (operations, requestId) =>
-    json<Commit>("api/v1/transactions", post({ operations }, { "Idempotency-Key": requestId })),
+    write<Commit>("api/v1/transactions", post({ operations }, { "Idempotency-Key": requestId })),
   findCommit: (requestId) =>
     json<Commit>(`api/sent/${requestId}`, {}).catch((error: unknown) => {
       const { status } = Object(error);
@@ -134,15 +134,18 @@ export const httpData: DataApi = {
       return status === 409 || status === 422 ? "invalid" : undefined;
     }),
   resolve: async (id, resolution) =>
-    (await json<Commit>(`api/v1/conflicts/${encodeURIComponent(id)}/resolve`, post(resolution))).transactionId,
+    (await write<Commit>(`api/v1/conflicts/${encodeURIComponent(id)}/resolve`, post(resolution))).transactionId,
   history: ({ limit, ...query }, signal) =>
-    json(`api/v1/history${queryOf({ ...query, limit: `${limit}`, entries: "3" })}`, { signal }),
+    json(`api/v1/history${queryOf({ ...query, limit: `${limit}`, entries: "3" })}`, signal ? { signal } : {}),
   transaction: (id, signal) =>
     json(`api/v1/history${queryOf({ transactions: id, entries: "200" })}`, signal ? { signal } : {}),
   deleted: ({ limit, ...query }, signal) =>
     json(`api/v1/history/deleted${queryOf({ ...query, limit: `${limit}` })}`, signal ? { signal } : {}),
   revert: ({ transactions, by, site, since }, { isPlan }) =>
-    json("api/v1/reverts", post({ transactions, by, site, since, dryRun: isPlan, entries: REVERTED_SHOWN })),
+    (isPlan ? json : write)(
+      "api/v1/reverts",
+      post({ transactions, by, site, since, dryRun: isPlan, entries: REVERTED_SHOWN }),
+    ),
 };
 
 /** The maximum number of UUIDs in one request. */

@@ -1,7 +1,8 @@
 import type { UploadReport } from "@concordat/import";
 import type { ImportSummary, UndoAnswer } from "@concordat/import/write";
 import { givenChoices, type ImportChoices } from "../model/data/import-choices.js";
-import { json, post } from "./request.js";
+import { rethrowWriteError } from "./daemon-problem.js";
+import { json, post, write } from "./request.js";
 
 /** A file that has been read into memory, so that the import and its preview use the same bytes. */
 export interface Upload {
@@ -15,13 +16,14 @@ export const UPLOAD_BYTES_MAX = 64 * 1024 * 1024;
 export const planImport = (upload: Upload, choices: ImportChoices, signal?: AbortSignal): Promise<UploadReport> =>
   send(upload, [...choices, ["dry-run", "true"]], signal ?? null);
 
-export const runImport = (upload: Upload, choices: ImportChoices): Promise<UploadReport> => send(upload, choices, null);
+export const runImport = (upload: Upload, choices: ImportChoices): Promise<UploadReport> =>
+  send(upload, choices, null).catch(rethrowWriteError);
 
 export type ListedImport = ImportSummary & Pick<UndoAnswer, "laterFiles">;
 
 export const listImports = (signal: AbortSignal): Promise<readonly ListedImport[]> => json("api/imports", { signal });
 
-export const undoImport = (id: string): Promise<UndoAnswer> => json(`api/imports/${id}/undo`, post());
+export const undoImport = (id: string): Promise<UndoAnswer> => write(`api/imports/${id}/undo`, post());
 
 const send = ({ name, bytes }: Upload, choices: ImportChoices, signal: AbortSignal | null): Promise<UploadReport> => {
   const query = new URLSearchParams([["name", name], ...givenChoices(choices).map((choice) => [...choice])]);

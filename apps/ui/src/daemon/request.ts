@@ -1,4 +1,4 @@
-import { DaemonProblem, problemOf } from "./daemon-problem.js";
+import { DaemonProblem, problemOf, rethrowWriteError } from "./daemon-problem.js";
 
 export const post = (body?: object, headers: Readonly<Record<string, string>> = {}): RequestInit => ({
   method: "POST",
@@ -6,6 +6,9 @@ export const post = (body?: object, headers: Readonly<Record<string, string>> = 
 });
 
 export const json = async <T>(path: string, init: RequestInit): Promise<T> => (await answer(path, init)).json();
+
+/** Like `json`, but for a request that changes data. Rejects with `UnknownOutcome` if the response is lost. */
+export const write = <T>(path: string, init: RequestInit): Promise<T> => json<T>(path, init).catch(rethrowWriteError);
 
 /**
  * Sends a request and returns the successful response. Rejects with a `DaemonProblem`, or with the abort reason of the

@@ -8,12 +8,11 @@ import {
   withoutUndone,
 } from "../model/data/done-acts.js";
 import { type EntryChange, reversed } from "../model/data/entry-change.js";
-import { formatEntries } from "../model/quantity.js";
 import { withStop } from "../model/sentence.js";
 import type { ChangeFeed } from "./change-feed.js";
-import { DaemonProblem, isOutdated, PossiblyWritten } from "./daemon-problem.js";
+import { DaemonProblem, failureText, isOutdated, PossiblyWritten } from "./daemon-problem.js";
 import type { DataApi } from "./data-api.js";
-import { CHANGED, SPENT, undoAct } from "./undo-act.js";
+import { CHANGED, describeUndo, SPENT, undoAct } from "./undo-act.js";
 
 /**
  * The user's writes and their undo history. Writes and undos run one at a time, in the order in which they were
@@ -113,15 +112,14 @@ export const useActs = (api: DataApi, feed: ChangeFeed): Acts => {
     try {
       const left = await undoAct(api, last);
       keep(withoutUndone(newest.current, last));
-      tell(left === 0 ? last.changes.map(reversed) : []);
-      const rest = left === 0 ? "" : ` Some values in ${formatEntries(left)} could not be restored.`;
-      setNote(`Undone: ${last.words}.${rest}`);
+      tell(left.count === 0 ? last.changes.map(reversed) : []);
+      setNote(await describeUndo(api, last, left));
       return last;
     } catch (error) {
       const status = error instanceof DaemonProblem ? error.status : undefined;
-      const { message, cause } = error as Error;
-      setNote(`Could not undo: ${withStop(status === 412 && !(error instanceof PossiblyWritten) ? CHANGED : message)}`);
-      if (isOutdated(error) || cause === SPENT) forget(last);
+      const isChanged = status === 412 && !(error instanceof PossiblyWritten);
+      setNote(withStop(failureText("Could not undo:", isChanged ? CHANGED : error)));
+      if (isOutdated(error) || (error as Error).cause === SPENT) forget(last);
       return undefined;
     }
   };

@@ -7,7 +7,7 @@ import { rebasedField } from "../model/data/form-fields.js";
 import { collectBasis, readForm } from "../model/data/read-form.js";
 import { theirChangeText, theirMapChangeText } from "../model/data/their-change.js";
 import { isEqual, ownValue } from "../model/data/value.js";
-import { DaemonProblem, PossiblyWritten } from "./daemon-problem.js";
+import { DaemonProblem, failureText, PossiblyWritten } from "./daemon-problem.js";
 import type { DataApi } from "./data-api.js";
 import type { Acts } from "./use-acts.js";
 import { draftOf, useDraft } from "./use-draft.js";
@@ -113,7 +113,7 @@ export const useCells = (
         error instanceof PossiblyWritten ? "Your earlier attempt or someone else has" : "Someone else has just";
       const problem = latest
         ? `${author} ${shown}. Press Enter to overwrite their change, or Escape to keep it.`
-        : `Not saved: ${error instanceof Error ? error.message : String(error)}`;
+        : failureText("Not saved:", error);
       const typed = at(key)?.field ?? field;
       const kept = latest ? rebasedField(typed, ownValue(base.attributes, name), theirs) : typed;
       reject(key, {

@@ -5,6 +5,7 @@ import { marksBetween, type RowMark } from "../model/data/row-marks.js";
 import type { ChangeFeed } from "./change-feed.js";
 import type { DataApi, ListQuery } from "./data-api.js";
 import { keepReading } from "./keep-reading.js";
+import { rankedPages } from "./ranked-pages.js";
 import { type SearchedPage, searchedPages } from "./searched-pages.js";
 
 /** A recent change to a row, with its time and the server that made it. */
@@ -36,8 +37,15 @@ const ASKED_MAX = 20;
 /**
  * Loads a page of entries, and reloads it after changes. A slow search with few matches reports partial results as it
  * runs. Nothing is loaded while `query` is undefined.
+ *
+ * @param isRanked whether the exact matches of a search come before the sort order
  */
-export const useTable = (api: DataApi, feed: ChangeFeed, query: ListQuery | undefined): TableReading => {
+export const useTable = (
+  api: DataApi,
+  feed: ChangeFeed,
+  query: ListQuery | undefined,
+  isRanked: boolean,
+): TableReading => {
   const [reading, setReading] = useState(BEGINNING);
   const { kind, search, filter, sort, orderBy, locale, cursor, limit = 0 } = query ?? {};
   const isKnown = query !== undefined;
@@ -54,11 +62,8 @@ export const useTable = (api: DataApi, feed: ChangeFeed, query: ListQuery | unde
       own = [];
       try {
         let last = BEGINNING;
-        for await (const page of searchedPages(
-          api,
-          { kind, search, filter, sort, orderBy, locale, cursor, limit },
-          signal,
-        )) {
+        const asked = { kind, search, filter, sort, orderBy, locale, cursor, limit };
+        for await (const page of (isRanked ? rankedPages : searchedPages)(api, asked, signal)) {
           last = { ...BEGINNING, ...page };
           if (rows === undefined) setReading(last);
         }
@@ -88,7 +93,7 @@ export const useTable = (api: DataApi, feed: ChangeFeed, query: ListQuery | unde
     };
     const pauses = search === undefined ? undefined : SEARCH_PAUSES;
     return keepReading(feed, { leastMs: RELOADED_EVERY_MS, pauses, isAffected }, read);
-  }, [api, feed, isKnown, kind, search, filter, sort, orderBy, locale, cursor, limit]);
+  }, [api, feed, isKnown, isRanked, kind, search, filter, sort, orderBy, locale, cursor, limit]);
   return reading;
 };
 

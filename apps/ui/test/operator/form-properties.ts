@@ -83,7 +83,7 @@ export const undoKeepsOthersEntries = async (shop: Shop): Promise<void> => {
 
 const expectUndone = async (shop: Shop, act: DoneAct, before: Snapshot): Promise<void> => {
   shop.world.trace(() => `undo "${act.words}" by ${act.undoing.kind}`);
-  const skipped = await undoAct(shop.api, act);
+  const { count: skipped } = await undoAct(shop.api, act);
   await shop.expectEntries("undo", before, () => `an entry after undoing "${act.words}"`);
   expectSame("undo's message", skipped, 0, () => "the number of entries that were reportedly not restored");
 };

@@ -52,6 +52,8 @@ export interface Overview {
   readonly commandSuffix: string;
   /** The display name of the replica, when the UI is not backed by a daemon. */
   readonly replicaName?: string;
+  /** Whether the node serves the data API over TCP. Present only for a daemon. */
+  readonly isApiOnTcp?: boolean;
   /** Whether the web UI rejects all writes. */
   readonly isReadOnly?: boolean;
 }
@@ -99,6 +101,7 @@ export const readOverview = async (
     offlineWriters: offlineWriters(status, membership.members?.members ?? [], nowMs).map(({ origin }) => origin),
     ...(rules && { rules }),
     commandSuffix,
+    isApiOnTcp: features.includes("tcp-api"),
     ...(isReadOnly && { isReadOnly }),
   };
 };

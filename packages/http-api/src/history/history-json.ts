@@ -124,10 +124,19 @@ const authorshipOf = ({ id, shortId, changeId, by }: DeletedEntry["deletion"]): 
   by,
 });
 
-const changeToJson = ({ uuid, kind, action, before, after, merges }: RecordedChange): RecordedChangeJson => ({
+const changeToJson = ({
+  uuid,
+  kind,
+  action,
+  isRestored,
+  before,
+  after,
+  merges,
+}: RecordedChange): RecordedChangeJson => ({
   uuid,
   ...(kind !== undefined && { kind }),
   action,
+  ...(isRestored && { isRestored }),
   before: attributesToJson(before as Attributes),
   after: attributesToJson(after as Attributes),
   merges,

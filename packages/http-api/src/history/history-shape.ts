@@ -29,6 +29,9 @@ export const recordedChangeShape = shape({
     v.picklist(["created", "changed", "deleted"]),
     v.description("A deleted entry that is restored counts as `created`."),
   ),
+  isRestored: optional(
+    v.pipe(v.literal(true), v.description("Present in the history if the change has brought back a deleted entry.")),
+  ),
   before: v.pipe(
     attributesShape,
     v.description(

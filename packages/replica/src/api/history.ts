@@ -165,6 +165,8 @@ export interface RecordedChange<A = Attributes> {
   readonly kind: string | undefined;
   /** Restoring a deleted entry is reported as `created`. */
   readonly action: "created" | "changed" | "deleted";
+  /** Set in the history if the change has brought back a deleted entry. */
+  readonly isRestored?: true;
   /**
    * The previous values of the changed attributes, as seen by the writing node. For a set, only the removed elements
    * are included. For a map, only the changed keys are included. If the entry was deleted, this field contains all of

@@ -203,7 +203,8 @@ test("search matches the visible values, ignoring case and accents", async () =>
   const found = async (search: string): Promise<number> => (await product.query({ search })).entries.length;
   for (const search of ["kasekuchen", "KÄSE", "strasse", "lodz", "suss uber", "1,234.50", "1.234,5", "1234"])
     expect([search, await found(search)]).toEqual([search, 1]);
-  for (const search of ["kuchenkase", "name", "suss x"]) expect([search, await found(search)]).toEqual([search, 0]);
+  for (const search of ["kuchenkase", "name", "suss x", "004"])
+    expect([search, await found(search)]).toEqual([search, 0]);
   await order.create({ placedAt: new Date("2026-12-24"), notes: { Gift: "red paper" } });
   for (const search of ["2026-12-24", "gift red"])
     expect([search, (await order.query({ search })).entries.length]).toEqual([search, 1]);

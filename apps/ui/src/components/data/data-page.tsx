@@ -1,9 +1,11 @@
 import type { SchemaJson } from "@concordat/http-api/json";
+import { useEffect, useState } from "preact/hooks";
 import type { ChangeFeed } from "../../daemon/change-feed.js";
 import type { DataApi } from "../../daemon/data-api.js";
 import type { Acts } from "../../daemon/use-acts.js";
 import type { Decisions } from "../../daemon/use-decisions.js";
 import { useKinds } from "../../daemon/use-kinds.js";
+import { goTo } from "../../daemon/use-route.js";
 import { useSchema } from "../../daemon/use-schema.js";
 import { EntryWriter } from "../../daemon/write-entries.js";
 import { areasOf } from "../../model/data/areas.js";
@@ -11,6 +13,7 @@ import { addressOf, type Route } from "../../model/data/route.js";
 import { serverNames } from "../../model/server-names.js";
 import { HistoryPage } from "../history/history-page.js";
 import { ImportPage } from "../import/import-page.js";
+import { useDroppedFile } from "../import/use-dropped-file.js";
 import { useShell } from "../shell-context.js";
 import { DataContext, useData } from "./data-context.js";
 import { DecisionPage } from "./decision-page.js";
@@ -52,6 +55,15 @@ const Sections = ({ api, feed, acts, decisions, route, schema }: DataPageProps &
     command,
     nowMs,
   };
+  const [dropped, setDropped] = useState<File | undefined>();
+  const importFile = (file: File): void => {
+    setDropped(file);
+    if (route.view === "table") goTo({ view: "import", kind: route.kind });
+  };
+  useDroppedFile(can.writeEntries && (route.view === "table" || route.view === "import") ? importFile : undefined);
+  useEffect(() => {
+    if (route.view !== "import") setDropped(undefined);
+  }, [route.view]);
   return (
     <DataContext.Provider value={data}>
       {route.view === "conflicts" ? (
@@ -59,7 +71,7 @@ const Sections = ({ api, feed, acts, decisions, route, schema }: DataPageProps &
       ) : route.view === "history" ? (
         <HistoryPage route={route} />
       ) : route.view === "import" ? (
-        <ImportPage kind={route.kind} />
+        <ImportPage kind={route.kind} dropped={dropped} />
       ) : (
         <Browser route={route} total={status.totals.liveEntries} />
       )}

@@ -1,5 +1,7 @@
 import { shortUuid } from "@concordat/http-api/names";
 import { useState } from "preact/hooks";
+import { failureText } from "../../daemon/daemon-problem.js";
+import { resolutionAct } from "../../daemon/undo-act.js";
 import { targetKindOf, useTargets } from "../../daemon/use-related.js";
 import { goTo } from "../../daemon/use-route.js";
 import { mayWrite } from "../../model/data/areas.js";
@@ -15,7 +17,6 @@ import {
   sidesOf,
   uuidsOf,
 } from "../../model/data/decision.js";
-import { recordedAct } from "../../model/data/done-acts.js";
 import { formatCount } from "../../model/quantity.js";
 import { Badge } from "../badge.js";
 import { Button } from "../button.js";
@@ -56,11 +57,11 @@ export const DecisionCard = ({ decision, onResolved }: DecisionCardProps) => {
       await acts.perform(async () => {
         const now = await api.conflictsNamed(decision.id, conflicts.length > 1);
         if (hasUnseen(decision, now, decisions.hasMore)) throw new Error(OUTDATED);
-        return recordedAct(`Resolved a conflict: ${label}`, await api.resolve(decision.id, body));
+        return resolutionAct(api, `Resolved a conflict: ${label}`, await api.resolve(decision.id, body));
       });
       onResolved?.(label);
     } catch (error) {
-      setFailure(`Could not resolve the conflict: ${error instanceof Error ? error.message : String(error)}`);
+      setFailure(failureText("Could not resolve the conflict:", error));
       // Reload the conflicts. This conflict may be out of date, because the change feed does not report purges.
       feed.tell(undefined);
     }
@@ -71,7 +72,7 @@ export const DecisionCard = ({ decision, onResolved }: DecisionCardProps) => {
   };
   const onKey = (event: KeyboardEvent): void => {
     const choice = choices[Number(event.key) - 1];
-    if (choice === undefined || event.ctrlKey || event.metaKey || event.altKey) return;
+    if (choice === undefined || event.repeat || event.ctrlKey || event.metaKey || event.altKey) return;
     event.preventDefault();
     // Move focus immediately, so that the next key press applies to the next card.
     ((event.currentTarget as Element).nextElementSibling as HTMLElement | null)?.focus();

@@ -12,7 +12,7 @@ import { useSelection } from "../../daemon/use-selection.js";
 import { useTable } from "../../daemon/use-table.js";
 import { mayCreate } from "../../model/data/areas.js";
 import { type Column, columnsFor, KIND, rulesOf } from "../../model/data/columns.js";
-import { joined, ofKind } from "../../model/data/conditions.js";
+import { joined, ofKind, suggestFilter } from "../../model/data/conditions.js";
 import { filterWords, observedDisplay } from "../../model/data/filter-words.js";
 import { firstColumns, namingAttribute, SHOWN_AT_FIRST } from "../../model/data/grid-columns.js";
 import { countText, listState } from "../../model/data/list-state.js";
@@ -21,7 +21,7 @@ import { addressOf, type TableRoute } from "../../model/data/route.js";
 import { isSortable, isSortedByLocale, parseSort } from "../../model/data/sort-order.js";
 import { ownValue } from "../../model/data/value.js";
 import { formatCount } from "../../model/quantity.js";
-import { LinkButton } from "../button.js";
+import { Button, LinkButton } from "../button.js";
 import { EmptyState } from "../empty-state.js";
 import { PageHeader } from "../page-header.js";
 import { useShell } from "../shell-context.js";
@@ -67,6 +67,7 @@ export const TablePage = ({ route, total }: TablePageProps) => {
     api,
     feed,
     order && { ...scope, sort: order.sort, orderBy, locale, cursor, limit: PAGE_ENTRIES },
+    sort === undefined,
   );
   const previous = useRef(new Map<string, TableRoute>());
   const { rows, next, isIncomplete, isReading, problem, marks } = reading;
@@ -99,6 +100,8 @@ export const TablePage = ({ route, total }: TablePageProps) => {
   const matches = isAll ? total : counted;
   const isEmpty = !isReading && !isIncomplete && problem === undefined && withTyped.length === 0;
   const canCreate = canWrite && mayCreate(areas, schema);
+  const words = filterWords(whole, kind, loaded);
+  const suggested = suggestFilter(search ?? "", words.attributes);
   const importHref = addressOf({ view: "import", kind });
   return (
     <section class="table-page" aria-labelledby="table-title">
@@ -119,7 +122,7 @@ export const TablePage = ({ route, total }: TablePageProps) => {
           <SearchBox
             search={search}
             filter={filter}
-            words={filterWords(whole, kind, loaded)}
+            words={words}
             displayOf={(path) => declared(path) ?? observed(path)}
             onFind={show}
             onUuid={(uuid) => goTo({ view: "entry", uuid })}
@@ -181,7 +184,16 @@ export const TablePage = ({ route, total }: TablePageProps) => {
           </EmptyState>
         ) : (
           <EmptyState icon={SearchX} title="Nothing matches">
-            Try other words, or remove a filter.
+            {suggested === undefined ? (
+              "Try other words, or remove a filter."
+            ) : (
+              <>
+                A filter compares with words instead of symbols: eq, ne, gt, ge, lt and le.{" "}
+                <Button isSmall onClick={() => show({ filter: joined(filter, suggested) })}>
+                  Filter by {suggested}
+                </Button>
+              </>
+            )}
           </EmptyState>
         ))}
       <div class="table-foot">

@@ -1,6 +1,7 @@
 import type { DeletedEntryJson } from "@concordat/http-api/json";
 import { ArchiveRestore, Trash2 } from "lucide-preact";
-import { useState } from "preact/hooks";
+import { useEffect, useRef, useState } from "preact/hooks";
+import { failureText } from "../../daemon/daemon-problem.js";
 import { useReading } from "../../daemon/use-reading.js";
 import { mayWrite } from "../../model/data/areas.js";
 import { labelOf } from "../../model/data/columns.js";
@@ -24,15 +25,16 @@ export const DeletedList = ({ route }: { readonly route: HistoryRoute }) => {
   const { by, site, since, cursor } = route;
   const query = { by, site, since, cursor, limit: PAGE_ENTRIES };
   const reading = useReading(feed, JSON.stringify(query), (signal) => api.deleted(query, signal));
-  const [failure, setFailure] = useState<string | undefined>();
+  const [failure, setFailure] = useState<{ readonly uuid: string; readonly text: string } | undefined>();
   useHeadingFocus(reading.value);
   if (reading.value === undefined) return <NotLoaded {...reading} />;
   const { entries, next } = reading.value;
   const restore = async (entry: DeletedEntryJson): Promise<void> => {
     setFailure(undefined);
+    const verdict = `Could not restore ${labelOf(entry, schema)}.`;
     await acts
       .perform(() => writer.restore(entry))
-      .catch((error: Error) => setFailure(`Could not restore ${labelOf(entry, schema)}. ${error.message}`));
+      .catch((error: Error) => setFailure({ uuid: entry.uuid, text: failureText(verdict, error) }));
   };
   const columns: readonly Column<DeletedEntryJson>[] = [
     {
@@ -40,6 +42,7 @@ export const DeletedList = ({ route }: { readonly route: HistoryRoute }) => {
       cell: (entry) => (
         <>
           <EntryLink uuid={entry.uuid}>{labelOf(entry, schema)}</EntryLink> <bdi class="entry-kind">{entry.kind}</bdi>
+          {failure?.uuid === entry.uuid && <Failure text={failure.text} />}
         </>
       ),
     },
@@ -67,9 +70,7 @@ export const DeletedList = ({ route }: { readonly route: HistoryRoute }) => {
   ];
   return (
     <>
-      <p role="alert" class="problem">
-        {failure}
-      </p>
+      {failure && !entries.some(({ uuid }) => uuid === failure.uuid) && <Failure text={failure.text} />}
       {entries.length > 0 ? (
         <div class="transactions">
           <Table label="Deleted entries" columns={columns} rows={entries} keyOf={({ uuid }) => uuid} />
@@ -85,5 +86,16 @@ export const DeletedList = ({ route }: { readonly route: HistoryRoute }) => {
       )}
       <HistoryPages route={route} next={next} />
     </>
+  );
+};
+
+/** Renders an error, and scrolls it into view. It stands in its entry's row, unless the entry has left the list. */
+const Failure = ({ text }: { readonly text: string }) => {
+  const element = useRef<HTMLParagraphElement>(null);
+  useEffect(() => void element.current?.scrollIntoView({ block: "nearest" }), []);
+  return (
+    <p ref={element} role="alert" class="problem row-problem">
+      {text}
+    </p>
   );
 };

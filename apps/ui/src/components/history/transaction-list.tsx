@@ -121,7 +121,7 @@ const Change = ({ transaction, isOfEntry, nameOf }: ChangeProps) => {
     <>
       {shown.map((change, index) => (
         <div key={change.uuid}>
-          {capitalized(verbOf(change.action, revert))}{" "}
+          {capitalized(verbOf(change, revert))}{" "}
           {!isOfEntry && (
             <>
               <bdi>{change.kind}</bdi> <EntryLink uuid={change.uuid}>{nameOf(change.uuid)}</EntryLink>

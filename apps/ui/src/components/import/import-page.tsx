@@ -2,6 +2,7 @@ import type { UploadReport } from "@concordat/import";
 import { FileUp, Lock } from "lucide-preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { planImport, runImport, UPLOAD_BYTES_MAX, type Upload } from "../../daemon/import-api.js";
+import { adviceIn, withoutFlags } from "../../model/data/import-advice.js";
 import { choiceOf, type ImportChoices, isSamePlan, withChoice } from "../../model/data/import-choices.js";
 import { addressOf } from "../../model/data/route.js";
 import { formatBytes, formatCount, formatEntries } from "../../model/quantity.js";
@@ -13,8 +14,14 @@ import { ImportList } from "./import-list.js";
 import { ImportOptions } from "./import-options.js";
 import { ImportPlan } from "./import-plan.js";
 
+export interface ImportPageProps {
+  readonly kind: string | undefined;
+  /** The file that the user has last dropped on the page, or on the table that led here. */
+  readonly dropped: File | undefined;
+}
+
 /** Renders the steps of an import: choosing a file, reviewing its plan, confirming it, and undoing it. */
-export const ImportPage = ({ kind }: { readonly kind: string | undefined }) => {
+export const ImportPage = ({ kind, dropped }: ImportPageProps) => {
   const { canWrite, acts } = useData();
   const first = withChoice([], "kind", kind ?? "");
   const [upload, setUpload] = useState<Upload | undefined>();
@@ -44,6 +51,9 @@ export const ImportPage = ({ kind }: { readonly kind: string | undefined }) => {
       (error: Error) => setResult({ isFailure: true, text: `Could not read ${file.name}. ${error.message}` }),
     );
   };
+  useEffect(() => {
+    if (dropped && !isRunning) void choose(dropped);
+  }, [dropped]);
   /**
    * Shows the result of a write. The write makes any displayed import plan out of date, so the plan is requested again.
    */
@@ -66,7 +76,7 @@ export const ImportPage = ({ kind }: { readonly kind: string | undefined }) => {
     setRunning(true);
     const { outcome, rejection } = await importAsPlanned(upload, confirmed).catch(rejectionOf);
     setRunning(false);
-    if (outcome === undefined) return report({ isFailure: true, text: rejection?.message ?? "" });
+    if (outcome === undefined) return report({ isFailure: true, text: withoutFlags(rejection?.message ?? "") });
     const counts = `created ${formatEntries(outcome.created)} and updated ${formatCount(outcome.updated)}`;
     const href = addressOf({ view: "table", kind: choiceOf(confirmed, "kind") });
     setResult({ isFailure: false, text: `Imported ${upload.name}: ${counts}.`, href });
@@ -93,9 +103,14 @@ export const ImportPage = ({ kind }: { readonly kind: string | undefined }) => {
       </div>
       {upload && (
         <div class="import-steps">
-          <ImportOptions choices={choices} format={plan.report?.format} onChoices={setChoices} />
+          <ImportOptions
+            choices={choices}
+            format={plan.report?.format}
+            advised={adviceIn(plan.report?.rejection?.remedy).open}
+            onChoices={setChoices}
+          />
           <ImportPlan
-            file={upload.name}
+            upload={upload}
             choices={choices}
             {...plan}
             isRunning={isRunning}

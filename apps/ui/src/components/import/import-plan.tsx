@@ -1,15 +1,17 @@
 import type { UploadedValue, UploadFormat, UploadOutcome, UploadReport } from "@concordat/import";
 import { useEffect, useId, useRef } from "preact/hooks";
+import type { Upload } from "../../daemon/import-api.js";
+import { useKinds } from "../../daemon/use-kinds.js";
 import { useTargets } from "../../daemon/use-related.js";
 import { parentAttribute } from "../../model/data/areas.js";
 import { labelOf, rulesOf, shortened } from "../../model/data/columns.js";
+import { adviceIn, type ImportOffer, OPTION_LABELS, withoutFlags } from "../../model/data/import-advice.js";
 import {
   choiceOf,
   type ImportChoices,
   importAction,
   importCommand,
   outcomeNotes,
-  remediesIn,
   withRemedy,
 } from "../../model/data/import-choices.js";
 import { formatCount } from "../../model/quantity.js";
@@ -22,9 +24,10 @@ import { useData, useSchemaFor } from "../data/data-context.js";
 import { EntryLink } from "../data/entry-link.js";
 import { Figures } from "../data/figures.js";
 import { type Column, Table } from "../table.js";
+import { ImportRemedies, Offers } from "./import-remedies.js";
 
 export interface ImportPlanProps {
-  readonly file: string;
+  readonly upload: Upload;
   readonly choices: ImportChoices;
   readonly report: UploadReport | undefined;
   /** Whether the options have changed since the report was generated. */
@@ -35,17 +38,27 @@ export interface ImportPlanProps {
 }
 
 /** Renders what an import would do, and the button that confirms it. */
-export const ImportPlan = ({ file, choices, report, isStale, isRunning, onChoices, onConfirm }: ImportPlanProps) => {
-  const { command } = useData();
+export const ImportPlan = ({ upload, choices, report, isStale, isRunning, onChoices, onConfirm }: ImportPlanProps) => {
+  const { api, feed, schema, command } = useData();
+  const stored = useKinds(api, feed);
   const id = useId();
   const heading = useRef<HTMLHeadingElement>(null);
   // A remedy's button is removed once the error is fixed, so move focus to the heading.
   useEffect(() => {
     if (document.activeElement === document.body) heading.current?.focus();
-  }, [report]);
+  }, [report, isStale]);
   const { format, outcome, rejection } = report ?? {};
-  const action = outcome && importAction(outcome);
-  const remedies = remediesIn(rejection?.remedy);
+  const kinds = new Set([...Object.keys(schema.kinds ?? {}), ...(stored?.kinds.map(({ kind }) => kind) ?? [])]);
+  // If the database uses kinds, a row without a kind would neither match an existing entry nor be listed with any kind.
+  const mayNeedKind = outcome?.lacksKind === true && choiceOf(choices, "no-kind") === undefined;
+  const needsKind = mayNeedKind && kinds.size > 0;
+  const plan = needsKind || (mayNeedKind && !stored?.isWhole) ? undefined : outcome;
+  const action = plan && importAction(plan);
+  const advice = adviceIn(rejection?.remedy);
+  const kindOffers: readonly ImportOffer[] = [
+    ...[...kinds].map<ImportOffer>((kind) => ({ label: kind, choices: [["kind", kind]] })),
+    { label: OPTION_LABELS["no-kind"], choices: [["no-kind", "true"]] },
+  ];
   const isBusy = isStale || isRunning;
   return (
     <section class="import-plan" aria-labelledby={id}>
@@ -54,30 +67,28 @@ export const ImportPlan = ({ file, choices, report, isStale, isRunning, onChoice
       </h2>
       <div role="status" aria-busy={isStale}>
         {rejection && (
-          <Callout tone={remedies.some((one) => one.choices) ? "warning" : "trouble"}>
-            {rejection.message.replace(" Nothing was imported.", "")}
+          <Callout tone={advice.offers.length + advice.open.length > 0 ? "warning" : "trouble"}>
+            {withoutFlags(rejection.message.replace(" Nothing was imported.", ""))}
           </Callout>
         )}
-        {outcome && <Summary outcome={outcome} format={format} choices={choices} />}
+        {needsKind && (
+          <Callout tone="warning">
+            Which kind of entry are these rows? Choose a kind, or type a new name under “Kind”.
+          </Callout>
+        )}
+        {plan && <Summary outcome={plan} format={format} choices={choices} />}
       </div>
-      {remedies.length > 0 && (
-        <ul class="import-remedies">
-          {remedies.map(({ words, choices: more }) => (
-            <li key={words}>
-              {more ? <Button onClick={() => onChoices(withRemedy(choices, more))}>{words}</Button> : words}
-            </li>
-          ))}
-        </ul>
-      )}
-      {outcome && <Values title="Values that are replaced" values={outcome.edits} isKept={false} />}
-      {outcome && <Values title="Values that are kept" values={outcome.kept} isKept />}
+      {needsKind && <Offers offers={kindOffers} onChoose={(more) => onChoices(withRemedy(choices, more))} />}
+      {rejection && !isStale && <ImportRemedies {...{ advice, format, choices, onChoices }} bytes={upload.bytes} />}
+      {plan && <Values title="Values that are replaced" values={plan.edits} isKept={false} />}
+      {plan && <Values title="Values that are kept" values={plan.kept} isKept />}
       {format && <Format format={format} isOpen={rejection !== undefined || outcome?.edits.length === 0} />}
       {action !== undefined && (
         <div class="import-confirm">
           <Button variant="primary" aria-disabled={isBusy} onClick={() => isBusy || onConfirm(choices)}>
             {action}
           </Button>
-          {!command.isProgram && <CommandLine command={importCommand(file, choices, command.suffix)} />}
+          {!command.isProgram && <CommandLine command={importCommand(upload.name, choices, command.suffix)} />}
         </div>
       )}
     </section>
@@ -107,7 +118,7 @@ const Summary = ({ outcome, format, choices }: SummaryProps) => {
       />
       {[...outcomeNotes(outcome), ...(format?.notes ?? [])].map((note) => (
         <p key={note} class="soft">
-          {note}
+          {withoutFlags(note)}
         </p>
       ))}
       {areas && areas.own === undefined && created > 0 && knowsArea && (

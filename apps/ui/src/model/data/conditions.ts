@@ -34,6 +34,26 @@ export const isFilter = (typed: string, attributes: readonly string[]): boolean 
   return parsed !== undefined && pathsIn(parsed).every((path) => attributes.some((name) => isIn(path, name)));
 };
 
+const SYMBOLS: Readonly<Record<string, string>> = {
+  ">": "gt",
+  ">=": "ge",
+  "<": "lt",
+  "<=": "le",
+  "=": "eq",
+  "==": "eq",
+  "!=": "ne",
+  "<>": "ne",
+};
+
+/** Returns the filter that a search such as `price > 4` probably means, or `undefined` if the search is no comparison. */
+export const suggestFilter = (typed: string, attributes: readonly string[]): string | undefined => {
+  const [, name = "", symbol = "", operand = ""] = /^(.+?) *([<>=!]=|<>|[<>=]) *(.+)$/.exec(typed) ?? [];
+  const attribute = attributes.find((one) => one.toLowerCase() === name.toLowerCase());
+  if (attribute === undefined) return undefined;
+  const start = `${pathText(attribute)} ${SYMBOLS[symbol]}`;
+  return isFilter(`${start} ${operand}`, attributes) ? `${start} ${operand}` : `${start} ${JSON.stringify(operand)}`;
+};
+
 /**
  * Returns the attributes that a filter reads. A dotted path is either the name of an attribute or the path of a value
  * nested inside an attribute.

@@ -36,11 +36,15 @@ export interface WriteBack {
   readonly kind: "write-back";
   /** Returns whether an entry still has the values that the action wrote. */
   readonly holds: (change: EntryChange, now: EntryJson | undefined) => boolean;
-  /**
-   * Resolves to the number of entries that were not restored completely. Rejects if someone else has changed all of the
-   * entries in the meantime.
-   */
-  readonly write: () => Promise<number>;
+  /** Rejects if someone else has changed all of the entries in the meantime. */
+  readonly write: () => Promise<LeftEntries>;
+}
+
+/** The entries that an undo has not restored completely. */
+export interface LeftEntries {
+  readonly count: number;
+  readonly examples: readonly { readonly uuid: string; readonly reason?: string }[];
+  readonly isNothingUndone?: boolean;
 }
 
 /** The error thrown when an action that spans several transactions fails after some of them have committed. */

@@ -8,7 +8,7 @@ import { formatCount, formatEntries } from "../quantity.js";
  */
 export type ImportChoices = readonly (readonly [flag: string, value: string])[];
 
-const SWITCHES = ["no-key", "no-kind", "no-area", "restart", "replace", "keep-changes", "bare"];
+export const SWITCHES = ["no-key", "no-kind", "no-area", "restart", "replace", "keep-changes", "bare"];
 
 /** The groups of mutually exclusive flags. */
 const ALTERNATIVES = [
@@ -44,29 +44,6 @@ export const importCommand = (file: string, choices: ImportChoices, suffix: stri
   );
   return `concordat import ${[file, ...flags].map(shellWord).join(" ")}${suffix}`;
 };
-
-/** A way to fix a rejected import. If it has `choices`, a button can apply it. */
-export interface ImportRemedy {
-  readonly words: string;
-  readonly choices?: ImportChoices;
-}
-
-const FLAG = /--([a-z-]+)(?: ("(?:[^"\\]|\\.)*"|(?!--)\S+))?/g;
-
-/**
- * Splits the remedy for a rejected import into lines. A line such as `To update the entries: --key sku` also yields the
- * `choices` that apply its flags.
- */
-export const remediesIn = (remedy: string | undefined): readonly ImportRemedy[] =>
-  (remedy?.split("\n") ?? []).map((line) => {
-    const [, words, flags] = /^(?:.*\. )?To ([^.]*): {2}(--.*)$/.exec(line) ?? [];
-    // A button cannot fill in a placeholder.
-    if (words === undefined || flags === undefined || flags.includes("=PATTERN")) return { words: line };
-    const choices = [...flags.matchAll(FLAG)].map(
-      ([, flag = "", value = "true"]) => [flag, value.startsWith('"') ? (JSON.parse(value) as string) : value] as const,
-    );
-    return { words: words.charAt(0).toUpperCase() + words.slice(1), choices };
-  });
 
 /** The flags that take one value for each column. */
 const PER_COLUMN = ["text", "null", "date", "reference"];

@@ -15,11 +15,12 @@ export interface RevertFilter {
 const ATTRIBUTES_NAMED = 3;
 
 /** Describes what a transaction did, for example "Changed price of 500 entries". */
-export const summaryText = ({ summary, revert }: Pick<RecordedTransactionJson, "summary" | "revert">): string => {
+export const summaryText = ({ summary, revert, entries }: RecordedTransactionJson): string => {
   const { created, changed, deleted, attributes } = summary;
   const names = attributes.length === 0 || attributes.length > ATTRIBUTES_NAMED ? "" : `${listed(attributes)} of `;
+  const isRestored = entries.some((one) => one.isRestored) && entries.every((one) => verbOf(one, revert) !== "created");
   const parts = [
-    ...(created > 0 ? [`${verbOf("created", revert)} ${formatEntries(created)}`] : []),
+    ...(created > 0 ? [`${revert || isRestored ? "restored" : "created"} ${formatEntries(created)}`] : []),
     ...(changed > 0 ? [`changed ${names}${formatEntries(changed)}`] : []),
     ...(deleted > 0 ? [`deleted ${formatEntries(deleted)}`] : []),
   ];
@@ -27,8 +28,10 @@ export const summaryText = ({ summary, revert }: Pick<RecordedTransactionJson, "
 };
 
 /** Returns the verb for a change. A revert never creates a new entry, so its creations are restored entries. */
-export const verbOf = (action: RecordedChangeJson["action"], revert: RecordedTransactionJson["revert"]): string =>
-  action === "created" && revert ? "restored" : action;
+export const verbOf = (
+  { action, isRestored }: RecordedChangeJson,
+  revert: RecordedTransactionJson["revert"],
+): string => (action === "created" && (revert || isRestored) ? "restored" : action);
 
 export const capitalized = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
 

@@ -31,7 +31,8 @@ export const listedChange = async (
     change.action === "changed"
       ? undefined
       : await wholeValues(log, entry, creations, record.changeId.ts).catch(unlessTooLarge);
-  return changeView(entry.uuid, recordedPart(change, entry.rules), entry.rules, whole);
+  const view = changeView(entry.uuid, recordedPart(change, entry.rules), entry.rules, whole);
+  return change.action === "returned" ? { ...view, isRestored: true } : view;
 };
 
 /** @param creations the creations from which `entry` was built, if only some of its creations were used. */
