@@ -88,6 +88,7 @@ describe("a single mistake", () => {
     ["duration without unit", `${node}max_clock_skew = "5"`, '5:18 invalid_duration "5"'],
     ["zero duration", `${node}max_clock_skew = "0s"`, '5:18 invalid_duration "0s"'],
     ["renewal, too early", `${node}certificate_renew_before = "4000d"`, '5:28 invalid_value "4000d"'],
+    ["renewal, minutes or months", `${node}certificate_renew_before = "6m"`, '5:28 invalid_duration "6m"'],
     ["renewal, no duration", `${node}certificate_renew_before = "nevr"`, '5:28 invalid_duration "nevr"'],
     [
       "renewed certificates",

@@ -45,7 +45,7 @@ export const parseDuration = (text: string): DurationResult => {
   return ms > durationMsMax ? { ok: false, reason: "the maximum is 100 years" } : { ok: true, ms };
 };
 
-/** Parses how long data is kept. `m` is rejected, because it could mean months, and the data would be deleted too early. */
+/** Parses a period that can be long, such as how long data is kept. `m` is rejected, because it could mean months. */
 export const parseLifetime = (text: string): DurationResult =>
   /\d ?m$/.test(text)
     ? { ok: false, reason: '"m" could mean minutes or months. Write minutes as "min", and months in days' }

@@ -91,6 +91,7 @@ test.for<readonly [object, object, string]>([
   [{ issuer: "http://idm.example.com" }, {}, "invalid_value"],
   [{ issuer: "https://idm.example.com?realm=1" }, {}, "invalid_value"],
   [{ keys: "http://127.0.0.1.example.com/keys" }, {}, "invalid_value"],
+  [{ offline_grace: "6m" }, {}, "invalid_duration"],
   [{ keys: "keys.json", offline_grace: "3d" }, {}, "invalid_value"],
   [{ user_claim: [] }, {}, "invalid_value"],
   [{ cors: "*" }, {}, "unknown_key"],

@@ -1,7 +1,7 @@
 import { readTls } from "./api-section.js";
 import { addressesOverlap, type BindAddress, isLoopbackHost } from "./bind-address.js";
 import type { SyncConfig, WindowConfig } from "./config.js";
-import { parseDuration, parseLifetime } from "./duration.js";
+import { parseLifetime } from "./duration.js";
 import { isKeyFile, type LoginFault, loginFaults, ruleFaults } from "./login-settings.js";
 import { type PathBase, readPath } from "./path-setting.js";
 import { readBindAddress } from "./replication-section.js";
@@ -55,7 +55,7 @@ export const readSync = (
     audienceClaim: table.any("audience_claim"),
     keys: keys !== undefined && isKeyFile(keys) ? readPath(table, "keys", base) : keys,
     userClaim: table.any("user_claim"),
-    offlineGraceMs: table.parsed("offline_grace", parseDuration, "invalid_duration", "not a valid duration", help)?.ms,
+    offlineGraceMs: table.parsed("offline_grace", parseLifetime, "invalid_duration", "not a valid duration", help)?.ms,
   };
   const rules = table.table("rights");
   const rights = Object.fromEntries(rules?.keys.flatMap((name) => readRule(name, rules.table(name))) ?? []);
