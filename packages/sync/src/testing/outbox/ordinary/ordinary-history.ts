@@ -69,7 +69,8 @@ export const drawHistory = (seed: number): OrdinaryHistory => {
     tabletCount: dice.pick([1, 1, 2]),
     tabCount: dice.pick([1, 2]),
   };
-  // This draw keeps the histories of the seeds that the tests and the mutants name.
+  // These draws keep the histories of the seeds that the tests and the mutants name.
+  dice.oneIn(2);
   dice.oneIn(2);
   const themes = names.map((name) => available[name] as OrdinaryTheme);
   const hasRivals = options.tabletCount > 1 || names.includes("board");
