@@ -115,3 +115,24 @@ test("a server stores a client's value that equals the server's own placeholder"
   await page.sync();
   expect(await stored()).toHaveProperty("due");
 });
+
+test("a client can add to a set that also holds an earlier version's value of another type", async () => {
+  const sets = defineKinds({ task: { ...shared, tags: { type: "string", merge: "set" } } });
+  const flags = defineKinds({ task: { ...shared, tags: { type: "boolean" } } });
+  const world = new SyncWorld({ replica: { kinds: flags, area: "area" } });
+  onTestFinished(() => world.close());
+  const node = await world.addNode();
+  const id = await node.db.create({ kind: "task", area: "north", tags: true });
+  await node.restart(sets);
+  const { task } = (node.db as unknown as KindReplica<typeof sets>).kinds;
+  await task.modify(id, { tags: { add: ["green"] } });
+  world.grant("ann", ["north"], { kinds: ["task"] });
+  const client = await new Device(world, "ann").openTab({ kinds: sets });
+  await client.sync();
+  await client.kinds.task.modify(id, { tags: { add: ["new"] } });
+  const mistyped = client.kinds.task.modify(id, { tags: { add: [7 as never] } });
+  await expect(mistyped).rejects.toMatchObject({ code: "entry_invalid" });
+  await client.sync();
+  for (const reader of [task, client.kinds.task])
+    expect(new Set((await reader.get(id))?.attributes.tags)).toEqual(new Set(["green", "new"]));
+});
