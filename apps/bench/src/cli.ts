@@ -157,6 +157,16 @@ bench
   });
 
 bench
+  .command("pages")
+  .description("Measure the first and the last sorted page, and a cold search.")
+  .argument("[version]", "A commit or a built checkout to compare with.")
+  .option("--entries <number>", "The number of entries.", Number, 100_000)
+  .action(async (against: string | undefined, { entries }: { readonly entries: number }) => {
+    const { measurePages } = await import("./pages/measure-pages.js");
+    process.stdout.write(`${await measurePages(entries, against)}\n`);
+  });
+
+bench
   .command("fleet")
   .description("Measure the load that sites put on their hub over TLS, and the overhead of a large version vector.")
   .option("--sites <numbers>", "The numbers of sites, in ascending order, or `none`. The default is 20,100,1000.")

@@ -29,6 +29,7 @@ const SUBJECTS = {
   reports: () => import("../sqlite/chain-reports.js"),
   sales: () => import("../sqlite/sale-layers.js"),
   shops: () => import("../fleet/shops.js"),
+  "task-list": () => import("../pages/task-list.js"),
 };
 
 export type Subjects = { readonly [Kind in keyof typeof SUBJECTS]: Awaited<ReturnType<(typeof SUBJECTS)[Kind]>> };
