@@ -80,9 +80,6 @@ export const selects = (row: Row, selection: Selection, customers: readonly Row[
   );
 };
 
-/** Sorting compares at most this many leading bytes of a string. The long strings in the test are ASCII. */
-const SORTED_BYTES_MAX = 256;
-
 /** Sorts rows. For a set attribute, the sort key is the first element in sort order that satisfies the comparisons. */
 export const sortedRows = (
   rows: readonly Row[],
@@ -95,7 +92,6 @@ export const sortedRows = (
     const isSet = Array.isArray(row.typed[name]);
     return valuesOf(row, name, "typed")
       .filter((value) => !isSet || narrowing.every((one) => holds(value, one, "library")))
-      .map((value) => (typeof value === "string" ? value.slice(0, SORTED_BYTES_MAX) : value))
       .sort(byCodePoint)
       .at(isDescending ? -1 : 0);
   };

@@ -8,8 +8,6 @@ const UTF8 = new TextEncoder();
 
 /** Only this many bytes of a value are indexed. A query sorts longer values by reading their entries. */
 const ORDERED_BYTES_MAX = 256;
-/** Values that share this many bytes sort by UUID. A cursor contains the sort values, and must fit in a URL. */
-const SORTED_BYTES_MAX = 2_048;
 
 /** The first byte of a sort key. Values of different types sort in this order. */
 const KIND = { boolean: 0x10, number: 0x20, text: 0x30, bytes: 0x40, other: 0x50 } as const;
@@ -18,7 +16,7 @@ const KIND = { boolean: 0x10, number: 0x20, text: 0x30, bytes: 0x40, other: 0x50
  * Encodes `value` as a sort key, so that comparing keys byte by byte orders the values correctly: false before true,
  * numbers by value, and strings by code point. No key is a prefix of another, so a UUID can be appended.
  */
-export const longSortKey = (value: Value): Uint8Array => sortKeyOf(value, SORTED_BYTES_MAX);
+export const longSortKey = (value: Value): Uint8Array => sortKeyOf(value, Number.POSITIVE_INFINITY);
 
 /** Like `longSortKey`, but in the form that an index stores, which has only the first bytes of a long value. */
 export const orderedValue = (value: Value): Uint8Array => sortKeyOf(value, ORDERED_BYTES_MAX);
