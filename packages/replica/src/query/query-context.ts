@@ -32,7 +32,8 @@ export const readingEntries = <T>(
   );
 
 /** Returns a context whose reads fail once `signal` has aborted, so that a scan ends when its caller has gone. */
-export const endedBy = (signal: AbortSignal, context: QueryContext): QueryContext => {
+export const endedBy = (signal: AbortSignal | undefined, context: QueryContext): QueryContext => {
+  if (signal === undefined) return context;
   const { snapshot } = context;
   const open = (): Snapshot => {
     signal.throwIfAborted();

@@ -6,7 +6,7 @@ import { matchesWhere } from "./matching.js";
 import { needsEntries, type ParsedQuery } from "./parsed-query.js";
 import { attributesOfWhere } from "./parsed-where.js";
 import { planScan } from "./plan-scan.js";
-import { type QueryContext, storedRowsOf } from "./query-context.js";
+import { endedBy, type QueryContext, storedRowsOf } from "./query-context.js";
 import { rowProjection } from "./row-projection.js";
 import { rowRejectionOf } from "./row-rejection.js";
 import { scanIndex } from "./scan-index.js";
@@ -24,11 +24,12 @@ const ENTRIES_TOGETHER = 256;
  * @throws ReplicaError `not_indexed`.
  */
 export const scanMatches = async (
-  context: QueryContext,
+  given: QueryContext,
   query: ParsedQuery,
   names: readonly string[],
   sink: MatchSink,
 ): Promise<void> => {
+  const context = endedBy(query.signal, given);
   const { database, snapshot, isReplaced } = context;
   const { way, isCovered } = await planScan(database, snapshot, query, names);
   const target: MatchSink = isReplaced

@@ -112,3 +112,18 @@ test("a scan ends when its caller has gone", async () => {
   await expect(listEntries(replica, { condition, limit: 5, signal: caller.signal })).rejects.toThrow("gone");
   expect(examined).toBeLessThan(PRODUCTS);
 });
+
+test("the signal of a query ends its scan", async () => {
+  const caller = new AbortController();
+  let examined = 0;
+  const filter = (): boolean => {
+    examined += 1;
+    caller.abort(new Error("gone"));
+    return false;
+  };
+  await expect(replica.query({ filter, limit: 5, signal: caller.signal })).rejects.toThrow("gone");
+  expect(examined).toBeLessThan(PRODUCTS);
+  await expect(replica.query({ signal: caller.signal })).rejects.toThrow("gone");
+  await expect(replica.query({ signal: caller as never })).rejects.toMatchObject({ code: "invalid_argument" });
+  expect(() => replica.live({ signal: new AbortController().signal })).toThrow("second argument");
+});
