@@ -1,8 +1,8 @@
-import { type EntryKind, KIND } from "../api/entry-kinds.js";
+import type { EntryKind } from "../api/entry-kinds.js";
 import { isUndeclared, type NameScope } from "../constraint/declared-names.js";
 import { unknownAttribute } from "../query/parsed-query.js";
 import type { QueryContext } from "../query/query-context.js";
-import { type FilterCondition, leavesOf, requiredParts } from "./filter-condition.js";
+import { type FilterCondition, leavesOf, requiredParts, selectsKind } from "./filter-condition.js";
 import { FilteredQuery } from "./filtered-query.js";
 import { attributesOfName } from "./named-values.js";
 import { selectedKinds, targetKinds } from "./resolve-filter.js";
@@ -39,6 +39,3 @@ export const expectKnownNames = async (
     if (another === undefined) await expectKnownNames(context, scope, leaf.target, target);
   }
 };
-
-const selectsKind = (part: FilterCondition): boolean =>
-  part.kind === "compare" && part.name === KIND && part.operator === "eq";

@@ -18,26 +18,37 @@ import { attributeNamed, attributesOfName } from "./named-values.js";
  */
 export const expectOperandType = (
   comparison: FilterComparison,
-  { schema }: Constraints,
+  constraints: Constraints,
   kinds: readonly EntryKind[],
 ): void => {
   const { name } = comparison;
-  const problems = attributesOfName(name).flatMap((own) =>
-    [rulesOf(schema, own), ...kinds.map((kind) => attributeNamed(kind, own)?.rules)].flatMap((rules) =>
-      rules ? [problemOf(comparison, rules, own === name)] : [],
-    ),
-  );
+  const problems = declaredTypes(name, constraints, kinds).map((type) => type && problemOf(comparison, type));
   const [problem] = problems;
   if (problem === undefined || problems.includes(undefined)) return;
   throw new ReplicaError("invalid_argument", `Invalid condition on ${JSON.stringify(name)}: ${problem}`);
 };
 
+/** Returns the type that each declaration of an attribute gives to `name`, or `undefined` if it gives none. */
+export const declaredTypes = (
+  name: string,
+  { schema }: Constraints,
+  kinds: readonly EntryKind[],
+): AttributeSchema["type"][] =>
+  attributesOfName(name).flatMap((own) =>
+    [rulesOf(schema, own), ...kinds.map((kind) => attributeNamed(kind, own)?.rules)].flatMap((rules) =>
+      rules ? [typeOf(rules, own === name)] : [],
+    ),
+  );
+
 /** @param isWhole whether the name is the attribute itself, and not a key or a member inside it. */
-const problemOf = ({ operand, operator }: FilterComparison, rules: AttributeSchema, isWhole: boolean) => {
+const typeOf = (rules: AttributeSchema, isWhole: boolean): AttributeSchema["type"] => {
   const { merge, type = merge === "counter" ? "integer" : rules.reference ? "uuid" : typeOrValidatorOf(rules) } = rules;
   // The type of a map is that of its keys' values.
-  if (type === undefined || isWhole === (merge === "map")) return undefined;
-  if (!isValueType(type)) return isWhole && !PARTS.includes(operator) ? misreadProblem(type, operand) : undefined;
+  return isWhole === (merge === "map") || !(isWhole || isValueType(type)) ? undefined : type;
+};
+
+const problemOf = ({ operand, operator }: FilterComparison, type: NonNullable<AttributeSchema["type"]>) => {
+  if (!isValueType(type)) return PARTS.includes(operator) ? undefined : misreadProblem(type, operand);
   if (typeof operand !== "string") return soughtProblem(type, operator, operand);
   const stored = type === "date" ? storedDateText(operand) : type === "uuid" ? parseUuid(operand) : operand;
   return soughtProblem(type, operator, stored ?? operand);

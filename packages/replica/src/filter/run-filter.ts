@@ -8,6 +8,7 @@ import { type FilterCondition, leavesOf } from "./filter-condition.js";
 import { FilteredQuery } from "./filtered-query.js";
 import { expectKnownNames } from "./known-names.js";
 import { checkCondition, selectedKinds } from "./resolve-filter.js";
+import { StoredTypes } from "./stored-types.js";
 
 export interface FilterOptions {
   readonly kind?: string | undefined;
@@ -16,6 +17,8 @@ export interface FilterOptions {
   /** The names that totals are grouped by or computed of. */
   readonly names?: readonly string[];
   readonly ignoresHoles?: boolean | undefined;
+  /** Whether the caller applies the filter only after `read`. Its operands must then be checked in advance. */
+  readonly isTestedLater?: boolean;
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -26,11 +29,11 @@ export interface FilterOptions {
  */
 export const runFilter = async <T>(
   queries: Queries,
-  { kind, condition, orderBy = [], names = [], ignoresHoles, signal }: FilterOptions,
+  { kind, condition, orderBy = [], names = [], ignoresHoles, isTestedLater, signal }: FilterOptions,
   read: (query: FilteredQuery, constraints: Constraints, of: EntryKind | undefined) => Promise<T>,
 ): Promise<T> => {
   const run = async (given: QueryContext, hasIndexes: boolean): Promise<T> => {
-    const context = signal ? endedBy(signal, given) : given;
+    const context = endedBy(signal, given);
     const { constraints } = context.database.index;
     const of = kind === undefined ? undefined : constraints.declared.byName.get(kind);
     if (condition) checkCondition(condition, constraints, of);
@@ -40,7 +43,12 @@ export const runFilter = async <T>(
       const withValue = error && (await FilteredQuery.open(context, of, { kind: "present", name }, false));
       if (await withValue?.isEmpty()) throw error;
     }
-    return read(await FilteredQuery.open(context, of, condition, hasIndexes), constraints, of);
+    const types = new StoredTypes(context, condition, of);
+    const query = await FilteredQuery.open(context, of, types.condition, hasIndexes);
+    if (isTestedLater && types.isNeeded) await query.scan([], { add: () => undefined });
+    const result = await read(query, constraints, of);
+    await types.expectSuitable();
+    return result;
   };
   // Listing all entries needs no index, so it still works while the indexes are broken or being rebuilt.
   const needsIndexes =

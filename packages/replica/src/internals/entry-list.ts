@@ -80,6 +80,6 @@ export const explainEntries = (replica: Replica, options: EntryListOptions): Pro
  * @internal
  */
 export const entryMatcher = (replica: Replica, condition: FilterCondition): Promise<(entry: Entry) => boolean> =>
-  runFilter(internalsOf(replica).queries, { condition }, async (query, constraints) =>
+  runFilter(internalsOf(replica).queries, { condition, isTestedLater: true }, async (query, constraints) =>
     entryTest(query.condition ?? condition, constraints),
   );

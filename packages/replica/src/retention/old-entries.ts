@@ -8,6 +8,7 @@ import { pagesOf } from "../database/snapshot-reads.js";
 import { readStates } from "../database/stored-state.js";
 import { FilteredQuery } from "../filter/filtered-query.js";
 import { entryTest } from "../filter/resolve-filter.js";
+import { StoredTypes } from "../filter/stored-types.js";
 import { EntrySelector } from "../query/entry-selector.js";
 import type { Queries } from "../query/queries.js";
 import type { QueryContext } from "../query/query-context.js";
@@ -88,15 +89,18 @@ const readFiltered = async (context: QueryContext, rule: ParsedRule, uuids: read
   const { database, snapshot } = context;
   const { constraints } = database.index;
   const { kind, by } = ruleSchemaOf(database, rule);
-  const { condition } = await FilteredQuery.open(context, kind, rule.condition);
+  const types = new StoredTypes(context, rule.condition, kind);
+  const { condition } = await FilteredQuery.open(context, kind, types.condition);
   const matches = condition ? entryTest(condition, constraints, kind) : () => true;
-  return (await readStates(database, uuids, snapshot)).flatMap((root) => {
+  const old = (await readStates(database, uuids, snapshot)).flatMap((root) => {
     if (root?.kind !== "live") return [];
     const entry = entryView(root, constraints.merges);
     const date = storedDate(entry, by);
     if (!date || isConstantDefault(root, entry, by, date) || !matches(entry)) return [];
     return [{ root, date, endMs: date.getTime() + (by.rules.format ? DAY_MS : 1), rule }];
   });
+  await types.expectSuitable();
+  return old;
 };
 
 /** A local calendar day can start this long before the present in UTC. */

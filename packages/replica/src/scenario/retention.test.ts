@@ -90,6 +90,24 @@ describe("a pass", () => {
     expect([await db.count(), db.status().retention]).toMatchObject([1, [{ state: "failed" }]]);
   });
 
+  it.each([
+    ["hold", { index: true }, { hold: true }],
+    ["terms.hold", { type: "json" }, { terms: { hold: true } }],
+  ])(
+    "stops without deleting if its filter compares %s with another type than the stored one",
+    async (name, rules, held) => {
+      const condition = { kind: "not", part: { kind: "compare", name, operator: "eq", operand: "true" } };
+      const retention = { order: { by: "at", keepMs: DAY, condition } } as never;
+      const db = await openReplica({ storage: memoryStorage(), rules: "domain", retention });
+      onTestFinished(() => db.close());
+      await domainRules(db).state({ kind: "order", attribute: "at", rules: { type: "date", ordered: true } });
+      await domainRules(db).state({ kind: "order", attribute: Object.keys(held)[0] as string, rules: rules as never });
+      await db.create({ kind: "order", at: "2001-01-01", ...held });
+      await expect(db.runRetention({ includeRecent: true })).rejects.toThrow(`"${name}"`);
+      expect([await db.count(), db.status().retention]).toMatchObject([1, [{ state: "failed" }]]);
+    },
+  );
+
   it("stops a rule without an archive while another member archives the kind or its children", async () => {
     const { db, orders, sell } = await start({ archive: undefined } as never);
     await sell(20);
