@@ -47,7 +47,7 @@ export const expectPlainChanges = (given: object, declared: Names): void => {
 const isLiteral = (given: unknown): boolean => Boolean(given) && Object.getPrototypeOf(given) === Object.prototype;
 
 /** A plain object may come from another realm, which has its own `Object.prototype`. */
-const isPlain = (given: object): boolean => {
+export const isPlain = (given: object): boolean => {
   const prototype: object | null = Object.getPrototypeOf(given);
   if (prototype === Object.prototype || prototype === null) return true;
   return Object.getPrototypeOf(prototype) === null && inheritedKeys(given).length === 0;

@@ -119,6 +119,8 @@ const CALLS: Record<string, Record<string, (opened: Untyped) => Promise<unknown>
     "unset fields in an untyped write": ({ ann, db }) => db.modify(ann, new CustomerForm({ shop: "north" })),
     "getters in put": ({ ann, customer }) => customer.put(ann, new NameCondition()),
     "getters in create": ({ customer }) => customer.create(new NameCondition()),
+    "a getter next to a field in an untyped write": ({ ann, db }) =>
+      db.modify(ann, Object.assign(new NameCondition(), { shop: "north" })),
     "getters in an untyped write": ({ ann, db }) => db.modify(ann, new NameCondition()),
   },
   "invalid_argument for a condition with keys that would be ignored": {
