@@ -20,7 +20,7 @@ export type UniquePolicy = "earliest" | "all";
 export interface SettledClaims {
   /** The claim that keeps the value, or `undefined` if no entry keeps it. */
   readonly holder: UniqueClaim | undefined;
-  /** The claims whose value is hidden, newest first. */
+  /** The claims that lose, newest first. */
   readonly masked: readonly UniqueClaim[];
 }
 

@@ -201,7 +201,7 @@ describe("concordat conflicts", () => {
       losers: [{ uuid: second, value: "root" }],
     });
     for (const node of pair) {
-      expect(await node.entry(second)).toMatchObject({ attributes: {}, hidden: ["name"] });
+      expect(await node.entry(second)).toMatchObject({ attributes: { name: "root" } });
     }
     await succeeds(a, "conflicts", "resolve", conflict.id, "--keep", "loser");
     await goneOnBoth();

@@ -48,10 +48,18 @@ const withBringBack = (value: unknown): unknown => {
     : value;
 };
 
+/** The duplicate name of each fixture is no longer hidden. Only an export still repeats it in `hiddenValues`. */
+const withVisibleDuplicate = (value: unknown): unknown => {
+  const { hidden, hiddenValues, ...entry } = (value ?? {}) as Partial<EntryJson>;
+  if (hidden?.join() !== "name") return value;
+  const attributes = { ...entry.attributes, ...hiddenValues };
+  return "version" in entry ? { ...entry, attributes, hidden: [] } : { ...entry, attributes, hiddenValues };
+};
+
 /** Reads a release's recorded output, converted to the form that this version returns. */
 export const readShown = (release: string): Shown => {
   const shown: Shown = JSON.parse(readFileSync(new URL("shown.json", folderOf(release)), "utf8"), (key, value) =>
-    withBringBack(withoutWording(key, value)),
+    withVisibleDuplicate(withBringBack(withoutWording(key, value))),
   );
   return { ...shown, node: withOneEntryPerUuid(shown.node), content: withOneEntryPerUuid(shown.content) };
 };

@@ -36,9 +36,7 @@ export const readEntryNames = async (daemon: DaemonClient, wanted: readonly Entr
   const uuids = [...new Set(wanted.map(({ uuid }) => uuid))];
   for (let at = 0; at < uuids.length; at += UUIDS_MAX) {
     const page = await read<{ entries: EntryJson[] }>(`/v1/entries?uuids=${uuids.slice(at, at + UUIDS_MAX).join()}`);
-    // A duplicate unique value is hidden from reads, but can still serve as the entry's display name.
-    for (const { uuid, attributes, hiddenValues } of page?.entries ?? [])
-      values.set(uuid, { ...hiddenValues, ...attributes });
+    for (const { uuid, attributes } of page?.entries ?? []) values.set(uuid, attributes);
   }
   for (const uuid of uuids.filter((one) => !values.has(one)).slice(0, DELETED_MAX)) {
     const page = await read<HistoryPageJson>(`/v1/history?entry=${uuid}&limit=1`);

@@ -22,8 +22,8 @@ const meet = async (left: Replica, right: Replica): Promise<void> => {
 };
 
 /**
- * Creates a node with an entry that has two hidden values: a duplicate unique name, and a reference to an entry that
- * has not been replicated yet.
+ * Creates a node with an entry that has a duplicate unique name, and a hidden reference to an entry that has not been
+ * replicated yet.
  */
 const nodeWithHidden = async (): Promise<NodeUnderTest> => {
   const [here, there] = [await nodeUnderTest(attributes), await nodeUnderTest(attributes)];
@@ -42,12 +42,13 @@ test.each(["into the node that it comes from", "into a new one"])(
   "preserves values hidden by the schema across an export and an import %s",
   async (where) => {
     const from = await nodeWithHidden();
-    const hidden = { name: "x", owner: late, members: [late] };
+    const hidden = { owner: late, members: [late] };
     expect(await from.replica.get(LOSER)).toMatchObject({ hiddenValues: hidden });
     const to = where === "into a new one" ? await nodeUnderTest(attributes) : from;
     await to.import(Buffer.from(await from.exported()));
     expect(await to.replica.get(WINNER)).toMatchObject({ attributes: { name: "x" } });
-    expect(await to.replica.get(LOSER)).toMatchObject({ hiddenValues: hidden });
+    expect(await to.replica.get(LOSER)).toMatchObject({ attributes: { name: "x" }, hiddenValues: hidden });
+    expect((await to.replica.conflicts()).conflicts[0]).toMatchObject({ kind: "unique", winner: { uuid: WINNER } });
     await to.replica.modify(WINNER, { name: "y" });
     await to.replica.create({}, { uuid: late });
     expect((await to.replica.get(LOSER))?.attributes).toEqual({ name: "x", owner: late, members: [late, WINNER] });
@@ -56,7 +57,7 @@ test.each(["into the node that it comes from", "into a new one"])(
 );
 
 test.each([
-  ["PUT", { title: "new" }],
+  ["PUT", { title: "new", name: "x" }],
   ["PATCH", { title: "new", members: [] }],
 ])("preserves values hidden by the schema across a %s of other attributes", async (method, written) => {
   const { replica, send } = await nodeWithHidden();
@@ -65,4 +66,15 @@ test.each([
   await replica.delete(WINNER);
   await replica.create({}, { uuid: late });
   expect((await replica.get(LOSER))?.attributes).toEqual({ title: "new", name: "x", owner: late, members: [late] });
+});
+
+test("imports an export of version 1.5, which has a duplicate only as a hidden value", async () => {
+  const to = await nodeUnderTest(attributes);
+  const lines = [
+    { uuid: LOSER, attributes: { title: "second" }, hiddenValues: { name: "x" } },
+    { uuid: WINNER, attributes: { name: "x" } },
+  ];
+  await to.import(Buffer.from(lines.map((line) => `${JSON.stringify(line)}\n`).join("")));
+  expect((await to.replica.get(LOSER))?.attributes).toEqual({ title: "second", name: "x" });
+  expect((await to.replica.conflicts()).conflicts).toMatchObject([{ winner: { uuid: WINNER } }]);
 });

@@ -53,7 +53,7 @@ export interface Entry<A = Attributes> extends EntryContent<A> {
    * read, because a UUID identifies one entry, even if several nodes created it.
    */
   readonly conflictOf: Uuid | undefined;
-  /** The names of the attributes whose values are hidden by a constraint. The list of conflicts explains why. */
+  /** The names of the attributes with a hidden reference, which has no target. The list of conflicts explains why. */
   readonly hidden: readonly string[];
   /**
    * The hidden value of each register, or the hidden elements of each set. It is absent if nothing is hidden. A write

@@ -41,18 +41,17 @@ export const uniqueConflicts: ConflictsAt = async ({ database, visible }, rows) 
     if (first === undefined || claim === undefined) return [];
     const value = readValue(claim.bytes);
     const side = ({ uuid, changeId }: UniqueClaim): ConflictSide => ({ uuid, changeId, value });
-    const { name, isHidden, isKept } = ruledAttribute(claim.attribute, constraints);
-    const subject = holder
-      ? `Entry ${holder.uuid} had the value first, so the value is hidden in the other entries.`
-      : "The value is hidden in all of them.";
-    const all = `Entry ${holder?.uuid ?? first.uuid} had the value first. Change the value in the other entries.`;
+    const { name, isKept } = ruledAttribute(claim.attribute, constraints);
+    const remedy = holder
+      ? `Entry ${holder.uuid} had the value first. Change the value in the other entries.`
+      : "Change the value in all but one of them.";
     const count = masked.length + (holder ? 1 : 0);
     return {
       ...conflictNames("unique", [key], [key]),
       uuid: first.uuid,
       attribute: name,
       key: undefined,
-      message: `${count} entries have the same value for the unique attribute ${JSON.stringify(name)}. ${isHidden ? subject : all}`,
+      message: `${count} entries have the same value for the unique attribute ${JSON.stringify(name)}. ${remedy}`,
       winner: holder && side(holder),
       losers: masked.map(side),
       resolutions: isKept ? [] : holder ? (["keep-winner", "keep-loser"] as const) : (["keep-loser"] as const),

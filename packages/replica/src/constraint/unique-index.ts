@@ -45,7 +45,8 @@ export const holdersOfRow = (row: Uint8Array | undefined): Claims => {
   return claims;
 };
 
-export const maskedHolders = (claims: Claims, policy: UniquePolicy): ReadonlySet<Uuid> =>
+/** Returns the entries that claim a value, but do not own it. */
+export const losersOf = (claims: Claims, policy: UniquePolicy = "earliest"): ReadonlySet<Uuid> =>
   // Most values are claimed by only one entry.
   claims.size < 2 ? NO_ENTRIES : new Set(settleUnique([...claims.values()], policy).masked.map(({ uuid }) => uuid));
 
@@ -109,11 +110,11 @@ export class UniqueChanges {
   }
 
   /** Returns the entries that win or lose a unique value through these changes. All rows must be loaded. */
-  withChangedVisibility(policy: UniquePolicy): Uuid[] {
+  withChangedRank(): Uuid[] {
     const uuids: Uuid[] = [];
     for (const value of this.#values.values()) {
       if (value.stored.size + value.changes.size < 2) continue;
-      const [was, is] = [maskedHolders(value.stored, policy), maskedHolders(claimsAfter(value), policy)];
+      const [was, is] = [losersOf(value.stored), losersOf(claimsAfter(value))];
       for (const uuid of was) if (!is.has(uuid)) uuids.push(uuid);
       for (const uuid of is) if (!was.has(uuid)) uuids.push(uuid);
     }

@@ -76,7 +76,7 @@ export const queriedAttribute = (
 ): string | undefined => {
   if (name.includes(".")) return undefined;
   if (of) return attributeNamed(of, name)?.name;
-  const mayBeHidden = constraints.unique.includes(name) || constraints.reference.includes(name);
+  const mayBeHidden = constraints.hiding.includes(name);
   const isAsStored = (kind: EntryKind): boolean => {
     const attribute = attributeNamed(kind, name);
     return attribute === undefined || (attribute.stored === name && attribute.default === undefined && !mayBeHidden);

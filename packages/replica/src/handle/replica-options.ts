@@ -43,8 +43,8 @@ export interface ReplicaOptions<S extends Schema = Schema, All extends Kinds | u
    */
   readonly unnamed?: string | undefined;
   /**
-   * How to handle a merge that leaves several entries with the same unique value. With `earliest` (the default), the
-   * entry that claimed the value first keeps it. With `all`, the value is hidden in all of those entries. The option
+   * Which entry `find` returns after a merge has left several entries with the same unique value. With `earliest` (the
+   * default), it is the entry that claimed the value first. With `all`, it returns none of them. The option
    * must be the same on every node. It applies only to `attributes`, and does not affect the unique keys of kinds.
    */
   readonly uniqueConflict?: UniquePolicy | undefined;

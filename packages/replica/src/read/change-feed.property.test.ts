@@ -115,7 +115,7 @@ const REFERENCE_ARRIVES: Step[] = [
   { kind: "write", at: 0, entry: 3, changes: {} },
 ];
 
-/** Two entries have the same unique value, which is hidden in both until one entry changes its value. */
+/** Two entries have the same unique value, which neither owns until one entry changes its value. */
 const UNIQUE_VALUE_WON_BACK: Step[] = [
   { kind: "write", at: 0, entry: 0, changes: { email: "x" } },
   { kind: "write", at: 0, entry: 1, changes: { email: "x" } },

@@ -6,6 +6,7 @@ import { jsonRow, ROWS_DESCRIPTION } from "../database/meta.js";
 
 /** The parts of a schema that affect how readers see existing entries. */
 export interface ViewSchema {
+  /** The attributes whose duplicate values are hidden. Only releases up to 1.5 hide them. */
   readonly unique: readonly string[];
   readonly reference: readonly string[];
   readonly uniquePolicy: UniquePolicy;
@@ -25,9 +26,9 @@ export const appliedOperations = (constraints: Constraints): Operation[] => [
   VIEWS.write(viewSchemaOf(constraints)),
 ];
 
-export const viewSchemaOf = ({ unique, reference, uniquePolicy, merges }: Constraints): ViewSchema => ({
-  unique,
-  reference,
+export const viewSchemaOf = ({ hiding, uniquePolicy, merges }: Constraints): ViewSchema => ({
+  unique: [],
+  reference: hiding,
   uniquePolicy,
   kinds: [...merges].map(([attribute, kind]) => [attribute, isDefinedKind(kind) ? kind.name : kind]),
 });

@@ -21,7 +21,7 @@ import {
   testNode,
   topology,
 } from "../testing/test-topology.js";
-import { apart, conflictsOf, created, expectSameViews, hidden, only, shown } from "../testing/views.js";
+import { apart, conflictsOf, created, expectSameViews, only, shown } from "../testing/views.js";
 
 /** A hand-written validator. */
 const standard = (validate: (value: unknown) => StandardResult | Promise<StandardResult>): StandardSchema => ({
@@ -303,7 +303,7 @@ describe("nodes whose schemas differ", () => {
     const views = await Promise.all(nodes.map(async (node) => [await shown(node, first), await shown(node, second)]));
     const all = { title: "one", email: "x@y", parent: gone };
     expect(views).toEqual([
-      [all, {}],
+      [all, { email: "x@y" }],
       [{ title: "one", email: "x@y" }, { email: "x@y" }],
       [all, { email: "x@y" }],
     ]);
@@ -359,7 +359,7 @@ test("a conflict over a required unique value is resolved by writing another val
   expect(resolutions).toEqual([]);
   const resolving = c.replica.resolveConflict(id, { action: "keep-winner" });
   await expect(resolving).rejects.toMatchObject({ code: "invalid_change" });
-  expect(await hidden(c, second as Uuid)).toEqual(["email"]);
+  expect(await conflictsOf(c)).toMatchObject([{ id }]);
   await c.replica.modify(second as Uuid, { email: "y" });
   await heal(nodes);
   await expectSameViews(nodes);

@@ -2,7 +2,7 @@ import { parseUuid, type Uuid } from "@concordat/crdt";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { type Attributes, defineMergeKind } from "../index.js";
 import { closeAll, expectConverged, heal, refreshFrom, type TestNode, topology } from "../testing/test-topology.js";
-import { apart, conflictsOf, expectSameViews, shown, viewsOf } from "../testing/views.js";
+import { apart, conflictsOf, duplicates, expectSameViews, shown, viewsOf } from "../testing/views.js";
 
 const SETTINGS = parseUuid("3f2b8c1e-9d4a-4e6f-8a7b-5c0d1e2f3a4b") as Uuid;
 const DEFAULTS = {
@@ -91,13 +91,13 @@ test("different defaults from two versions of an application are not a conflict"
   await everywhere({ ...DEFAULTS, theme: "dark", language: "en", score: 4 });
 });
 
-test("a default for a unique attribute is stored as an ordinary value, so only the earliest entry keeps it", async () => {
+test("a default for a unique attribute is stored as an ordinary value, so only the earliest entry owns it", async () => {
   const first = await a.replica.create({ owner: "root" });
   b.clock.advance(1_000);
   await start(b, { owner: "root" });
   await heal(nodes);
   expect(await shown(c, first)).toEqual({ owner: "root" });
-  expect(await shown(c, SETTINGS)).toEqual({});
+  expect(await duplicates(c)).toEqual([SETTINGS]);
 });
 
 test("the write time of a default value is reported as the entry's creation time", async () => {

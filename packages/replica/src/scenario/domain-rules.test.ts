@@ -12,6 +12,7 @@ import {
 } from "../index.js";
 import { backupOf, inPieces } from "../testing/backups.js";
 import { closeAll, heal, pullOnce, refreshFrom, restart, type TestNode, testNode } from "../testing/test-topology.js";
+import { expectSameViews } from "../testing/views.js";
 
 // A domain has one shared list of rules. Rules from applications' kinds and from configuration files are published to
 // that list, and daemons enforce them.
@@ -66,20 +67,42 @@ test("upgrading an application updates the shared schema, and restarting the old
   await closeAll([a, b, node]);
 });
 
-test("constraints in `attributes` hide conflicting values only locally, while other nodes reject new violations", async () => {
-  const [a, b] = [await daemon("a", { name: { unique: true } }), await daemon("b")];
+test("a unique attribute of one node has the same effect on a node that has received the rule", async () => {
+  const [a, b] = [await daemon("a", { name: { unique: true, index: true } }), await daemon("b")];
   await refreshFrom(b, a);
-  await b.replica.create({ name: "ann" });
+  const owner = await b.replica.create({ name: "ann" });
+  a.clock.advance(1_000);
   await a.replica.create({ name: "ann" });
   await heal([a, b]);
   const shown = async ({ replica }: TestNode) =>
     (await replica.list()).entries.filter(({ attributes }) => attributes.name === "ann").length;
-  expect([await shown(a), await shown(b)]).toEqual([1, 2]);
-  expect((await b.replica.conflicts()).conflicts).toMatchObject([{ kind: "unique", attribute: "name" }]);
+  expect([await shown(a), await shown(b)]).toEqual([2, 2]);
+  for (const { replica } of [a, b]) {
+    expect((await replica.find({ attribute: "name", value: "ann" })).entries).toMatchObject([{ uuid: owner }]);
+    const { conflicts } = await replica.conflicts();
+    expect(conflicts).toMatchObject([{ kind: "unique", attribute: "name", winner: { uuid: owner } }]);
+  }
   await expect(b.replica.create({ name: "ann" })).rejects.toMatchObject({ code: "unique_violation" });
   await a.replica.setSchema({});
   await heal([a, b]);
   await b.replica.create({ name: "ann" });
+  await closeAll([a, b]);
+});
+
+test("a reference to a deleted entry is also hidden on a node that has received the rule", async () => {
+  const [a, b] = [await daemon("a", { group: { reference: true } }), await daemon("b")];
+  const group = await a.replica.create({});
+  const member = await a.replica.create({ group });
+  await refreshFrom(b, a);
+  await heal([a, b]);
+  const feed = b.replica.changes();
+  await a.replica.delete(group);
+  await heal([a, b]);
+  await expectSameViews([a, b]);
+  expect(await b.replica.get(member)).toMatchObject({ hidden: ["group"], hiddenValues: { group } });
+  const [last, changed] = [await b.replica.create({}), new Set<unknown>()];
+  for await (const { uuid } of feed) if (changed.add(uuid).has(last)) break;
+  expect(changed).toContain(member);
   await closeAll([a, b]);
 });
 

@@ -13,6 +13,7 @@ import {
   type TestNode,
   testNode,
 } from "../testing/test-topology.js";
+import { conflictsOf } from "../testing/views.js";
 
 /** Use more UUIDs than fit in one index row, so that the random histories cross that limit in both directions. */
 const UUIDS: readonly Uuid[] = Array.from({ length: 40 }, (_, index) =>
@@ -171,9 +172,13 @@ const expectFound = async (node: TestNode, storage: ExposedStorage, limit: numbe
   const entries: Entry[] = [];
   for await (const entry of replica.entries()) entries.push(entry);
   const indexed = ["name", "tags", "parent"].filter((name) => replica.schema[name]?.index);
+  const conflicts = (await conflictsOf(node)).filter(({ kind }) => kind === "unique");
   for (const attribute of indexed) {
+    const losers = conflicts.flatMap((conflict) => (conflict.attribute === attribute ? conflict.losers : []));
     for (const value of VALUES) {
-      const expected = entries.filter(({ attributes }) => shows(attributes[attribute], value));
+      const expected = entries
+        .filter(({ attributes }) => shows(attributes[attribute], value))
+        .filter(({ uuid }) => !losers.some((loser) => loser.uuid === uuid && isEqual(loser.value as Value, value)));
       expect(await found(node, attribute, value, limit), `${node.name} ${attribute} ${show(value)}`).toEqual(expected);
     }
   }

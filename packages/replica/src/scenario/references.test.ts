@@ -222,11 +222,11 @@ describe("a set of references", () => {
 });
 
 describe("hiding does not cascade", () => {
-  test("an entry with a hidden attribute is still a valid target", async () => {
+  test("an entry with a duplicate unique value is still a valid target", async () => {
     const [, target] = await apart([a, created({ email: "x" })], [b, created({ email: "x", title: "target" })]);
     await heal(nodes);
     const referrer = await c.replica.create({ parent: target as Uuid });
-    expect(await shown(c, target as Uuid)).toEqual({ title: "target" });
+    expect(await shown(c, target as Uuid)).toEqual({ email: "x", title: "target" });
     expect(await shown(c, referrer)).toEqual({ parent: target });
   });
 

@@ -2,7 +2,7 @@ import type { Uuid } from "@concordat/crdt";
 import { afterEach, describe, expect, test } from "vitest";
 import { type AttributeChanges, defineKinds, type ReplicaOptions } from "../index.js";
 import { closeAll, expectConverged, heal, type TestNode, topology } from "../testing/test-topology.js";
-import { apart, conflictsOf, created, expectSameViews, only, shown } from "../testing/views.js";
+import { apart, conflictsOf, created, duplicates, expectSameViews, only, shown } from "../testing/views.js";
 
 let nodes: readonly TestNode[] = [];
 let a: TestNode;
@@ -50,10 +50,8 @@ describe("a value that a resolution keeps", () => {
       const before = await c.replica.lookup(first);
       await settling.replica.resolveConflict((await conflictOf(a, "overwrite")).id, { action: "keep-winner" });
       await heal(nodes);
-      expect([await shown(c, first), await shown(c, second)]).toEqual([
-        { note: "first", login: "ann" },
-        { note: "second" },
-      ]);
+      expect(await shown(c, first)).toEqual({ note: "first", login: "ann" });
+      expect(await duplicates(c)).toEqual([second]);
       const after = await c.replica.lookup(first);
       if (before.kind !== "live" || after.kind !== "live") throw new Error("it was deleted");
       expect(after.entry.written).toEqual(before.entry.written);
@@ -136,7 +134,7 @@ describe("a value that a resolution removes", () => {
     await c.replica.modify(other, { name: "scanner" });
     const { id } = await conflictOf(c, "overwrite");
     await c.replica.resolveConflict(id, { action: "keep-loser" });
-    expect([await shown(c, device), await shown(c, other)]).toEqual([{}, { name: "scanner" }]);
+    expect([await shown(c, device), await shown(c, other)]).toEqual([{ name: "scanner" }, { name: "scanner" }]);
     expect(await conflictOf(c, "unique")).toMatchObject({ winner: { uuid: other }, losers: [{ uuid: device }] });
   });
 });
@@ -186,7 +184,7 @@ describe("an entry that was deleted while another node modified it", () => {
     const { id } = await conflictOf(c, "deletion");
     await restoring(id)(c);
     expect([await shown(c, printer), await shown(c, other)]).toEqual([
-      { serial: "X-100" },
+      { serial: "X-100", code: "1" },
       { name: "printer", code: "1" },
     ]);
     expect(await conflictOf(c, "unique")).toMatchObject({ attribute: "code", losers: [{ uuid: printer }] });

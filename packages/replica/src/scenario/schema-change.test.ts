@@ -50,7 +50,7 @@ const ways: readonly (readonly [name: string, change: (node: TestNode, schema: S
 
 describe.each(ways)("a schema that is changed %s", (_, change) => {
   test.each([
-    ["unique", unique, ["email"], "unique"],
+    ["unique", unique, [], "unique"],
     ["reference", reference, ["parent"], "reference"],
     ["required", required, [], "invalid"],
   ] as const)(
@@ -75,7 +75,7 @@ describe.each(ways)("a schema that is changed %s", (_, change) => {
     await pullOnce(a, b);
     const third = await b.replica.create({ email: "x" });
     await pullOnce(a, b);
-    expect(await shown(a, third)).toEqual({});
+    expect(await conflictsOf(a)).toMatchObject([{ losers: [{ uuid: third }] }]);
     expect(await shown(b, third)).toEqual({ email: "x" });
     await expect(a.replica.create({ email: "y" })).rejects.toMatchObject({ code: "unique_violation" });
     await b.replica.create({ email: "y" });
@@ -95,7 +95,7 @@ describe.each(ways)("a schema that is changed %s", (_, change) => {
     const [again, other] = [await a.replica.create({ email: "x" }), await a.replica.create({ email: "y" })];
     await a.replica.delete(other);
     await change(a, unique);
-    expect(await shown(a, again)).toEqual({});
+    expect(await conflictsOf(a)).toMatchObject([{ losers: [{ uuid: again }] }]);
     await expect(a.replica.create({ email: "x" })).rejects.toMatchObject({ code: "unique_violation" });
     await a.replica.create({ email: "y" });
   });
@@ -147,9 +147,9 @@ describe.each(ways)("a schema that is changed %s", (_, change) => {
 test("changing uniqueConflict re-evaluates existing duplicates without rebuilding the index", async () => {
   const [first] = await mixture();
   await restart(a, { attributes: unique });
-  expect(await shown(a, first)).toEqual({ email: "x", title: "first" });
+  expect(only(await conflictsOf(a)).winner?.uuid).toBe(first);
   await restart(a, { attributes: unique, uniqueConflict: "all" });
-  expect(await shown(a, first)).toEqual({ title: "first" });
+  expect(only(await conflictsOf(a)).winner).toBeUndefined();
   expect(only(await conflictsOf(a)).losers).toHaveLength(2);
 });
 

@@ -19,7 +19,7 @@ import {
   testNode,
   topology,
 } from "../testing/test-topology.js";
-import { apart, conflictsOf, created, expectSameViews, only, shown, viewsOf } from "../testing/views.js";
+import { apart, conflictsOf, created, duplicates, expectSameViews, only, shown, viewsOf } from "../testing/views.js";
 
 const DAY_MS = 86_400_000;
 
@@ -220,10 +220,10 @@ describe("reading an entry that was created twice", () => {
       [c, created({ name: "ada" })],
     );
     await everywhere(ONE, { name: "ada" });
-    await everywhere(other as Uuid, {});
+    expect(await duplicates(c)).toEqual([other]);
     await c.replica.modify(ONE, { name: "eve" });
     await everywhere(ONE, { name: "eve" });
-    await everywhere(other as Uuid, { name: "ada" });
+    expect(await duplicates(c)).toEqual([]);
   });
 
   test("an entry that was created twice stays combined after a restart, a schema change and a refresh", async () => {

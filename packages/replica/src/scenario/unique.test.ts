@@ -1,6 +1,6 @@
 /*
  * Disconnected nodes assign the same unique value to two entries. After they sync, the entry that claimed the value
- * first keeps it on every node. In the other entry, the value is hidden and listed as a conflict until a write resolves
+ * first owns it on every node. The other entry keeps the value too, and is listed as a conflict until a write resolves
  * the conflict. On a single node, the second claim is rejected immediately. See docs/internals/merging.md.
  */
 
@@ -20,7 +20,7 @@ import {
 } from "../testing/test-topology.js";
 import { apart, conflictsOf, created, expectSameViews, hidden, only, shown } from "../testing/views.js";
 
-const attributes: Schema = { email: { unique: true }, aliases: { merge: "set", unique: true } };
+const attributes: Schema = { email: { unique: true, index: true }, aliases: { merge: "set", unique: true } };
 
 /** Three replicas in one domain that pull only on request. After each test, their views must be equal. */
 let a: TestNode;
@@ -53,6 +53,9 @@ const collide = async (email = "x@y.z"): Promise<readonly [Uuid, Uuid]> => {
   return [first as Uuid, second as Uuid];
 };
 
+const found = async ({ replica }: TestNode, value = "x@y.z", limit?: number): Promise<Uuid[]> =>
+  (await replica.find({ attribute: "email", value, limit })).entries.map(({ uuid }) => uuid);
+
 const conflictId = async (node: TestNode): Promise<string> => only(await conflictsOf(node)).id;
 
 const expectSettled = async (views: readonly (readonly [Uuid, unknown])[]): Promise<void> => {
@@ -71,13 +74,14 @@ describe("a unique value that two entries claim", () => {
     ["the earlier arrives first", true],
     ["the later arrives first", false],
   ])(
-    "a duplicate unique value is visible only in the earlier entry, and is listed as a conflict: %s",
+    "a duplicate unique value is found only in the earlier entry, and is listed as a conflict: %s",
     async (_, earlierFirst) => {
       const [first, second] = await collide();
       for (const supplier of earlierFirst ? [a, b] : [b, a]) await pullOnce(c, supplier);
       expect(await shown(c, first)).toEqual({ title: "first", email: "x@y.z" });
-      expect(await shown(c, second)).toEqual({ title: "second" });
-      expect([await hidden(c, first), await hidden(c, second)]).toEqual([[], ["email"]]);
+      expect(await shown(c, second)).toEqual({ title: "second", email: "x@y.z" });
+      expect([await found(c), await found(c, "x@y.z", 1)]).toEqual([[first], [first]]);
+      expect(await c.replica.count({ email: "x@y.z" })).toBe(2);
       const conflict = only(await conflictsOf(c));
       expect(conflict).toMatchObject({
         id: expect.stringMatching(/^unique\.[0-9a-f]{40}$/),
@@ -93,7 +97,7 @@ describe("a unique value that two entries claim", () => {
     },
   );
 
-  test("all read methods hide the same duplicate value", async () => {
+  test("all read methods return a duplicate value", async () => {
     const [first, second] = await collide();
     await heal(nodes);
     const { replica } = c;
@@ -105,7 +109,10 @@ describe("a unique value that two entries claim", () => {
     const { entries } = await replica.list();
     const listed = [first, second].map((uuid) => entries.find((entry) => entry.uuid === uuid));
     for (const view of [...views, listed])
-      expect(view.map((entry) => entry?.attributes)).toEqual([{ title: "first", email: "x@y.z" }, { title: "second" }]);
+      expect(view.map((entry) => entry?.attributes)).toEqual([
+        { title: "first", email: "x@y.z" },
+        { title: "second", email: "x@y.z" },
+      ]);
   });
 
   test("a duplicate unique value triggers no automatic writes, so nodes cannot get into a write loop", async () => {
@@ -196,8 +203,7 @@ describe("a unique value that two entries claim", () => {
       [b, ({ replica }) => replica.modify(old, { email: "x" })],
     );
     await heal(nodes);
-    expect(await shown(c, old)).toEqual({ title: "old" });
-    expect(await shown(c, first as Uuid)).toEqual({ title: "new", email: "x" });
+    expect(await found(c, "x")).toEqual([first]);
   });
 
   test("resolving a unique conflict differently on two nodes creates a new conflict", async () => {
@@ -228,10 +234,10 @@ describe("a unique value that two entries claim", () => {
     const d = await testNode("d", { attributes });
     await refreshFrom(d, a);
     await expectSameViews([a, d]);
-    expect(await shown(d, second)).toEqual({ title: "second" });
+    expect(await found(d)).toEqual([first]);
     await expect(d.replica.create({ email: "x@y.z" })).rejects.toMatchObject({ code: "unique_violation" });
     await d.replica.delete(first);
-    expect(await shown(d, second)).toEqual({ title: "second", email: "x@y.z" });
+    expect(await found(d)).toEqual([second]);
     await expectConverged([d]);
     await closeAll([d]);
   });
@@ -250,14 +256,13 @@ describe("a unique value that two entries claim", () => {
 });
 
 describe("a set of unique values", () => {
-  test("a set of unique values hides only the element that another entry already holds", async () => {
+  test("a set of unique values has a conflict only over the element that another entry already holds", async () => {
     const [first, second] = (await apart(
       [a, created({ aliases: ["x", "y"] })],
       [b, created({ aliases: ["y", "z"] })],
     )) as [Uuid, Uuid];
     await heal(nodes);
-    expect([await shown(c, first), await shown(c, second)]).toEqual([{ aliases: ["x", "y"] }, { aliases: ["z"] }]);
-    expect(await hidden(c, second)).toEqual(["aliases"]);
+    expect([await shown(c, first), await shown(c, second)]).toEqual([{ aliases: ["x", "y"] }, { aliases: ["y", "z"] }]);
     await c.replica.resolveConflict(await conflictId(c), { action: "keep-loser" });
     await expectSettled([
       [first, { aliases: ["x"] }],
@@ -271,14 +276,13 @@ describe("a set of unique values", () => {
     expect(await conflictsOf(c)).toEqual([]);
   });
 
-  test("a set that was replaced by a hidden register does not reappear", async () => {
+  test("a set that was replaced by a duplicate does not reappear", async () => {
     const [first, second] = await apart([a, created({ aliases: ["x"] })], [b, created({ aliases: ["p"] })]);
     await b.replica.setSchema({ ...attributes, aliases: { unique: true } });
     await b.replica.modify(second as Uuid, { aliases: "x" });
     await b.replica.setSchema(attributes);
     await heal(nodes);
-    expect(await shown(c, second as Uuid)).toEqual({});
-    expect(await hidden(c, second as Uuid)).toEqual(["aliases"]);
+    expect(await shown(c, second as Uuid)).toEqual({ aliases: ["x"] });
     await c.replica.resolveConflict(await conflictId(c), { action: "keep-winner" });
     await expectSettled([
       [first as Uuid, { aliases: ["x"] }],
@@ -290,17 +294,18 @@ describe("a set of unique values", () => {
 describe('with uniqueConflict: "all"', () => {
   beforeEach(() => begin({ uniqueConflict: "all" }));
 
-  test('with the policy "all", a contested value is hidden in both entries, and both are listed', async () => {
+  test('with the policy "all", a contested value is found in neither entry, and both are listed', async () => {
     const [first, second] = await collide();
     await heal(nodes);
-    expect([await shown(c, first), await shown(c, second)]).toEqual([{ title: "first" }, { title: "second" }]);
+    expect([await found(c), await found(c, "x@y.z", 1)]).toEqual([[], []]);
+    expect(await shown(c, first)).toEqual({ title: "first", email: "x@y.z" });
     const { winner, losers, resolutions, message } = only(await conflictsOf(c));
     expect({ winner, resolutions, losers: losers.map(({ uuid }) => uuid) }).toEqual({
       winner: undefined,
       resolutions: ["keep-loser"],
       losers: [second, first],
     });
-    expect(message).toContain("hidden in all of them");
+    expect(message).toContain("all but one of them");
   });
 
   test.each([0, 1])(
@@ -407,13 +412,13 @@ describe("writing a value that another entry already holds", () => {
     await a.replica.create({ email: "y" });
   });
 
-  test("an entry keeps its claim to a hidden unique value, and its other attributes can be written", async () => {
+  test("an entry keeps its claim to a duplicate unique value, and its other attributes can be written", async () => {
     const [first, second] = await collide();
     await heal(nodes);
     await c.replica.modify(second, { title: "still second" });
     await c.replica.modify(first, { title: "still first" });
     await expect(c.replica.create({ email: "x@y.z" })).rejects.toMatchObject(violation);
-    expect(await shown(c, second)).toEqual({ title: "still second" });
+    expect(await shown(c, second)).toEqual({ title: "still second", email: "x@y.z" });
   });
 
   test("restoring a losing value as a new entry omits the original entry's unique value", async () => {

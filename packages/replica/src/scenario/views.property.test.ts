@@ -237,12 +237,13 @@ const expectSoundViews = async (nodes: readonly TestNode[], policy: "earliest" |
     await expectFound(node, views);
     const listed = await conflictsOf(node);
     const count = (kind: string): number => listed.filter((conflict) => conflict.kind === kind).length;
-    expect(expectUnique(views, policy), node.name).toBe(count("unique"));
+    expect(expectUnique(views), node.name).toBe(count("unique"));
     expect(expectReferences(views), node.name).toBe(count("reference"));
     const invalid = views.filter(
       ({ whole }) => whole.attributes.roles === undefined || whole.attributes.parent === "no uuid",
     );
     expect(invalid.length, node.name).toBe(count("invalid"));
+    for (const { kind, winner } of listed) if (kind === "unique") expect(winner === undefined).toBe(policy === "all");
     for (const { kind, winner, losers } of listed)
       if (kind === "unique" && winner)
         for (const loser of losers) expect(compareChangeIds(winner.changeId, loser.changeId)).toBeLessThanOrEqual(0);
@@ -253,11 +254,18 @@ const expectSoundViews = async (nodes: readonly TestNode[], policy: "earliest" |
   }
 };
 
-/** Expects an index to find each entry by its visible values, and never by a hidden value. */
+/** Expects an index to find each entry by its visible values, and never by a hidden value or a lost unique value. */
 const expectFound = async ({ name, replica }: TestNode, views: readonly Views[]): Promise<void> => {
   for (const attribute of Object.keys(replica.schema).filter((one) => replica.schema[one]?.index)) {
     for (const value of ["x", "y", "no uuid", ...UUIDS, ABSENT]) {
-      const shown = views.map(({ seen }) => seen).filter((seen) => valuesOf(seen, attribute).includes(value));
+      const { conflicts } = await replica.conflicts();
+      const losers = conflicts.flatMap((one) =>
+        one.kind === "unique" && one.attribute === attribute ? one.losers : [],
+      );
+      const shown = views
+        .map(({ seen }) => seen)
+        .filter((seen) => valuesOf(seen, attribute).includes(value))
+        .filter(({ uuid }) => !losers.some((loser) => loser.uuid === uuid && loser.value === value));
       expect((await replica.find({ attribute, value })).entries, `${name} ${attribute} ${value}`).toEqual(shown);
     }
   }
@@ -269,14 +277,14 @@ const valuesOf = ({ attributes }: Entry, name: string): unknown[] => {
 };
 
 /** Checks the unique values, and returns how many of them are claimed by several entries. */
-const expectUnique = (views: readonly Views[], policy: "earliest" | "all"): number => {
+const expectUnique = (views: readonly Views[]): number => {
   let contested = 0;
   for (const name of ["email", "aliases"]) {
     for (const value of ["x", "y"]) {
       const claimants = views.filter(({ whole }) => valuesOf(whole, name).includes(value));
       const showing = claimants.filter(({ seen }) => valuesOf(seen, name).includes(value));
       if (claimants.length > 1) contested += 1;
-      expect(showing).toHaveLength(claimants.length > 1 && policy === "all" ? 0 : Math.min(claimants.length, 1));
+      expect(showing).toEqual(claimants);
     }
   }
   return contested;

@@ -29,6 +29,10 @@ export const shown = async ({ replica }: TestNode, uuid: Uuid): Promise<unknown>
 export const hidden = async ({ replica }: TestNode, uuid: Uuid): Promise<readonly string[] | undefined> =>
   (await replica.get(uuid))?.hidden;
 
+/** Returns the entries that have a unique value, but do not own it. An entry is repeated for each such value. */
+export const duplicates = async (node: TestNode): Promise<readonly Uuid[]> =>
+  (await conflictsOf(node)).flatMap(({ kind, losers }) => (kind === "unique" ? losers.map(({ uuid }) => uuid) : []));
+
 export const only = (conflicts: readonly Conflict[]): Conflict => {
   expect(conflicts).toHaveLength(1);
   return conflicts[0] as Conflict;

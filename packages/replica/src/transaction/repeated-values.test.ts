@@ -4,6 +4,7 @@ import type { AttributeChanges, Attributes, Replica, ReplicaOptions } from "../i
 import { backupOf } from "../testing/backups.js";
 import { max } from "../testing/custom-merge-types.js";
 import { closeAll, expectConverged, heal, restart, SCHEMA, type TestNode, topology } from "../testing/test-topology.js";
+import { conflictsOf, duplicates } from "../testing/views.js";
 
 let nodes: TestNode[] = [];
 afterEach(() => closeAll(nodes));
@@ -60,7 +61,7 @@ describe("modify", () => {
     await b.replica.modify(uuid, { name: "bob" });
     await heal(nodes);
     expect((await a.replica.get(uuid))?.attributes).toEqual({ name: "bob" });
-    expect((await a.replica.get(other))?.attributes).toEqual({});
+    expect(await duplicates(a)).toEqual([other]);
     await expectConverged(nodes);
   });
 
@@ -268,8 +269,8 @@ describe("a repeated element of a unique set", () => {
     pass(2_000);
     await a.replica.modify(uuid, { mails: { add: ["early 1", "early 2", "late", "new"] } });
     await heal(nodes);
-    expect((await a.replica.get(uuid))?.attributes).toEqual({ mails: ["early 1", "early 2"] });
-    expect((await a.replica.get(other))?.attributes.mails).toEqual(["new", "late"]);
+    const owners = (await conflictsOf(a)).map(({ winner }) => [winner?.value, winner?.uuid]);
+    expect(Object.fromEntries(owners)).toEqual({ "early 1": uuid, "early 2": uuid, late: other, new: other });
   });
 
   it.each<readonly [string, (a: Replica, b: Replica, uuid: Uuid) => Promise<unknown>]>([

@@ -99,7 +99,7 @@ const differenceInViews = async (world: World): Promise<string | undefined> => {
     const replica = replicaOf(node);
     const entries = await world.until(entriesOf(replica), `reading the entries of node ${node.index}`);
     const conflicts = await world.until(conflictsOf(replica), `reading the conflicts of node ${node.index}`);
-    const [problem] = constraintProblems(entries, node.schema);
+    const [problem] = constraintProblems(entries, node.schema, conflicts);
     if (problem) world.fail("same-views", `node ${node.index}: ${problem}`);
     const tombstones = storedRecords(node.disk).filter(({ state }) => state.kind === "tombstone");
     const view = {

@@ -90,7 +90,7 @@ export const nameFirst = (columns: readonly Column[]): readonly Column[] => {
 
 /**
  * Returns a display name for an entry: its name, its title or another text attribute. Falls back to the start of its
- * UUID. A value that is hidden because it violates a unique constraint can still serve as the label.
+ * UUID. A hidden value can still serve as the label.
  */
 export const labelOf = (
   { uuid, attributes, hiddenValues }: Pick<EntryJson, "uuid" | "attributes" | "hiddenValues">,

@@ -44,7 +44,7 @@ it("keeps the user's input and updates the other fields after a concurrent chang
   expect(rebasedForm(schema, { base, fields }, { ...base, stock: 4 }, () => true).base).toMatchObject({ stock: 4 });
 });
 
-it("labels an entry according to its kind's schema, even if its name is a hidden duplicate", () => {
+it("labels an entry according to its kind's schema, even if its name is hidden", () => {
   expect(labelOf({ uuid: "u", attributes: { kind: "product", colour: "red", sku: "T-1" } }, schema)).toBe("T-1");
   expect(labelOf({ uuid: "u", attributes: { colour: "red" }, hiddenValues: { name: "Tea" } })).toBe("Tea");
 });
