@@ -206,7 +206,7 @@ describe("a unique value that two entries claim", () => {
     expect(await found(c, "x")).toEqual([first]);
   });
 
-  test("resolving a unique conflict differently on two nodes creates a new conflict", async () => {
+  test("resolving a unique conflict differently on two nodes creates a conflict in each entry", async () => {
     const [first, second] = await collide();
     await heal(nodes);
     const id = await conflictId(a);
@@ -219,9 +219,13 @@ describe("a unique value that two entries claim", () => {
       { title: "first" },
       { title: "second", email: "x@y.z" },
     ]);
-    const conflict = only(await conflictsOf(c));
-    expect(conflict).toMatchObject({ kind: "overwrite", uuid: first, losers: [{ value: "x@y.z" }] });
-    await c.replica.resolveConflict(conflict.id, { action: "keep-winner" });
+    const conflicts = await conflictsOf(c);
+    expect(conflicts).toHaveLength(2);
+    expect([first, second].map((uuid) => conflicts.find((conflict) => conflict.uuid === uuid))).toMatchObject([
+      { kind: "overwrite", losers: [{ value: "x@y.z" }] },
+      { kind: "overwrite", winner: { value: "x@y.z" } },
+    ]);
+    for (const conflict of conflicts) await c.replica.resolveConflict(conflict.id, { action: "keep-winner" });
     await expectSettled([
       [first, { title: "first" }],
       [second, { title: "second", email: "x@y.z" }],
