@@ -324,8 +324,8 @@ describe("kinds of entries", () => {
       rooms: { a: { street: "High Street" } },
       names: { b: "2" },
     });
-    const { version } = (await user.get(uuid)) ?? {};
-    await user.modify(uuid, { address: given, rooms: { set: { a: given } } });
+    const { attributes: seen, version } = (await user.get(uuid)) ?? {};
+    await user.modify(uuid, { address: given, rooms: { a: given } }, { seen });
     expect((await user.get(uuid))?.version).toBe(version);
     await expect(user.modify(uuid, { names: { set: { a: undefined as never } } })).rejects.toThrow("cannot be stored");
     await replica.close();

@@ -95,11 +95,11 @@ test("concurrent increments at both ends of a relay chain are summed", async () 
 test("a merged map contains the keys written at both ends of a relay chain", async () => {
   const uuid = await a.replica.create({ settings: { color: "red" } });
   await settle();
-  await a.replica.modify(uuid, { settings: { set: { size: 1 } } });
+  await a.replica.modify(uuid, { settings: { set: { font: "serif", size: 1 } } });
   c.clock.micros += 5;
   await c.replica.modify(uuid, { settings: { set: { color: "blue" }, remove: ["size"] } });
   await settle();
-  for (const node of nodes) expect(await shown(node, uuid)).toEqual({ settings: { color: "blue", size: 1 } });
+  for (const node of nodes) expect(await shown(node, uuid)).toEqual({ settings: { color: "blue", font: "serif" } });
   await expectConverged(nodes);
 });
 
