@@ -26,7 +26,7 @@ interface ColumnReading extends Pick<ColumnPlan, "name" | "path" | "use" | "isTe
 }
 
 export const describeReading = (plan: ImportPlan, encoding: string, options: ImportOptions = {}): FileReading => {
-  if (plan.kind !== "table") return { ...plan, ...(plan.kind === "json" && { typedNames: undefined }), encoding };
+  if (plan.kind !== "table") return { ...plan, encoding };
   const { kind, separator, decimal, nulls } = plan;
   const columns = plan.columns.map(
     ({ name, path, use, isText, hasTruths, reference, declaredType, ownNulls = [] }) => ({

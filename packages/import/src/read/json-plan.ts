@@ -13,8 +13,6 @@ export interface JsonPlan {
   readonly isBare: boolean;
   /** The path of the array of rows, followed by the path to the attributes within each row. */
   readonly rows: readonly string[];
-  /** The attributes that are declared with a type other than `json`. Their null properties are left out. */
-  readonly typedNames?: readonly string[] | undefined;
 }
 
 /** Matches an array, or an object that continues past its first line. */

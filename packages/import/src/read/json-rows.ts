@@ -45,7 +45,7 @@ export async function* jsonRows(pieces: AsyncIterable<string>, plan: JsonPlan): 
  */
 export const jsonRow = (text: string, plan: JsonPlan, line: number, columnsBefore = 0): Row => {
   try {
-    return inLine(line, () => rowOf(entryIn(parseTypedJson(text), plan), text, line, plan));
+    return inLine(line, () => rowOf(entryIn(parseTypedJson(text), plan), text, line));
   } catch (error) {
     if (!(error instanceof JsonError)) throw error;
     const column = error.line === 1 ? columnsBefore + error.column : error.column;
@@ -63,7 +63,7 @@ const entryIn = (document: Json, { isBare, rows }: JsonPlan): JsonObject => {
   return isUuid ? { uuid, attributes: plainValues(attributes) } : { attributes: plainValues(json) };
 };
 
-const rowOf = (json: JsonObject, text: string, line: number, { typedNames }: JsonPlan): Row => {
+const rowOf = (json: JsonObject, text: string, line: number): Row => {
   const { attributes, hiddenValues, createdAt, modifiedAt, state, conflictOf, uuid: typed = null } = json;
   const stray = strayMember(json);
   if (stray !== undefined) throw unknownProperty(json, JSON.stringify(stray));
@@ -79,11 +79,8 @@ const rowOf = (json: JsonObject, text: string, line: number, { typedNames }: Jso
   const isWhole = uuid !== undefined && state === undefined && !formerOf;
   // Most lines contain no null, so their attributes do not need to be copied.
   const present = /null|undefined/i.test(text) ? presentMembers(attributes) : attributes;
-  const isDocument = (name: string): boolean => !typedNames?.includes(name);
   const values =
-    present === attributes
-      ? attributes
-      : mapMembers(present, (value, name) => (isDocument(name) ? withNulls(attributes[name] as Json) : value));
+    present === attributes ? attributes : mapMembers(present, (_, name) => withNulls(attributes[name] as Json));
   const isEmptied = uuid === undefined && present !== attributes;
   const since = isWhole ? parseMicros(modifiedAt) : undefined;
   return {

@@ -1,4 +1,3 @@
-import { findDeclared } from "./declared-columns.js";
 import { expectNoOtherText, expectNoYaml } from "./foreign-format.js";
 import { type ImportOptions, type Schema, UnclearFile } from "./import-options.js";
 import { type JsonPlan, planJson } from "./json-plan.js";
@@ -28,15 +27,10 @@ export const planImport = (
   storedTexts: readonly string[] = [],
 ): ImportPlan => {
   const isTable = options.separator !== undefined || options.columns !== undefined;
-  const kinds = new Set(options.kind ? [options.kind] : []);
-  const isTyped = ([, rules]: [string, Schema[string]]): boolean =>
-    rules.merge !== "register" || (findDeclared(rules, kinds).declaredType ?? rules.type) !== "json";
-  const typed = Object.entries(schema).filter(isTyped);
-  const declared = typed.length > 0 && { typedNames: typed.map(([name]) => name) };
   if (options.rows !== undefined || (!isTable && /^\s*(?:\[\s*[[{\]]|\{|$)/.test(head)))
-    return { ...planJson(head, isWhole, options), ...declared };
+    return planJson(head, isWhole, options);
   // Fall back to JSON Lines, because the JSON Lines reader gives the most useful error for a malformed line.
-  const lines: JsonPlan = { kind: "json", layout: "lines", isBare: options.bare ?? false, rows: [], ...declared };
+  const lines: JsonPlan = { kind: "json", layout: "lines", isBare: options.bare ?? false, rows: [] };
   if (!isTable) {
     const ldif = planLdif(head, schema);
     if (ldif) return ldif;
