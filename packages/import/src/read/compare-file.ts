@@ -47,8 +47,7 @@ export const compareFile = async (
  * @throws CommandError if the node rejects a row
  */
 export const tryFile = async (name: string, { opened, sending, sent }: ComparedFile): Promise<void> => {
-  // A single batch is written completely or not at all.
-  if (sent.batches < 2 || sent.written === 0) return;
+  if (!sent.needsTrial || sent.written === 0) return;
   const request = { ...sending.request, isPlan: true, isTrial: true };
   const lines = request.references ? undefined : sent.writingLines;
   const tried = await sendRows(opened.rowsBefore(), { ...sending, request, lines });

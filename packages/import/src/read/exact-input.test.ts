@@ -1,8 +1,8 @@
 // An import writes only what the file says, or writes nothing.
 import { defineKinds } from "@concordat/replica";
 import { memoryStorage } from "@concordat/storage";
-import { expect, test } from "vitest";
-import { openImporting } from "./testing/importing-replica.js";
+import { expect, test, vi } from "vitest";
+import { openImporting, transforming } from "./testing/importing-replica.js";
 
 const kinds = defineKinds({
   item: {
@@ -49,6 +49,66 @@ test.for([
   const { content, load } = await openImporting(kinds);
   await expect(load(text, ITEMS)).rejects.toThrow(message);
   expect(await content()).toEqual([]);
+});
+
+test.for([
+  "Account holder,Ann Smith\nAccount number,12345\n",
+  "Account holder,Ann Smith\nAccount number,12345\nBalance,100.50\n",
+  "Customer,Ann Smith\nBranch,Bern\nNumber,12345\n",
+  "Inventory\nAcme Ltd\nMarch 2026\n",
+])("titles are skipped with a warning: %j", async (titles) => {
+  const { load } = await openImporting(kinds);
+  const result = await load(`${titles}\nid,name,amount\n1,Ann,1\n\n2,Bob,\n`, ITEMS);
+  expect(result).toMatchObject({ created: 2, warnings: [expect.stringContaining("read as titles")] });
+});
+
+test("a row with a single value does not set the next row apart as another table", async () => {
+  const { load } = await openImporting(kinds);
+  const text = "name,note\nAnn,7\nBob,\nCy,new\n";
+  expect(await load(text, { kind: "item", text: ["note"] })).toMatchObject({ created: 3 });
+});
+
+test("a null is kept wherever the declaration accepts it", async () => {
+  const contact = transforming<{ fax?: null }>((value) => (value.fax === null ? undefined : value));
+  const declared = defineKinds({ item: { limits: { merge: "map", type: "json" }, contact: { type: contact } } });
+  const { load, replica } = await openImporting(declared);
+  const attributes = { limits: { pro: { seats: null }, free: null }, contact: { fax: null, tags: [null] } };
+  await load(JSON.stringify({ attributes }), { kind: "item" });
+  const stored = { kind: "item", limits: { pro: { seats: null } }, contact: { tags: [null] } };
+  expect((await replica.list()).entries[0]?.attributes).toEqual(stored);
+});
+
+const ordinary = (id: number) => ({ id, name: `é${id}`, amount: id, details: undefined, note: "new" });
+const deep = Array.from({ length: 40 }).reduce((inner) => [inner], 1);
+
+test.for([
+  ["a value of another type", { amount: "many" }],
+  ["a fraction in an integer", { id: 0.5 }],
+  ["a repeated unique value in another Unicode form", { name: "é1".normalize("NFD") }],
+  ["a unique value of an existing entry", { name: "taken" }],
+  ["a lone surrogate", { note: "\ud800" }],
+  ["a deeply nested value", { note: deep }],
+  ["an invalid tag", { note: { $bytes: 1 } }],
+  ["a very long name", { ["n".repeat(300)]: 1 }],
+  ["a number in a set of strings", { tags: [1] }],
+] as const)("%s in the last of many new rows stops the import before its first write", async ([, fault]) => {
+  for (const hasUuids of [false, true]) {
+    const { content, load, replica } = await openImporting(kinds);
+    await replica.create({ kind: "item", name: "taken" });
+    const lines = Array.from({ length: 502 }, (_, id) => ({
+      uuid: hasUuids ? `00000000-0000-4000-8000-${String(id).padStart(12, "0")}` : undefined,
+      attributes: { ...ordinary(id), ...(id === 501 && fault) },
+    }));
+    await expect(load(lines.map((line) => JSON.stringify(line)).join("\n"), ITEMS)).rejects.toThrow("line 502");
+    expect(await content()).toHaveLength(1);
+  }
+});
+
+test("a file of ordinary new rows is written without a trial", async () => {
+  const { load, replica } = await openImporting(kinds);
+  const transact = vi.spyOn(replica, "transact");
+  await load(longFile(String), ITEMS);
+  expect(transact.mock.settledResults.filter(({ type }) => type === "rejected")).toEqual([]);
 });
 
 test("a unique value can pass to a row in a later batch", async () => {

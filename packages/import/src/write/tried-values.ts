@@ -22,7 +22,9 @@ export class TriedValues {
       const names = [...uniqueWith, name];
       const values = names.map((one) => (Object.hasOwn(attributes, one) ? (attributes[one] ?? null) : null));
       if (values.includes(null)) continue;
-      const key = textOf([rules.isGlobal(name) ? null : (attributes.kind ?? null), name, values]);
+      const kind = rules.isGlobal(name) ? null : (attributes.kind ?? null);
+      // Unique strings are compared regardless of their Unicode normalization form.
+      const key = [kind, name, ...values].map((json) => textOf(json).normalize()).join();
       const owner = this.#owners.get(key) ?? uuid;
       if (owner !== uuid && !this.repeated.has(owner)) {
         const shown = values.map(textOf).join(", ");
