@@ -1,9 +1,12 @@
 // Edits a CSV export, imports it on either of two nodes, and writes to the database, in any order.
+import { join } from "node:path";
 import { connect, defineKinds, type Replica } from "@concordat/replica";
 import { memoryStorage } from "@concordat/storage";
 import fc from "fast-check";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { undoImport } from "../write/undo-import.js";
+import { replicaTarget } from "./import-target.js";
+import { importUpload } from "./import-upload.js";
 import { openImporting } from "./testing/importing-replica.js";
 
 const kinds = defineKinds({ product: { price: { type: "integer" }, stock: { merge: "counter" } } });
@@ -23,10 +26,15 @@ const openPair = async (history = false) => {
   const uuid = await one.create({ kind: "product", ...EXPORTED });
   await meet();
   const exported = await nodes[0].exported("CSV");
-  const load = (node: 0 | 1, { price, stock }: Record<keyof Values, number | "">, options = {}, name = "sheet.csv") =>
+  const path = join(nodes[0].directory, "edited.csv");
+  const load = (node: 0 | 1, { price, stock }: Record<keyof Values, number | "">, options = {}, name = path) =>
     nodes[node].load(exported.replace(",1,2,", `,${price},${stock},`), options, name);
+  const upload = (node: 0 | 1, { price, stock }: Values, options = {}) => {
+    const bytes = Buffer.from(exported.replace(",1,2,", `,${price},${stock},`));
+    return importUpload(replicaTarget(nodes[node].replica), bytes, { name: "sheet.csv", ...options });
+  };
   const read = async () => (await one.get(uuid))?.attributes;
-  return { load, meet, nodes, one, read, uuid };
+  return { load, meet, nodes, one, other, path, read, upload, uuid };
 };
 
 const [node, small] = [fc.constantFrom<0 | 1>(0, 1), fc.integer({ min: 0, max: 3 })];
@@ -123,6 +131,98 @@ test("another copy of the export stops at a cell that the first copy has edited"
   await load(...copy, {}, "copy.csv");
   expect(await read()).toMatchObject({ price: 5, stock: 7 });
 });
+
+test.for(["file", "upload"])("a %s with the name of another copy never reverts that copy's edits", async (way) => {
+  const { load, meet, read, upload } = await openPair();
+  const send = async (node: 0 | 1, sheet: Values, options = {}): Promise<string | undefined> => {
+    const message =
+      way === "file"
+        ? await load(node, sheet, options, "sheet.csv").then(() => undefined, String)
+        : (await upload(node, sheet, options)).rejection?.message;
+    await meet();
+    return message;
+  };
+  const [first, second] = [
+    { price: 5, stock: 2 },
+    { price: 1, stock: 7 },
+  ];
+  expect(await send(0, first)).toBeUndefined();
+  expect(await send(1, second)).toContain("cannot tell which value is meant in 1 cell");
+  expect(await send(1, second, { keepChanges: true })).toBeUndefined();
+  for (const [node, sheet] of [
+    [1, second],
+    [0, first],
+  ] as const)
+    expect(await send(node, sheet)).toBeUndefined();
+  expect(await read()).toMatchObject({ price: 5, stock: 7 });
+});
+
+test("a plain repeat on another node does not stop at the edits of another copy", async () => {
+  const { load, meet, read } = await openPair();
+  await load(0, { price: 5, stock: 2 });
+  await load(0, { price: 1, stock: 7 }, { keepChanges: true }, "copy.csv");
+  await meet();
+  await load(1, { price: 5, stock: 2 }, {}, "attachment.csv");
+  expect(await read()).toMatchObject({ price: 5, stock: 7 });
+});
+
+test("an upload corrects an earlier upload only on request, and keeps the sales", async () => {
+  const { one, read, upload, uuid } = await openPair();
+  await upload(0, { price: 5, stock: 12 });
+  await one.modify(uuid, { stock: { increment: -1 } });
+  for (const sheet of [{ price: 6, stock: 15 }, { price: 5, stock: 12 }, EXPORTED]) {
+    expect((await upload(0, sheet)).rejection?.remedy).toContain("--apply-edits");
+    await upload(0, sheet, { applyEdits: true });
+    expect(await read()).toMatchObject({ price: sheet.price, stock: sheet.stock - 1 });
+  }
+});
+
+test("different edits of a counter on disconnected nodes are listed as a conflict", async () => {
+  const { load, meet, one, other, read, uuid } = await openPair();
+  await load(0, { price: 1, stock: 12 }, {}, "sheet.csv");
+  await load(1, { price: 1, stock: 7 }, {}, "sheet.csv");
+  await other.modify(uuid, { stock: { increment: -1 } });
+  await meet();
+  const { conflicts } = await one.conflicts();
+  expect(conflicts).toMatchObject([{ attribute: "stock", winner: { value: 6 }, losers: [{ value: 11 }] }]);
+  expect(await read()).toMatchObject({ stock: 6 });
+  await one.resolveConflict(conflicts[0]?.id ?? "", { action: "keep-loser" });
+  await meet();
+  expect([await read(), (await other.conflicts()).conflicts]).toMatchObject([{ stock: 11 }, []]);
+});
+
+test("an edited NDJSON export counts once, and can be corrected on the other node", async () => {
+  const { meet, nodes, path, read } = await openPair();
+  const line = await nodes[0].exported("NDJSON");
+  const load = (node: 0 | 1, price: number, stock: number, name = path) =>
+    nodes[node].load(line.replace('"price":1,"stock":2', `"price":${price},"stock":${stock}`), {}, name);
+  for (const node of [0, 1] as const) await load(node, 5, 12);
+  await meet();
+  expect(await read()).toMatchObject({ price: 5, stock: 12 });
+  await expect(load(0, 6, 12, "copy.ndjson")).rejects.toThrow("cannot tell which value is meant in 1 cell");
+  await load(0, 1, 3);
+  await meet();
+  expect(await read()).toMatchObject({ price: 1, stock: 3 });
+});
+
+test.for([{ price: 3 }, { stock: { increment: -1 } }])(
+  "an NDJSON export does not revert an older change that arrives late: %j",
+  async (change) => {
+    const { meet, nodes, one, other, read, uuid } = await openPair();
+    await other.modify(uuid, change);
+    const changedAtMs = Date.now();
+    await vi.waitUntil(() => Date.now() > changedAtMs + 1);
+    await one.modify(uuid, { note: "later" });
+    const text = await nodes[0].exported("NDJSON");
+    await meet();
+    const merged = await read();
+    await expect(nodes[0].load(text, {}, "export")).rejects.toThrow("cannot tell which value is meant in 1 cell");
+    await nodes[0].load(text, { keepChanges: true }, "export");
+    await meet();
+    for (const { load } of nodes) await load(text, {}, "export");
+    expect(await read()).toEqual(merged);
+  },
+);
 
 test.for([true, false])("an undone sheet can be imported again on the other node (history: %s)", async (history) => {
   const { load, meet, one, read } = await openPair(history);

@@ -19,6 +19,7 @@ export const IMPORT_OPTION_NAMES: KnownOptions<Omit<RunOptions, "name" | "file" 
   encoding: true,
   replace: true,
   keepChanges: true,
+  applyEdits: true,
   dryRun: true,
   restart: true,
 };

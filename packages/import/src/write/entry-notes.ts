@@ -46,6 +46,12 @@ export class EntryNotes extends RunNotes {
     this.change = nameOfChange(transaction.changeId);
   }
 
+  /** Whether the changes of this database can have arrived in another order than that of their times. */
+  get hasSeveralWriters(): boolean {
+    this.#ruv ??= this.replica.status().ruv;
+    return this.#ruv.size > 1;
+  }
+
   /** Returns the UUIDs that start with `prefix` and have a note. */
   async uuidsFrom(prefix: string): Promise<readonly Uuid[]> {
     const uuids: Uuid[] = [];

@@ -1,10 +1,37 @@
 import type { Verdict } from "./cell-verdict.js";
+import { type Cell, cellHashOf, nameOfCell } from "./cells.js";
 import type { ImportedLine } from "./entry-life.js";
+import type { ImportRow } from "./import-request.js";
+import { shortHashOf } from "./print.js";
+import { DECLINED, type Receipt } from "./receipts.js";
+import { keyOf } from "./sheet-edits.js";
+
+/** Returns the `source` of the receipts for an exported line. */
+export const sourceOfLine = (since: number): string => shortHashOf(`line ${since}`);
+
+/** Returns the receipt for the edits of an exported line, and for the cells that the user has newly declined. */
+export const lineReceiptOf = (
+  uuid: string,
+  { contested, isCopy, row, taken }: { row: ImportRow; isCopy: boolean } & Record<Verdict, readonly Cell[]>,
+  earlier: readonly Receipt[],
+  keepsChanges = false,
+): Pick<Receipt, "source" | "cells"> | undefined => {
+  if (row.since === undefined) return undefined;
+  const source = sourceOfLine(row.since);
+  const said = (cell: Cell, mark = "") => [keyOf(cell), mark + cellHashOf(uuid, nameOfCell(cell), cell.file)] as const;
+  const declined = (keepsChanges ? contested : [])
+    .map((cell) => said(cell, DECLINED))
+    .filter(([key, text]) => !earlier.some((one) => one.source === source && one.cells[key] === text));
+  const cells = [...(isCopy ? [] : taken.map((cell) => said(cell))), ...declined];
+  return cells.length > 0 ? { source, cells: Object.fromEntries(cells) } : undefined;
+};
 
 /** The write that produced the current value of an attribute, set element or map key. */
 export interface LastWrite {
   readonly micros: number;
   readonly isCreation: boolean;
+  /** Whether the node that exported the line had received the write, provided that the write is older than the line. */
+  readonly isSeen: () => boolean;
   /** Whether an earlier import of the same file made the write. */
   readonly isOfFile: boolean;
   readonly isOfRun: boolean;
@@ -19,7 +46,8 @@ export interface LastWrite {
  */
 export const verdictByTime = (since: number, write: LastWrite): Verdict => {
   const { micros, isCreation, line, isOfFile, isOfRun } = write;
-  if (!(micros > since)) return "taken";
+  // An older write that the exporting node lacked looks exactly like an edit of the line.
+  if (!(micros > since)) return write.isSeen() ? "taken" : "contested";
   // An entry that was created after the export is a copy, whose values may be older or newer than the line.
   if (line === undefined) return isCreation ? "contested" : "kept";
   if (line.since === since) return !line.isEdit || isOfFile ? "taken" : "contested";

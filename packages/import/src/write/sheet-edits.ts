@@ -6,7 +6,7 @@ import { hashOfAttribute } from "./entry-life.js";
 import type { ImportNotes } from "./import-notes.js";
 import type { ImportRequest, ImportRow } from "./import-request.js";
 import { isEqual, shortHashOf } from "./print.js";
-import { mayHaveDropped, type Receipt, writeReceipts } from "./receipts.js";
+import { addReceipt, DECLINED, isApplied, mayHaveDropped, type Receipt } from "./receipts.js";
 
 /** What a receipt records for a cell that has its exported value, and for a cell that was emptied. */
 const UNEDITED = "=";
@@ -21,11 +21,12 @@ export const exportedMicros = ({ base }: ImportRow): number | undefined => {
   return micros === undefined ? undefined : Number(micros);
 };
 
-const keyOf = (cell: Cell): string => hashOfAttribute(cell.name) + shortHashOf(nameOfCell(cell));
+export const keyOf = (cell: Cell): string => hashOfAttribute(cell.name) + shortHashOf(nameOfCell(cell));
 
 /**
  * Decides which cells of an exported CSV row are new edits. A cell is compared with what the same sheet said when it was
- * last imported on any node, or else with the export.
+ * last imported on any node, or else with the export. Only the same path on the same machine is known to be the same
+ * sheet, because the copies of several people often have the same name.
  */
 export class SheetEdits {
   readonly source: string;
@@ -33,7 +34,6 @@ export class SheetEdits {
   readonly #said = new Map<string, string>();
   readonly #judged = new Set<string>();
   readonly #exported: Base;
-  readonly #file: Receipt["file"];
   readonly #ofExport: readonly Receipt[];
   readonly #ofSheet: readonly Receipt[];
   /** Whether the entry may have lost the receipts of this export, so that its edits may have been applied already. */
@@ -45,18 +45,11 @@ export class SheetEdits {
     private readonly row: ImportRow,
     private readonly receipts: readonly Receipt[],
   ) {
-    const { file } = request;
-    const name = file === "-" ? "" : shortHashOf(file.replace(/^.*[\\/]/s, ""));
-    const [path, node] = [shortHashOf(file), shortHashOf(notes.transaction.changeId.server)];
-    this.#file = [name, path, node];
     this.source = shortHashOf(row.base ?? "");
     this.#exported = exportedBase(row) as Base;
     this.#ofExport = receipts.filter(({ source }) => source === this.source);
-    this.#mayBeForgotten = this.#ofExport.length === 0 && mayHaveDropped(receipts, exportedMicros(row) ?? 0);
-    // On one node, two directories can hold different people's copies under the same name.
-    this.#ofSheet = this.#ofExport.filter(
-      ({ file: other }) => name !== "" && other[0] === name && (other[1] === path || other[2] !== node),
-    );
+    this.#mayBeForgotten = mayHaveDropped(receipts, exportedMicros(row) ?? 0);
+    this.#ofSheet = this.#ofExport.filter(({ sheet }) => sheet === request.sheet);
   }
 
   /** Whether the row says anything that the entry's receipts lack. */
@@ -87,7 +80,7 @@ export class SheetEdits {
   }
 
   /**
-   * Returns the verdict on a counter, and the amount to add if it is `taken`.
+   * Returns the verdict on a counter, and the amount to add if the cell is written.
    *
    * @param noted the value that the node's own notes have for this cell
    * @param mayBeApplied whether the entry can have the edit without a receipt, because it is a copy
@@ -96,8 +89,9 @@ export class SheetEdits {
     const { name, from, to, isEmpty } = edit;
     const said = to === from ? UNEDITED : String(to);
     let added = 0;
+    const key = `#${shortHashOf(name)}`;
     const verdict = this.#decide(
-      `#${shortHashOf(name)}`,
+      key,
       said,
       (other) => other === said,
       isEmpty && here === 0,
@@ -109,7 +103,10 @@ export class SheetEdits {
         return added === 0 ? "kept" : "taken";
       },
     );
-    return { verdict, added };
+    if (verdict !== "contested") return { verdict, added };
+    // The amount applies if the user lets the file overwrite the other copy's edit.
+    const latest = this.#latest(key) ?? (this.#mayBeForgotten ? here : UNEDITED);
+    return { verdict, added: to - (isEmpty ? here : latest === UNEDITED ? from : Number(latest)) };
   }
 
   /** Leaves a cell out of the receipt, so that the next import judges it again. */
@@ -119,11 +116,10 @@ export class SheetEdits {
 
   /** Stores the receipt, if the row has said anything new. */
   async save(uuid: Uuid): Promise<void> {
-    const { notes, request, source } = this;
+    const { notes, receipts, request, source } = this;
     const cells = Object.fromEntries(this.#news());
     if (Object.keys(cells).length === 0) return;
-    const receipt = { source, file: this.#file, run: request.id, change: notes.change, cells };
-    await writeReceipts(notes.transaction, uuid, [...this.receipts, receipt]);
+    await addReceipt(notes, request, uuid, receipts, { source, cells });
   }
 
   /**
@@ -139,17 +135,27 @@ export class SheetEdits {
     merge: (own: string) => Verdict,
   ): SheetVerdict {
     this.#judged.add(key);
-    const lastIn = (receipts: readonly Receipt[]) => receipts.findLast(({ cells }) => key in cells)?.cells[key];
-    const [own, latest] = [lastIn(this.#ofSheet), lastIn(this.#ofExport) ?? UNEDITED];
+    const own = this.#ofSheet.findLast(({ cells }) => key in cells)?.cells[key]?.replace(DECLINED, "");
+    const recorded = this.#latest(key);
+    const latest = recorded ?? UNEDITED;
     if (own === undefined && said === UNEDITED && latest === UNEDITED) return "unedited";
-    const { replaces, keepsChanges } = this.request;
+    const { replaces, keepsChanges, appliesEdits } = this.request;
     if (own !== undefined && saysSame(own) && !replaces) return "kept";
     // If another copy of the export has changed the cell since, this copy may either correct that edit or not know it.
-    const isInLine = latest === (own ?? UNEDITED) && !this.#mayBeForgotten;
+    const isInLine = latest === (own ?? UNEDITED) && !(recorded === undefined && this.#mayBeForgotten);
     const verdict = saysSame(latest) || isInEntry ? "kept" : isInLine ? merge(latest) : "contested";
     const isRepeated = own === said && latest === said;
-    if (!isRepeated && (verdict !== "contested" || keepsChanges || replaces)) this.#said.set(key, said);
+    if (isRepeated) return verdict;
+    if (verdict !== "contested" || appliesEdits || replaces) this.#said.set(key, said);
+    else if (keepsChanges) this.#said.set(key, DECLINED + said);
     return verdict;
+  }
+
+  /** Returns what any copy of the export last said in a cell. Another copy's declined value has had no effect. */
+  #latest(key: string): string | undefined {
+    const counts = (one: Receipt): boolean =>
+      this.#ofSheet.includes(one) ? key in one.cells : isApplied(one.cells[key]);
+    return this.#ofExport.findLast(counts)?.cells[key]?.replace(DECLINED, "");
   }
 
   /** A set element or map key that the sheet has added, and that both sides now lack, is no longer among the cells. */
@@ -157,7 +163,11 @@ export class SheetEdits {
     const attributes = Object.keys(this.row.attributes).map(hashOfAttribute);
     const last = new Map(this.#ofSheet.flatMap(({ cells }) => Object.entries(cells)));
     const isGone = ([key, said]: [string, string]): boolean =>
-      !this.#judged.has(key) && said !== EMPTIED && said !== UNEDITED && attributes.some((one) => key.startsWith(one));
+      !this.#judged.has(key) &&
+      isApplied(said) &&
+      said !== EMPTIED &&
+      said !== UNEDITED &&
+      attributes.some((one) => key.startsWith(one));
     return [...this.#said, ...[...last].filter(isGone).map(([key]): [string, string] => [key, UNEDITED])];
   }
 }

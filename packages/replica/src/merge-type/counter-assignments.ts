@@ -12,6 +12,7 @@ import {
 } from "@concordat/crdt";
 import { encodeValue } from "@concordat/protocol";
 import { ADJUSTMENT_STEP } from "../api/counter-readings.js";
+import type { ClientCount } from "../api/entry.js";
 import { encodeRows, mergedRows, type Rows, sumOfRows } from "./client-counts.js";
 import { isSeenRow, missedCompensations, seenRowsOf } from "./compensations.js";
 
@@ -19,7 +20,8 @@ import { isSeenRow, missedCompensations, seenRowsOf } from "./compensations.js";
  * This file reads and writes the hidden note `ASSIGNED`. The note has a row for each server, which contains the net
  * amount by which that server's assignments have changed the counter. The row "" contains the difference caused by
  * writing plain numbers. Only the latest plain number applies. A client sends an assignment as a part of its running
- * total, so its assignments have the row `+CLIENT`, whose step is the number of its transaction.
+ * total, so its assignments have the row `+CLIENT`, whose step is the number of its transaction. The edits in the
+ * copies of an export share a running total, which the row `=CLIENT` repeats. Its step is the time of the import.
  */
 
 const notesOf = ({ named }: AttributeState): readonly Version[] => {
@@ -30,6 +32,7 @@ const notesOf = ({ named }: AttributeState): readonly Version[] => {
 const rowsIn = (notes: readonly Version[]): Rows => mergedRows(notes.map(({ value }) => value as ValueBytes));
 
 const CLIENT_PREFIX = "+";
+const SHEET_PREFIX = "=";
 
 /** A prime that keeps the contribution of a timestamp to an adjustment within the range of exact integers. */
 const TIME_MODULUS = 999_983;
@@ -69,6 +72,15 @@ export const clientAssignmentNote = (
   }
   return hasNews ? encodeRows(rows) : undefined;
 };
+
+/** Returns the note for an import that has advanced the running total of a sheet. */
+export const editedTotalNote = (state: AttributeState, { by, step, total }: ClientCount): ValueBytes =>
+  encodeRows(rowsIn(notesOf(state)).set(SHEET_PREFIX + by, [step, total]));
+
+/** Returns whether an import has written this version of the note. The history treats its edit as an increment. */
+export const isEditedTotal = (note: Version): boolean =>
+  note.value !== undefined &&
+  [...rowsIn([note])].some(([key, [step]]) => key.startsWith(SHEET_PREFIX) && step === note.changeId.ts);
 
 /** Returns the notes without those that only repeat a client's assignment, because two nodes have applied it. */
 const distinctNotesOf = (state: AttributeState): readonly Version[] => {

@@ -1,9 +1,11 @@
 // Gives the import access to the replicated state with which it applies each edit of an export only once.
 
-import { IMPORTED, type Uuid, valuesIn } from "@concordat/crdt";
+import { ASSIGNED, IMPORTED, type Uuid, valuesIn } from "@concordat/crdt";
 import { encodeValue, readValue } from "@concordat/protocol";
+import type { ClientCount } from "../api/entry.js";
 import type { Transaction } from "../api/transaction.js";
 import { clientRowOf } from "../merge-type/client-counts.js";
+import { editedTotalNote } from "../merge-type/counter-assignments.js";
 import { writeNamed, writtenOver } from "../merge-type/merge-type-writes.js";
 import { ownTransaction } from "./own-transaction.js";
 
@@ -22,6 +24,21 @@ export const writeImportNote = async (transaction: Transaction, uuid: Uuid, text
   const [before, at] = [entry.attributes.get(IMPORTED) ?? {}, own.changeId];
   const note = { ...writeNamed(before, IMPORTED, encodeValue(text), at), register: writtenOver(before, undefined, at) };
   own.written.set(own.batch.nameOf(uuid), { ...entry, attributes: new Map(entry.attributes).set(IMPORTED, note) });
+};
+
+/** Records the running total of a sheet, so that a different total from a concurrent import is listed as a conflict. */
+export const recordEditedTotal = async (
+  transaction: Transaction,
+  uuid: Uuid,
+  attribute: string,
+  count: ClientCount,
+): Promise<void> => {
+  const own = ownTransaction(transaction);
+  const entry = await own.stateOf(uuid);
+  const state = entry?.kind === "live" ? entry.attributes.get(attribute) : undefined;
+  if (entry?.kind !== "live" || !state) return;
+  const noted = writeNamed(state, ASSIGNED, editedTotalNote(state, count), own.changeId);
+  own.written.set(own.batch.nameOf(uuid), { ...entry, attributes: new Map(entry.attributes).set(attribute, noted) });
 };
 
 /** Returns the running total that a counter has for the client `by`. */

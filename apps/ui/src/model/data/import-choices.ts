@@ -8,13 +8,14 @@ import { formatCount, formatEntries } from "../quantity.js";
  */
 export type ImportChoices = readonly (readonly [flag: string, value: string])[];
 
-export const SWITCHES = ["no-key", "no-kind", "no-area", "restart", "replace", "keep-changes", "bare"];
+export const SWITCHES = ["no-key", "no-kind", "no-area", "restart", "replace", "keep-changes", "apply-edits", "bare"];
 
 /** The groups of mutually exclusive flags. */
 const ALTERNATIVES = [
   ["key", "no-key", "restart"],
   ["kind", "no-kind"],
   ["area", "no-area"],
+  ["keep-changes", "apply-edits"],
 ];
 
 export const choiceOf = (choices: ImportChoices, flag: string): string | undefined =>

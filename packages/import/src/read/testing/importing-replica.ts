@@ -1,6 +1,6 @@
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { resolve } from "node:path";
 import { Readable } from "node:stream";
 import { text as streamText } from "node:stream/consumers";
 import { attributesToJson, entryToJson, type JsonObject } from "@concordat/json";
@@ -46,7 +46,7 @@ export const openKinds = (replica: Replica): Promise<void> => {
 
 /** Opens a replica for the current test, with functions that import a string and summarize the entries. */
 export const openImporting = async (kinds?: Kinds, storage = memoryStorage(), settings: Settings = {}) => {
-  const directory = await mkdtemp(join(tmpdir(), "concordat-test-"));
+  const directory = await mkdtemp(resolve(tmpdir(), "concordat-test-"));
   const replica = (await openReplica({ storage, kinds, log: SILENT, ...settings })) as unknown as Replica;
   if (kinds) await openKinds(replica);
   onTestFinished(async () => {
@@ -54,7 +54,7 @@ export const openImporting = async (kinds?: Kinds, storage = memoryStorage(), se
     await rm(directory, { recursive: true });
   });
   const load = async (text: string | Uint8Array, options: FileImportOptions, name = `${options.kind}.csv`) => {
-    const file = join(directory, name);
+    const file = resolve(directory, name);
     await writeFile(file, text);
     return importFile(replica, file, options);
   };
@@ -83,5 +83,5 @@ export const openImporting = async (kinds?: Kinds, storage = memoryStorage(), se
     const lines = (await replica.list()).entries.map((entry) => `${JSON.stringify(entryToJson(entry))}\n`).join("");
     return format === "CSV" ? streamText(tableOf(() => Readable.from([Buffer.from(lines)]), decimal)) : lines;
   };
-  return { replica, load, links, values, content, exported };
+  return { directory, replica, load, links, values, content, exported };
 };
