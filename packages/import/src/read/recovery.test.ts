@@ -1,4 +1,4 @@
-// Follows the procedures of docs/guides/disaster-recovery.md that import the exports of sites into a new database.
+// Follows the procedures of docs/guides/disaster-recovery.md that import an export.
 import { connect, type Replica } from "@concordat/replica";
 import { expect, test, vi } from "vitest";
 import { openImporting } from "./testing/importing-replica.js";
@@ -41,4 +41,20 @@ test("a late site's export stops at an entry that another site has changed too",
   await expect(load(south)).rejects.toThrow("cannot tell which value is meant in 2 cells");
   await load(south, { keepChanges: true });
   expect(await rebuilt.values("name", "price")).toEqual(["green tea 1", "north 0", "south 0"]);
+});
+
+test("an export of the old disk brings the writes that a restored backup lacks", async () => {
+  const { north: oldDisk, south: restored, tea } = await openShops();
+  await oldDisk.replica.modify(tea, { price: 2 });
+  await restored.load(await oldDisk.exported("NDJSON"), {}, "old.ndjson");
+  expect(await restored.values("name", "price")).toEqual(["north 0", "south 0", "tea 2"]);
+});
+
+test("an export of a backup restores deleted entries only with --replace", async () => {
+  const { north, tea } = await openShops();
+  const lost = await north.exported("NDJSON");
+  await north.replica.delete(tea);
+  expect(await north.load(lost, {}, "lost.ndjson")).toMatchObject({ created: 0, skipped: { deleted: 1 } });
+  await north.load(lost, { replace: true }, "lost.ndjson");
+  expect(await north.values("name", "price")).toEqual(["north 0", "tea 1"]);
 });
