@@ -130,9 +130,10 @@ it.each(["point", "comma"])(
   "a CSV export with a decimal %s quotes cells that contain any common separator",
   async (decimal) => {
     const desk = await ImportingNode.start();
-    const cells = ["thanks;=1+3", "welcome,=1+4", "bye|=1+5"];
-    for (const remark of cells) await desk.node.put({ remark });
+    const cells = ["thanks;Ann", "welcome,Bob", "bye|Cy"];
+    for (const remark of [...cells, "thanks;=1+3", "welcome,=1+4", "bye|=1+5"]) await desk.node.put({ remark });
     const { stdout } = await desk.node.run("export", "--csv", "--decimal", decimal);
     for (const cell of cells) expect(stdout).toContain(`"${cell}"`);
+    expect(stdout).not.toContain("=1+");
   },
 );
