@@ -16,7 +16,7 @@ it.each(ERASURE_RELEASES)("a tombstone that release %s has erased still deletes 
   vi.useFakeTimers({ toFake: ["Date"], now: new Date(shownAt), shouldAdvanceTime: true });
   const directory = await unpackReleased(release, "erased-nodes");
   const open = (name: string) =>
-    openReplica({ storage: lmdbStorage(join(directory, name)), area: "area", mayDiscard: true });
+    openReplica({ storage: lmdbStorage(join(directory, name)), area: "area", onDiscard: async () => {} });
   const [hub, shop] = [await open("hub"), await open("shop")];
   onTestFinished(async () => {
     await Promise.all([hub.close(), shop.close()]);

@@ -54,7 +54,7 @@ export class ManualCluster {
       clock: { ...systemClock, wallMicros: () => this.nowMs * 1_000 },
       history: random.oneIn(3),
       log: { debug: ignore, info: ignore, warn, error: ignore },
-      mayDiscard: true,
+      onDiscard: async () => {},
       pollIntervalMs: PURGE_AGE_MS,
       random: { bytes: (length: number) => ofNodes.bytes(length), fraction: () => 0 },
       writerBudget: false as const,

@@ -18,7 +18,7 @@ export const makeErasedTombstone = async (directory: string): Promise<StoredEras
   let aheadMicros = 0;
   const clock = { ...systemClock, wallMicros: () => systemClock.wallMicros() + aheadMicros };
   const open = (name: string) =>
-    openReplica({ storage: lmdbStorage(join(directory, name)), area: "area", clock, mayDiscard: true });
+    openReplica({ storage: lmdbStorage(join(directory, name)), area: "area", clock, onDiscard: async () => {} });
   const [hub, shop] = [await open("hub"), await open("shop")];
   const { uuid, name } = ERASED_CUSTOMER;
   await hub.create({ area: "north", name: "Ada" });

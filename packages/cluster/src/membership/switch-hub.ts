@@ -15,7 +15,7 @@ export const switchHub = async (
   // The copy would be a repair, and the links decide whether a repair may start without an operator.
   if (damage || holes) return;
   const from = site?.follows;
-  const failure = await replica.refresh({ from: origin, mayDiscard: false, signal }).then(
+  const failure = await replica.refresh({ from: origin, signal }).then(
     (outcome) => (outcome.kind === "refreshed" ? undefined : outcome.kind),
     (error: unknown) => (error instanceof Error ? error.message : String(error)),
   );

@@ -85,13 +85,9 @@ export interface ReplicaOptions<S extends Schema = Schema, All extends Kinds | u
   /**
    * Receives the entries and deletions that a refresh or restore is about to discard. If the promise rejects, nothing
    * is discarded. With the cause `removed`, it receives entries that other nodes deleted while this node was offline.
+   * Without this option, a refresh or restore discards changes only if it is called with `discardLocalChanges`.
    */
   readonly onDiscard?: ((entries: AsyncIterable<DiscardedEntry>, cause?: "removed") => Promise<void>) | undefined;
-  /**
-   * Allows refreshes to discard changes even though `onDiscard` is not set. By default, such a refresh is rejected,
-   * unless it is called with `discardLocalChanges`.
-   */
-  readonly mayDiscard?: boolean | undefined;
   /** The software name that is sent to partners in `Hello`. */
   readonly software?: string | undefined;
   /** Whether error messages recommend library `calls` (the default) or the daemon's `commands`. */
@@ -128,7 +124,6 @@ export const DEFAULTS = {
   chunk: DEFAULT_CHUNK,
   keepReplacedDatabase: true,
   onDiscard: undefined,
-  mayDiscard: false,
   software: "concordat",
   remedies: "calls",
   clock: systemClock,

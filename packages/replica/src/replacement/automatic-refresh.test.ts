@@ -131,7 +131,7 @@ test("without `onDiscard`, an automatic refresh that would discard changes is re
   await eventually(() => expect(alone.replica.status().partners[0]?.remedy).toContain("onDiscard"));
   expect(await alone.replica.get(own)).toBeDefined();
   expect(alone.replica.domainUuid).not.toBe(primary.replica.domainUuid);
-  await restart(alone, { mayDiscard: true });
+  await restart(alone, { onDiscard: async () => {} });
   follow(alone, primary, true);
   await becomes(alone, primary, "in-sync");
   await expectConverged([alone, primary]);

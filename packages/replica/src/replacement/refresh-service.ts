@@ -102,9 +102,9 @@ export class RefreshService {
     const onAsk = (): void => {
       if (this.#attempt) this.#attempt.hasAsked = true;
     };
-    const { log, replacing, mayDiscard } = this.context;
+    const { context } = this;
+    const { log, replacing } = context;
     try {
-      const context = { ...this.context, mayDiscard: options.mayDiscard ?? mayDiscard };
       const isSalvaged = damageStateOf(context.database()) === "salvaged";
       const outcome = await refresh({ ...context, partner, signal, onAsk, onProgress }, options);
       this.#failed = outcome.kind === "refused" ? { origin, entries: Number.POSITIVE_INFINITY } : undefined;

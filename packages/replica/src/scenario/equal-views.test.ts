@@ -90,7 +90,7 @@ test("a purge has no visible effect on any node, or on a copy of any node", asyn
 });
 
 test("a conflict that the supplier had purged reappears after a refresh, and is copied by later refreshes", async () => {
-  nodes = await topology(["office", "shop", "store"], { mayDiscard: true });
+  nodes = await topology(["office", "shop", "store"], { onDiscard: async () => {} });
   const [office, shop, store] = nodes as [TestNode, TestNode, TestNode];
   const customer = await office.replica.create({ name: "Smith" });
   await heal(nodes);

@@ -373,11 +373,11 @@ describe("records", () => {
   });
 
   it("history records expire when a partner purges deletions, even if an earlier refresh undid a deletion", async () => {
-    const [a, b] = await historyNodes(2);
+    const [a, b] = await historyNodes(2, { onDiscard: async () => {} });
     const [erika, other] = (await createEntries(a, 2)) as [Uuid, Uuid];
     await heal([a, b]);
     await b.replica.delete(other);
-    await refreshFrom(b, a, { localDeletions: "undo", mayDiscard: true });
+    expect(await refreshFrom(b, a, { localDeletions: "undo" })).toMatchObject({ kind: "refreshed" });
     a.clock.advance(1_000);
     await a.replica.delete(erika);
     for (const { clock } of [a, b]) clock.micros += 8 * DAY_MS * 1_000;

@@ -30,7 +30,10 @@ export const follow = async (site: TestNode, whole: TestNode, cut: Cut = {}): Pr
   const channel = dial(site, whole);
   const over = cut.afterFrames === undefined ? {} : { over: cutAfter(channel, cut.afterFrames) };
   try {
-    return (await refreshFrom(site, whole, { localDeletions: "keep", mayDiscard: true, ...over })).kind;
+    const { kind } = await refreshFrom(site, whole, { localDeletions: "keep", ...over });
+    if (kind === "would-discard" && pulled.kind === "refresh-required")
+      throw new Error(`The new copy would discard changes of ${site.name}. If that is intended, pass it onDiscard.`);
+    return kind;
   } catch (error) {
     if (error instanceof ProtocolError && error.code === "connection_lost") return "cut";
     throw error;
