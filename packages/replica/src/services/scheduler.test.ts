@@ -37,6 +37,11 @@ const CASES: Record<string, (node: TestNode, round: number, job: BackgroundJob) 
   },
   "the index build": ({ replica }, round) => replica.setSchema({ [`name${round}`]: { index: true } }),
   "the family sweep": changeArea,
+  "the followers of an interrupted write": (node) => {
+    const deletions = ["66666666-6666-4666-8666-666666666666" as Uuid];
+    databaseOf(node).followers = { deletions, moves: [], republications: [] };
+    node.replica.adjust({});
+  },
   "the build of the area feed": changeArea,
   "the count of waiting writes": async ({ replica }) => {
     await replica.renewServerUuid();
