@@ -36,6 +36,7 @@ it("prints each warning and error once, with its cause or remedy, and nothing be
 
 it("stays quiet about an offline partner, and prints every other problem of each partner", () => {
   const [warnings, log] = [captureWarnings(), createDefaultLog()];
+  log.warn("partner_failed", "paused", { origin: "a", state: "unwilling", reason: "paused-there" });
   for (const origin of ["a", "b", "a"])
     for (const state of ["unreachable", "name-not-resolved", "certificate-refused", "storage-full"])
       log.warn("partner_failed", `${origin} ${state}`, { origin, state });

@@ -20,6 +20,8 @@ export const createDefaultLog = (): Log => {
 
 const OFFLINE_STATES: ReadonlySet<unknown> = new Set<LinkState>(["unreachable", "name-not-resolved"]);
 
-/** Working offline is normal, and `status()` reports it. */
-const isAboutOfflinePartner = (event: string, { state, waitsFor }: LogFields): boolean =>
-  event === "partner_failed" ? OFFLINE_STATES.has(state) : event === "retention_stopped" && waitsFor !== undefined;
+/** Working offline or with a paused link is normal, and `status()` reports it. */
+const isAboutOfflinePartner = (event: string, { reason, state, waitsFor }: LogFields): boolean =>
+  event === "partner_failed"
+    ? OFFLINE_STATES.has(state) || reason === "paused-there"
+    : event === "retention_stopped" && waitsFor !== undefined;

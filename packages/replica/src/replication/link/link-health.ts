@@ -76,12 +76,13 @@ export class LinkHealth {
 
   /** Logs a new problem as a warning, and a repeated problem at debug level. */
   complain(event: string, report: LinkReport): void {
-    const { state, message, remedy } = report;
+    const { state, message, reason, remedy } = report;
     this.complaints += 1;
-    const problem = report.reason === "stalled" ? report.reason : state;
+    const problem = reason === "stalled" ? reason : state;
     const level = this.#logged.has(problem) ? "debug" : "warn";
     this.observe(report);
     this.#logged.add(problem);
-    this.log[level](event, message, { origin: this.origin, state, remedy, failures: this.failures });
+    const fields = { origin: this.origin, state, ...(reason && { reason }), remedy, failures: this.failures };
+    this.log[level](event, message, fields);
   }
 }
