@@ -1,8 +1,7 @@
-import type { KnownOptions } from "@concordat/storage/internal";
 import type { RunOptions } from "./run-import.js";
 
 /** The options that `importFile` and `importUpload` share. */
-export const IMPORT_OPTION_NAMES: KnownOptions<Omit<RunOptions, "name" | "file" | "textsAmong">> = {
+export const IMPORT_OPTION_NAMES: Record<Exclude<keyof RunOptions, "name" | "file" | "textsAmong">, true> = {
   kind: true,
   key: true,
   area: true,
