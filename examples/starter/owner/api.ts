@@ -1,6 +1,7 @@
 // The requests to server/owner-api.ts.
 import { useEffect, useState } from "react";
 import type { DayReport } from "../server/report.ts";
+import type { StockReport } from "../server/stock-report.ts";
 import { Login } from "../ui/login.ts";
 
 const REFRESH_MS = 10_000;
@@ -8,21 +9,21 @@ const REFRESH_MS = 10_000;
 /** Unlike a till, the owner stays signed in only until the tab closes. */
 export const login = new Login(sessionStorage);
 
-interface Report {
-  readonly days?: readonly DayReport[];
-  readonly problem?: string;
-}
+export const useReport = (lastDay: string) => usePolled<readonly DayReport[]>(`report/${lastDay}`);
 
-/** Keeps a report up to date. A failure replaces the figures, so that outdated figures never look current. */
-export const useReport = (lastDay: string): Report & { reload: () => void } => {
-  const [report, setReport] = useState<Report>({});
+export const useStock = (search: string) => usePolled<StockReport>(`stock?${new URLSearchParams({ search })}`);
+
+/** Keeps a response up to date. A failure replaces the figures, so that outdated figures never look current. */
+const usePolled = <T>(path: string) => {
+  const [state, setState] = useState<{ value?: T; problem?: string }>({});
   const [reloadCount, setReloadCount] = useState(0);
   useEffect(() => {
     let isCurrent = true;
+    const load = async () => ({ value: (await (await request(path)).json()) as T });
     const refresh = async (): Promise<void> => {
       while (isCurrent) {
-        const next = await loadReport(lastDay).catch((error: Error) => ({ problem: error.message }));
-        if (isCurrent) setReport(next);
+        const next = await load().catch((error: Error) => ({ problem: error.message }));
+        if (isCurrent) setState(next);
         await new Promise((resolve) => setTimeout(resolve, REFRESH_MS));
       }
     };
@@ -30,8 +31,8 @@ export const useReport = (lastDay: string): Report & { reload: () => void } => {
     return () => {
       isCurrent = false;
     };
-  }, [lastDay, reloadCount]);
-  return { ...report, reload: () => setReloadCount(reloadCount + 1) };
+  }, [path, reloadCount]);
+  return { ...state, reload: () => setReloadCount(reloadCount + 1) };
 };
 
 export const writeOff = (day: string, shop: string, problem: string): Promise<Response> =>
@@ -47,10 +48,6 @@ export const downloadLines = async ({ day, isComplete }: DayReport): Promise<voi
   link.click();
   URL.revokeObjectURL(link.href);
 };
-
-const loadReport = async (lastDay: string): Promise<Report> => ({
-  days: await (await request(`report/${lastDay}`)).json(),
-});
 
 const request = async (path: string, method = "GET"): Promise<Response> => {
   const token = await login.getToken();

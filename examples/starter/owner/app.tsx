@@ -10,11 +10,12 @@ import { downloadLines, login, useReport } from "./api.ts";
 import { Arrivals } from "./arrivals.tsx";
 import { Chart } from "./chart.tsx";
 import { Rejections, Shops } from "./sections.tsx";
+import { Stock } from "./stock.tsx";
 
 export const App = () => {
   const [day, setDay] = useState(() => dayOf(new Date(), Intl.DateTimeFormat().resolvedOptions().timeZone));
   const [lastDay, setLastDay] = useState(day);
-  const { days, problem, reload } = useReport(lastDay);
+  const { value: days, problem, reload } = useReport(lastDay);
   const report = days?.find((report) => report.day === day);
 
   const selectDay = (next: string): void => {
@@ -60,6 +61,7 @@ export const App = () => {
               <Chart days={days} selected={day} onSelect={selectDay} />
               <Shops report={report} />
               <Rejections days={days} />
+              <Stock />
             </div>
           </>
         )}

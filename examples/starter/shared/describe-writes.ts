@@ -16,6 +16,10 @@ const Changes = v.object({
   quantity: number,
 });
 
+/** Returns whether a write comes from `countStock`. Any other change of stock is an increment. */
+export const isCount = ({ kind, changes }: RejectedWrite): boolean =>
+  kind === "stock" && (typeof changes.quantity === "number" || changes.isCounted === true);
+
 /**
  * Names a rejected transaction for the cashier and the owner, as in "A sale of €6.00 (2 × Tea)".
  *
@@ -36,11 +40,12 @@ export const describeWrites = (writes: readonly RejectedWrite[], orderCents?: nu
   for (const { op, uuid, status, method, paidCents, refundedCents } of orders) {
     const cents = paidCents || refundedCents || orderCents;
     const amount = cents ? ` of ${formatMoney(cents)}` : "";
-    if (op === "delete") parts.push(`cancellation${amount}`);
+    if (op === "delete" || status === "cancelled") parts.push(`cancellation${amount}`);
     else if (status === "paid" && !sold.has(uuid)) parts.push(`${method} payment${amount}`);
     else if (status === "refunded") parts.push(`refund${amount}`);
   }
   for (const { to } of ofKind("transfer")) parts.push(`transfer to ${to}`);
+  if (writes.some(isCount)) parts.push("stock count");
   if (ofKind("cashUp").length > 0) parts.push("cash-up");
 
   const [first = ofKind("stock").length > 0 ? "change of stock" : "change", ...later] = parts;

@@ -31,6 +31,10 @@ export interface Receipt {
   readonly cents: number;
 }
 
+/** Returns who has made an order's payment or refund. An unpaid order names the cashier who has placed it. */
+export const cashierOf = (order: Attributes<"order">, type: ReceiptType): string | undefined =>
+  type === "sale" ? (order.paymentCashier ?? order.cashier) : order.refundCashier;
+
 export const receiptIdOf = (type: ReceiptType, order: Uuid): string => `${type} ${order}`;
 
 export const parseReceiptId = (id: string) => {

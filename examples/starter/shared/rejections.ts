@@ -1,7 +1,7 @@
 // A rejected transaction vanishes from the till's data, although money may have changed hands.
 import type { Client, RejectedTransaction, RejectedWrite, RejectionCode, Uuid } from "concordat/client";
 import * as v from "valibot";
-import { describeWrites } from "./describe-writes.ts";
+import { describeWrites, isCount } from "./describe-writes.ts";
 import type { Kinds } from "./kinds.ts";
 import type { Cashier } from "./orders.ts";
 import { plausibleTime, readTill } from "./tablets.ts";
@@ -20,14 +20,20 @@ const REASONS: Partial<Record<RejectionCode, string>> = {
 
 /** The node gives the same code for a deleted order and for an order that it has lost. */
 const MISSING_ORDER =
-  "The shop's computer did not have the order. Either it was cancelled, or the computer was restored and had not received the order again yet.";
+  "The shop's computer did not have the order. Either it was deleted, or the computer was restored and had not received the order again yet.";
 
 type Rejection = Pick<RejectedTransaction, "code" | "reason" | "writes"> & { readonly entry?: Uuid | undefined };
+
+/** Returns whether a transaction was rejected because of a stock count that another count has overtaken. */
+export const isRivalCount = ({ code, entry, writes }: Omit<Rejection, "reason">): boolean =>
+  (code === "version_mismatch" || code === "unique_violation") &&
+  writes.some((write) => write.uuid === entry && isCount(write));
 
 /** Explains a rejection to a cashier or the owner. `reason` is the sentence from server/check-write.ts, if any. */
 export const explainRejection = ({ code, entry, reason, writes }: Rejection): string => {
   const concernsOrder = writes.some(({ kind, uuid }) => kind === "order" && uuid === entry);
   if (code === "entry_not_found" && concernsOrder) return MISSING_ORDER;
+  if (isRivalCount({ code, entry, writes })) return "Another till has counted this product in the meantime.";
   return reason ?? REASONS[code] ?? `The shop's computer could not store it (${code}).`;
 };
 

@@ -68,13 +68,18 @@ export const registerTablet = async (tx: Transaction, cashier: Till): Promise<Ti
 
 /** Tells headquarters that this tablet will take no more money. Throws if a day with receipts is still open. */
 export const releaseTablet = async (tx: Transaction, cashier: Till): Promise<void> => {
-  const { shop, tablet, firstOpenDay } = await readTill(tx, cashier);
+  const { tablet, firstOpenDay } = await readTill(tx, cashier);
   if (!tx.device || !tablet) return;
-  const lastDay = addDays(firstOpenDay, -1);
-  const receipts = await readLaterReceipts(tx.kinds.order, shop, lastDay);
-  const open = receipts.find(({ till }) => till === cashier.till);
-  if (open) throw new Error(`This till has receipts on ${open.day}. Cash up that day first.`);
-  await tx.kinds.tablet.modifyAll(inService(cashier.till, tx.device), { lastDay });
+  const day = await findUncountedDay(tx, cashier);
+  if (day) throw new Error(`This till has receipts on ${day}. Cash up that day first.`);
+  await tx.kinds.tablet.modifyAll(inService(cashier.till, tx.device), { lastDay: addDays(firstOpenDay, -1) });
+};
+
+/** Returns a day on which the till has receipts, and which it has not cashed up. */
+export const findUncountedDay = async (tx: Transaction, cashier: Till): Promise<string | undefined> => {
+  const { shop, firstOpenDay } = await readTill(tx, cashier);
+  const receipts = await readLaterReceipts(tx.kinds.order, shop, addDays(firstOpenDay, -1));
+  return receipts.find(({ till }) => till === cashier.till)?.day;
 };
 
 const inService = (till: string, { id }: ClientDevice) => ({ till, device: id, lastDay: { present: false } }) as const;

@@ -4,6 +4,7 @@ import { buffer } from "node:stream/consumers";
 import { recoverDiscarded } from "concordat";
 import type { Uuid } from "concordat/client";
 import { beforeEach, expect, test, vi } from "vitest";
+import { cancelOrder, reopenOrder } from "../shared/orders.ts";
 import { adjustStock } from "../shared/stock.ts";
 import { describeRejection } from "../till/describe-rejection.ts";
 import { openTestShop, TEA } from "./test-shop.ts";
@@ -192,4 +193,39 @@ test("the till offers no retry for an order that another till has refunded", asy
   for (const till of [shop.ann, shop.bob]) await till.refund(order);
   await shop.syncTills();
   expect(await review(shop, order)).toMatchObject({ canRetry: false, title: expect.stringContaining("was not") });
+});
+
+test("the payment of a cancelled order is recorded after all, and needs no write-off", async () => {
+  const shop = await openTestShop();
+  const { ann, bob, syncTills, owner } = shop;
+  const order = await ann.orderTwoTeas("open");
+  await syncTills();
+  await ann.db.transact((tx) => cancelOrder(tx, ann.cashier, order));
+  await bob.pay(order, "cash");
+  await bob.cashUp(DAY, 600);
+  await ann.cashUp(DAY, 0);
+  await syncTills();
+  const { id, reopens } = await review(shop, order);
+  expect(reopens).toBe(true);
+
+  await bob.db.transact((tx) => reopenOrder(tx, order));
+  await bob.db.retry(id);
+  await syncTills();
+  expect(await shop.stockIn("north")).toBe(8);
+  expect(await owner.read(DAY)).toMatchObject({ isComplete: true, cents: 600, problems: [] });
+});
+
+test("the owner sees the surplus of a second payment that was not handed back before the cash-up", async () => {
+  const shop = await openTestShop();
+  const { ann, bob, syncTills, owner } = shop;
+  const order = await ann.orderTwoTeas("open");
+  await syncTills();
+  for (const till of [ann, bob]) {
+    await till.pay(order, "cash");
+    await till.cashUp(DAY, 600);
+  }
+  await syncTills();
+  expect((await review(shop, order)).advice).toContain("Hand €6.00 back in cash");
+  await owner.writeOffAll(DAY);
+  expect(await owner.read(DAY)).toMatchObject({ cents: 600, tills: [{ cashDifference: 0 }, { cashDifference: 600 }] });
 });

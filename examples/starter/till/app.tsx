@@ -1,6 +1,6 @@
 import { Boxes, Calculator, ReceiptText, ShoppingBasket, UserRound } from "lucide-react";
 import { useState } from "react";
-import { Notices, SyncStatus } from "./parts/sync-status.tsx";
+import { NextDayNote, Notices, SyncStatus } from "./parts/sync-status.tsx";
 import { CashUp } from "./screens/cash-up.tsx";
 import { Sales } from "./screens/sales.tsx";
 import { Sell } from "./screens/sell.tsx";
@@ -37,6 +37,7 @@ export const App = () => {
       </nav>
       <main>
         <Notices />
+        <NextDayNote />
         {screen === "Sell" && <Sell basket={basket} />}
         {screen === "Sales" && <Sales />}
         {screen === "Stock" && <Stock />}

@@ -1,8 +1,10 @@
 import type { RejectedTransaction, RejectedWrite } from "concordat/client";
-import { describeWrites } from "../shared/describe-writes.ts";
+import { describeWrites, isCount } from "../shared/describe-writes.ts";
+import { formatMoney } from "../shared/format.ts";
 import type { Attributes } from "../shared/kinds.ts";
+import { isUnpaid } from "../shared/orders.ts";
 import { RECEIPT_TYPES } from "../shared/receipts.ts";
-import { explainRejection } from "../shared/rejections.ts";
+import { explainRejection, isRivalCount } from "../shared/rejections.ts";
 import { sumBy } from "../shared/takings.ts";
 
 const KEEP =
@@ -10,13 +12,30 @@ const KEEP =
 const RETRY = "Try again once the cause has been fixed.";
 const WARNING = "Do not enter it a second time, because it could then count twice.";
 
+export interface Advice {
+  readonly title: string;
+  readonly advice: string;
+  readonly warning?: string;
+  readonly canRetry: boolean;
+  /** Whether the order has to be opened again before the retry, because it was cancelled. */
+  readonly reopens?: boolean;
+  readonly isRecorded?: boolean;
+}
+
 /**
  * Explains a rejected transaction to the cashier, and decides whether to offer a retry. After a restore, the original
  * of a rejected sale can still return. A retry then counts once, but a sale that was entered again counts twice.
  *
  * @param order the first order that the transaction writes, if the till has that order now.
  */
-export const describeRejection = (rejected: RejectedTransaction, order?: Attributes<"order">) => {
+export const describeRejection = (rejected: RejectedTransaction, order?: Attributes<"order">): Advice => {
+  const described = adviseOn(rejected, order);
+  // A count is rejected together with an earlier change of its stock, and a discarded item takes the count along.
+  const losesCount = !described.canRetry && rejected.writes.some(isCount) && !isRivalCount(rejected);
+  return losesCount ? { ...described, advice: `${described.advice} Then count the stock again.` } : described;
+};
+
+const adviseOn = (rejected: RejectedTransaction, order?: Attributes<"order">): Advice => {
   const { code, mayHaveBeenApplied, writes } = rejected;
   const subject = describeWrites(writes);
   if (code === "outcome_unknown")
@@ -44,29 +63,58 @@ export const describeRejection = (rejected: RejectedTransaction, order?: Attribu
     };
 
   const title = `${subject} ${mayHaveBeenApplied ? "may not have been" : "was not"} recorded`;
-  if (code === "version_mismatch" && !writes.some(({ kind }) => kind === "cashUp")) {
-    // A restore can lose a payment for a while. The refund's condition holds again once that payment has returned.
-    if (firstOrderWrite?.changes.status === "refunded" && order && order.status !== "refunded")
+  if (isRivalCount(rejected)) {
+    if (writes.every(isCount))
       return {
         title,
-        advice: `The shop's computer did not have the order's payment. ${KEEP} ${RETRY}`,
-        warning: WARNING,
-        canRetry: true,
+        advice: `${explainRejection(rejected)} Discard this notice. If the quantity under "Stock" is wrong, count again.`,
+        canRetry: false,
       };
-    // Any other retry would fail in the same way, because it keeps the condition from `expect`.
-    return {
-      title,
-      advice:
-        'A till has already dealt with this order. Check its status under "Sales", and that no money has changed hands twice.',
-      canRetry: false,
-    };
-  }
+  } else if (code === "version_mismatch" && !writes.some(({ kind }) => kind === "cashUp"))
+    return { title, ...adviseOnChangedOrder(rejected, order) };
   const mayAwaitData = mayHaveBeenApplied || code === "entry_not_found";
   return {
     title,
     advice: `${explainRejection(rejected)} ${mayAwaitData ? `${KEEP} ` : ""}${RETRY}`,
     warning: WARNING,
     canRetry: true,
+  };
+};
+
+/** Advises on an order whose status was not the expected one. A retry keeps that condition from `expect`. */
+const adviseOnChangedOrder = ({ writes }: RejectedTransaction, order?: Attributes<"order">): Omit<Advice, "title"> => {
+  const ofOrders = writes.filter(({ kind }) => kind === "order");
+  const changeTo = (status: string) => ofOrders.find(({ changes }) => changes.status === status)?.changes;
+  const [payment, refund] = [changeTo("paid"), changeTo("refunded")];
+  const retry = { warning: WARNING, canRetry: true };
+  if (order && payment && order.status === "cancelled")
+    return {
+      advice:
+        "Another till had cancelled this order. If the customer has paid and has the goods, record the sale. Otherwise, hand the money back, and discard this notice.",
+      reopens: true,
+      ...retry,
+    };
+  if (order && payment && order.status === "open") return { advice: "The order is open again. Try again.", ...retry };
+  // A restore can lose a payment for a while. The refund's condition holds again once that payment has returned.
+  if (order && !payment && refund && order.status !== "refunded")
+    return { advice: `The shop's computer did not have the order's payment. ${KEEP} ${RETRY}`, ...retry };
+
+  if (!order || isUnpaid(order) || !payment === !refund)
+    return {
+      advice: 'A till has already dealt with this order. Check its status under "Sales", and discard this notice.',
+      canRetry: false,
+    };
+  const amount = formatMoney(order.cents);
+  if (refund)
+    return {
+      advice: `This order had already been refunded, so the customer has got ${amount} twice. Ask for it back, and discard this notice.`,
+      canRetry: false,
+    };
+  const how = payment?.method === "card" ? "on the card terminal" : "in cash";
+  return {
+    advice: `This order had already been paid, so the customer has paid twice. Hand ${amount} back ${how}, and discard this notice.`,
+    warning: 'Do not refund the order under "Sales", because that would undo the payment that counts.',
+    canRetry: false,
   };
 };
 

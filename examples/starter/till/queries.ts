@@ -2,6 +2,7 @@
 import type { Uuid } from "concordat/client";
 import { useLiveQuery } from "concordat/client/react";
 import { useEffect, useState } from "react";
+import { readTill } from "../shared/tablets.ts";
 import { type Session, useSession } from "./session.ts";
 
 export const useStatus = () => {
@@ -34,22 +35,43 @@ export const useStock = (products: readonly Uuid[]) => {
   return (product: Uuid): number => byProduct.get(product) ?? 0;
 };
 
-/**
- * Runs a function that needs several queries, and runs it again after each order or cash-up. It also runs every minute,
- * because the screen may stay open overnight.
- */
+/** Returns the orders that wait for their payment, newest first. */
+export const useUnpaidOrders = () => {
+  const { db } = useSession();
+  const follow = () =>
+    db.kinds.order.live({
+      where: { status: "open" },
+      orderBy: "changedAt",
+      reverse: true,
+      include: { "line.order": true },
+    });
+  return useLiveQuery(follow, [db])?.entries;
+};
+
+/** Returns what this tablet knows about its till's days. */
+export const useTillState = () => useRead(readOwnTill, true);
+
+const readOwnTill = ({ db, cashier }: Session) => readTill(db, cashier);
+
+/** Runs a function that needs several queries, and runs it again after each order or cash-up. */
 export const useOrderRead = <T>(read: (session: Session) => Promise<T>): T | undefined => {
+  const { db } = useSession();
+  const orders = useLiveQuery(() => db.kinds.order.liveTotals({ of: "cents", by: "status" }), [db]);
+  return useRead(read, orders);
+};
+
+/** Reads again after each cash-up, when `trigger` changes, and every minute, because a screen may stay open overnight. */
+const useRead = <T>(read: (session: Session) => Promise<T>, trigger: unknown): T | undefined => {
   const session = useSession();
   const { db } = session;
-  const orders = useLiveQuery(() => db.kinds.order.liveTotals({ of: "cents", by: "status" }), [db]);
   const cashUps = useLiveQuery(() => db.kinds.cashUp.liveTotals({}), [db]);
   const [result, setResult] = useState<T>();
   useEffect(() => {
-    if (!orders || !cashUps) return;
+    if (!trigger || !cashUps) return;
     const refresh = (): void => void read(session).then(setResult);
     refresh();
     const timer = setInterval(refresh, 60_000);
     return () => clearInterval(timer);
-  }, [read, session, orders, cashUps]);
+  }, [read, session, trigger, cashUps]);
   return result;
 };

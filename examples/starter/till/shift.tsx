@@ -14,6 +14,7 @@ export const Shift = ({ db, code }: Tablet) => {
   const tills = useLiveQuery(() => db.kinds.till.live({ where: { code } }), [db, code])?.entries;
   const shops = useLiveQuery(() => db.kinds.shop.live(), [db])?.entries;
   const cashiers = useLiveQuery(() => db.kinds.cashier.live({ orderBy: "name" }), [db])?.entries;
+  const isClosed = useLiveQuery(() => db.liveStatus(), [db])?.problem?.code === "closed";
   const [name, setName] = useState(() => localStorage.getItem("cashier") ?? "");
   useEffect(() => localStorage.setItem("cashier", name), [name]);
   const till = tills?.[0]?.attributes;
@@ -25,6 +26,7 @@ export const Shift = ({ db, code }: Tablet) => {
     if (area) void db.transact((tx) => registerTablet(tx, { shop: area, till: code }));
   }, [db, area, code]);
 
+  if (isClosed) return <SignedOut />;
   if (!tills || !shops || !cashiers) return null;
   if (!till || !shop) return <FirstDownload db={db} code={code} />;
 
@@ -61,6 +63,15 @@ export const Shift = ({ db, code }: Tablet) => {
   );
 };
 
+export const SignedOut = () => (
+  <Welcome title="This till has been signed out">
+    <p>Nobody can sell here until a manager signs in again.</p>
+    <Actions>
+      <Action work={async () => location.reload()}>Continue</Action>
+    </Actions>
+  </Welcome>
+);
+
 const FirstDownload = ({ db, code }: Tablet) => {
   const problem = useLiveQuery(() => db.liveStatus(), [db])?.problem;
   return (
@@ -81,7 +92,10 @@ const SignOut = ({ db, code }: Tablet) => {
       </button>
       {isOpen && (
         <Dialog title={`Sign out "${code}"?`} onClose={() => setIsOpen(false)}>
-          <p>This erases the shop's data from the tablet. Nobody can sell here until a manager signs in again.</p>
+          <p>
+            This erases the shop's data and the basket from the tablet. Nobody can sell here until a manager signs in
+            again.
+          </p>
           <Actions>
             <Action look="danger" work={() => signOut({ db, code })}>
               Sign out

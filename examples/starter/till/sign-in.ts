@@ -2,7 +2,7 @@
 import { type Client, openClient } from "concordat/client";
 import type { User } from "oidc-client-ts";
 import { type Kinds, kinds } from "../shared/kinds.ts";
-import { releaseTablet } from "../shared/tablets.ts";
+import { findUncountedDay, releaseTablet } from "../shared/tablets.ts";
 import { Login } from "../ui/login.ts";
 
 export interface Tablet {
@@ -26,17 +26,36 @@ export const openTablet = async (): Promise<Tablet | undefined> => {
 
 /** Revokes the till's token, and erases the shop's data from the tablet. */
 export const signOut = async ({ db, code }: Tablet): Promise<void> => {
-  const { unsent, rejected, problem } = db.status();
+  const { unsent, rejected } = db.status();
   if (unsent + rejected.length > 0)
     throw new Error("Some sales exist only on this tablet. Let the till send them, and review the rejected ones.");
-  // A till that is locked out cannot tell headquarters, so the owner has to write its tablet off.
   const shop = (await db.kinds.till.first({ where: { code } }))?.attributes.area;
-  if (shop && problem?.code !== "unauthorized") {
-    await db.sync();
-    await db.transact((tx) => releaseTablet(tx, { shop, till: code }));
-    await db.sync();
-  }
+  if (shop) await leaveShop(db, { shop, till: code });
   await login.signOut(() => db.close({ erase: true }));
+};
+
+/** Tells headquarters that this tablet has stopped trading. Otherwise, the owner has to write the tablet off. */
+const leaveShop = async (db: Client<Kinds>, till: { shop: string; till: string }): Promise<void> => {
+  const sync = () =>
+    db.sync().then(
+      () => true,
+      (cause) => {
+        if (cause.code === "unauthorized") return false;
+        throw new Error("The shop's computer cannot be reached. Sign out when the till is online again.", { cause });
+      },
+    );
+  if (await sync()) {
+    await db.transact((tx) => releaseTablet(tx, till));
+    await sync();
+    return;
+  }
+  // A till that is rejected in spite of a valid sign-in has been locked or retired, and can never send a cash-up.
+  const isExpired = !(await login.getToken().catch(() => undefined));
+  const day = isExpired && (await findUncountedDay(db, till));
+  if (day)
+    throw new Error(
+      `This till has receipts on ${day}, and its sign-in has expired. Sign it in again, and cash up first.`,
+    );
 };
 
 const checkAccount = ({ profile: { till }, refresh_token: refreshToken }: User, previous: User | null): void => {

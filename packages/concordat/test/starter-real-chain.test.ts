@@ -233,19 +233,23 @@ it.runIf(hasPrograms)(
     await at(north, `npx concordat pause ${world.origin}`);
     await sellAtBoth("Online · all sent");
     for (const opening of [40, 25]) await see(counter, `${opening - ledger.length / 2} left`);
-    await tap(window, "Sales", "1 × Carrot cake", "Refund");
+    await tap(window, "Sales", "1 × Carrot cake", "Refund", "Confirm");
     for (const till of tills) await cashUp(till);
     for (const till of tills) await see(till, "Online · all sent");
     for (const text of ["Waiting for 2 of 2 tills", "North Street · Counter", "North Street · Window"])
       await see(owner, text);
     await at(north, `npx concordat resume ${world.origin}`);
-    for (const text of ["Every till's cash-up matches", "Nothing was rejected"]) await see(owner, text);
+    for (const text of ["Yes, but the cash differs", "Nothing was rejected"]) await see(owner, text);
 
     const paidBy = (method: string): number =>
       ledger.filter((sale) => sale.method === method).reduce((sum, sale) => sum + sale.total_cents, 0);
     const [cash, card, refunds] = [paidBy("cash"), paidBy("card"), cake.total_cents];
     const cells = [euros(cash), `${euros(card)} ${euros(refunds)} refunded`, euros(cash + card - refunds)];
-    expect((await owner.getByRole("cell").allTextContents()).map((text) => text.trim())).toEqual(cells);
+    expect(
+      (await owner.getByRole("region", { name: "Takings by shop" }).getByRole("cell").allTextContents()).map((text) =>
+        text.trim(),
+      ),
+    ).toEqual(cells);
     const [download] = await Promise.all([owner.waitForEvent("download"), tap(owner, "Export CSV")]);
     const rows = parse(await readFile(await download.path()), { bom: true, columns: true, cast: true });
     expect(rows).toMatchObject([...ledger, { ...cake, total_cents: -refunds }]);

@@ -57,7 +57,7 @@ it.runIf(hasChromium)("headquarters gets each sale once, after outages and an up
   await sell(ann, "Tomato soup", "Pay later");
   await tap(bob, "Sales", "1 × Carrot cake");
   await review(bob, "receipt");
-  await tap(bob, "Refund");
+  await tap(bob, "Refund", "Confirm");
   for (const text of ["Unpaid", "Refunded", "€5.80"]) await see(bob, text);
   await review(bob, "sales");
   await tap(ann, "Stock", "Lemonade");

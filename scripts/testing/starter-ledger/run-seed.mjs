@@ -1,7 +1,7 @@
 // Two shops trade for about two weeks, a third shop opens, and one closes. Meanwhile links fail, messages are lost,
 // tablets are cleared, lost or have wrong clocks, a release is rolled back, and computers are replaced. After every step,
 // each complete day must equal the ledger and its CSV file. In the end, the printed remedies must complete every day,
-// and each shop's stock must agree with its orders.
+// and each shop's stock must agree with its orders and its counts.
 import assert from "node:assert/strict";
 import { Chance } from "../../../apps/whole-application/src/world/chance.ts";
 import { DAY_MS, HOUR_MS, MINUTE_MS } from "../../../apps/whole-application/src/world/test-clock.ts";
@@ -134,6 +134,9 @@ const writeOffAll = async (trading, isDue) => {
 const isOfGoneTablet = async (trading, { key }) =>
   key.startsWith("tablet ") && (await trading.findTablet(key.split(" ")[1]))?.isGone;
 
+/** Returns the tablet of the shop's other till, or the till's own tablet if the shop has only one till. */
+const otherTabletOf = ({ tills }, till) => (tills.find((one) => one.shop === till.shop && one !== till) ?? till).tablet;
+
 const STEPS = {
   "a sale": { weight: 16, run: (trading, tablet) => trading.sell(tablet) },
   "an open order": {
@@ -144,6 +147,26 @@ const STEPS = {
     },
   },
   "a payment": { weight: 3, run: (trading, tablet) => trading.settle(tablet, "open") },
+  "a cancellation": { weight: 1, run: (trading, tablet) => trading.cancel(tablet) },
+  "an order that two tills deal with": {
+    weight: 2,
+    run: async (trading, tablet, till) => {
+      const order = await trading.sell(tablet, { isPaid: false });
+      const other = otherTabletOf(trading, till);
+      for (const one of [tablet, other]) await trading.sync(one);
+      await (trading.chance.is(0.6) ? trading.cancel(tablet, order) : trading.settle(tablet, "open", order));
+      await trading.settle(other, "open", order);
+      for (const one of [tablet, other]) await trading.sync(one);
+    },
+  },
+  "a count": {
+    weight: 3,
+    run: async (trading, tablet, till) => {
+      const tablets = new Set([tablet, trading.chance.is(0.6) ? otherTabletOf(trading, till) : tablet]);
+      for (const one of [...tablets, tablet]) await trading.sync(one);
+      await trading.count(...tablets);
+    },
+  },
   "a refund": { weight: 4, run: (trading, tablet) => trading.settle(tablet, "paid") },
   "a sale that needs the rolled-back release": {
     weight: 2,

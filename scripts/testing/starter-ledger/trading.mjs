@@ -5,13 +5,16 @@ import { exportLines } from "../../../examples/starter/server/export-lines.ts";
 import { reportDays } from "../../../examples/starter/server/report.ts";
 import { findHold } from "../../../examples/starter/server/restore.ts";
 import { addDays, dayOf } from "../../../examples/starter/shared/days.ts";
+import { isCount } from "../../../examples/starter/shared/describe-writes.ts";
 import * as orders from "../../../examples/starter/shared/orders.ts";
 import { reportRejections } from "../../../examples/starter/shared/rejections.ts";
+import { countStock, quantityOf, readShelf } from "../../../examples/starter/shared/stock.ts";
 import { registerTablet } from "../../../examples/starter/shared/tablets.ts";
 import { cashUp } from "../../../examples/starter/shared/takings.ts";
 import { describeRejection } from "../../../examples/starter/till/describe-rejection.ts";
 import { Chain } from "./chain.mjs";
 import { Ledger } from "./ledger.mjs";
+import { StockCounts } from "./stock-counts.mjs";
 import { clock, time, withWrongClock } from "./time.mjs";
 
 const TIME_ZONE = "Europe/Berlin";
@@ -21,6 +24,7 @@ const findWaitingWrite = async (db) => (await db.conflicts()).conflicts.find(({ 
 
 export class Trading {
   ledger = new Ledger();
+  counts = new StockCounts();
   tills = [];
   /** Every tablet that still has its storage, including the lost ones. */
   tablets = [];
@@ -94,6 +98,7 @@ export class Trading {
       return uuid;
     });
     if (order && isPaid) await this.#record(tablet, "sale", order, cents * quantity, method);
+    return order;
   }
 
   /**
@@ -111,6 +116,27 @@ export class Trading {
     });
     if (isDone && status === "open") await this.#record(tablet, "sale", uuid, attributes.cents, "card");
     else if (isDone) await this.#record(tablet, "refund", uuid, -attributes.cents, attributes.method);
+  }
+
+  /** Cancels an open order. Without `order`, the cashier chooses the newest order. */
+  async cancel(tablet, order) {
+    const { entries } = await tablet.db.kinds.order.query({ where: { status: "open" }, orderBy: "changedAt" });
+    const { uuid } = entries.findLast((entry) => entry.uuid === (order ?? entry.uuid)) ?? {};
+    if (uuid) await this.#transact(tablet, (tx) => orders.cancelOrder(tx, tablet.cashier, uuid));
+  }
+
+  /** Enters one count on the first tablet, and the same count on each other tablet that expects the same quantity. */
+  async count(...tablets) {
+    const { shop } = tablets[0].till;
+    const count = this.counts.add(shop);
+    let expected;
+    for (const tablet of count ? tablets : []) {
+      const shelf = await this.#transact(tablet, (tx) => readShelf(tx, shop.code, this.product));
+      expected ??= quantityOf(shelf);
+      if (quantityOf(shelf) !== expected) continue;
+      await this.#transact(tablet, (tx) => countStock(tx, shelf, expected - count.loss));
+      if (count.tablets.push(tablet) > 1) this.log("the same count on two tills");
+    }
   }
 
   /** Cashes up the day of the tablet's clock, and any earlier day that the till asks for. */
@@ -138,7 +164,13 @@ export class Trading {
     for (const rejected of db.status().rejected) {
       const [write] = rejected.writes.filter(({ kind }) => kind === "order");
       const order = write && (await db.kinds.order.get(write.uuid))?.attributes;
-      const { advice, canRetry, isRecorded } = describeRejection(rejected, order);
+      const { advice, canRetry, reopens, isRecorded } = describeRejection(rejected, order);
+      // A retried count replaces the count that has overtaken it.
+      if (rejected.writes.some(isCount)) this.counts.excuse(tablet.till.shop);
+      if (reopens) {
+        this.log("a recorded sale of a cancelled order", tablet.till.code);
+        await this.#transact(tablet, (tx) => orders.reopenOrder(tx, write.uuid));
+      }
       if (canRetry) {
         this.log("a retry", tablet.till.code, rejected.code, rejected.message);
         if (rejected.mayHaveBeenApplied) this.log("a retry of a rejection in doubt");
@@ -152,9 +184,17 @@ export class Trading {
       );
       await reportRejections(db, cashier);
       await db.discard(rejected.id);
+      if (/count (the stock )?again/.test(advice)) await this.count(tablet);
+      if (advice.includes("paid twice")) this.log("a payment that is handed back", tablet.till.code);
       if (isRecorded) continue;
       const receipts = this.ledger.receipts.filter(
         (receipt) => receipt.tablet === tablet && rejected.writes.some(({ uuid }) => uuid === receipt.order),
+      );
+      const losesSale =
+        order?.status === "cancelled" && rejected.writes.some(({ changes }) => changes.status === "paid");
+      assert(
+        !losesSale || rejected.code === "outcome_unknown",
+        `The till drops the sale of a cancelled order: ${advice}`,
       );
       for (const receipt of receipts) receipt.mayBeDiscarded = true;
       if (advice.includes("enter it again")) for (const receipt of receipts) await this.#enterAgain(receipt);
@@ -230,14 +270,15 @@ export class Trading {
     return reports;
   }
 
-  /** Checks that each shop's stock at headquarters has fallen by exactly the goods of the shop's paid orders. */
+  /** Checks that each shop's stock at headquarters has fallen by exactly the goods of the shop's paid orders, and by its counts. */
   async checkStock() {
-    for (const { code: area } of this.chain.shops) {
+    for (const shop of this.chain.shops) {
+      const area = shop.code;
       let sold = 0;
       for (const { uuid } of (await this.kinds.order.query({ where: { area, status: "paid" } })).entries)
         sold += await this.kinds.line.sum("quantity", { where: { order: uuid } });
       const stock = await this.kinds.stock.sum("quantity", { where: { area } });
-      assert(stock + sold === 0, `The shop ${area} has sold ${sold} loaves, but its stock has changed by ${stock}.`);
+      this.counts.check(shop, 0 - stock - sold);
     }
   }
 

@@ -10,11 +10,23 @@ export const Stepper = ({
   onChange: (value: number) => void;
 }) => (
   <span className="stepper">
-    <button type="button" className="round" aria-label={`Remove one ${name}`} onClick={() => onChange(value - 1)}>
+    <button
+      type="button"
+      className="round"
+      data-repeatable
+      aria-label={`Remove one ${name}`}
+      onClick={() => onChange(value - 1)}
+    >
       <Minus />
     </button>
     <b>{value}</b>
-    <button type="button" className="round" aria-label={`Add one ${name}`} onClick={() => onChange(value + 1)}>
+    <button
+      type="button"
+      className="round"
+      data-repeatable
+      aria-label={`Add one ${name}`}
+      onClick={() => onChange(value + 1)}
+    >
       <Plus />
     </button>
   </span>

@@ -1,13 +1,14 @@
 import { type RejectedTransaction, rejectedWrites, type Uuid } from "concordat/client";
 import { useLiveQuery } from "concordat/client/react";
 import { TriangleAlert, Wifi, WifiOff } from "lucide-react";
-import { type ReactNode, useState } from "react";
-import { formatTime } from "../../shared/format.ts";
+import { type ReactNode, useEffect, useState } from "react";
+import { formatDay, formatTime } from "../../shared/format.ts";
+import { reopenOrder } from "../../shared/orders.ts";
 import { reportRejections } from "../../shared/rejections.ts";
 import { Action, Actions } from "../../ui/actions.tsx";
 import { Dialog } from "../../ui/dialog.tsx";
 import { describeRejection } from "../describe-rejection.ts";
-import { useStatus } from "../queries.ts";
+import { useStatus, useTillState } from "../queries.ts";
 import { useSession } from "../session.ts";
 import { login } from "../sign-in.ts";
 import { Receipt } from "./receipt.tsx";
@@ -16,20 +17,52 @@ import { SwitchDatabase } from "./switch-database.tsx";
 /** Shows whether the till reaches its shop's node, and how many transactions exist only on this device. */
 export const SyncStatus = () => {
   const { isRecovering, problem, unsent } = useStatus();
+  const isSilent = useIsSilent(problem || isRecovering ? 0 : unsent);
   const isOffline = problem !== undefined && !isRecovering;
-  const state = isRecovering ? "Server recovering" : isOffline ? "Offline" : "Online";
+  const state = isRecovering
+    ? "Server recovering"
+    : isOffline
+      ? "Offline"
+      : isSilent
+        ? "Server not answering"
+        : "Online";
   return (
     <p role="status" className="badge" data-state={problem || unsent > 0 ? "waiting" : "done"}>
-      {isOffline ? <WifiOff /> : <Wifi />}
+      {isOffline || isSilent ? <WifiOff /> : <Wifi />}
       {state} · {unsent === 0 ? "all sent" : `${unsent} unsent`}
     </p>
   );
 };
 
+/** A sound node confirms a sale within this time. The client itself waits two minutes for an answer. */
+const ANSWER_MS = 10_000;
+
+/** Returns whether the node has confirmed none of the waiting transactions for a while. */
+const useIsSilent = (unsent: number): boolean => {
+  const [progress, setProgress] = useState({ unsent, count: 0 });
+  if (unsent !== progress.unsent) setProgress({ unsent, count: progress.count + (unsent < progress.unsent ? 1 : 0) });
+  const [silentAt, setSilentAt] = useState<number>();
+  const isWaiting = unsent > 0;
+  useEffect(() => {
+    if (!isWaiting) return;
+    const timer = setTimeout(() => setSilentAt(progress.count), ANSWER_MS);
+    return () => clearTimeout(timer);
+  }, [isWaiting, progress.count]);
+  return silentAt === progress.count;
+};
+
+/** Says why the takings of today no longer move. */
+export const NextDayNote = () => {
+  const state = useTillState();
+  if (!state || state.tradingDay <= state.today) return null;
+  return <p className="note">This till has cashed up. Its sales now count on {formatDay(state.tradingDay)}.</p>;
+};
+
 /** Shows what needs a person. A rejected transaction has vanished from every screen, and is listed only here. */
 export const Notices = () => {
   const { isRecovering, problem, rejected } = useStatus();
-  const needsSignIn = problem && ["unauthorized", "wrong_user", "closed"].includes(problem.code);
+  const [retried, setRetried] = useState<ReadonlySet<string>>(new Set());
+  const needsSignIn = problem && ["unauthorized", "wrong_user"].includes(problem.code);
   return (
     <div className="notices">
       {needsSignIn && (
@@ -53,24 +86,43 @@ export const Notices = () => {
         <Notice text={problem.message} />
       )}
       {rejected.map((transaction) => (
-        <Rejection key={transaction.id} transaction={transaction} />
+        <Rejection
+          key={transaction.id}
+          transaction={transaction}
+          wasRetried={retried.has(keyOf(transaction))}
+          onRetry={() => setRetried(new Set(retried).add(keyOf(transaction)))}
+        />
       ))}
     </div>
   );
 };
 
-const Rejection = ({ transaction }: { transaction: RejectedTransaction }) => {
+/** Recognizes an item that has come back after a retry, which gives the item a new ID. */
+const keyOf = ({ writes: [first] }: RejectedTransaction): string => `${first?.uuid} ${first?.changes.status}`;
+
+interface RejectionProps {
+  transaction: RejectedTransaction;
+  wasRetried: boolean;
+  onRetry: () => void;
+}
+
+const Rejection = ({ transaction, wasRetried, onRetry }: RejectionProps) => {
   const { db, cashier } = useSession();
   const [isOpen, setIsOpen] = useState(false);
   const [write] = rejectedWrites(db, "order", transaction);
   const stored = useStoredOrder(write?.uuid);
-  const { title, advice, warning, canRetry, isRecorded } = describeRejection(transaction, stored?.order);
+  const { title, advice, warning, canRetry, reopens, isRecorded } = describeRejection(transaction, stored?.order);
+  const retry = async (): Promise<void> => {
+    if (reopens && write) await db.transact((tx) => reopenOrder(tx, write.uuid));
+    await db.retry(transaction.id);
+    onRetry();
+  };
   const discard = async (): Promise<void> => {
     await reportRejections(db, cashier);
     await db.discard(transaction.id);
   };
   return (
-    <Notice text={`${title}.`}>
+    <Notice text={wasRetried && !isRecorded ? `${title}. Trying again has not helped.` : `${title}.`}>
       <button type="button" className="secondary" onClick={() => setIsOpen(true)}>
         Review
       </button>
@@ -82,7 +134,7 @@ const Rejection = ({ transaction }: { transaction: RejectedTransaction }) => {
           {warning && <b>{warning}</b>}
           {write && !isRecorded && <small>If you discard a payment or a refund, the owner has to write it off.</small>}
           <Actions>
-            {canRetry && <Action work={() => db.retry(transaction.id)}>Try again</Action>}
+            {canRetry && <Action work={retry}>{reopens ? "Record the sale" : "Try again"}</Action>}
             <Action look="danger" work={discard}>
               Discard
             </Action>

@@ -4,11 +4,19 @@ import { formatCount, formatDay, formatDifference, formatMoney, parseMoney } fro
 import { readReceipts } from "../../shared/receipts.ts";
 import { reportRejections } from "../../shared/rejections.ts";
 import { readTill } from "../../shared/tablets.ts";
-import { cashUp, expectedCashOf, isClosed, readDueReceipts, sumTakings, type Takings } from "../../shared/takings.ts";
+import {
+  cashUp,
+  expectedCashOf,
+  isClosed,
+  readDueReceipts,
+  sumBy,
+  sumTakings,
+  type Takings,
+} from "../../shared/takings.ts";
 import { Action, Actions } from "../../ui/actions.tsx";
 import { Dialog } from "../../ui/dialog.tsx";
 import { TakingsCards } from "../../ui/takings-cards.tsx";
-import { useOrderRead } from "../queries.ts";
+import { useOrderRead, useUnpaidOrders } from "../queries.ts";
 import { type Session, useSession } from "../session.ts";
 
 /** The till must still hold all orders of these days. See the window in server/shop.ts. */
@@ -89,6 +97,7 @@ const Day = ({ day, title, takings, counted, status }: TillDay) => {
 
 const CloseDay = ({ day, takings, onDone }: { day: string; takings: Takings; onDone: () => void }) => {
   const { db, shop, cashier } = useSession();
+  const unpaid = useUnpaidOrders() ?? [];
   const [text, setText] = useState("");
   const [counted, expected] = [parseMoney(text), expectedCashOf(takings)];
 
@@ -111,6 +120,12 @@ const CloseDay = ({ day, takings, onDone }: { day: string; takings: Takings; onD
       {counted !== undefined && (
         <p role="status" className="badge verdict" data-state={counted === expected ? "done" : "waiting"}>
           {formatDifference(counted - expected)}
+        </p>
+      )}
+      {unpaid.length > 0 && (
+        <p className="badge verdict" data-state="waiting">
+          The shop has {formatCount(unpaid.length, "unpaid order")} for{" "}
+          {formatMoney(sumBy(unpaid, ({ attributes }) => attributes.cents))} under "Sales".
         </p>
       )}
       <p>Close this day? You cannot reopen it. Later payments and refunds count on the next day.</p>

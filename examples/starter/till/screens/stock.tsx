@@ -4,11 +4,12 @@ import { useState } from "react";
 import { dayOf } from "../../shared/days.ts";
 import { formatTime } from "../../shared/format.ts";
 import type { Entry, Transaction } from "../../shared/kinds.ts";
-import { adjustStock, sendStock } from "../../shared/stock.ts";
+import { adjustStock, readShelf, type Shelf, sendStock } from "../../shared/stock.ts";
 import { Action, Actions } from "../../ui/actions.tsx";
 import { Dialog } from "../../ui/dialog.tsx";
 import { Catalogue, ProductIcon } from "../parts/catalogue.tsx";
-import { useShops } from "../queries.ts";
+import { CountDialog } from "../parts/count-dialog.tsx";
+import { useShops, useStock } from "../queries.ts";
 import { useSession } from "../session.ts";
 
 export const Stock = () => {
@@ -39,6 +40,8 @@ const ChangeStock = ({ product, onClose }: { product: Entry<"product">; onClose:
   const today = dayOf(new Date(), shop.timeZone);
   const otherShops = useShops().filter(({ code, closedOn = today }) => code !== shop.code && today <= closedOn);
   const [text, setText] = useState("1");
+  const [shelf, setShelf] = useState<Shelf>();
+  const stockOf = useStock([product.uuid]);
 
   const withQuantity = (write: (tx: Transaction, quantity: number) => Promise<void>) => async () => {
     if (!/^[1-9]\d{0,5}$/.test(text)) throw new Error("Enter the quantity as a whole number, such as 12.");
@@ -49,10 +52,21 @@ const ChangeStock = ({ product, onClose }: { product: Entry<"product">; onClose:
   const sendTo = (to: string) =>
     withQuantity((tx, quantity) => sendStock(tx, { area: shop.code, to, product: product.uuid, quantity }));
 
+  const beginCount = async () => setShelf((await db.transact((tx) => readShelf(tx, shop.code, product.uuid))).result);
+
+  if (shelf) return <CountDialog name={product.attributes.name} shelf={shelf} onClose={onClose} />;
   return (
     <Dialog title={product.attributes.name} onClose={onClose}>
-      <label className="row">
+      <div className="row">
         <ProductIcon product={product} />
+        <b className="grow">{stockOf(product.uuid)} in stock</b>
+        <Actions>
+          <Action look="secondary" work={beginCount}>
+            Count
+          </Action>
+        </Actions>
+      </div>
+      <label className="row">
         <b className="grow">Quantity</b>
         <input inputMode="numeric" size={7} value={text} onChange={(event) => setText(event.target.value)} />
       </label>
@@ -82,7 +96,7 @@ const Transfers = () => {
       <h2>Transfers</h2>
       {transfers.length === 0 && (
         <p className="empty">
-          <Truck /> Tap a product to enter a delivery, waste or a transfer.
+          <Truck /> Tap a product to enter a count, a delivery, waste or a transfer.
         </p>
       )}
       <ul>

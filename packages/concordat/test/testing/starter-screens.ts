@@ -9,7 +9,8 @@ const SIZES = { phone: { width: 390, height: 800 }, tablet: { width: 1_180, heig
 
 /** Opens a page on a device of its own. The test fails if the content security policy blocks a part of the page. */
 export const openDevice = async (browser: Browser, url: string): Promise<Page> => {
-  const page = await browser.newPage({ viewport: SIZES.tablet, timezoneId: TIME_ZONE });
+  const device = await browser.newContext({ viewport: SIZES.tablet, timezoneId: TIME_ZONE, hasTouch: true });
+  const page = await device.newPage();
   page.setDefaultTimeout(PATIENCE.timeout);
   const messages: string[] = [];
   page.on("console", (message) => messages.push(message.text()));

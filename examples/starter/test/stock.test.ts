@@ -1,0 +1,58 @@
+import { expect, test } from "vitest";
+import { reportStock } from "../server/stock-report.ts";
+import { countStock, readShelf } from "../shared/stock.ts";
+import { describeRejection } from "../till/describe-rejection.ts";
+import { openTestShop, TEA } from "./test-shop.ts";
+
+type TestShop = Awaited<ReturnType<typeof openTestShop>>;
+
+/** Opens the dialog for a count, and returns the function that saves the count. */
+const beginCount = async ({ db }: TestShop["ann"], product: TestShop["tea"]) => {
+  const { result: shelf } = await db.transact((tx) => readShelf(tx, "north", product));
+  return (count: number) => db.transact((tx) => countStock(tx, shelf, count));
+};
+
+test("the same count on two tills gives that count, and includes the goods of transfers", async () => {
+  const { node, tea, ann, bob, syncTills, stockIn } = await openTestShop();
+  await node.kinds.stock.create({ area: "north", product: tea, source: "transfers", quantity: 30 });
+  await syncTills();
+  for (const till of [ann, bob]) await (await beginCount(till, tea))(35);
+  await syncTills();
+  expect([await stockIn("north"), bob.rejectionCodes()]).toEqual([35, []]);
+  expect((await reportStock(node, ["north"], "tea")).products).toEqual([
+    { uuid: tea, name: "Tea", quantities: { north: 35 } },
+  ]);
+});
+
+// A product's first count cannot tell the other count from the sale, so the till reports that count as overtaken.
+test.for([
+  { when: "at its first count", rejections: ["version_mismatch"] },
+  { when: "at a later count", rejections: [] },
+])("a product keeps a count and a sale that arrive while the dialog is open, $when", async ({ when, rejections }) => {
+  const { tea, ann, bob, syncTills, stockIn } = await openTestShop();
+  if (when === "at a later count") await (await beginCount(ann, tea))(9);
+  await syncTills();
+  const save = await beginCount(ann, tea);
+  await (await beginCount(bob, tea))(7);
+  await bob.orderTwoTeas("paid");
+  await bob.db.sync();
+  await ann.db.sync();
+  await save(7);
+  await syncTills();
+  expect([await stockIn("north"), ann.rejectionCodes()]).toEqual([5, rejections]);
+});
+
+test.for(["a product in stock", "a new product"])("a rival count of %s takes no sale along", async (subject) => {
+  const { node, tea, ann, bob, syncTills } = await openTestShop();
+  const isNew = subject === "a new product";
+  const product = isNew ? await node.kinds.product.create({ ...TEA, sku: "0043", category: "Drinks" }) : tea;
+  await syncTills();
+  await (await beginCount(ann, product))(7);
+  await (await beginCount(bob, product))(8);
+  await bob.orderTwoTeas("paid", product);
+  await syncTills();
+  expect(await node.kinds.stock.sum("quantity", { where: { product } })).toBe(5);
+  expect(bob.db.status().rejected.map((item) => describeRejection(item))).toMatchObject([
+    { title: "A stock count was not recorded", advice: expect.stringContaining("count again"), canRetry: false },
+  ]);
+});
