@@ -35,7 +35,7 @@ for (const name of ["north", "south"]) {
   const shop = await openReplica({ storage: lmdbStorage(`data/${name}`), kinds });
   const link = await serve(shop, { directory: `data/${name}` });
   if (shop.status().partners.length === 0)
-    await link.members.join(await members.invite({ name, reads: ["all", name], writes: [name], gives: [] }));
+    await link.members.join(await members.invite({ name, reads: ["all", name], writes: [name] }));
   if ((await shop.kinds.registration.count()) === 0)
     await shop.kinds.registration.create({ email: `regular@${name}.example`, name: "A regular" });
   shops.set(name, shop);

@@ -24,7 +24,7 @@ let webUi: InspectedReplica | undefined;
 
 answerCalls({
   invite: async (shop) =>
-    isMember(shop) ? "" : members.invite({ name: shop, reads: [SHARED_AREA, shop], writes: [shop], gives: [] }),
+    isMember(shop) ? "" : members.invite({ name: shop, reads: [SHARED_AREA, shop], writes: [shop] }),
   toggleLink: async (shop) => {
     const wasCut = isCut(shop);
     await (wasCut ? db.resumePartner(shop) : db.pausePartner(shop));

@@ -19,7 +19,7 @@ const ORDER_INTERVAL_MS = 576;
 const kinds = defineKinds({
   product: { area: { type: "string" }, title: { type: "string" }, price: { type: "integer" } },
   order: {
-    area: { type: "string" },
+    area: { type: "string", fixed: false },
     number: { type: "string" },
     product: { reference: "product" },
     placedAt: { type: "date", ordered: true },

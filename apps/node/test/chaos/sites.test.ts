@@ -56,7 +56,8 @@ it("three sites behind NAT retain their data and lose no writes despite reboots,
   ];
   // Each shop increments the entry's counter while the entry is in that shop's area, and the entry keeps moving between
   // areas.
-  const parcel = await a.put({ area: "shop-1" });
+  await a.json("schema", "set", "parcel.area", "fixed=false");
+  const parcel = await a.put({ kind: "parcel", area: "shop-1" });
   const counters = shops.map((shop) => new CounterLoad(shop, parcel));
   running.push(...loads, ...counters);
   const sumOf = (what: "acknowledged" | "unanswered"): number => counters.reduce((sum, one) => sum + one[what], 0);

@@ -2,8 +2,9 @@ import { cpSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { channelPair } from "@concordat/protocol";
-import type { PartnerOptions, Replica, ReplicaOptions, SiteOptions, Uuid } from "@concordat/replica";
+import type { PartnerOptions, Replica, ReplicaOptions, SiteOptions, Transaction, Uuid } from "@concordat/replica";
 import * as replica from "@concordat/replica";
+import { skipJudging } from "@concordat/replica/internal";
 import type { Storage } from "@concordat/storage";
 import { lmdbStorage } from "@concordat/storage-lmdb";
 import { expect, onTestFinished } from "vitest";
@@ -133,4 +134,10 @@ export const collect = async <T>(items: AsyncIterable<T>): Promise<T[]> => {
   const all: T[] = [];
   for await (const item of items) all.push(item);
   return all;
+};
+
+/** Moves an entry without a kind although the cluster has sites, as a device's queued write can. */
+export const move = (transaction: Transaction, uuid: Uuid, area: string): Promise<unknown> => {
+  skipJudging(transaction);
+  return transaction.modify(uuid, { area });
 };

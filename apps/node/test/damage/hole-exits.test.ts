@@ -3,7 +3,7 @@
 import type { SiteOptions, Uuid } from "@concordat/replica";
 import { systemClock } from "@concordat/replica";
 import { expect, it } from "vitest";
-import { CORRUPT, collect, EmbeddedNode, expectSameEntries, meet, SHOP, until } from "./embedded-nodes.js";
+import { CORRUPT, collect, EmbeddedNode, expectSameEntries, meet, move, SHOP, until } from "./embedded-nodes.js";
 
 /** A clock whose long sleeps are short, so that partners have 300 ms to return lost history records. */
 const HURRIED = {
@@ -109,7 +109,7 @@ it("a sole hub takes a sale back from its shop, although another shop has sold s
 
 const moveFromSouth = async ({ db }: EmbeddedNode) => {
   const uuid = await db.create({ area: "south", name: "Morning" });
-  await db.modify(uuid, { area: "north" });
+  await db.transact((transaction) => move(transaction, uuid, "north"));
   return { uuid };
 };
 

@@ -3,7 +3,7 @@ import type { ChangeId, Uuid } from "@concordat/crdt";
 import type { Lookup } from "@concordat/replica";
 import { expect } from "vitest";
 import type { Random } from "../fuzz/random.js";
-import { CORRUPT, type EmbeddedNode } from "./embedded-nodes.js";
+import { CORRUPT, type EmbeddedNode, move } from "./embedded-nodes.js";
 
 const AREAS = ["all", "shared", "s1", "s2"];
 
@@ -66,7 +66,7 @@ export class SalesLedger {
     const { changeId } = await db.transact((transaction) => {
       if (what === "deleted") return transaction.delete(uuid);
       if (what === "untagged") return transaction.modify(uuid, { tags: { remove: ["old"] } });
-      if (what === "moved") return transaction.modify(uuid, { area: this.random.pick(AREAS) });
+      if (what === "moved") return move(transaction, uuid, this.random.pick(AREAS));
       return transaction.modify(uuid, { sold: { increment: 1 }, sales: { add: [what] }, price: this.#sales });
     });
     if (changeId) writes.push({ what, changeId });

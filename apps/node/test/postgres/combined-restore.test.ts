@@ -20,7 +20,11 @@ afterAll(() => server?.stop());
 
 const KINDS = defineKinds({
   ...LEDGER_KINDS,
-  order: { area: { type: "string", index: true }, note: { type: "integer" }, total: { merge: "counter", default: 0 } },
+  order: {
+    area: { type: "string", index: true, fixed: false },
+    note: { type: "integer" },
+    total: { merge: "counter", default: 0 },
+  },
 });
 
 type Node = KindReplica<typeof KINDS>;

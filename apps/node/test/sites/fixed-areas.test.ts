@@ -2,8 +2,9 @@ import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { createNode } from "../testing/nodes.js";
+import { joinShop } from "../testing/sites.js";
 
-it("the commands declare a fixed area, obey it, and name the kinds that lack or lose it", async () => {
+it("the commands declare a fixed area, obey it, and name the kinds that lose it", async () => {
   const node = await createNode();
   await node.start();
   const run = (command: string) => node.run(...command.split(" "));
@@ -24,9 +25,23 @@ it("the commands declare a fixed area, obey it, and name the kinds that lack or 
   expect(imported.stderr).toContain("create a new entry");
   expect((await node.entry(order)).attributes.area).toBe("north");
 
-  expect((await run("invite --name north --reads north")).stderr).toContain("not fixed: note.");
   expect(await node.json("schema", "unset", "order.area")).toMatchObject({ unfixedKinds: ["line", "order"] });
   await node.patch(order, { area: "south" });
+});
+
+it("an entry moves only with fixed=false while the cluster has a site", async () => {
+  const node = await createNode();
+  await node.start();
+  await node.json("schema", "set", "order.area", "type=string");
+  const order = await node.put({ kind: "order", area: "north" });
+  await joinShop(node, "north");
+  await expect(node.patch(order, { area: "south" })).rejects.toThrow(/invalid_change/);
+  await node.json("schema", "set", "order.area", "fixed=false");
+  await node.patch(order, { area: "south" });
+  await node.json("schema", "set", "order.area", "no-fixed");
+  await expect(node.patch(order, { area: "east" })).rejects.toThrow(/invalid_change/);
+  await node.json("members", "remove", "north");
+  await node.patch(order, { area: "east" });
 });
 
 it.each([["--no-key"], ["--key", "number"]])(

@@ -44,11 +44,12 @@ describe("members areas", () => {
 
   it("leaves omitted options unchanged, and limits where a site may move entries", async () => {
     const hub = await startHub();
+    await hub.json("schema", "set", "parcel.area", "fixed=false");
     const options = "--name shop-7 --reads all,shop-7 --writes shop-7 --gives shop-*".split(" ");
     const shop = await createCaller("shop-7");
     await shop.json("join", (await hub.json<{ token: string }>("invite", ...options)).token);
     await shop.start();
-    const parcel = await shop.put({ title: "parcel" });
+    const parcel = await shop.put({ kind: "parcel" });
     await expect(shop.patch(parcel, { area: "all" })).rejects.toThrow(/area_not_writable/);
 
     const { member } = await hub.json<{ member: object }>("members", "areas", "shop-7", "--reads", "shop-7");

@@ -32,8 +32,7 @@ it("a site logs the reason for its refresh, and reports that its lost writes wer
   await rollBack();
   await exchangeBootMarker(join(shop.directory, "data"), "");
 
-  const { stderr } = await hub.run("members", "areas", "shop-1", "--reads", "shop-1");
-  expect(stderr).toMatch(/entries of all, but their values stay .* `concordat compact` on shop-1/);
+  await hub.json("members", "areas", "shop-1", "--reads", "shop-1");
   await shop.start();
   expect((await shop.daemon.logged("refresh_started")).msg).toContain("the areas of this site have changed");
   await eventually(() => shop.has(sale), Boolean);

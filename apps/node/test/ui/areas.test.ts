@@ -11,7 +11,13 @@ import { freePort } from "../testing/free-port.js";
 /** Starts headquarters with two products, and a shop that reads them and writes its own orders. */
 const openShop = async () => {
   const folder = await mkdtemp(join(tmpdir(), "concordat-areas-"));
-  const [hq, shop] = [await openReplica({ storage: memoryStorage() }), await openReplica({ storage: memoryStorage() })];
+  const product = {
+    area: { type: "string", fixed: false },
+    name: { type: "string" },
+    price: { type: "number" },
+  } as const;
+  const hq: Replica = await openReplica({ storage: memoryStorage(), kinds: { product } });
+  const shop = await openReplica({ storage: memoryStorage() });
   onTestFinished(async () => {
     await Promise.all([hq.close(), shop.close()]);
     await rm(folder, { recursive: true });

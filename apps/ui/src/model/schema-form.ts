@@ -27,6 +27,7 @@ export const changedWords = (before: Settings, after: Settings): readonly string
     const value = after[name] ?? "";
     if (value === (before[name] ?? "")) return [];
     if (name === "default") return [defaultWord(value, after)];
+    if (name === "fixed" && value === "") return ["no-fixed"];
     // History is the only setting that is on by default.
     if (value === "") return [`${name}=${name === "history"}`];
     if (name === "uniqueWith" || name === "indexWith")
@@ -73,7 +74,7 @@ const LABELS = new Map<string, (value: string) => string>([
   ["reference", (kind) => (kind === "true" ? "Reference" : `Refers to ${kind}`)],
   ["belongs", (how) => (how === "cascade" ? "Deleted with its parent" : "Follows its parent")],
   ["default", (value) => `Default: ${value}`],
-  ["fixed", () => "Fixed area"],
+  ["fixed", (value) => (value === "true" ? "Fixed area" : "Movable with sites")],
   ["history", () => "No history"],
   ["initial", (value) => `Initial: ${value}`],
   ["uniqueWith", (names) => `Unique with ${names.replaceAll(",", ", ")}`],

@@ -23,8 +23,8 @@ it("changes only the lists that were edited", () => {
 it("allows a site to move entries to any area only if the user explicitly requests it", () => {
   expect(areaChange(SITE, { ...areaTextsOf(SITE), gives: "" })).toEqual({ gives: [] });
   expect(areaChange(SITE, { ...areaTextsOf(SITE), gives: "*" })).toEqual({ gives: ["*"] });
-  const { gives: _, ...unlimited } = SITE;
-  expect(areaChange(unlimited, areaTextsOf(unlimited))).toEqual({});
+  const { gives: _, ...withoutGives } = SITE;
+  expect(areaTextsOf(withoutGives).gives).toBe("");
 });
 
 it("preserves another user's concurrent additions and removals of areas", () => {

@@ -16,9 +16,6 @@ export type AreaChange = Partial<Readonly<Record<keyof AreaTexts, readonly strin
 
 const LISTS = ["reads", "writes", "gives"] as const;
 
-/** By default, a site may move entries to any area. */
-const ANY_AREA = ["*"];
-
 /** Parses a comma-separated list. An area that contains a comma is written in double quotes, as in CSV. */
 export const parseAreas = (text: string): readonly string[] => {
   const found = [...text.matchAll(/\s*"((?:[^"]|"")*)"\s*(?=,|$)|[^,]+/g)];
@@ -31,7 +28,7 @@ const formatAreas = (areas: readonly string[]): string =>
 
 const listIn = (text: string): readonly string[] => (text.trim() === "none" ? [] : parseAreas(text));
 
-export const areaTextsOf = ({ reads, writes, gives = ANY_AREA }: SiteAreas): AreaTexts => ({
+export const areaTextsOf = ({ reads, writes, gives = [] }: SiteAreas): AreaTexts => ({
   reads: formatAreas(reads),
   writes: formatAreas(writes),
   gives: formatAreas(gives),

@@ -38,7 +38,7 @@ export const addInvite = (program: Command): void => {
       "The areas in which the site may create and change entries. They must also be listed in --reads. Defaults to none.",
       parseAreaList,
     )
-    .option("--gives <areas>", `${GIVES_HELP} The default is any area.`, parseAreaList)
+    .option("--gives <areas>", `${GIVES_HELP} The default is none.`, parseAreaList)
     .option(
       "--attribute <name>",
       "The attribute that holds an entry's area (the partition key). Defaults to the attribute that other sites use, or to area.",
@@ -96,30 +96,13 @@ export const addInvite = (program: Command): void => {
   addRevoke(invite);
 };
 
-/**
- * Returns warnings if the invitation grants more permissions than the operator may expect, or if the new node's name is
- * already taken.
- */
-const warningsOf = (
-  { id, movableKinds, name, site }: InviteAnswer,
-  members: MembersAnswer["members"],
-): readonly string[] => [
-  ...(site !== undefined && movableKinds !== undefined
-    ? [
-        `Warning: the area of these kinds is not fixed: ${movableKinds.join(", ")}. Moving entries between areas is experimental, and can lose them. To rule moves out, run \`concordat schema set KIND.${site.attribute} fixed\`, or declare \`fixed: true\` in your application.`,
-      ]
-    : []),
-  ...(site !== undefined && site.writes.length > 0 && site.gives === undefined
-    ? [
-        `Warning: without --gives, this site can move entries without a fixed area to any area, including those that every site reads. To prevent that, run \`concordat invite revoke ${id}\`, and invite it again with --gives none.`,
-      ]
-    : []),
-  ...(name !== undefined && members.some(({ origin }) => origin === name)
+/** Returns a warning if the new node's name is already taken. */
+const warningsOf = ({ name }: InviteAnswer, members: MembersAnswer["members"]): readonly string[] =>
+  name !== undefined && members.some(({ origin }) => origin === name)
     ? [
         `Warning: the name ${name} is taken, so no other node can join with this token. Choose another --name, or run \`concordat members remove ${name}\` if the new node replaces that member.`,
       ]
-    : []),
-];
+    : [];
 
 const siteLines = ({ site, expectEverySeconds, entriesWithoutArea: count = 0 }: InviteAnswer): readonly string[] => {
   if (site === undefined) return [];

@@ -33,16 +33,12 @@ const addSetAreas = (members: Command): void => {
     if ((reads ?? writes ?? gives) === undefined)
       throw usageError("Nothing to change.", "Pass at least one of --reads, --writes and --gives.");
     const body = { name, reads, writes: areasOrNone(writes), gives: areasOrNone(gives) };
-    const { members: before } = await withMembers(context, (daemon) =>
-      daemon.json<MembersAnswer>({ method: "GET", path: "/v1/admin/members" }),
-    );
     const answer = await change(context, "areas", body);
     const { origin, site } = answer.member;
     return {
       json: [answer],
       says: [
         ...(site ? [`The site ${origin} now ${printable(areasText(site))}.`] : []),
-        ...withdrawalNote(before, answer.member),
         ...silenceWarning(answer.member, "The site keeps its previous areas until it reconnects."),
       ],
     };
@@ -100,19 +96,6 @@ const addRetire = (members: Command): void => {
 
 const change = <T = SiteAnswer>(context: CommandContext, action: string, body: object): Promise<T> =>
   withMembers(context, (daemon) => daemon.json({ method: "POST", path: `/v1/admin/members/${action}`, body }));
-
-/**
- * Returns a note that the data from the removed areas is still on the site's disk. The site downloads a new copy of its
- * data without those areas, but also keeps its previous database.
- */
-const withdrawalNote = (before: readonly MemberJson[], { id, origin, site }: MemberJson): string[] => {
-  const former = before.find((member) => member.id === id && !member.isRetiring)?.site?.reads ?? [];
-  const withdrawn = former.filter((area) => !site?.reads.includes(area));
-  if (withdrawn.length === 0) return [];
-  return [
-    `The site will no longer return the entries of ${printable(withdrawn.join(", "))}, but their values stay in its files. To erase them, run \`concordat compact\` on ${origin} after it has reconnected.`,
-  ];
-};
 
 const silenceWarning = ({ contact, origin, report }: MemberJson, consequence: string): string[] => {
   if (contact?.isOnline) return [];

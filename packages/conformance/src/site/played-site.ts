@@ -21,8 +21,8 @@ export class PlayedSite {
   readonly attribute: string;
   readonly reads: readonly string[];
   readonly writes: readonly string[];
-  /** The other areas to which the site may move entries; `undefined` if it may move them anywhere. */
-  readonly gives: readonly string[] | undefined;
+  /** The other areas to which the site may move entries. */
+  readonly gives: readonly string[];
 
   /** @param rights the elements of the `site` field in the peer's `Hello`. */
   private constructor(
@@ -36,7 +36,7 @@ export class PlayedSite {
     this.attribute = textOf(attribute, "the area attribute", 255);
     this.reads = areas(reads);
     this.writes = areas(writes);
-    this.gives = gives ? areas(gives) : undefined;
+    this.gives = areas(gives);
   }
 
   /** Reads the site's rights from the peer. Throws `NotTested` unless the runner's certificate belongs to a site. */
@@ -53,12 +53,12 @@ export class PlayedSite {
   mayGive(area: string): boolean {
     const matches = (name: string): boolean =>
       name.endsWith("*") ? area.startsWith(name.slice(0, -1)) : name === area;
-    return this.gives === undefined || this.writes.includes(area) || this.gives.some(matches);
+    return this.writes.includes(area) || this.gives.some(matches);
   }
 
   /** An area that the site may move entries to but does not read. Throws `NotTested` if there is none. */
   get givenArea(): string {
-    const areas = (this.gives ?? ["*"]).map((name) => (name.endsWith("*") ? name.slice(0, -1) + ELSEWHERE : name));
+    const areas = this.gives.map((name) => (name.endsWith("*") ? name.slice(0, -1) + ELSEWHERE : name));
     const area = areas.find((one) => !this.reads.includes(one));
     if (area === undefined) throw new NotTested("this site may not move entries out of the areas that it reads");
     return area;

@@ -156,7 +156,6 @@ async function limitedMoves(played: PlayedSite): Promise<void> {
 }
 
 async function limitedParents(played: PlayedSite): Promise<void> {
-  if (played.gives === undefined) throw new NotTested("this site may move entries to any area");
   const parent = await readOnlyEntry(played, (area) => !played.mayGive(area));
   const child = played.child(parent.uuid);
   must(!(await played.give([child])), "the peer's version vector covers a child of a read-only entry");

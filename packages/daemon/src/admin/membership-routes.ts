@@ -22,7 +22,6 @@ import {
 } from "@concordat/membership";
 import { siteTagOf } from "@concordat/protocol";
 import type { Replica } from "@concordat/replica";
-import { listMovableKinds } from "@concordat/replica/internal";
 import { Hono } from "hono";
 import * as v from "valibot";
 import type { JobControl } from "./job-response.js";
@@ -163,8 +162,6 @@ export interface InviteAnswer extends InvitationJson {
    * if the database is too large to count quickly.
    */
   readonly entriesWithoutArea?: number;
-  /** For a site invitation, the kinds whose area is not fixed. Omitted if there are none. */
-  readonly movableKinds?: readonly string[];
 }
 
 /** Creates the routes for members and invitations. They are mounted only if `[replication]` is configured. */
@@ -242,12 +239,10 @@ export const membershipRoutes = (
       inviteNode(service, replica, { ...definedOf(options), ...(readOnly === true && { role: "reader" as const }) }),
     );
     const count = invitation.site && (await entriesWithoutArea(replica, invitation.site.attribute));
-    const movableKinds = invitation.site ? listMovableKinds(replica) : [];
     return c.json({
       token,
       ...invitationJson(invitation),
       ...(count !== undefined && { entriesWithoutArea: count }),
-      ...(movableKinds.length > 0 && { movableKinds }),
     } satisfies InviteAnswer);
   });
   app.delete("/invitations/:id", async (c) => {

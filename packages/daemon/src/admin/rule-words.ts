@@ -41,8 +41,9 @@ export const changeOf = (name: string, words: readonly string[] | undefined): Ru
 const ruleIn = (word: string): readonly [rule: string, value: ReturnType<typeof valueFromJson> | undefined] => {
   const end = word.indexOf("=");
   const [rule, text] = end < 0 ? [word, "true"] : [word.slice(0, end), word.slice(end + 1)];
-  // `default=false` sets the default to false, so removing a default needs a separate keyword.
-  if (word === "no-default") return ["default", undefined];
+  // `default=false` and `fixed=false` are settings, so removing one of them needs a separate keyword.
+  if (word === "no-default" || word === "no-fixed") return [word.slice("no-".length), undefined];
+  if (word === "fixed=false") return [rule, false];
   if (rule === "default") return [rule, valueFromJson(jsonOf(text), "/default")];
   // History records attributes by default, so `history=false` has to be stored explicitly.
   if (rule === "history" && (text === "true" || text === "false")) return [rule, text === "true" ? undefined : false];

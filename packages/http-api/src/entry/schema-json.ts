@@ -57,6 +57,7 @@ const rulesToJson = ({ merge = "register", type, ...rules }: AttributeSchema): A
   ...(rules.belongs && { belongs: true }),
   ...(rules.belongs === "cascade" && { cascades: true }),
   ...(rules.history === false && { history: false }),
+  ...(rules.fixed === false && { fixed: false }),
   ...(rules.initial !== undefined && { initial: rules.initial }),
 });
 

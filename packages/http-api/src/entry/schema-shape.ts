@@ -50,7 +50,10 @@ const attributeRulesShape = shape({
     v.pipe(v.boolean(), v.description("Whether the entry is deleted together with the entry that it references.")),
   ),
   fixed: v.exactOptional(
-    v.pipe(v.boolean(), v.description("Whether an entry stays in the first area that it is given.")),
+    v.pipe(
+      v.boolean(),
+      v.description("True if an entry stays in its first area, and false if it may move even in a cluster with sites."),
+    ),
   ),
   history: v.exactOptional(v.pipe(v.boolean(), v.description("False if the history does not record the attribute."))),
   initial: v.exactOptional(v.pipe(v.string(), v.description("The value stored if a new entry lacks the attribute."))),

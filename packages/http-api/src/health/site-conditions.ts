@@ -7,7 +7,7 @@ import { doing, oneWay, type Remedy, run, type Step, type Way } from "./remedy.j
 export const areasText = ({ gives, reads, writes }: Pick<SiteOptions, "gives" | "reads" | "writes">): string => {
   if (isRetiring({ reads })) return "has no areas (retired)";
   const text = `reads ${reads.join(", ")}; writes ${writes.join(", ") || "nothing"}`;
-  return gives === undefined ? text : `${text}; gives to ${gives.join(", ") || "no other area"}`;
+  return gives?.length ? `${text}; gives to ${gives.join(", ")}` : text;
 };
 
 /**
@@ -96,7 +96,7 @@ export const withAreas = (condition: Condition, { partners, site: own }: Replica
     const options = [
       ...["--reads", reads.join()],
       ...(writes.length > 0 ? ["--writes", writes.join()] : []),
-      ...(gives ? ["--gives", gives.join() || "none"] : []),
+      ...(gives?.length ? ["--gives", gives.join()] : []),
       ...(attribute === "area" ? [] : ["--attribute", attribute]),
     ];
     // A condition may reuse the remedy of its link, which already lists the areas.

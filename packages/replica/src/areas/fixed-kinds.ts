@@ -1,4 +1,4 @@
-import { type EntryKinds, findFixedAttribute, KIND, type KindAttribute } from "../api/entry-kinds.js";
+import { type EntryKinds, findFixedAttribute, KIND, type KindAttribute, type Kinds } from "../api/entry-kinds.js";
 import { ReplicaError } from "../api/replica-error.js";
 import type { Database } from "../database/database.js";
 import { jsonRow } from "../database/meta.js";
@@ -43,16 +43,27 @@ export const fixedKindsOf = ({ index, rules }: Pick<Database, "index" | "rules">
 export const fixedAttributeOf = (database: Database): string | undefined =>
   fixedKindsOf(database).values().next().value;
 
+/** Returns the attributes of the shared schema that declare `fixed` or `belongs`, by kind and by stored name. */
+export const readAreaRules = (list: RuleList): Kinds => {
+  const kinds: Record<string, Record<string, KindAttribute>> = Object.create(null);
+  for (const [ruleName, [, , rules]] of sortedRules(list)) {
+    const [kind = "", attribute = ""] = ruleName.split("\0");
+    if (kind !== "" && (rules.fixed !== undefined || rules.belongs))
+      kinds[kind] = { ...kinds[kind], [attribute]: rules };
+  }
+  return kinds;
+};
+
+const sortedRules = (list: RuleList) => Object.entries(list).sort(([a], [b]) => (a < b ? -1 : 1));
+
 /** Returns the kinds whose area the shared schema fixes. */
 export const readFixedKinds = (list: RuleList): Map<string | undefined, string> => {
-  const kinds: Record<string, Record<string, KindAttribute>> = Object.create(null);
+  const kinds = readAreaRules(list);
   let unnamed: { readonly kind: string; readonly atMicros: number } | undefined;
-  for (const [ruleName, [atMicros, , rules]] of Object.entries(list).sort(([a], [b]) => (a < b ? -1 : 1))) {
+  for (const [ruleName, [atMicros, , rules]] of sortedRules(list)) {
     const [kind = "", attribute = ""] = ruleName.split("\0");
-    if (kind === "") continue;
-    if (attribute === KIND && rules.default === kind && atMicros > (unnamed?.atMicros ?? -1))
+    if (kind !== "" && attribute === KIND && rules.default === kind && atMicros > (unnamed?.atMicros ?? -1))
       unnamed = { kind, atMicros };
-    if (rules.fixed || rules.belongs) kinds[kind] = { ...kinds[kind], [attribute]: rules };
   }
   const fixed = new Map<string | undefined, string>();
   for (const kind of Object.keys(kinds)) {

@@ -1,4 +1,5 @@
 import {
+  ARRIVALS,
   type ChangeId,
   compareChangeIds,
   type EntryState,
@@ -17,6 +18,7 @@ import type { WriteBatch } from "../batch/write-batch.js";
 import { placementOf } from "../database/area.js";
 import type { Database } from "../database/database.js";
 import { writeNamed, writtenOver } from "../merge-type/merge-type-writes.js";
+import { arrivalsAfter } from "./arrivals.js";
 import { parentOf } from "./parents.js";
 
 /*
@@ -52,7 +54,7 @@ export const formerParentOf = (database: Database, creation: EntryState): Origin
 
 /**
  * Adds the origin to the new state of a creation, if the change from `before` is the creation's first move or its first
- * change of parent. Otherwise, returns `after` itself.
+ * change of parent. Also records its first arrival in an area. Otherwise, returns `after` itself.
  */
 export const withOrigin = <E extends EntryState>(
   database: Database,
@@ -65,6 +67,8 @@ export const withOrigin = <E extends EntryState>(
   let noted = after;
   const area = noteOf(after, ORIGIN) ? undefined : originalAreaOf(database, before, attribute);
   if (area) noted = withNote(noted, ORIGIN, encodeValue(area.value), at);
+  const arrivals = arrivalsAfter(before, after, attribute);
+  if (arrivals) noted = withNote(noted, ARRIVALS, arrivals, at);
   // A site may not take a child away from a parent in another area, so its changes of parent prove nothing.
   const parent = database.site || noteOf(after, FIRST_PARENT) ? undefined : parentOf(database, before);
   if (parent && parent.changeId.ts <= before.createdAt.ts && parent.uuid !== parentOf(database, after)?.uuid)

@@ -1,6 +1,8 @@
 import { type ChangeId, type EntryState, parseUuid, type Uuid } from "@concordat/crdt";
 import { readValue } from "@concordat/protocol";
+import type { EntryKind, EntryKinds } from "../api/entry-kinds.js";
 import { KIND } from "../api/entry-kinds.js";
+import { AREA } from "../api/site.js";
 import type { Database } from "../database/database.js";
 import type { RuleList } from "../database/rule-list.js";
 import { visibleValue } from "../merge-type/visible-value.js";
@@ -66,4 +68,23 @@ const readParentRules = (list: RuleList): ParentRules => {
   }
   const ofUnnamed = unnamed && byKind.get(unnamed.kind);
   return ofUnnamed ? byKind.set(undefined, ofUnnamed) : byKind;
+};
+
+const AREA_OF_PARENTS = new WeakMap<EntryKinds, string | undefined>();
+
+/** Returns `"area"` if a parent kind declares a string of that name, and no kind declares that name as anything else. */
+export const areaOfParents = (kinds: EntryKinds): string | undefined => {
+  if (AREA_OF_PARENTS.has(kinds)) return AREA_OF_PARENTS.get(kinds);
+  const all = [...kinds.byName.values()];
+  const parents = all.flatMap(({ attributes, targets }) =>
+    [...attributes.values()].flatMap(({ name, rules }) => (rules.belongs && targets.get(name)) || []),
+  );
+  const declaring = all.filter(({ byStored }) => byStored.has(AREA));
+  const holdsString = ({ byStored }: EntryKind): boolean => {
+    const { merge = "register", type } = byStored.get(AREA)?.rules ?? {};
+    return merge === "register" && (typeof type !== "string" || type === "string");
+  };
+  const isArea = declaring.some(({ name }) => parents.includes(name)) && declaring.every(holdsString);
+  AREA_OF_PARENTS.set(kinds, isArea ? AREA : undefined);
+  return AREA_OF_PARENTS.get(kinds);
 };

@@ -79,7 +79,8 @@ export interface ReplicaOptions<S extends Schema = Schema, All extends Kinds | u
   readonly chunk?: ChunkLimits | undefined;
   /**
    * Whether a replaced database is kept until the next refresh, restore or compaction succeeds (the default). If false,
-   * the replaced database is deleted the next time the replica is opened.
+   * the replaced database is deleted the next time the replica is opened. A site never keeps a database that holds a
+   * withdrawn area.
    */
   readonly keepReplacedDatabase?: boolean | undefined;
   /**

@@ -1,7 +1,5 @@
 import type { Replica } from "../api/replica.js";
 import { AREA } from "../api/site.js";
-import { readFixedKinds } from "../areas/fixed-kinds.js";
-import { schemaOfRules } from "../reindex/stated-rules.js";
 import { internalsOf } from "./internals-of.js";
 
 /**
@@ -40,9 +38,8 @@ export const awaitsSiteCopy = (replica: Replica): boolean => {
   return memberLinks.awaitsFirstCopy() || (memberLinks.isJoiningAsSite && site === undefined && !hasReplicated);
 };
 
-/** Returns the names of the kinds in the cluster's schema whose area is not fixed, in alphabetical order. */
-export const listMovableKinds = (replica: Replica): string[] => {
-  const { rules } = internalsOf(replica).queries.database;
-  const fixed = readFixedKinds(rules);
-  return Object.keys(schemaOfRules(rules).kinds ?? {}).filter((kind) => !fixed.has(kind));
+/** Returns the kinds whose entries may move, or `undefined` if all may, because the cluster has no sites. */
+export const listMovableKinds = (replica: Replica): readonly string[] | undefined => {
+  const kinds = internalsOf(replica).sites.movableKinds();
+  return kinds && [...kinds];
 };

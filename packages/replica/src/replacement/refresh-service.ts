@@ -112,7 +112,7 @@ export class RefreshService {
       const { kind: _, ...fields } = outcome;
       log.info("refresh_done", `Copied ${entriesText(outcome.entries)} from ${origin}.`, fields);
       // A salvaged database holds nothing that its damaged original lacks.
-      await replacing.finish(isSalvaged ? "goes" : "stays");
+      await replacing.finish(isSalvaged || context.database().site?.withdrawal ? "goes" : "stays");
       return outcome;
     } catch (error) {
       const isOffline = error instanceof ProtocolError && error.blame === "network";

@@ -30,7 +30,7 @@ import {
 const ITEMS = 8;
 const DAY_MS = 86_400_000;
 const kinds = defineKinds({
-  order: { area: { type: "string" }, note: { type: "string" } },
+  order: { area: { type: "string", fixed: false }, note: { type: "string" } },
   line: { parent: { reference: "order", belongs: "cascade" } },
 });
 
@@ -80,7 +80,7 @@ const write = async ({ replica }: TestNode, { action, area, item }: Step): Promi
 const expectSameStreams = (database: Database, reads: readonly string[]): Promise<void> =>
   withStatedSnapshot(database, async (stated) => {
     const head = stated.head.sequence;
-    const site = { tag: "000000000000", attribute: "area", reads, writes: [] };
+    const site = { tag: "000000000000", attribute: "area", reads, writes: [], was: [], sinceMicros: 0 };
     const middle = Math.ceil(head / 2);
     for (const after of [beforeScan(head), placeAfter(middle), { sequence: middle, scanned: uuidOf(ITEMS / 2) }])
       for (const seen of [undefined, () => 0]) {

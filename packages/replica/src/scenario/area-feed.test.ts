@@ -111,10 +111,10 @@ describe("the area feed", () => {
       for (const at of [0, 1_023, 1_024, 3_199])
         await transaction.modify(uuids[at] as Uuid, { area: "s1", zone: "all" });
     });
-    await restart(hq);
-    await expectSound([hq]);
     expect(memberLinksOf(hq.replica).lacksAreaFeed()).toBe(true);
-    expect((await readsOf(admitSite)).entries).toSatisfy((entries) => entries > 0 && entries < 3_200);
+    const { entries: resumed } = await readsOf(() => restart(hq).then(() => admitSite()));
+    expect(resumed).toSatisfy((entries) => entries > 0 && entries < 3_200);
+    await expectSound([hq]);
     expect(memberLinksOf(hq.replica).lacksAreaFeed()).toBe(false);
     expect(Object.fromEntries(await countAreas(hq.replica))).toEqual({ s1: 4, s2: 3_196 });
     admit(hq, [s1], (site) => ({ ...rightsOf(site), attribute: "zone" }));

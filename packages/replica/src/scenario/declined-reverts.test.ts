@@ -14,9 +14,13 @@ const JOB = { by: "app job" };
 const FIXED = "00000000-0000-4000-8000-000000000001" as Uuid;
 
 const FAMILY = defineKinds({
-  order: { area: { type: "string" }, number: { type: "integer", unique: true }, status: { type: "string" } },
+  order: {
+    area: { type: "string", fixed: false },
+    number: { type: "integer", unique: true },
+    status: { type: "string" },
+  },
   line: {
-    area: { type: "string" },
+    area: { type: "string", fixed: false },
     order: { reference: "order", required: true, belongs: "cascade" },
     sku: { type: "string", unique: true },
     quantity: { type: "integer" },

@@ -103,7 +103,11 @@ describe("a site that claims an origin", () => {
 
 describe("a site that names a parent", () => {
   const kinds = defineKinds({
-    folder: { area: { type: "string" }, parent: { reference: "folder", belongs: true }, secret: { type: "string" } },
+    folder: {
+      area: { type: "string", fixed: false },
+      parent: { reference: "folder", belongs: true },
+      secret: { type: "string" },
+    },
   });
 
   const openFolders = async () => {

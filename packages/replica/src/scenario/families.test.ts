@@ -10,9 +10,9 @@ import { openShops } from "../testing/shops.js";
 import { admit, follow, give, rightsOf } from "../testing/sites.js";
 import { heal, pullOnce, refreshFrom, restart, type TestNode, testNode } from "../testing/test-topology.js";
 
-const area = { type: "string" } as const;
+const area = { type: "string", fixed: false } as const;
 const kinds = defineKinds({
-  drug: { area: { type: "string", required: true, initial: "all" } },
+  drug: { area: { type: "string", required: true, initial: "all", fixed: false } },
   patient: { area },
   visit: { area, patient: { reference: "patient", belongs: true }, note: { type: "string" } },
   finding: { area, visit: { reference: "visit", belongs: "cascade" } },
@@ -182,24 +182,24 @@ describe("existing children move to their parent", () => {
   });
 
   test("existing children move to their parent's area when the first site joins", async () => {
-    const [node, site] = [await openAlone(kinds), await openAlone(kinds)];
+    const [node, site] = [await openAlone(withoutBelongs), await openAlone(kinds)];
     const family = await scatter(node);
+    await restart(node, { kinds });
     admit(node, [site]);
     await expectTogether(node, family);
   });
 
-  test("children written after a restart move to their parent's area once the node's sites are configured", async () => {
-    const { hq, north, sync } = await openShops({ kinds });
+  test("a restarted node rejects a misplaced child before its sites are configured", async () => {
+    const { hq, sync } = await openShops({ kinds });
     await sync();
     await restart(hq);
-    const family = await scatter(hq);
-    admit(hq, [north]);
-    await expectTogether(hq, family);
+    await expect(scatter(hq)).rejects.toMatchObject({ code: "invalid_change" });
   });
 
   test("misplaced children are moved to their parent's area after a refresh", async () => {
-    const source = await openAlone(kinds);
+    const source = await openAlone(withoutBelongs);
     const family = await scatter(source);
+    await restart(source, { kinds });
     const node = await testNode("hq", { attributes: {}, area: "area", ...{ kinds } });
     onTestFinished(() => node.replica.close());
     await refreshFrom(node, source);

@@ -22,7 +22,7 @@ import {
 import { databaseOf } from "../testing/waiting-sites.js";
 
 const kinds = defineKinds({
-  project: { area: { type: "string", index: true } },
+  project: { area: { type: "string", index: true, fixed: false } },
   photo: {
     project: { reference: "project", belongs: "cascade" },
     code: { type: "string", unique: true },

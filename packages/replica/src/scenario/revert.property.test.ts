@@ -38,7 +38,7 @@ import {
 
 const kinds = defineKinds({
   product: {
-    area: { type: "string" },
+    area: { type: "string", fixed: false },
     price: { type: "integer" },
     note: { type: "string" },
     code: { type: "integer", unique: true },

@@ -305,8 +305,8 @@ describe("entries created with the same UUID in two areas", () => {
 
 describe("parents and children", () => {
   const kinds = defineKinds({
-    order: { area: { type: "string" } },
-    line: { area: { type: "string" }, order: { reference: "order", belongs: "cascade" } },
+    order: { area: { type: "string", fixed: false } },
+    line: { area: { type: "string", fixed: false }, order: { reference: "order", belongs: "cascade" } },
   });
   const family = async () => {
     const shops = await open({ attributes: {}, kinds });

@@ -6,7 +6,7 @@ import { kindsAt } from "../testing/kinds.js";
 import { openShops } from "../testing/shops.js";
 import type { TestNode } from "../testing/test-topology.js";
 
-const area = { type: "string", index: true } as const;
+const area = { type: "string", index: true, fixed: false } as const;
 const kinds = defineKinds({
   album: { area },
   track: {

@@ -8,7 +8,7 @@ import { openShops } from "../testing/shops.js";
 import type { TestNode } from "../testing/test-topology.js";
 
 const kinds = defineKinds({
-  order: { area: { type: "string", index: true }, paid: { merge: "counter" } },
+  order: { area: { type: "string", index: true, fixed: false }, paid: { merge: "counter" } },
   line: { order: { reference: "order", required: true, belongs: "cascade" }, note: { type: "string" } },
 });
 

@@ -42,6 +42,12 @@ const CASES: Record<string, (node: TestNode, round: number, job: BackgroundJob) 
     databaseOf(node).followers = { deletions, moves: [], republications: [] };
     node.replica.adjust({});
   },
+  "the erasure of a withdrawn area": (node) => {
+    const rights = { attribute: "area", reads: ["s2"], writes: ["s2"] };
+    const site = { follows: "repl://hub", copiedAtMicros: 1, rights, withdrawal: "replaced" };
+    Object.assign(databaseOf(node), { site });
+    node.replica.adjust({});
+  },
   "the build of the area feed": changeArea,
   "the count of waiting writes": async ({ replica }) => {
     await replica.renewServerUuid();

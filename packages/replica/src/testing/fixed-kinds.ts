@@ -3,7 +3,7 @@ import type { Kinds } from "../index.js";
 const kindsWith = (fixed: boolean): Kinds => ({
   order: { area: { type: "string", fixed }, text: { type: "string" } },
   line: { area: { type: "string" }, order: { reference: "order", belongs: "cascade" } },
-  note: { area: { type: "string" }, text: { type: "string" } },
+  note: { area: { type: "string", fixed: false }, text: { type: "string" } },
   stamp: { area: { type: "string", fixed }, note: { reference: "note", belongs: true } },
 });
 

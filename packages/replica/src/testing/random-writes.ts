@@ -27,7 +27,7 @@ const SHORT: StandardSchema = {
 
 const FIRST_KINDS: Kinds = {
   product: {
-    area: { type: "string" },
+    area: { type: "string", fixed: false },
     number: { type: "string", unique: true },
     stock: { merge: "counter" },
     total: { type: "integer" },
@@ -35,7 +35,7 @@ const FIRST_KINDS: Kinds = {
     code: { type: "string", validate: SHORT },
   },
   order: {
-    area: { type: "string", index: true },
+    area: { type: "string", index: true, fixed: false },
     number: { type: "string", required: true, unique: true },
     status: { type: "string", index: true, indexWith: ["placedAt", "quantity"] },
     quantity: { type: "integer", default: 1, index: true },
@@ -46,7 +46,7 @@ const FIRST_KINDS: Kinds = {
     seat: { type: "integer", uniqueWith: ["area"] },
   },
   line: {
-    area: { type: "string", index: true },
+    area: { type: "string", index: true, fixed: false },
     order: { reference: "order", belongs: "cascade" },
     product: { reference: "product", indexWith: ["area"] },
     note: { type: "string", required: true },

@@ -4,8 +4,8 @@ import type { PartnerOptions, PullOutcome, SiteOptions } from "../index.js";
 import { dial, originOf, pullOnce, refreshFrom, type TestNode } from "./test-topology.js";
 import { type Cut, cutAfter } from "./wire.js";
 
-/** Returns the default rights of a site. For example, the site `s1` reads `all` and `s1`, and writes `s1`. */
-export const rightsOf = ({ name }: TestNode): SiteOptions => ({ reads: ["all", name], writes: [name] });
+/** Returns the usual rights of a test site. The site `s1` reads `all` and `s1`, writes `s1`, and gives to any area. */
+export const rightsOf = ({ name }: TestNode): SiteOptions => ({ reads: ["all", name], writes: [name], gives: ["*"] });
 
 /** Registers `sites` as partners of a full node. They connect only when the test tells them to. */
 export const admit = (whole: TestNode, sites: readonly TestNode[], rights = rightsOf): void =>

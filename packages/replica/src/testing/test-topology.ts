@@ -11,6 +11,7 @@ import {
   type RefreshOptions,
   type RefreshOutcome,
 } from "../index.js";
+import { internalsOf } from "../internals/internals-of.js";
 import { type ManualClock, manualClock } from "./manual-clock.js";
 import { nextSeed } from "./node-seeds.js";
 import { type Cut, cutAfter } from "./wire.js";
@@ -35,13 +36,23 @@ export const testNode = async (name: string, options: Partial<ReplicaOptions> = 
     chunk: { entriesMax: 2, bytesMax: 1024 },
     ...options,
   };
-  return { name, options: whole, clock, replica: await openReplica(whole) };
+  return { name, options: whole, clock, replica: await openMoving(whole) };
+};
+
+/**
+ * Opens a replica on which entries without a schema can move even if there are sites. Devices, reverts and stored
+ * writes make such moves too, so they must replicate. A replica with kinds follows the ordinary rule.
+ */
+const openMoving = async (options: ReplicaOptions): Promise<Replica> => {
+  const replica = await openReplica(options);
+  if (options.kinds === undefined) internalsOf(replica).sites.movableKinds = () => undefined;
+  return replica;
 };
 
 /** Closes and reopens the replica, as a restarted process does. */
 export const restart = async (node: TestNode, options: Partial<ReplicaOptions> = {}): Promise<void> => {
   await node.replica.close();
-  node.replica = await openReplica({ ...node.options, ...options });
+  node.replica = await openMoving({ ...node.options, ...options });
 };
 
 export const originOf = ({ name }: TestNode): string => `repl://${name}`;

@@ -15,7 +15,7 @@ import { AREA } from "../api/site.js";
 import { isTransforming } from "../api/stored-change.js";
 import { validatorDefaultOf } from "../api/validator-default.js";
 import { parentRuleFor } from "../areas/parents.js";
-import { placementOf } from "../database/area.js";
+import { defaultAreaOf, placementOf } from "../database/area.js";
 import type { Constraints } from "../database/constraint-index.js";
 import type { Database } from "../database/database.js";
 import { kindOfEntry } from "../merge-type/visible-value.js";
@@ -96,8 +96,8 @@ export const asCreated = async (transaction: RunningTransaction, given: Attribut
  */
 const initialValuesOf = ({ index, site }: Database, kind: unknown): (readonly [name: string, value: string])[] => {
   const { declared } = index.constraints;
-  const firstArea = site?.rights.writes[0];
-  const values = site && firstArea !== undefined ? [[site.rights.attribute, firstArea] as const] : [];
+  const area = site && defaultAreaOf(site.rights);
+  const values = site && area !== undefined ? [[site.rights.attribute, area] as const] : [];
   const ofKind = kindNamed(declared, kind)?.initial;
   if (declared.every?.initial.size) values.push(...declared.every.initial);
   if (ofKind?.size) values.push(...ofKind);

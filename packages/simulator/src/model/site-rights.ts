@@ -40,7 +40,7 @@ export class SiteRights {
   #set(site: number, reads: readonly string[], writes: readonly string[]): void {
     if (this.#current.has(site)) this.#changed.add(site);
     const was = [...new Set([...(this.#current.get(site)?.was ?? []), ...writes])];
-    this.#current.set(site, { reads, writes, was, ...(this.limitsMoves && { gives: ["site-*"] }) });
+    this.#current.set(site, { reads, writes, was, gives: [this.limitsMoves ? "site-*" : "*"] });
     this.#everRead.set(site, new Set([...(this.#everRead.get(site) ?? []), ...reads]));
   }
 

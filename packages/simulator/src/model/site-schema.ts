@@ -25,7 +25,7 @@ export const NEXT_SITE_SCHEMA: Schema = {
 export const siteKinds = ({ belongs, cascades, fixesAreas }: SiteFeatures): readonly Kinds[] => {
   const child = { reference: "item", belongs: cascades ? "cascade" : true } as const;
   const plain = { reference: "item" } as const;
-  const area = fixesAreas ? { area: { fixed: true } } : undefined;
+  const area = { area: { fixed: fixesAreas === true } };
   const stock = { area: {}, sku: { uniqueWith: ["area"] }, label: {} };
   return [
     { item: { ...area, parent: belongs === "all-versions" ? child : plain }, stock },

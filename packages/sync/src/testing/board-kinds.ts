@@ -1,6 +1,6 @@
 import { defineKinds } from "@concordat/replica";
 
-const area = { type: "string", index: true } as const;
+const area = { type: "string", index: true, fixed: false } as const;
 
 /** The schema of a task board. `salary` and `review` are kinds that ordinary users cannot access. */
 export const KINDS = defineKinds({

@@ -49,7 +49,7 @@ export const AreaFields = ({ texts, onChange }: AreaFieldsProps) => {
         <TextField
           label="Areas that it may change"
           placeholder="None"
-          hint="New entries are created in the first area. Leave this empty for a read-only site."
+          hint="A single area is the default for new entries. Leave this empty for a read-only site."
           value={texts.writes}
           onValue={(writes) => onChange({ writes })}
         />

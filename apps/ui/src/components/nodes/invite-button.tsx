@@ -146,7 +146,7 @@ const InviteDialog = ({ rows, onClose }: InviteDialogProps) => {
 
 const Invited = ({ answer, form }: { readonly answer: InviteAnswer; readonly form: InvitationForm }) => {
   const { invitations, members } = useShell().overview;
-  const { id, token, expiresAt, site, entriesWithoutArea = 0, movableKinds } = answer;
+  const { id, token, expiresAt, site, entriesWithoutArea = 0 } = answer;
   const usedBy = invitations?.find((one) => one.id === id)?.usedBy;
   // An invitation is marked as used only after the invited node has been approved.
   const waiting = members?.waiting.find((name) => answer.requiresApproval && name === (answer.name ?? name));
@@ -161,11 +161,6 @@ const Invited = ({ answer, form }: { readonly answer: InviteAnswer; readonly for
       {site && entriesWithoutArea > 0 && (
         <Callout tone="warning">
           No site will receive the {formatEntries(entriesWithoutArea)} without a value in “{site.attribute}”.
-        </Callout>
-      )}
-      {movableKinds && (
-        <Callout tone="warning">
-          The area of these kinds is not fixed: {movableKinds.join(", ")}. Moving entries between areas is experimental.
         </Callout>
       )}
       {usedBy !== undefined ? (

@@ -50,7 +50,7 @@ export const SitePanel = ({ row, areas, canChange }: SitePanelProps) => {
   );
 };
 
-const AreaFacts = ({ areas: { reads, writes, gives = ["*"] } }: { readonly areas: SiteAreas }) => {
+const AreaFacts = ({ areas: { reads, writes, gives = [] } }: { readonly areas: SiteAreas }) => {
   const listed = (list: readonly string[]) => (list.length === 0 ? "None" : <AreaBadges areas={list} />);
   return (
     <>

@@ -49,6 +49,12 @@ const FLAG_TEXTS = {
   ordered: { label: "Ordered", hint: "Speeds up sorting and ranges." },
 } as const;
 
+const MOVES: Choices = [
+  { value: "", label: "Only in a cluster without sites" },
+  { value: "true", label: "Never (a fixed area)" },
+  { value: "false", label: "With sites too (experimental)" },
+];
+
 const PARENTS: Choices = [
   { value: "", label: "No" },
   { value: "true", label: "Yes, move with the parent" },
@@ -169,11 +175,11 @@ export const AttributeDialog = ({ rule, kinds, onClose }: AttributeDialogProps) 
           )}
           {hasKind && <SelectField label="The reference is the parent" choices={PARENTS} {...field("belongs")} />}
           {hasKind && (
-            <CheckField
-              label="Fixed area"
-              hint="Entries never leave their area. Only for the area attribute."
-              value={settings.fixed === "true"}
-              onValue={(isSet) => field("fixed").onValue(isSet ? "true" : "")}
+            <SelectField
+              label="Moves between areas"
+              hint="Only for the area attribute."
+              choices={MOVES}
+              {...field("fixed")}
             />
           )}
           {overview.status.history && (
@@ -187,10 +193,8 @@ export const AttributeDialog = ({ rule, kinds, onClose }: AttributeDialogProps) 
         </div>
       </details>
       <div class="outcome-lines" role="alert">
-        {before.fixed && !settings.fixed && (
-          <Callout tone="warning">
-            Without a fixed area, entries can move between areas, which is experimental with sites.
-          </Callout>
+        {before.fixed === "true" && settings.fixed !== "true" && (
+          <Callout tone="warning">Without a fixed area, the promise for sites no longer covers these entries.</Callout>
         )}
         {breaks > 0 && (
           <Callout tone="warning">

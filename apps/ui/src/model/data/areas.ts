@@ -20,10 +20,7 @@ export interface Areas {
 export interface SiteRights {
   readonly reads: readonly string[];
   readonly writes: readonly string[];
-  /**
-   * The other areas that the site may move entries to. A trailing `*` matches any suffix. If this is undefined, any
-   * area is allowed.
-   */
+  /** The other areas that the site may move entries to. A trailing `*` matches any suffix. */
   readonly gives?: readonly string[] | undefined;
 }
 
@@ -86,8 +83,7 @@ export interface AreaChoices {
 export const areaChoices = ({ holders, own }: Areas, isNew: boolean): AreaChoices => {
   if (own === undefined) return { known: sorted(holders.keys()), allowsNone: true, allowsOthers: true };
   if (isNew) return { known: own.writes, allowsNone: false, allowsOthers: false };
-  const { reads, writes, gives } = own;
-  if (gives === undefined) return { known: sorted(reads), allowsNone: true, allowsOthers: true };
+  const { writes, gives = [] } = own;
   const named = gives.filter((area) => !area.endsWith("*"));
   return { known: sorted([...writes, ...named]), allowsNone: false, allowsOthers: named.length < gives.length };
 };
@@ -108,7 +104,8 @@ export const proposedArea = (
   const [shared, ...others] = new Set(examples.flatMap(({ attributes }) => areaIn(areas, attributes) ?? []));
   const usual = rulesOf(schema, areas.attribute)?.initial ?? (others.length === 0 ? shared : undefined);
   const writes = areas.own?.writes;
-  return writes === undefined ? usual : (writes.find((area) => area === usual) ?? writes[0]);
+  if (writes === undefined) return usual;
+  return writes.length === 1 ? writes[0] : writes.find((area) => area === usual);
 };
 
 /** A description of where the entries of an area are stored. */

@@ -6,6 +6,7 @@ import { MOVED_LIST } from "../../database/area-rows.js";
 import type { Database } from "../../database/database.js";
 import type { StatedSnapshot } from "../../database/stated-snapshot.js";
 import { departuresFrom, partForSite } from "../site/part-for-site.js";
+import type { KnownSite } from "../site/site-rights.js";
 import type { FeedPart } from "./feed-stream.js";
 
 /**
@@ -17,7 +18,7 @@ import type { FeedPart } from "./feed-stream.js";
 export const siteFeed = (
   database: Database,
   { areaFeed, snapshot }: StatedSnapshot,
-  site: SiteRights,
+  site: KnownSite,
   { sequence, scanned }: FeedPlace,
   seen: Seen | undefined,
 ): Pick<FeedPart, "changed" | "departures" | "scan" | "select"> => {

@@ -18,7 +18,11 @@ export const FIXED_UUID = parseUuid("6f1d2c3b-4a59-4e68-9d7c-0b1a2c3d4e5f") as U
 
 const DAY_MICROS = 86_400_000_000;
 
-const common = { area: { type: "string" }, marks: { merge: "set" }, count: { merge: "counter" } } as const;
+const common = {
+  area: { type: "string", fixed: false },
+  marks: { merge: "set" },
+  count: { merge: "counter" },
+} as const;
 const kinds = defineKinds({
   item: { ...common, parent: { reference: "item", belongs: true } },
   stock: { ...common, sku: { type: "string", uniqueWith: ["area"] } },
@@ -293,7 +297,7 @@ export class SiteWorld {
   #grant(site: string, area: string, writes: readonly string[]): void {
     const before = this.#rights.get(site);
     const was = [...(before?.was ?? []), ...writes];
-    this.#rights.set(site, { reads: ["all", area], writes, was, gives: this.gives });
+    this.#rights.set(site, { reads: ["all", area], writes, was, gives: this.gives ?? ["*"] });
     this.ledger.noteReads(site, ["all", area]);
   }
 
