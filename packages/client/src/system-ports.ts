@@ -5,12 +5,14 @@ import type { ClientPorts } from "./api/client.js";
 export const systemPorts: ClientPorts = {
   clock: {
     wallMicros: () => Date.now() * 1_000,
-    sleep: (ms, signal) =>
+    sleep: (ms, signal, isIdle) =>
       new Promise((resolve) => {
         const timer = setTimeout(() => {
           release?.();
           resolve();
         }, ms);
+        // Only Node.js has this method.
+        if (isIdle) Object(timer).unref?.();
         const release =
           signal &&
           onAbort(signal, () => {

@@ -5,7 +5,7 @@ import { downloadOf, HEAD, type Head, identityOf, newHead, RESCUED } from "./sto
 /**
  * Returns the row updates that add the rescued transactions to a store. The result is empty once the store has them.
  */
-export type Rescue = (stored: Rows) => Rows;
+export type Rescue = (storedRow: (key: string) => unknown) => Rows;
 
 /**
  * Rescues the unsent and rejected transactions of a store that was cleared, because they exist nowhere else. The cache
@@ -21,13 +21,14 @@ export const rescueOf = (lost: Rows, newId: string, nowMicros: number): Rescue =
   const identity = next > last + 1 && { client, last, next: last + 1, token, isCleared: true };
   const firstHead: Head = { ...newHead(newId, nowMicros), areaAttribute: lostHead.areaAttribute, ...identity };
 
-  return (stored) => {
-    const head = (stored.get(HEAD) as Head | undefined) ?? firstHead;
+  return (storedRow) => {
+    const stored = storedRow(HEAD) as Head | undefined;
+    const head = stored ?? firstHead;
     // Several tabs may hold the same transactions.
-    const rescued = new Set(stored.get(RESCUED) as readonly WriteId[] | undefined);
-    const target = { ...identityOf(head), keepsIdentity: !stored.has(HEAD), rescued };
+    const rescued = new Set(storedRow(RESCUED) as readonly WriteId[] | undefined);
+    const target = { ...identityOf(head), keepsIdentity: !stored, rescued };
     const { progress, rows } = rescueOutbox(lost, identityOf(lostHead), target);
-    if (rows.size === 0 && stored.has(HEAD)) return rows;
+    if (rows.size === 0 && stored) return rows;
     return rows.set(HEAD, { ...head, next: progress.next }).set(RESCUED, [...rescued]);
   };
 };

@@ -1,8 +1,12 @@
 import { AbortScope, ReplicaError } from "@concordat/replica/portable";
 import type { ClientPorts } from "../api/client.js";
 import type { ClientStorage, ClientStore } from "../api/client-storage.js";
+import { PAGES } from "../cache/pages.js";
+import { outboxIn } from "../outbox/recovery.js";
 import { openInTime } from "../storage/open-in-time.js";
-import { LocalState } from "./local-state.js";
+import type { LocalState } from "./local-state.js";
+import { parseAll } from "./row-texts.js";
+import { downloadOf, HEAD, type Head, identityOf, isBulkKey } from "./stored-rows.js";
 
 /* Protects the writes that exist only on this device from a change of the store's name, and from eviction. */
 
@@ -25,14 +29,16 @@ export const storeNameOf = (name: string, user: string): string => PREFIX + JSON
 export const expectNoStrandedWrites = async (
   storage: ClientStorage,
   { url, user }: { readonly url: string; readonly user: string },
-  { clock, randomId }: { readonly clock: ClientPorts["clock"]; readonly randomId: () => string },
+  clock: ClientPorts["clock"],
 ): Promise<void> => {
+  // The store may belong to an older version of another application, so it must not be converted or repaired.
   const hasData = async (storeName: string): Promise<boolean> => {
-    const state = new LocalState(await openInTime(storage, storeName, clock), randomId, () => clock.wallMicros());
-    return state
-      .refresh()
-      .then(() => state.reached.token !== undefined || state.outbox.hasOnlyCopy)
-      .finally(() => state.close());
+    const store = await openInTime(storage, storeName, clock);
+    const texts = await store.read(undefined, [PAGES]).finally(() => store.close());
+    const { readable } = parseAll(new Map([...texts].filter(([key]) => !isBulkKey(key))));
+    const head = readable.get(HEAD) as Head | undefined;
+    const hasSynced = head !== undefined && (downloadOf(head) ?? head).token !== undefined;
+    return hasSynced || outboxIn(readable, head && identityOf(head)).hasOnlyCopy;
   };
   const suffix = `,${JSON.stringify(user)}]`;
   // A store that cannot be read must not keep the user from working in a new one.

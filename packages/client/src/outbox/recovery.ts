@@ -1,6 +1,6 @@
 import { mayDependOnUnreadable } from "./dependencies.js";
 import { isTransactionKey, isUnnumberedKey, Outbox } from "./outbox.js";
-import { OUTBOX, type QueuedTransaction, REJECTED, type StoredRejection } from "./rows.js";
+import { EXPIRED, OUTBOX, type QueuedTransaction, REJECTED, type StoredRejection, UPLOAD, UPLOADED } from "./rows.js";
 import { isPlaceholder, mayHaveBeenApplied, type Progress } from "./states.js";
 import { Transitions } from "./transitions.js";
 
@@ -146,14 +146,25 @@ const transactionsIn = (rows: Rows): QueuedTransaction[] =>
     .flatMap(([key, row]) => (isTransactionKey(key) ? (row as QueuedTransaction) : []))
     .sort((one, other) => one.number - other.number);
 
-const transitionsOn = (rows: Rows, progress: Progress): Transitions => {
-  const keys = (prefix: string): string[] => [...rows.keys()].filter((key) => key.startsWith(prefix) && rows.get(key));
-  const outbox = new Outbox({
-    row: (key) => rows.get(key),
-    has: (key) => rows.get(key) !== undefined,
-    keys,
-    progress: () => progress,
-  });
-  for (const key of rows.keys()) outbox.observeChange(key);
-  return new Transitions(outbox);
+const transitionsOn = (rows: Rows, progress: Progress): Transitions => new Transitions(outboxIn(rows, progress));
+
+/** Returns the outbox in some rows. Without the head of their store, its progress is inferred. */
+export const outboxIn = (rows: Rows, progress = inferProgress(transactionsIn(rows))): Outbox =>
+  outboxOn(
+    (key) => rows.get(key),
+    () => [...rows.keys()],
+    progress,
+  );
+
+/** @param candidatesOf returns at least the keys that start with a prefix. */
+export const outboxOn = (
+  row: (key: string) => unknown,
+  candidatesOf: (prefix: string) => readonly string[],
+  progress: Progress,
+): Outbox => {
+  const has = (key: string): boolean => row(key) !== undefined;
+  const keys = (prefix: string): string[] => candidatesOf(prefix).filter((key) => key.startsWith(prefix) && has(key));
+  const outbox = new Outbox({ row, keys, progress: () => progress });
+  for (const prefix of [UPLOAD, UPLOADED, EXPIRED, REJECTED]) outbox.observeChange(prefix);
+  return outbox;
 };

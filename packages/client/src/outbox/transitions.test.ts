@@ -24,10 +24,6 @@ const createStore = () => {
       store.reads += 1;
       return rows.get(key);
     },
-    has: (key) => {
-      store.reads += 1;
-      return rows.get(key) !== undefined;
-    },
     keys: (prefix) => [...rows.keys()].filter((key) => key.startsWith(prefix) && rows.get(key)),
     progress: () => store.progress,
   });

@@ -70,6 +70,13 @@ const CHECKS: Readonly<Record<string, (open: Open, closeLast: () => Promise<void
     await expectRows(store, {}, []);
   },
 
+  "reading all rows omits at most the rows with the given prefixes": async (open) => {
+    const [store, needed] = [await open(), { a: "1", b: "2", b0: "3", c: "4", ä: "5" }];
+    await write(store, { ...needed, "b/": "6", "b/1": "7", "~1": "8" });
+    const rows = [...(await store.read(undefined, ["~", "b/"]))].filter(([key]) => !/^(~|b\/)/.test(key));
+    expectEqual(rows.sort(), Object.entries(needed).sort());
+  },
+
   "empty, large and non-ASCII strings are kept exactly": async (open) => {
     const [store, rows] = [await open(), { a: "", A: "007", "ä/1": "'\"%😀\n", large: "x".repeat(1_000_000) }];
     await write(store, rows);

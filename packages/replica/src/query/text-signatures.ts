@@ -30,13 +30,18 @@ const CHARACTERS_MAX = 131_072;
 /** One segment of a text index: a Bloom filter of the trigrams of each entry's text (a bit-sliced signature file). */
 export class TextSignatures {
   count = 0;
-  bytes = SEGMENT_TEXTS * UUID_BYTES;
-  readonly #uuids = new Uint8Array(SEGMENT_TEXTS * UUID_BYTES);
+  bytes: number;
+  readonly #uuids: Uint8Array;
   readonly #blocks: Block[] = [];
   readonly #unhashed: number[] = [];
 
+  constructor(private readonly capacity = SEGMENT_TEXTS) {
+    this.bytes = capacity * UUID_BYTES;
+    this.#uuids = new Uint8Array(this.bytes);
+  }
+
   get isFull(): boolean {
-    return this.count === SEGMENT_TEXTS;
+    return this.count === this.capacity;
   }
 
   /** Returns the UUID of the text with this number. Texts are numbered in the order in which they were added. */

@@ -1,5 +1,6 @@
 // Two tabs and a server write at random, while transactions are rejected and the user's rights change. Each query and
 // each live query must give the answer of a plain scan of the entries that `getMany` returns, which uses no index.
+// The device has tiny pages and stored indexes, and its storage is slow and sometimes fails.
 import { setImmediate } from "node:timers/promises";
 import { subscribe } from "@concordat/client";
 import type { KindReplica, Kinds, Uuid } from "@concordat/replica";
@@ -15,16 +16,19 @@ import { unindexedKindsOf } from "@concordat/replica/portable/internal";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { Device, SyncWorld } from "../testing/sync-world.js";
+import { withTinyPages } from "../testing/tiny-pages.js";
+
+const validator = { "~standard": { version: 1, vendor: "test", validate: (value: unknown) => ({ value }) } } as const;
 
 const task = {
-  area: { type: "string", index: true },
-  status: { type: "string", index: true, default: "open" },
-  title: { type: "string", stored: "name" },
+  area: { type: "string", index: true, indexWith: ["status", "due"] },
+  status: { type: "string", index: true, default: "open", indexWith: ["rank"] },
+  title: { type: validator, stored: "name", ordered: true },
   rank: { type: "integer", ordered: true },
   due: { type: "date", ordered: true },
-  tags: { merge: "set" },
-  votes: { merge: "counter" },
-  extra: { type: "json" },
+  tags: { merge: "set", ordered: true },
+  votes: { merge: "counter", ordered: true },
+  extra: { type: "json", ordered: true },
   parent: { reference: "task" },
 } as const;
 
@@ -35,7 +39,17 @@ const rank = fc.integer({ min: 1, max: 5 });
 const due = fc.nat(4).map((day) => new Date(day * 86_400_000));
 const tag = fc.constantFrom("a", "b", "c");
 const status = fc.constantFrom("open", "done");
-const title = fc.constantFrom("", "a", "ab", "B", "ä", `${"x".repeat(300)}a`, `${"x".repeat(300)}b`);
+const title = fc.constantFrom(
+  "",
+  "a",
+  "ab",
+  "B",
+  "ä",
+  "green tea",
+  "Teapot",
+  `${"x".repeat(300)}a`,
+  `${"x".repeat(300)}b`,
+);
 const extra = fc.constantFrom<unknown>(1, "1", true, [1, 2], [], { a: 1 }, [{ a: 1 }, { a: 2 }]);
 const area = fc.constantFrom("north", "south");
 
@@ -54,6 +68,7 @@ const compared = <T>(value: fc.Arbitrary<T>) =>
 const condition: fc.Arbitrary<object> = fc.oneof(
   fc.record({ status: compared(status) }),
   fc.record({ area }),
+  fc.record({ area, status }),
   fc.record({ rank: compared(rank) }),
   fc.record({ due: compared(due) }),
   fc.record({ tags: compared(tag) }),
@@ -76,7 +91,17 @@ const sortKey = fc.oneof(
 const query = fc.record(
   {
     where,
-    orderBy: fc.uniqueArray(sortKey, { maxLength: 2, selector: (key) => ("meta" in key ? "" : key.attribute) }),
+    orderBy: fc.oneof(
+      {
+        weight: 3,
+        arbitrary: fc.uniqueArray(sortKey, { maxLength: 2, selector: (key) => ("meta" in key ? "" : key.attribute) }),
+      },
+      {
+        weight: 1,
+        arbitrary: fc.constantFrom(["status", "rank"], ["status", "due"], ["area", "status", "due", "rank"]),
+      },
+    ),
+    search: fc.constantFrom("", "", "tea", "xxxb", "open TEA", "a", "1970-01-02"),
     reverse: fc.boolean(),
     missing: fc.constantFrom("omit", "last"),
     limit: fc.constantFrom(1, 2, 3, undefined),
@@ -115,7 +140,7 @@ const scannerOf = async (tasks: Reads, uuids: readonly Uuid[]): Promise<Reads> =
   });
   const kinds = unindexedKindsOf(CLIENT_KINDS);
   const source = new MemorySource(kinds, {
-    get: (uuid) => entries.find((one) => one.uuid === uuid),
+    get: (uuid: Uuid) => entries.find((one) => one.uuid === uuid),
     ofKind: () => entries,
   });
   return new KindReader(kinds.byName.get("task") as EntryKind, source);
@@ -137,13 +162,15 @@ const answersOf = async (tasks: Reads, options: KindQueryOptions): Promise<unkno
 };
 
 const history = fc.record({
+  /** One read in this many fails. */
+  failurePeriod: fc.integer({ min: 5, max: 50 }),
   initial: fc.array(values, { minLength: 8, maxLength: 14 }),
   steps: fc.array(step, { minLength: 10, maxLength: 10 }),
   queries: fc.array(query, { minLength: 4, maxLength: 4 }),
 });
 
 test("a client gives the same answers with and without its indexes", async () => {
-  const property = fc.asyncProperty(history, async ({ initial, queries, steps }) => {
+  const property = fc.asyncProperty(history, async ({ failurePeriod, initial, queries, steps }) => {
     const world = new SyncWorld({ replica: { kinds: { task } } });
     try {
       const server = ((await world.addNode()).db as unknown as KindReplica<Kinds>).kinds.task as unknown as Tasks;
@@ -152,6 +179,14 @@ test("a client gives the same answers with and without its indexes", async () =>
       const grant = (areas: string[]) => world.grant("ann", areas, { kinds: ["task"] });
       grant(["north", "south"]);
       const device = new Device(world, "ann");
+      let [reads, waiting] = [0, 0];
+      device.storage = withTinyPages(undefined, async () => {
+        reads += 1;
+        if (reads % failurePeriod === 0) throw new Error("The connection to the storage was lost.");
+        waiting += 1;
+        if (reads % 7 === 0) await setImmediate();
+        waiting -= 1;
+      });
       const tabs = [
         await device.openTab({ kinds: CLIENT_KINDS }),
         await device.openTab({ kinds: CLIENT_KINDS }),
@@ -194,7 +229,8 @@ test("a client gives the same answers with and without its indexes", async () =>
         });
         await checking?.catch((error: unknown) => (error === abandoned ? undefined : Promise.reject(error)));
 
-        await setImmediate();
+        do await setImmediate();
+        while (waiting > 0);
         const scanner = await scannerOf(followed, uuids);
         for (const { options, page, rows, totals } of shown) {
           expect(await answersOf(followed, options)).toEqual(await answersOf(scanner, options));

@@ -1,6 +1,6 @@
 // Tests that the work of a client's query depends on its result, and not on the size of the kind.
 import { setImmediate } from "node:timers/promises";
-import { type Client, subscribe } from "@concordat/client";
+import { type Client, memoryClientStorage, subscribe } from "@concordat/client";
 import { defineKinds, type KindReplica, type Uuid } from "@concordat/replica";
 import { MemoryIndex } from "@concordat/replica/portable/internal";
 import { expect, onTestFinished, test, vi } from "vitest";
@@ -29,7 +29,8 @@ const openBoard = async () => {
     }
   });
   world.grant("ann", ["north"], { kinds: ["task", "comment"] });
-  const db = await new Device(world, "ann").openTab({ kinds });
+  // With the default limits, a kind of this size is loaded into memory.
+  const db = await new Device(world, "ann").openTab({ kinds, storage: memoryClientStorage() });
   await db.sync();
   return { db, tasks };
 };
@@ -74,7 +75,7 @@ test("lookups, pages and cascades read only their results, also in a transaction
     page: 4,
     laterPage: 4,
     transaction: 1,
-    cascade: 2,
+    cascade: 1,
   });
 });
 

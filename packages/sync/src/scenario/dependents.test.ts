@@ -123,30 +123,22 @@ describe.for(["lose-request", "lose-response", "delay"] as const)("after the fau
     expect((await node.db.get(id))?.attributes).toMatchObject({ votes: 55, status: "open" });
   });
 
-  test.for(["released", "current"])(
-    "next to a tab of version 1.5.0, the %s tab sends, retries and discards the other's writes",
-    async (role) => {
-      const { db, device, id, onServer, rejectNext } = await strictServer();
-      const released = await device.openTab({}, await loadClient());
-      const [writer, other] = role === "released" ? [db, released] : [released, db];
-      for (const [choice, title] of [
-        ["retry", "kept"],
-        ["discard", "dropped"],
-      ] as const) {
-        rejectNext();
-        for (const typed of [title.slice(0, 2), title]) await writer.kinds.task.modify(id, { title: typed });
-        await writer.sync();
-        // A node rejects a count from version 1.5.0, because this counter has been assigned.
-        const increment = title.length - Number((await onServer())?.votes);
-        await writer.kinds.task.modify(id, { votes: writer === db ? title.length : { increment } });
-        await other.sync();
-        expect(other.status().rejected).not.toEqual([]);
-        for (const item of other.status().rejected) await other[choice](item.id);
-        for (const tab of [other, writer]) await tab.sync();
-        expect([itemSizesOf(writer), await onServer()]).toMatchObject([[], { title: "kept", votes: title.length }]);
-      }
-    },
-  );
+  test.for(["retry", "discard"] as const)("%s works on the writes of version 1.5.0", async (choice) => {
+    const { device, id, onServer, rejectNext } = await strictServer();
+    const released = await device.withNewStorage().openTab({}, await loadClient());
+    await released.sync();
+    rejectNext();
+    for (const title of ["ke", "kept"]) await released.kinds.task.modify(id, { title });
+    await released.sync();
+    await released.kinds.task.modify(id, { votes: { increment: 4 } });
+    const db = await device.openTab();
+    await db.sync();
+    expect(db.status().rejected).not.toEqual([]);
+    for (const item of db.status().rejected) await db[choice](item.id);
+    await db.sync();
+    const { title, votes } = Object(await onServer());
+    expect([itemSizesOf(db), title === "kept", votes]).toEqual([[], choice === "retry", 44]);
+  });
 });
 
 test("a retry keeps the steps of a transaction whose values no dependent transaction has corrected", async () => {

@@ -3,7 +3,6 @@ import type { KindChanges, Uuid } from "@concordat/client";
 import { describe, expect, test } from "vitest";
 import { KINDS } from "../testing/board-kinds.js";
 import { oneDevice } from "../testing/one-device.js";
-import { loadClient } from "../testing/released-library.js";
 
 const setUp = async () => {
   const all = await oneDevice(1);
@@ -119,17 +118,5 @@ describe("rejected work", () => {
     await db.retry(firstId());
     await db.sync();
     expect(await onServer(uuid)).toMatchObject({ sku: "c" });
-  });
-
-  test("a tab of version 1.5.0 sees and recovers every write of an item", async () => {
-    const { colleague, db, device, id, onServer, task } = await setUp();
-    await colleague({ title: "theirs" });
-    for (const title of ["a", "ab", "abc"]) await task.modify(id, { title });
-    await db.sync();
-    const released = await device.openTab({}, await loadClient());
-    expect([db, released].map((tab) => tab.status().rejected.length)).toEqual([1, 1]);
-    for (const one of released.status().rejected) await released.retry(one.id);
-    await db.sync();
-    expect([(await onServer())?.title, db.status().rejected]).toEqual(["abc", []]);
   });
 });

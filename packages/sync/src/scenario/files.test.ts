@@ -3,7 +3,6 @@ import type { ClientStorage } from "@concordat/client";
 import { describe, expect, test } from "vitest";
 import { syncWithin } from "../testing/one-device.js";
 import { jpeg, photoWorld, storedFile } from "../testing/photo-world.js";
-import { loadClient } from "../testing/released-library.js";
 
 const textOf = async (file: Promise<Blob | undefined>) => (await file)?.text();
 
@@ -150,18 +149,6 @@ describe("an upload", () => {
       });
     await db.sync();
     expect(db.status()).toMatchObject({ unsent: 0, rejected: [{ code: "file_lost" }] });
-  });
-
-  test("is sent by a tab of version 1.5.0", async () => {
-    const { comment, db, device, id, onNode } = await photoWorld();
-    const released = await device.open({}, await loadClient());
-    await comment.putFile(id, "photo", jpeg("tea"));
-    for (const text of ["before", "after"]) {
-      await released.kinds.comment.modify(id, { text });
-      await released.sync();
-      await db.sync();
-    }
-    expect([await onNode(), (await comment.get(id))?.attributes.text]).toEqual(["tea", "after"]);
   });
 });
 

@@ -46,7 +46,7 @@ test.for(["signOut", "erase"])("%s removes the token, and keeps the unsent write
   await db.close({ [how]: true });
   expect([other.status().problem?.code, await keys("access-token")]).toEqual(["closed", []]);
   disk.isFull = false;
-  const left = [(await keys("entries/")).length > 0, await device.files()];
+  const left = [(await keys("~")).length > 0, await device.files()];
   expect(left).toEqual(how === "erase" ? [false, []] : [true, ["tea"]]);
   const next = await device.open();
   await next.sync();

@@ -12,7 +12,7 @@ const gapsOf = ({ db }: TestNode) => db.status().losses?.flatMap(({ gaps = [] })
 
 test.for(CLIENT_VERSIONS)("a gap of the client %s is reported once, until it is acknowledged", async (version) => {
   const { world, node, device } = await oneDevice(1);
-  const db = await device.openTab({}, await loadClient(version));
+  const db = await device.withNewStorage().openTab({}, await loadClient(version));
   const sell = () => db.kinds.task.create(TASK).then(() => db.sync());
   await sell();
   const restore = await node.backUp();

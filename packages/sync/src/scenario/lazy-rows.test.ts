@@ -1,21 +1,20 @@
-// Tests that a device parses its stored rows only when it needs them, and repairs the damage that it finds then.
+// Tests that a device reads its stored rows only when it needs them, and repairs the damage that it finds then.
 import { subscribe } from "@concordat/client";
 import type { Uuid } from "@concordat/replica";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { oneDevice } from "../testing/one-device.js";
-import { loadClient } from "../testing/released-library.js";
 
 const area = "north";
 const SALE = { area, name: "A sale" };
 
-const inOneBucket = (at: number): Uuid => `aa00000${at}-0000-4000-8000-000000000000` as Uuid;
+const uuidAt = (at: number): Uuid => `aa00000${at}-0000-4000-8000-000000000000` as Uuid;
 
-/** Prepares a closed device with three kept sales, and with a bucket that contains a task and a project. */
+/** Prepares a closed device with three kept sales, and with a task and a project from the node. */
 const closedDevice = async () => {
   const all = await oneDevice(0);
   const { db, device, node } = all;
-  await node.db.kinds.task.create({ area, title: 'Tea\n,"kind":"project"}' }, { uuid: inOneBucket(1) });
-  await node.db.kinds.project.create(SALE, { uuid: inOneBucket(2) });
+  await node.db.kinds.task.create({ area, title: 'Tea\n,"kind":"project"}' }, { uuid: uuidAt(1) });
+  await node.db.kinds.project.create(SALE, { uuid: uuidAt(2) });
   const restore = await node.backUp();
   for (let count = 0; count < 3; count += 1) await db.kinds.project.create(SALE);
   await db.sync();
@@ -26,40 +25,63 @@ const closedDevice = async () => {
     expect(change(value)).not.toBe(value);
     await store.write(new Map([[key, change(value)]]), { key, value });
   };
-  return { ...all, damage, restore };
+  const damagePage = async (change: (text: string) => string): Promise<void> => {
+    const pages = [...(await (await device.openStore()).read())].filter(([key]) => key.startsWith("~"));
+    await damage(pages.find(([, text]) => text.includes("Tea"))?.[0] as string, change);
+  };
+  return { ...all, damage, damagePage, restore };
 };
 
-test("the first screen parses no other kind and no kept transaction", async () => {
+test("the first screen parses no other kind", async () => {
   const { device } = await closedDevice();
   const parse = vi.spyOn(JSON, "parse");
   onTestFinished(() => parse.mockRestore());
   const { kinds } = await device.openTab();
-  expect([await kinds.task.count(), (await kinds.task.get(inOneBucket(1)))?.uuid]).toEqual([1, inOneBucket(1)]);
-  expect(parse.mock.calls.filter(([text]) => text.includes(SALE.name))).toEqual([]);
+  expect([await kinds.task.count(), (await kinds.task.get(uuidAt(1)))?.uuid]).toEqual([1, uuidAt(1)]);
+  expect(parse.mock.calls.filter(([text]) => text.includes(SALE.name) && !text.includes("nonce"))).toEqual([]);
   expect(await kinds.project.count()).toBe(4);
 });
 
-test("a tab of version 1.5.0 shares the rows", async () => {
-  const { device } = await closedDevice();
-  const tabs = [await device.openTab(), await device.openTab({}, await loadClient())];
-  for (const [at, writer] of [...tabs, ...tabs].entries()) {
-    await writer.kinds.task.modify(inOneBucket(1), { votes: { increment: 1 } });
-    await writer.sync();
-    for (const { kinds } of [...tabs, await device.openTab()])
-      await expect.poll(() => Promise.all([kinds.task.sum("votes"), kinds.project.count()])).toEqual([at + 1, 4]);
-  }
+test("a device reads few of its kept transactions until a node is restored", async () => {
+  const { db: first, device, node } = await oneDevice(0);
+  await first.sync();
+  const restore = await node.backUp();
+  for (let count = 0; count < 400; count += 1) await first.kinds.project.create(SALE);
+  await first.sync();
+  const [{ storage }, read] = [device, new Set<string>()];
+  device.storage = {
+    open: async (name) => {
+      const store = await storage.open(name);
+      const recorded: typeof store.read = async (...given) => {
+        const rows = await store.read(...given);
+        for (const key of rows.keys()) if (key.startsWith("outbox/")) read.add(key);
+        return rows;
+      };
+      return { ...store, read: recorded };
+    },
+  };
+  const [db, other] = [await device.openTab(), await device.openTab()];
+  expect([...read]).toEqual(["outbox/400"]);
+  await db.kinds.project.create(SALE);
+  await db.sync();
+  expect(read.size).toBeLessThan(200);
+  await restore();
+  await db.sync();
+  await other.sync();
+  for (const { kinds } of [node.db, db, other]) expect(await kinds.project.count()).toBe(401);
+  await (await device.openTab()).close({ erase: true });
+  expect([...(await (await device.openStore()).read()).keys()].sort()).toEqual(["head", "revision"]);
 });
 
 describe.for<[string, (text: string) => string]>([
   ["a damaged value", (text) => text.replace('"title":', "?")],
-  ["a damaged UUID", (text) => text.replaceAll(`${inOneBucket(1)}"`, "?")],
-  ["a damaged end of a line", (text) => text.replace('"kind":"task"', "?")],
-  ["two joined lines", (text) => text.replace("\n,", "??")],
-  ["damage in a single line", (text) => JSON.stringify(JSON.parse(text)).replace('"title":', "?")],
-])("a bucket with %s is downloaded again", ([, change]) => {
+  ["a different value", (text) => text.replace("Tea", "Sea")],
+  ["a damaged UUID", (text) => text.replace(uuidAt(1), uuidAt(5))],
+  ["a lost text", () => ""],
+])("a page with %s is downloaded again", ([, change]) => {
   test("and live queries continue", async () => {
-    const { damage, device } = await closedDevice();
-    await damage("entries/aa", change);
+    const { damagePage, device } = await closedDevice();
+    await damagePage(change);
     const db = await device.openTab();
     const counts: Record<string, number | undefined> = {};
     subscribe(db.kinds.project.live(), ({ entries }) => Object.assign(counts, { projects: entries.length }));
@@ -70,18 +92,18 @@ describe.for<[string, (text: string) => string]>([
   });
 
   test("if get finds the damage", async () => {
-    const { damage, device } = await closedDevice();
-    await damage("entries/aa", change);
+    const { damagePage, device } = await closedDevice();
+    await damagePage(change);
     const db = await device.openTab();
-    expect(await db.kinds.task.get(inOneBucket(1))).toBeUndefined();
+    expect(await db.kinds.task.get(uuidAt(1))).toBeUndefined();
     await db.sync();
-    expect(await db.kinds.task.get(inOneBucket(1))).toBeDefined();
+    expect(await db.kinds.task.get(uuidAt(1))).toBeDefined();
   });
 
   test("if a response finds the damage", async () => {
-    const { damage, device, node } = await closedDevice();
-    await damage("entries/aa", change);
-    await node.db.kinds.task.create({ area, title: "Coffee" }, { uuid: inOneBucket(3) });
+    const { damagePage, device, node } = await closedDevice();
+    await damagePage(change);
+    await node.db.kinds.task.create({ area, title: "Coffee" }, { uuid: uuidAt(3) });
     await (await device.openTab()).sync();
     const { kinds } = await device.openTab();
     expect([await kinds.task.count(), await kinds.project.count()]).toEqual([2, 4]);

@@ -5,7 +5,6 @@ import { describe, expect, onTestFinished, test } from "vitest";
 import { KINDS } from "../testing/board-kinds.js";
 import { syncWithin } from "../testing/one-device.js";
 import { jpeg, photoWorld, storedFile } from "../testing/photo-world.js";
-import { loadClient } from "../testing/released-library.js";
 import { type Board, Device, SyncWorld, type WorldOptions } from "../testing/sync-world.js";
 
 const codesOf = (db: Pick<Client<Board>, "status">) => db.status().rejected.map(({ code }) => code);
@@ -276,18 +275,4 @@ describe("allows", () => {
     await expect(syncWithin(db, 2)).rejects.toMatchObject({ code: "server_error" });
     expect([codesOf(db), world.logged.at(-1)]).toMatchObject([[], { code: "invalid_argument" }]);
   });
-});
-
-test("a tab of version 1.5.0 sends a newer tab's condition, and still deletes", async () => {
-  const { a, id, device, db } = await setUp();
-  const released = await device.openTab({}, await loadClient());
-  await db.transact(pay(id));
-  await a.db.transact(pay(id));
-  await released.sync();
-  await released.retry(firstRejected(released));
-  await released.sync();
-  expect([codesOf(released), await a.db.kinds.comment.count()]).toEqual([["version_mismatch"], 1]);
-  await released.kinds.task.delete(id);
-  await released.sync();
-  expect(await a.db.kinds.task.count()).toBe(0);
 });

@@ -17,7 +17,7 @@ interface Situation {
 
 const setUp = async ({ isUnmarked, returns = true, version }: Situation = {}) => {
   const { world, node, id, db: current, device } = await oneDevice(1);
-  const db = version ? await device.openTab({}, await loadClient(version)) : current;
+  const db = version ? await device.withNewStorage().openTab({}, await loadClient(version)) : current;
   if (isUnmarked) device.prepare = async (request) => withoutMembers(request, "mayHaveCounted", "repeats");
   const partner = await world.addNode();
   await db.sync();

@@ -3,7 +3,6 @@ import type { Client, ClientStorage } from "@concordat/client";
 import { expect, test } from "vitest";
 import { oneDevice } from "../testing/one-device.js";
 import { jpeg, photoWorld } from "../testing/photo-world.js";
-import { loadClient } from "../testing/released-library.js";
 
 const TASK = { area: "north", title: "Buy tea" };
 
@@ -89,14 +88,6 @@ test("a tab that a sign-out has closed does not claim to erase the kept entries"
   const other = await device.openTab();
   await db.close({ signOut: true });
   await expect(signOut(other)).rejects.toMatchObject({ code: "unsent_writes" });
-});
-
-test("version 1.5.0 sends the writes that a sign-out has kept", async () => {
-  const { node, device, db } = await oneDevice(0);
-  await db.kinds.task.create(TASK);
-  await signOut(db);
-  await (await device.openTab({}, await loadClient())).sync();
-  expect(await node.db.kinds.task.count()).toBe(1);
 });
 
 test.for([true, false])(

@@ -37,7 +37,9 @@ const busyDevice = async () => {
 };
 
 test.for([
-  ["entries/", "Depot", [], 4, "unsent"],
+  ["~", "Depot", [], 4, "unsent"],
+  ["cache", "", [], 4, "unsent"],
+  ["garbage/", "", [], 4, "unsent"],
   ["revision", "", [], 4, "unsent"],
   ["uploaded/", "", [], 4, "unsent"],
   ["outbox/", '"confirmed":', [], 4, "unsent"],
@@ -82,7 +84,7 @@ test.for([
 test("a store in a newer format is not repaired", async () => {
   const { device, lose } = await busyDevice();
   const store = await device.openStore("concordat");
-  await store.write(new Map([["head", '{"format":2}']]), { key: "", value: undefined });
+  await store.write(new Map([["head", '{"format":3}']]), { key: "", value: undefined });
   await lose("concordat", (key) => key.startsWith("outbox/"));
   const before = await store.read();
   await expect(device.open()).rejects.toMatchObject({ code: "storage_failed" });

@@ -326,22 +326,13 @@ test("a cached file stays on the device while any entry has it", async () => {
   }
 });
 
-test("a client of version 1.5.0 leaves unsent writes in order, and opens a store with a stalled item", async () => {
-  const { counts, db, device, id, onNode, sell, syncFor, task } = await reportWorld();
-  const { intercept } = device;
-  const released = await device.open({}, await loadClient());
+test("a client of version 1.5.0 leaves unsent writes in order, and a newer client sends them", async () => {
+  const { counts, device, id, onNode } = await reportWorld();
+  const released = await device.withNewStorage().open({}, await loadClient());
+  await released.sync();
   await released.kinds.comment.putFile(id, "photo", jpeg("signature"));
   await released.kinds.comment.modify(id, { text: "submitted" });
-  await sell();
-  device.intercept = reset;
-  await syncFor(60_000);
-  device.intercept = intercept;
-  await released.sync();
-  expect(codesOf(released)).toEqual(["upload_stalled"]);
-  await db.retry(firstRejected(db));
+  const db = await device.open();
   await db.sync();
-  expect([await onNode(), await counts()]).toEqual(["signature", { submitted: 1, sales: 1 }]);
-  await released.kinds.comment.putFile(await released.kinds.comment.create({ task }), "photo", jpeg("tea"));
-  await released.sync();
-  expect(released.status()).toMatchObject({ unsent: 0, rejected: [] });
+  expect([await onNode(), await counts(), codesOf(db)]).toEqual(["signature", { submitted: 1, sales: 0 }, []]);
 });

@@ -1,3 +1,4 @@
+import { setImmediate } from "node:timers/promises";
 import type { Client, ClientStorage, ClientTransaction, RejectedTransaction, Uuid } from "@concordat/client";
 import { expect } from "vitest";
 import { KINDS, LATER_KINDS } from "./board-kinds.js";
@@ -18,8 +19,10 @@ import {
 export interface Setup {
   /** The nodes after the first. With two of them, the tabs are also checked before each request. */
   readonly nodes: readonly NodeOptions[];
-  /** The version of each device's first and second tab. The default is the current version. */
-  readonly tabs?: readonly (Library | undefined)[];
+  /** The version of the client. The default is the current version. */
+  readonly library?: Library;
+  /** Whether a device moves from `library` to the current version when it first reloads a tab. */
+  readonly upgrades?: boolean;
 }
 
 interface Member {
@@ -82,6 +85,7 @@ const RESEND_WAIT_MS = 300_001;
 
 /** Runs random steps on nodes and devices, and checks the outcome. */
 export class ClientHistory {
+  readonly #upgraded = new Set<Device>();
   readonly world = new SyncWorld({ replica: { history: true, chunk: { entriesMax: 1, bytesMax: 1_000_000 } } });
   readonly members: Member[] = [];
   /** The nodes and the tabs that use the newer schema. */
@@ -115,7 +119,7 @@ export class ClientHistory {
         await db.kinds.task.create({ area: user, title: "tally" }),
         new Device(this.world, user),
       ];
-      const tabs = [await this.#openTab(device, 0), await this.#openTab(device, 1)];
+      const tabs = [await this.#openTab(device), await this.#openTab(device)];
       await tabs[0]?.sync();
       const records = {
         sign: user === "bob" ? -1 : 1,
@@ -231,6 +235,8 @@ export class ClientHistory {
 
   /** Checks that no tab shows half a transaction, counts an increment twice, or hides a write of its own. */
   async #checkTabs(member: Member): Promise<void> {
+    // A tab learns of another tab's writes asynchronously.
+    await setImmediate();
     for (const tab of this.accounts.length > 0 && !this.isTorn ? member.tabs : []) {
       const [{ rejected }, accounts, markers, tallies] = await Promise.all([
         tab.status(),
@@ -329,16 +335,21 @@ export class ClientHistory {
    * A history must outlast the six days for which a client keeps transactions, but not the nodes' purge after seven
    * days. The clocks of the clients therefore run six times as fast.
    */
-  #openTab(device: Device, at: number, kinds: Board = KINDS): Promise<Client<Board>> {
+  #openTab(device: Device, kinds: Board = KINDS): Promise<Client<Board>> {
     const { setup, world } = this;
     const wallMicros = (): number => (world.nowMs - START_MS) * 6_000 + START_MS * 1_000;
     const clock = { ...world.clock, wallMicros };
-    return device.openTab({ kinds, ports: { clock, random: world.random() } }, setup.tabs?.[at]);
+    const library = this.#upgraded.has(device) ? undefined : setup.library;
+    return device.openTab({ kinds, ports: { clock, random: world.random() } }, library);
   }
 
   async #reload(member: Member, at: number, isLater: boolean): Promise<void> {
     await member.tabs[at]?.close();
-    const tab = await this.#openTab(member.device, at, (isLater ? LATER_KINDS : KINDS) as Board);
+    if (this.setup.upgrades && !this.#upgraded.has(member.device)) {
+      this.#upgraded.add(member.device);
+      await this.#reload(member, 1 - at, false);
+    }
+    const tab = await this.#openTab(member.device, (isLater ? LATER_KINDS : KINDS) as Board);
     member.tabs[at] = tab;
     if (isLater) this.later.add(tab);
   }

@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
-import { type Client, memoryClientStorage, openClient } from "@concordat/client";
+import { type Client, openClient } from "@concordat/client";
 import type { SyncRequest } from "@concordat/client/protocol";
 import type { Uuid } from "@concordat/replica";
+import { withTinyPages } from "../tiny-pages.js";
 import type { Dice } from "./dice.js";
 import { AREA, SHOP_KINDS, type SharedShop, type ShopKinds, type ShopNode } from "./shared-shop.js";
 
@@ -30,7 +31,7 @@ export class HonestTill {
       url: "http://localhost/sync",
       user: "ann",
       kinds: SHOP_KINDS,
-      storage: memoryClientStorage(),
+      storage: withTinyPages(),
       autoSync: false,
       ports: { clock: this.shop.clock, random },
       fetch: async (url, init) => {

@@ -1,0 +1,50 @@
+import { mapMembers } from "@concordat/json/portable";
+import { type Entry, type EntryKinds, KIND } from "@concordat/replica/portable";
+import { DUPLICATES } from "@concordat/replica/portable/internal";
+import { decodeValue } from "../api/decode-value.js";
+import { setReadings } from "../change/counter-assignments.js";
+import { decodeValues, entryWith } from "../change/prediction.js";
+import { type Cache, type CachedEntry, treesOf } from "./cache.js";
+import { KindStore } from "./kind-store.js";
+import type { Pages } from "./pages.js";
+
+/** Decodes entries, and keeps what a tab has learnt about each kind. It serves all states with one area attribute. */
+export class CacheReader {
+  readonly #stores = new Map<string, KindStore>();
+
+  constructor(
+    readonly pages: Pages,
+    private readonly kinds: EntryKinds,
+    readonly areaAttribute: string,
+  ) {}
+
+  /** Returns `undefined` for a kind that the application does not declare. */
+  storeOf(name: string): KindStore | undefined {
+    const kind = this.kinds.byName.get(name);
+    if (kind && !this.#stores.has(name))
+      this.#stores.set(name, new KindStore(this.pages, kind, this.areaAttribute, this.decode));
+    return this.#stores.get(name);
+  }
+
+  /** Releases the memory of the kinds that have no entries in `cache`. */
+  retain(cache: Cache): void {
+    for (const name of this.#stores.keys()) if (!treesOf(cache, name)) this.#stores.delete(name);
+    if (cache.kinds.length === 0) this.pages.clear();
+  }
+
+  readonly decode = (row: CachedEntry): Entry => {
+    const { area, createdAt, kind, modifiedAt = createdAt, uuid, version } = row;
+    const entry = entryWith({
+      uuid,
+      version,
+      attributes: Object.assign(decodeValues(row.attributes), { [KIND]: kind, [this.areaAttribute]: area }),
+      createdAt: { ts: createdAt[0], server: createdAt[1] },
+      modifiedAt: { ts: modifiedAt[0], server: modifiedAt[1] },
+    });
+    const duplicates = row.duplicates && mapMembers(row.duplicates, (values) => values.map(decodeValue));
+    if (duplicates) DUPLICATES.set(entry, duplicates);
+    if (row.adjustments)
+      setReadings(entry, new Map(Object.entries(mapMembers(row.adjustments, (adjustment) => ({ adjustment })))));
+    return entry;
+  };
+}

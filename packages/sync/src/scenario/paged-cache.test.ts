@@ -1,0 +1,204 @@
+// Tests what a device reads from its storage, and how long it keeps the entries that it may no longer read.
+import { setImmediate } from "node:timers/promises";
+import { type ClientStorage, type ClientStore, memoryClientStorage } from "@concordat/client";
+import type { KindReplica } from "@concordat/replica";
+import { describe, expect, onTestFinished, test } from "vitest";
+import { oneDevice } from "../testing/one-device.js";
+import { strictServer } from "../testing/strict-server.js";
+import { Device, SyncWorld } from "../testing/sync-world.js";
+
+const validator = {
+  "~standard": { version: 1, vendor: "test", validate: (value: unknown) => ({ value: value as string }) },
+} as const;
+
+const kinds = {
+  task: {
+    area: { type: "string", index: true },
+    barcode: { type: validator, index: true },
+    name: { type: "string", ordered: true },
+    aisle: { type: "integer", indexWith: ["name"] },
+    tags: { merge: "set", index: true },
+    cents: { type: "integer" },
+  },
+} as const;
+
+const COUNT = 1_500;
+
+/** With these limits, a tab keeps no entries in memory, so every scan reads the storage. */
+const SMALL_LIMITS = {
+  pageLength: 1_000,
+  keptLengthMax: 0,
+  indexedCountMin: 100,
+  loadedCountMax: 100,
+  batchCount: 16,
+  runCount: 100,
+  listedCountMax: 100,
+};
+
+/** Starts a node with a catalogue that is large enough for stored indexes, and syncs a device. */
+const openCatalogue = async (storage: ClientStorage) => {
+  const world = new SyncWorld({ replica: { kinds } });
+  onTestFinished(() => world.close());
+  const node = (await world.addNode()).db as unknown as KindReplica<typeof kinds>;
+  await node.transact(async (tx) => {
+    for (let at = 0; at < COUNT; at += 1) {
+      const name = `${at === 700 ? "Saffron" : "Tea"} ${1_000 + at}`;
+      await tx.kinds.task.create({ area: "north", barcode: `${at}`, name, aisle: at % 9, tags: [`t${at}`], cents: at });
+    }
+  });
+  world.grant("ann", ["north"], { kinds: ["task"] });
+  const device = Object.assign(new Device(world, "ann"), { storage });
+  await (await device.openTab({ kinds })).sync();
+  return { node, open: () => device.openTab({ kinds }) };
+};
+
+test("indexed queries, counts and repeated searches read few entries", async () => {
+  const [memory, read] = [memoryClientStorage(), { count: 0 }];
+  const { node, open } = await openCatalogue({
+    open: async (name) => {
+      const store = await memory.open(name);
+      const counted: ClientStore["read"] = async (...given) => {
+        const rows = await store.read(...given);
+        for (const text of rows.values()) read.count += text.split('"barcode":').length - 1;
+        return rows;
+      };
+      return { ...store, read: counted, cacheLimits: SMALL_LIMITS };
+    },
+  });
+  const { task } = (await open()).kinds;
+  const entriesReadBy = async (call: (of: typeof task) => Promise<unknown>): Promise<number> => {
+    read.count = 0;
+    expect(await call(task)).toEqual(await call(node.kinds.task as unknown as typeof task));
+    return read.count;
+  };
+  const find = (options: Parameters<typeof task.query>[0]) =>
+    entriesReadBy(async (of) => (await of.query(options)).entries.map(({ uuid }) => uuid));
+
+  for (const where of [{}, { aisle: 3 }, { name: { gte: "Tea 2" } }, { tags: "t5" }])
+    expect(await entriesReadBy((of) => of.count(where))).toBe(0);
+  expect(await find({ search: "saffron" })).toBeGreaterThanOrEqual(COUNT);
+  for (const options of [
+    { where: { barcode: "77" } },
+    { where: { tags: "t5" } },
+    { where: { or: [{ barcode: { in: ["1", "2"] } }, { tags: "t9" }, { name: { startsWith: "Saf" } }] } },
+    { where: { aisle: 4 }, orderBy: "name", limit: 5 },
+    { orderBy: "name", reverse: true, limit: 5 },
+    { orderBy: ["aisle", "name"], limit: 5 },
+    {
+      orderBy: ["aisle", "name"],
+      limit: 5,
+      after: (await task.query({ orderBy: ["aisle", "name"], limit: 150 })).next,
+    },
+    { search: "affr" },
+    { search: "tea", orderBy: "name", limit: 5 },
+  ] as const)
+    expect(await find(options), JSON.stringify(options)).toBeLessThan(COUNT / 10);
+  expect(await find({ where: { cents: 7 } })).toBeGreaterThanOrEqual(COUNT);
+});
+
+test("an adapter that follows the manual of version 1.5.0 gives right results", async () => {
+  const rows = new Map<string, string>();
+  const { node, open } = await openCatalogue({
+    open: async () => ({
+      read: async (keys) => new Map([...rows].filter(([key]) => keys?.includes(key) ?? true)),
+      async write(changes, expected) {
+        if (rows.get(expected.key) !== expected.value) return false;
+        for (const [key, value] of changes) value === undefined ? rows.delete(key) : rows.set(key, value);
+        return true;
+      },
+      close: async () => {},
+    }),
+  });
+  const [db, other] = [await open(), await open()];
+  await db.kinds.task.modifyAll({ barcode: "77" }, { name: "Apples" });
+  await node.kinds.task.deleteAll({ barcode: "700" });
+  await other.sync();
+  await db.sync();
+  for (const { kinds: own } of [db, other, await open()]) {
+    const { entries } = await own.task.query({ orderBy: "name", limit: 2 });
+    const names = entries.map(({ attributes }) => attributes.name);
+    expect([names, await own.task.count()]).toEqual([["Apples", "Tea 1000"], COUNT - 1]);
+  }
+});
+
+describe("revoked entries leave the storage", () => {
+  const revoke = async () => {
+    const { db: first, device, node, world } = await oneDevice(5);
+    await first.close();
+    for (const code of ["secret 1", "secret 2"]) await node.db.kinds.task.create({ area: "south", title: code, code });
+    const timers = new Set<{ readonly dueMs: number; readonly resolve: () => void }>();
+    const sleep = (ms: number, signal?: AbortSignal) =>
+      new Promise<void>((resolve) => {
+        timers.add({ dueMs: world.nowMs + ms, resolve });
+        signal?.addEventListener("abort", () => resolve());
+      });
+    const open = () => device.openTab({ ports: { clock: { ...world.clock, sleep }, random: world.random() } });
+    const db = await open();
+    await db.sync();
+    world.grant("ann", ["north"]);
+    await db.sync();
+    device.node = undefined;
+    const pass = async (ms: number): Promise<void> => {
+      for (const endMs = world.nowMs + ms; world.nowMs < endMs; world.nowMs += 1_000) {
+        for (const timer of timers) if (timer.dueMs <= world.nowMs && timers.delete(timer)) timer.resolve();
+        await setImmediate();
+      }
+    };
+    const isStored = async () => [...(await (await device.openStore()).read())].join().includes("secret");
+    expect([await db.kinds.task.count(), await isStored()]).toEqual([5, true]);
+    return { db, isStored, open, pass };
+  };
+
+  test("within a minute, on an offline device", async () => {
+    const { db, isStored, pass } = await revoke();
+    await pass(60_000);
+    expect([await isStored(), (await db.kinds.task.query()).entries.length]).toEqual([false, 5]);
+  });
+
+  test("when a tab opens after that minute", async () => {
+    const { db, isStored, open, pass } = await revoke();
+    await db.close();
+    await pass(60_000);
+    await open();
+    await expect.poll(isStored).toBe(false);
+  });
+
+  test("at once in an erasure", async () => {
+    const { db, isStored } = await revoke();
+    await db.close({ erase: true });
+    expect(await isStored()).toBe(false);
+  });
+});
+
+test("a fork that one tab's request has caused does not make the other tab send again", async () => {
+  const { db: setUp, device, id, world } = await strictServer();
+  await setUp.kinds.task.modify(id, { votes: { increment: 1 } });
+  world.grant("ann", ["north"], { allows: () => false });
+  const waiting: (() => void)[][] = [[], []];
+  const open = (at: number) =>
+    device.openTab({
+      fetch: async (url, init) => {
+        const response = await device.fetch(url, init);
+        const { isRetry, operations = [] } = JSON.parse(init.body as string).writes[0] ?? {};
+        if (operations.length === 0) return response;
+        await new Promise<void>((resolve) => waiting[at]?.push(resolve));
+        // A node suspects a fork if the other tab's request has overtaken a first attempt.
+        return isRetry
+          ? response
+          : Response.json({ ...Object(await response.json()), rejected: undefined, fork: "suspected" });
+      },
+    });
+  const syncs: Promise<void>[] = [];
+  for (const at of [0, 1]) {
+    syncs.push((await open(at)).sync());
+    await expect.poll(() => waiting[at]).toHaveLength(1);
+  }
+  waiting[0]?.[0]?.();
+  await expect.poll(() => waiting[0]).toHaveLength(2);
+  waiting[1]?.[0]?.();
+  await expect.poll(() => setUp.status().rejected.length > 0 || waiting[1]?.length === 2).toBe(true);
+  expect(waiting[1]).toHaveLength(1);
+  waiting[0]?.[1]?.();
+  await Promise.all(syncs);
+  expect(setUp.status()).toMatchObject({ unsent: 0, rejected: [{}] });
+});
