@@ -2,6 +2,7 @@ import { writeFile } from "node:fs/promises";
 import { Command, Option } from "commander";
 import { compareVersions } from "./against/compare-versions.js";
 import { checkAgainstBaseline, takeBaseline } from "./check.js";
+import type { CatalogueOptions } from "./client/compare-catalogues.js";
 import type { Measurement } from "./report/measurement.js";
 import { tableHead } from "./report/table.js";
 import { removeExtraCertificates } from "./user-environment.js";
@@ -223,10 +224,25 @@ bench
 bench
   .command("client")
   .description("Measure the browser client and its sync route.")
-  .option("--chromium <path>", "The browser in which to measure the startup time and the queries.", "/usr/bin/chromium")
+  .option("--chromium <path>", "The browser in which to measure the startup time.", "/usr/bin/chromium")
   .action(async ({ chromium }: { readonly chromium: string }) => {
     const { measureClient } = await import("./client/measure-client.js");
     await measureClient(chromium, (text) => process.stdout.write(text));
+  });
+
+bench
+  .command("catalogue")
+  .description(
+    "Compare the client with Dexie and with SQLite in WebAssembly, on a supermarket's catalogue in Chromium.",
+  )
+  .option("--products <number>", "The number of products, as a multiple of 2,500.", Number, 200_000)
+  .option("--sales <number>", "The number of confirmed sales that each device keeps.", Number, 6_000)
+  .option("--rounds <number>", "How often each library takes its turn.", Number, 3)
+  .option("--directory <path>", "Keep the node and the synced devices there, and reuse them in the next run.")
+  .option("--chromium <path>", "The browser in which to measure.", "/usr/bin/chromium")
+  .action(async (options: CatalogueOptions) => {
+    const { compareCatalogues } = await import("./client/compare-catalogues.js");
+    process.stdout.write(await compareCatalogues(options));
   });
 
 bench

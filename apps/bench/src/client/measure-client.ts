@@ -12,7 +12,6 @@ import { createSync } from "@concordat/sync";
 import { serve } from "@hono/node-server";
 import type { BrowserContext } from "playwright-core";
 import { bundleClient, withBrowser } from "./browser.js";
-import { compareWithDexie } from "./compare-with-dexie.js";
 import { measureLocalWork } from "./measure-local-work.js";
 import { measureBytesAtRest, measureReturning } from "./measure-route.js";
 
@@ -60,7 +59,6 @@ export const measureClient = async (browserPath: string, print: (text: string) =
     show(await measureTraffic(site, "5000", directory));
     await fill(db, 50_000);
     show(await measureTraffic(site, "50000", directory));
-    print(`\n${await withBrowser(browserPath, profile, (browser) => compareWithDexie(browser, script))}`);
   } finally {
     site.stop();
     await db.close();

@@ -67,7 +67,7 @@ const countingStorage = (onWrite: (length: number) => void): ClientStorage => {
     open: async (name) => {
       const store = await storage.open(name);
       return {
-        read: (keys) => store.read(keys),
+        read: (keys, except) => store.read(keys, except),
         write: (rows, expected) => {
           for (const [, value] of rows) onWrite(value?.length ?? 0);
           return store.write(rows, expected);

@@ -14,7 +14,10 @@ export const installedSqlite = (): string => installed(`sqlite-${process.version
 /** Returns the folder that contains cr-sqlite's WebAssembly build. */
 export const installedCrSqlite = (): string => installed("cr-sqlite", "@vlcn.io/crsqlite-wasm@0.16.0");
 
-const installed = (name: string, specifier: string): string => {
+/** Returns the folder that contains PowerSync's build of wa-sqlite. */
+export const installedWaSqlite = (): string => installed("wa-sqlite", "@journeyapps/wa-sqlite@2", ["--ignore-scripts"]);
+
+const installed = (name: string, specifier: string, flags: readonly string[] = []): string => {
   const folder = fileURLToPath(new URL(`../node_modules/.cache/${name}`, import.meta.url));
   const finished = join(folder, ".installed");
   if (existsSync(finished)) return folder;
@@ -23,7 +26,7 @@ const installed = (name: string, specifier: string): string => {
   // Native code must be built for the Node.js that runs the benchmark, which may not be the one on the PATH.
   const binaries = dirname(process.execPath);
   const hasHeaders = existsSync(join(binaries, "../include/node/node.h"));
-  execFileSync("npm", ["install", "--prefix", folder, specifier], {
+  execFileSync("npm", ["install", "--prefix", folder, ...flags, specifier], {
     env: {
       ...USER_ENVIRONMENT,
       PATH: `${binaries}${delimiter}${USER_ENVIRONMENT.PATH}`,
