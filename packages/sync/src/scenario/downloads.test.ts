@@ -53,6 +53,8 @@ test("a download reports its progress, and resumes on another node after a reloa
 
 test("a download in small pages ends, although entries change before every request", async () => {
   const { node, ids, device, db } = await oneDevice(300);
+  // The end of a UUID is random, so the changes are scattered over the pages.
+  ids.sort((one, other) => one.slice(-8).localeCompare(other.slice(-8)));
   device.prepare = async (request) => {
     for (const uuid of ids.splice(0, 8)) await node.db.kinds.task.modify(uuid, VOTE);
     return { ...request, pageBytes: 20_000 };
@@ -128,8 +130,8 @@ test("each page of a download of several areas continues where the last page end
   });
   device.prepare = async (request) => ({ ...request, pageBytes: 8_000 });
   await db.sync();
-  // The client stores an entry in the row that the first two digits of its UUID name.
-  const rows = device.heard.flatMap((page) => [...new Set(page.match(/(?<="uuid":")../g))].sort());
+  // The client stores its entries in the order of their UUIDs, so each page then only appends to its tree.
+  const rows = device.heard.flatMap((page) => [...new Set(page.match(/(?<="uuid":")[^"]+/g))].sort());
   expect(rows).toEqual([...new Set(rows)].sort());
   expect(device.heard.length).toSatisfy((pages: number) => pages > 5 && pages < 12);
   expect(await db.kinds.task.count()).toBe(240);
