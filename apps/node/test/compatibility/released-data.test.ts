@@ -144,9 +144,14 @@ describe.each(RELEASES)("data stored by release %s", (release) => {
         ...shown.content,
         entries: withoutRemovalTimes(shown.content.entries.map(({ version: _, ...entry }) => entry)),
       });
+      // The duplicate's hidden value has become visible. That outdates a version that covers hidden values.
+      const duplicate = (await replica.conflicts()).conflicts.find(({ kind }) => kind === "unique")?.uuid;
       await replica.transact(async (transaction) => {
-        for (const { uuid, version } of shown.content.entries)
-          if (version) expect(await transaction.isAt(uuid as Uuid, version), uuid).toBe(true);
+        for (const { uuid, version } of shown.content.entries) {
+          if (!version) continue;
+          const isOutdated = uuid === duplicate && version.includes(".");
+          expect(await transaction.isAt(uuid as Uuid, version), uuid).toBe(!isOutdated);
+        }
       });
 
       const { position, unread, token } = shown.made;

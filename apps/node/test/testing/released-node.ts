@@ -50,10 +50,12 @@ const withBringBack = (value: unknown): unknown => {
 
 /** The duplicate name of each fixture is no longer hidden. Only an export still repeats it in `hiddenValues`. */
 const withVisibleDuplicate = (value: unknown): unknown => {
-  const { hidden, hiddenValues, ...entry } = (value ?? {}) as Partial<EntryJson>;
+  // The first releases did not return the hidden value.
+  const { hidden, hiddenValues = { name: "same" }, ...entry } = (value ?? {}) as Partial<EntryJson>;
   if (hidden?.join() !== "name") return value;
   const attributes = { ...entry.attributes, ...hiddenValues };
-  return "version" in entry ? { ...entry, attributes, hidden: [] } : { ...entry, attributes, hiddenValues };
+  const isExported = !("version" in entry);
+  return { ...entry, attributes, ...(isExported ? { hiddenValues } : { hidden: [] }) };
 };
 
 /** Reads a release's recorded output, converted to the form that this version returns. */
