@@ -9,7 +9,7 @@ test("a device stops moving entries once the cluster has a site, and its queued 
   const world = new SyncWorld({ replica: { kinds } });
   onTestFinished(() => world.close());
   const hub = await world.addNode();
-  world.grant("ann", ["north", "south"]);
+  world.grant("ann", ["north", "south"], { kinds: ["task", "comment", "project", "review"] });
   const db = await new Device(world, "ann", hub).openTab();
   const task = await db.kinds.task.create({ area: "north", title: "Repair the valve" });
   const project = await db.kinds.project.create({ area: "north", name: "Maintenance" });
