@@ -122,9 +122,9 @@ test("an element may be missing if it has the same trace as a later removal that
     at(1, { kind: "set", present: ["x"], absent: [] }),
     at(2, { kind: "set", present: [], absent: ["y"] }),
   ];
-  const haveSameTrace = () => true;
-  expect(whyNot(undefined, writes, { ...purged, haveSameTrace })).toBeUndefined();
-  expect(whyNot(undefined, writes, { ...claimed, haveSameTrace })).toBeDefined();
+  const listed = { haveSameTrace: () => true, isListed: () => true };
+  expect(whyNot(undefined, writes, { ...purged, ...listed })).toBeUndefined();
+  expect(whyNot(undefined, writes, { ...claimed, ...listed })).toBeDefined();
   expect(whyNot(undefined, writes, purged)).toBeDefined();
 });
 
