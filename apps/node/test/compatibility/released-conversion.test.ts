@@ -114,6 +114,17 @@ it.each(
   120_000,
 );
 
+it.each(RELEASES)("loses no logged commit of release %s if its conversion is killed", async (release) => {
+  for (const [at, fixture] of ["killed-node", "rotated-log"].entries()) {
+    const [directory = ""] = await directoriesOf(release, fixture);
+    const expected = await hashRows(previous.lmdb.lmdbStorage(copyOf(directory)));
+    // The test above tries every step. Here, the releases share the steps among them.
+    const step = 1 + ((RELEASES.indexOf(release) + 4 * at) % 8);
+    expect(spawnSync(process.execPath, [KILLED_CONVERSION, directory, String(step)]).signal).toBe("SIGKILL");
+    expect(await hashRows(lmdbStorage(directory), true), `${fixture}, step ${step}`).toBe(expected);
+  }
+});
+
 it("gives a database without checksums the spare copy of its identity", async () => {
   const folder = await useReleasedFolder("262a7a6", "sync-node");
   const directory = dirname(
