@@ -6,7 +6,7 @@ import { outboxIn } from "../outbox/recovery.js";
 import { openInTime } from "../storage/open-in-time.js";
 import type { LocalState } from "./local-state.js";
 import { parseAll } from "./row-texts.js";
-import { downloadOf, HEAD, type Head, identityOf, isBulkKey } from "./stored-rows.js";
+import { HEAD, type Head, identityOf, isBulkKey } from "./stored-rows.js";
 
 /* Protects the writes that exist only on this device from a change of the store's name, and from eviction. */
 
@@ -19,39 +19,47 @@ export const storeNameOf = (name: string, user: string): string => PREFIX + JSON
 
 /**
  * Checks the user's other stores before a client creates a store that is named after its URL. Only the application can
- * know whether the URL has changed, or whether the other store belongs to another application.
+ * know whether the URL has changed, or whether a store with the same kinds belongs to another application.
  *
- * A store without unsent writes counts too. An open tab can still write to that store, and no sign-out would erase it.
- * The developer therefore gets the error in their own browser, before a release reaches the users.
+ * A store without unsent writes must not keep the user from working. It causes only a warning, which the developer sees
+ * in their own browser before a release reaches the users.
  *
- * @throws ReplicaError `invalid_argument` if another store has synced, or has unsent or rejected writes.
+ * @throws ReplicaError `invalid_argument` if such a store has unsent or rejected writes.
  */
 export const expectNoStrandedWrites = async (
   storage: ClientStorage,
-  { url, user }: { readonly url: string; readonly user: string },
+  { kinds, url, user }: { readonly kinds: object; readonly url: string; readonly user: string },
   clock: ClientPorts["clock"],
 ): Promise<void> => {
   // The store may belong to an older version of another application, so it must not be converted or repaired.
-  const hasData = async (storeName: string): Promise<boolean> => {
+  const inspect = async (storeName: string): Promise<"writes" | "entries" | undefined> => {
     const store = await openInTime(storage, storeName, clock);
     const texts = await store.read(undefined, [PAGES]).finally(() => store.close());
     const { readable } = parseAll(new Map([...texts].filter(([key]) => !isBulkKey(key))));
     const head = readable.get(HEAD) as Head | undefined;
-    const hasSynced = head !== undefined && (downloadOf(head) ?? head).token !== undefined;
-    return hasSynced || outboxIn(readable, head && identityOf(head)).hasOnlyCopy;
+    const outbox = outboxIn(readable, head && identityOf(head));
+    const writes = [...outbox.pending(), ...outbox.uploads, ...outbox.unchecked, ...outbox.rejections];
+    const written = writes.flatMap((one) => one?.operations.map(({ kind }) => kind) ?? []);
+    const stored = [...(head?.tags ?? []).map(([, kind]) => kind), ...written];
+    // A store that has only other kinds belongs to another application.
+    if (stored.length > 0 && !stored.some((kind) => Object.hasOwn(kinds, kind))) return undefined;
+    if (outbox.hasOnlyCopy) return "writes";
+    return stored.length > 0 ? "entries" : undefined;
   };
   const suffix = `,${JSON.stringify(user)}]`;
   // A store that cannot be read must not keep the user from working in a new one.
   for (const storeName of (await storage.list?.().catch(() => undefined)) ?? []) {
     const isOther =
       storeName.startsWith(`${PREFIX}[`) && storeName.endsWith(suffix) && storeName !== storeNameOf(url, user);
-    if (!isOther || !(await hasData(storeName).catch(() => false))) continue;
+    const content = isOther && (await inspect(storeName).catch(() => undefined));
+    if (!content) continue;
     const [former, own] = [storeName.slice(PREFIX.length + 1, -suffix.length), JSON.stringify(url)];
-    throw new ReplicaError(
-      "invalid_argument",
-      `This device has the user's data in the storage named ${former}, and url ${own} would start an empty storage. ` +
-        `If the URL has changed, pass name: ${former} to openClient. If this is another application, pass name: ${own}.`,
-    );
+    const message =
+      `This device has ${content === "writes" ? "unsent or rejected writes" : "the user's entries"} in the storage named ${former}, which url ${own} does not open. ` +
+      `If the URL has changed, pass name: ${former} to openClient. If this is another application, pass name: ${own}.`;
+    if (content === "writes") throw new ReplicaError("invalid_argument", message);
+    // biome-ignore lint/suspicious/noConsole: The warning is for the developer, and the client has no log.
+    console.warn(message);
   }
 };
 

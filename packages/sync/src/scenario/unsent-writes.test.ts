@@ -1,6 +1,7 @@
 // Tests that neither a new URL nor the browser's eviction takes the only copy of a write by surprise.
 import type { ClientStorage } from "@concordat/client";
-import { describe, expect, test, vi } from "vitest";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { KINDS } from "../testing/board-kinds.js";
 import { oneDevice } from "../testing/one-device.js";
 
 const TASK = { area: "north", title: "Buy tea" };
@@ -21,19 +22,24 @@ describe("a new URL", () => {
     expect(rejected.length + unsent).toBe(1);
   });
 
-  test("is refused even if everything has been sent, until a sign-out has erased the former store", async () => {
+  test("opens with a warning if everything has been sent, and its store still opens after further writes", async () => {
     const { db, device } = await oneDevice(0);
+    const warn = vi.spyOn(console, "warn").mockReturnValue();
+    onTestFinished(() => warn.mockRestore());
+    await db.kinds.task.create(TASK);
     await db.sync();
-    await expect(device.openTab({ url: NEW })).rejects.toMatchObject({ code: "invalid_argument" });
-    await db.close({ erase: true });
-    await device.openTab({ url: NEW });
-  });
-
-  test("opens a store that already exists", async () => {
-    const { db, device } = await oneDevice(0);
-    await (await device.openTab({ url: NEW, name: NEW })).sync();
+    await (await device.openTab({ url: NEW })).sync();
     await db.kinds.task.create(TASK);
     expect((await device.openTab({ url: NEW })).status().unsent).toBe(0);
+    expect(warn.mock.calls).toEqual([[expect.stringContaining(`name: "${FORMER}"`)]]);
+  });
+
+  test("opens for an application with other kinds, although a write is unsent", async () => {
+    const { db, device } = await oneDevice(0);
+    await db.sync();
+    await db.kinds.task.create(TASK);
+    const other = await device.openTab({ url: NEW, kinds: { salary: KINDS.salary } });
+    expect([other.status().unsent, db.status().unsent]).toEqual([0, 1]);
   });
 
   test.each([{ name: NEW }, { user: "bob" }])("has a separate store with %o", async (options) => {
