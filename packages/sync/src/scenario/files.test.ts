@@ -6,6 +6,8 @@ import { jpeg, photoWorld, storedFile } from "../testing/photo-world.js";
 
 const textOf = async (file: Promise<Blob | undefined>) => (await file)?.text();
 
+const WINDOWS = { task: { by: "due", keepMs: 86_400_000 } } as const;
+
 describe("an upload", () => {
   test("survives a reload, lets transactions pass, and is fetched on demand by another device", async () => {
     const { addDevice, comment, db, device, node, task } = await photoWorld();
@@ -92,6 +94,21 @@ describe("an upload", () => {
     await db.kinds.task.delete(task);
     await db.sync();
     expect([await onNode(), db.status().rejected.length]).toEqual(mayDelete ? [undefined, 0] : ["tea", 1]);
+    expect(world.rejections).toHaveLength(mayDelete ? 0 : 1);
+  });
+
+  test.for([
+    { area: "north", stored: "tea", reported: [] },
+    { area: "south", stored: undefined, reported: [{ code: "entry_not_found" }] },
+  ])("is sent or reported if its entry survives under a parent in $area", async ({ area, reported, stored }) => {
+    const due = new Date("2100-01-01");
+    const { comment, comments, db, id, node, onNode, task, world } = await photoWorld({ windows: WINDOWS }, { due });
+    await comment.putFile(id, "photo", jpeg("tea"));
+    await db.kinds.task.delete(task);
+    await comments.modify(id, { task: await node.db.kinds.task.create({ area, title: "Archive", due: new Date(0) }) });
+    await db.sync();
+    expect([await comment.get(id), await onNode(), world.rejections]).toMatchObject([undefined, stored, reported]);
+    expect(db.status()).toMatchObject({ rejected: [], unsent: 0 });
   });
 
   test("is listed as rejected if the deletion of its entry fails because the entry has left the device", async () => {

@@ -1,4 +1,4 @@
-import type { ClientOptions } from "@concordat/client";
+import type { ClientOptions, DateValue } from "@concordat/client";
 import { defineKinds, type KindReplica, type Uuid } from "@concordat/replica";
 import { onTestFinished } from "vitest";
 import { KINDS } from "./board-kinds.js";
@@ -6,6 +6,9 @@ import { Device, type Library, SyncWorld, type TestNode, type WorldOptions } fro
 
 /** The task board, with a photo in each comment. */
 export const kinds = defineKinds({ ...KINDS, comment: { ...KINDS.comment, photo: { type: "file", stored: "image" } } });
+
+/** A window needs a required date. */
+const datedKinds = defineKinds({ ...kinds, task: { ...kinds.task, due: { ...kinds.task.due, required: true } } });
 
 export const storedFile = (text: string, type = "image/jpeg", name = "tea.jpg") => ({
   name,
@@ -45,13 +48,13 @@ class Camera extends Device {
 }
 
 /** Starts a node with one task and one comment without a photo, and a synced client. */
-export const photoWorld = async (sync: WorldOptions["sync"] = {}) => {
-  const world = new SyncWorld({ replica: { kinds }, sync });
+export const photoWorld = async (sync: WorldOptions["sync"] = {}, dated?: { readonly due: DateValue }) => {
+  const world = new SyncWorld({ replica: { kinds: dated ? datedKinds : kinds }, sync });
   onTestFinished(() => world.close());
   const node = await world.addNode();
   const commentsOf = ({ db }: TestNode) => (db as KindReplica<typeof kinds>).kinds.comment;
   const comments = commentsOf(node);
-  const task = await node.db.kinds.task.create({ area: "north", title: "Depot" });
+  const task = await node.db.kinds.task.create({ area: "north", title: "Depot", ...dated });
   const id = await comments.create({ task });
   world.grant("ann", ["north"]);
   const addDevice = (): Camera => new Camera(world, "ann");
