@@ -24,8 +24,11 @@ export const Board = ({ db, account, onLogOut, onLogInAgain }) => {
   };
 
   // Only a person can know whether the database was replaced on purpose.
-  const switchDatabase = () =>
-    confirm("Replace the tasks on this device with those of the server's new database?") && report(db.switchDatabase());
+  const switchDatabase = async () => {
+    if (!confirm("Replace the tasks on this device with those of the server's new database?")) return;
+    const last = (await db.switchDatabase()).unverified.at(-1);
+    if (last) alert(`The new database may lack your changes up to ${last.madeAt.toLocaleString()}. Check your tasks.`);
+  };
 
   return (
     <>
@@ -38,7 +41,7 @@ export const Board = ({ db, account, onLogOut, onLogInAgain }) => {
             </button>
           ))}
         </nav>
-        <Indicator status={status} onLogInAgain={onLogInAgain} onSwitchDatabase={switchDatabase} />
+        <Indicator status={status} onLogInAgain={onLogInAgain} onSwitchDatabase={() => report(switchDatabase())} />
         <button type="button" onClick={() => report(onLogOut())}>
           Log out {account.user}
         </button>

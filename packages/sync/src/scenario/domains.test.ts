@@ -106,6 +106,25 @@ test("a switch lists a write that the former cluster may have applied", async ()
   expect((await db.kinds.task.get(STOCK))?.attributes.votes).toBe(13);
 });
 
+test.for([true, false])("a switch returns the confirmed writes that may be missing (synced: %s)", async (isSynced) => {
+  const { cluster, device, db } = await setUp();
+  const task = { area: "north", title: "Buy tea" };
+  const [exported, later] = [await db.kinds.task.create(task), await db.kinds.task.create(task)];
+  await db.sync();
+  device.node = await cluster(3);
+  await device.node.db.kinds.task.create(task, { uuid: exported });
+  await db.kinds.task.modify(STOCK, { votes: { increment: 10 } });
+  const { client } = JSON.parse(device.sent.at(-1) as string);
+  const fetch: Device["fetch"] = (url, init) =>
+    isSynced || String(init.body).includes(client) ? device.fetch(url, init) : Promise.reject(new TypeError("offline"));
+  const tab = await device.openTab({ fetch });
+  const { unverified } = await tab.switchDatabase();
+  expect(unverified.map(({ writes }) => writes.map(({ uuid }) => uuid))).toEqual(
+    [STOCK, STOCK, STOCK, ...(isSynced ? [] : [exported]), later].map((uuid) => [uuid]),
+  );
+  expect(tab.status().problem?.code).toBe(isSynced ? undefined : "offline");
+});
+
 test("a switch changes nothing if the server has the device's database, or cannot be reached", async () => {
   const { home, device, db, visit } = await setUp();
   device.node = undefined;
