@@ -21,6 +21,8 @@ const writeApart = async (here: Replica, write: (replica: Replica, isHere: boole
   await there.waitFor(here.token());
   connection.disconnect();
   await write(here, true);
+  // The partner's writes must win, but either write can win within one millisecond.
+  await expect.poll(() => Date.now(), { interval: 1 }).toBeGreaterThan(Date.now());
   await write(there, false);
   connect(here, there);
   await here.waitFor(there.token());
@@ -113,8 +115,11 @@ describe.runIf(hasChromium)("the outcome of an action in the web UI", () => {
     const alert = page.getByRole("row", { name: "Tea 10" }).getByRole("alert");
     expect(await alert.textContent()).toContain("Successor");
     expect(await alert.textContent()).not.toMatch(/-[0-9a-f]{12}/);
-    const { y = -1, height = 0 } = (await alert.boundingBox()) ?? {};
-    expect([y >= 0, y + height <= 900]).toEqual([true, true]);
+    const isInViewport = async () => {
+      const { y = -1, height = 0 } = (await alert.boundingBox()) ?? {};
+      return y >= 0 && y + height <= 900;
+    };
+    await expect.poll(isInViewport).toBe(true);
 
     await page.getByRole("button", { name: "Restore Tea 11" }).click();
     await page.getByText("Restored Tea 11").waitFor();
