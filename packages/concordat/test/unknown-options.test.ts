@@ -102,7 +102,7 @@ const SUBJECTS: Readonly<Record<string, Subject>> = {
       importUpload: [{}, new Uint8Array(), UNKNOWN],
     },
     // `useClient` passes its options to `openClient`.
-    withoutOptions: `useClient memoryStorage actingAs connect defineKinds isWriterOf parseUuid recoverDiscarded
+    withoutOptions: `useClient memoryStorage actingAs connect defineKinds isWriterOf parseUuid recoverDiscarded testClock
       isLoopbackName problemOfError problemResponse setActor createToken tokenSha256 createMonitoring adoptSuccessor
       announceSuccessor certificateValidity loadIdentity readCertificate sameCertificate saveIdentity verifySuccessor
       decodeEntry decodeValue encodeEntry encodeValue exchangeHello readStream rejectedWrites indexedDbStorage

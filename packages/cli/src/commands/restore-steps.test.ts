@@ -19,19 +19,19 @@ const EVERYTHING = {
 it.for<[string, Partial<RestoredNode>, string[]]>([
   ["a node without partners and devices", {}, []],
   ["a node with discarded changes", { importArguments: IMPORT }, ["import"]],
-  ["a node with partners", { hasPartners: true }, ["status", "stock", "doctor"]],
+  ["a node with partners", { hasPartners: true }, ["status", "waiting", "stock", "doctor"]],
   ["an application", { servesDevices: "unknown" }, ["device", "retry", "conflict", "stock", "doctor"]],
   [
     "a node with everything",
     EVERYTHING,
-    ["bridge", "status", "device", "import", "retry", "conflict", "stock", "doctor"],
+    ["bridge", "status", "waiting", "device", "import", "retry", "conflict", "stock", "doctor"],
   ],
   ["a rollback", { ...EVERYTHING, isRollback: true }, ["bridge"]],
 ])("lists only the steps that apply to %s, in the checklist's order", ([, facts, subjects]) => {
   const [, ...steps] = restoreSteps({ ...ALONE, ...facts });
-  expect(steps.map((step) => /retry|conflict|bridge|status|device|import|stock|doctor/.exec(step)?.[0])).toEqual(
-    subjects,
-  );
+  expect(
+    steps.map((step) => /waiting|retry|conflict|bridge|status|device|import|stock|doctor/.exec(step)?.[0]),
+  ).toEqual(subjects);
 });
 
 it("tells the users to keep their rejected items only if a partner can return the missing data", () => {

@@ -30,7 +30,11 @@ const TAKE_OVER =
 
 const recoverySteps = ({ hasPartners, importArguments, servesDevices }: RestoredNode): string[] => {
   const steps: string[] = [];
-  if (hasPartners) steps.push("Wait until `concordat status` shows that the reachable partners are in sync.");
+  if (hasPartners)
+    steps.push(
+      "Wait until `concordat status` shows that the reachable partners are in sync.",
+      "If this node is a hub, decide on the waiting writes in `concordat conflicts list`. They are usually its own lost changes, which you should accept.",
+    );
   if (servesDevices !== "no")
     steps.push(
       `${servesDevices === "yes" ? "Let" : "If devices sync with this node, let"} every user of every device sign in and sync. The devices resend their recent writes.`,

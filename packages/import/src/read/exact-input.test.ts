@@ -127,6 +127,18 @@ test("a declaration beats a guess", async () => {
   expect(await values("id", "name", "amount")).toEqual(['1 "1984" 30.99', "2  0.5", "3  7", "4 -- -2"]);
 });
 
+test("the error for a required string that reads NULL names that marker and its remedy", async () => {
+  const { load, values } = await openImporting(
+    defineKinds({ book: { name: { type: "string", required: true }, pages: { type: "integer" } } }),
+  );
+  const file = "name,pages\nEmma,474\nNULL,96\n";
+  await expect(load(file, { kind: "book" })).rejects.toMatchObject({
+    remedy: expect.stringMatching(/NULL.*--null ""/s),
+  });
+  await load(file, { kind: "book", null: [""] });
+  expect(await values("name")).toEqual(["Emma", "NULL"]);
+});
+
 test("a declared number accepts a plus sign before a price", async () => {
   const { load, values } = await openImporting(kinds);
   await load("id;amount\n1;+30,99 €\n2;-2,50 €\n3;€ +4,25\n", ITEMS);

@@ -21,5 +21,5 @@ export const copyReason = (
   if (!isSameRights(site.rights, hello.site)) return "the areas of this site have changed";
   if (outcome.lags.length > 0)
     return `${origin} has purged deletions that this site has missed, or has withdrawn changes after a rollback`;
-  return `the database of ${origin} or of this site was restored, replaced or rolled back`;
+  return `${origin} no longer has this site's position in its change feed, as happens after an outage longer than changelog_max_age, or after a database was replaced`;
 };
