@@ -8,7 +8,7 @@ import { isValueType } from "../api/value-type.js";
 import { elementsOf } from "../constraint/indexed-values.js";
 import { actualValue } from "../view/kind-view.js";
 import { kindOf } from "./order-position.js";
-import type { PredicateTest } from "./parsed-where.js";
+import type { PredicateTest } from "./predicate-test.js";
 
 /**
  * Returns the test that accompanies `ne` with an operand that the attribute's validator rejects. Such an operand is
