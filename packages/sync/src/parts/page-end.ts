@@ -1,11 +1,9 @@
 import type { Uuid } from "@concordat/replica";
+import { firstIndex } from "@concordat/replica/portable/internal";
 import type { Item, PartContent } from "./part.js";
 
 /** Sorts after every UUID. */
 export const NO_END = "g";
-
-/** A client stores its entries in this many rows, by the first two digits of their UUIDs. */
-const CLIENT_ROWS = 256;
 
 /** A part of which the client has only the entries up to `cursor`. */
 export interface Download {
@@ -14,22 +12,30 @@ export interface Download {
 }
 
 /**
- * Returns the UUID prefix before which a page ends in all of these parts. Every part spans all of the client's rows, so
- * sending one part after another would make the client rewrite its whole store for each page.
+ * Returns the UUID before which a page ends in all of these parts. A client stores the entries of all areas in the
+ * order of their UUIDs, so sending one part after another would make it rewrite its whole store for each page.
  */
 export const findPageEnd = (downloads: readonly Download[], pageBytes: number): string => {
   if (downloads.reduce((sum, { part }) => sum + part.length, 0) <= pageBytes) return NO_END;
-  const queues = downloads.map(({ cursor, part }) => ({ part, due: part.uuidsAfter(cursor), next: 0 }));
-  let bytes = 0;
-  for (let row = 0; row < CLIENT_ROWS; row += 1) {
-    const [end, isFirstRow] = [prefixOf(row + 1), bytes === 0];
-    for (const queue of queues)
-      for (; bytes <= pageBytes && (queue.due[queue.next] ?? end) < end; queue.next += 1)
-        bytes += (queue.part.itemOf(queue.due[queue.next] as Uuid) as Item).length;
-    // A row that is larger than a page takes several pages.
-    if (bytes > pageBytes) return isFirstRow ? end : prefixOf(row);
+  const headOf = ({ due, next }: Queue): string => due[next] ?? NO_END;
+  // The queue with the least UUID is always the last one.
+  const queues = downloads
+    .map(({ cursor, part }): Queue => ({ part, due: part.uuidsAfter(cursor), next: 0 }))
+    .sort((one, other) => (headOf(one) < headOf(other) ? 1 : -1));
+  for (let [bytes, queue] = [0, queues.pop()]; queue && headOf(queue) !== NO_END; queue = queues.pop()) {
+    const [uuid, isFirst] = [headOf(queue) as Uuid, bytes === 0];
+    bytes += (queue.part.itemOf(uuid) as Item).length;
+    if (bytes > pageBytes && !isFirst) return uuid;
+    queue.next += 1;
+    const head = headOf(queue);
+    const place = firstIndex(queues, (other) => headOf(other) > head);
+    queues.splice(place, 0, queue);
   }
   return NO_END;
 };
 
-const prefixOf = (row: number): string => (row < CLIENT_ROWS ? row.toString(16).padStart(2, "0") : NO_END);
+interface Queue {
+  readonly part: PartContent;
+  readonly due: readonly Uuid[];
+  next: number;
+}
