@@ -11,9 +11,9 @@ const faults = [
   {
     name: "a callback sees what arrives while it waits",
     seed: 2,
-    file: `${CLIENT}/local/snapshot.ts`,
-    find: "if (this.#entries === this.live) this.#entries = undefined;",
-    replace: "",
+    file: `${CLIENT}/write/local-writer.ts`,
+    find: "const draft = this.#newDraft(view.entries, view);",
+    replace: "const draft = this.#newDraft(this.context.visible, view);",
   },
   {
     name: "an amendment is spread over several transactions",
