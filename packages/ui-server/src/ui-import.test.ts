@@ -74,6 +74,7 @@ it("reports a row that the schema rejects, together with the columns", async () 
 
 it("importing an unedited export reverts the entries only if the replace option is set", async () => {
   const { replica, source, upload, prices } = await open();
+  await replica.setHistory({ enabled: true });
   const uuid = await replica.create({ name: "tea", price: 1 });
   const exported = await (await source.data(new Request("http://localhost/v1/export"))).text();
   await replica.modify(uuid, { price: 2 });

@@ -23,7 +23,7 @@ export const daemonTarget = (daemon: DaemonClient): ImportTarget => {
 /** Reports an import that wrote nothing. */
 export const postUnchanged = async (
   post: SendOptions["post"],
-  { file, kind }: Pick<ImportSummary, "file" | "kind">,
+  { file, kind, print }: Pick<ImportSummary, "file" | "kind" | "print">,
 ): Promise<void> => {
-  await post(`unchanged?${new URLSearchParams({ file, ...(kind && { kind }) })}`, undefined);
+  await post(`unchanged?${new URLSearchParams({ file, ...(kind && { kind }), ...(print && { print }) })}`, undefined);
 };

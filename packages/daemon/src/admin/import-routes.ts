@@ -51,7 +51,8 @@ export const importRoutes = (replica: Replica, ready?: Promise<void>): Hono => {
   app.post("/imports/rows", async (c) => c.json(await write(c)));
   app.post("/imports/texts", async (c) => c.json(await textsAmong(replica, await c.req.json(), c.req.query("kind"))));
   app.post("/imports/unchanged", async (c) => {
-    await noteUnchangedImport(replica, { file: c.req.query("file") ?? "-", kind: c.req.query("kind") });
+    const { file = "-", kind, print } = c.req.query();
+    await noteUnchangedImport(replica, { file, kind, print });
     return c.json({});
   });
   app.post("/imports/:id/end", async (c) => {

@@ -205,6 +205,37 @@ test("an edited NDJSON export counts once, and can be corrected on the other nod
   expect(await read()).toMatchObject({ price: 1, stock: 3 });
 });
 
+test.for([true, false])("an NDJSON edit of a value that has changed since stops (history: %s)", async (history) => {
+  const { meet, nodes, one, path, read, uuid } = await openPair(history);
+  const edited = (await nodes[0].exported("NDJSON")).replace('"price":1', '"price":5');
+  await one.modify(uuid, { price: 3, stock: { increment: -1 } });
+  await meet();
+  const price = "Line 1: price has 5 in the file, but 3 in the database.";
+  // Only the history shows that the stock is unedited.
+  const details = history ? [price] : [price, "Line 1: stock has 2 in the file, but 1 in the database."];
+  for (const { load } of nodes) await expect(load(edited, {}, path)).rejects.toMatchObject({ details });
+  await nodes[0].load(edited, history ? { applyEdits: true } : { keepChanges: true }, path);
+  await meet();
+  await nodes[1].load(edited.replace('"price":5', '"note":"new","price":5'), {}, path);
+  await meet();
+  expect(await read()).toMatchObject({ note: "new", price: history ? 5 : 3, stock: 1 });
+});
+
+test.for(["CSV", "NDJSON"] as const)("a repeat of a %s export that wrote nothing does not stop", async (format) => {
+  const { nodes, one, read, uuid } = await openPair();
+  const { exported, load } = nodes[0];
+  const text = await exported(format);
+  const edited = text.replace(",1,2,", ",5,2,").replace('"price":1', '"price":5');
+  await load(text, {}, "original");
+  await load(edited, {}, "copy");
+  await load(text, {}, "original");
+  expect(await read()).toMatchObject({ price: 5 });
+  // Once the file itself has been edited, the exported value is a correction.
+  await load(edited.replace(",5,2,", ",6,2,").replace('"price":5', '"price":6'), { applyEdits: true }, "original");
+  await one.modify(uuid, { price: 7 });
+  await expect(load(text, {}, "original")).rejects.toThrow("cannot tell which value is meant");
+});
+
 test.for([{ price: 3 }, { stock: { increment: -1 } }])(
   "an NDJSON export does not revert an older change that arrives late: %j",
   async (change) => {
@@ -236,7 +267,7 @@ test.for([true, false])("an undone sheet can be imported again on the other node
 });
 
 test.for(["CSV", "NDJSON"] as const)("an unedited %s export keeps later changes and deletions", async (format) => {
-  const { nodes, one, read, uuid } = await openPair();
+  const { nodes, one, read, uuid } = await openPair(format === "NDJSON");
   const deleted = await one.create({ kind: "product", price: 9 });
   const text = await nodes[0].exported(format);
   await one.modify(uuid, { price: 3, stock: { increment: -1 } });

@@ -104,6 +104,18 @@ test.for([
   }
 });
 
+test("a deleted entry that cannot return to another area stops the import before its first write", async () => {
+  const { content, load, replica } = await openImporting({ order: { area: { type: "string", fixed: true } } });
+  const uuid = await replica.create({ kind: "order", area: "north" });
+  await replica.delete(uuid);
+  const lines = Array.from({ length: 502 }, (_, at) => ({
+    uuid: at === 501 ? uuid : `00000000-0000-4000-8000-${String(at).padStart(12, "0")}`,
+    attributes: { kind: "order", area: "south" },
+  }));
+  await expect(load(lines.map((line) => JSON.stringify(line)).join("\n"), {})).rejects.toThrow("fixed area");
+  expect(await content()).toHaveLength(0);
+});
+
 test("a file of ordinary new rows is written without a trial", async () => {
   const { load, replica } = await openImporting(kinds);
   const transact = vi.spyOn(replica, "transact");

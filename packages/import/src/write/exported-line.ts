@@ -1,3 +1,5 @@
+import { attributesToJson, type JsonObject } from "@concordat/json";
+import type { Replica } from "@concordat/replica";
 import type { Verdict } from "./cell-verdict.js";
 import { type Cell, cellHashOf, nameOfCell } from "./cells.js";
 import type { ImportedLine } from "./entry-life.js";
@@ -8,6 +10,31 @@ import { keyOf } from "./sheet-edits.js";
 
 /** Returns the `source` of the receipts for an exported line. */
 export const sourceOfLine = (since: number): string => shortHashOf(`line ${since}`);
+
+export const nameOfLine = ({ uuid, since }: ImportRow): string => `${uuid} ${since}`;
+
+/**
+ * Reads from the history the values with which lines were exported, by `nameOfLine`. An entry that was copied from an
+ * export has those values at its creation. The result omits a line whose entry is unchanged, or has no complete history.
+ */
+export const readExportedValues = async (
+  replica: Replica,
+  rows: readonly ImportRow[],
+): Promise<ReadonlyMap<string, JsonObject>> => {
+  const values = new Map<string, JsonObject>();
+  const lines = rows.filter(({ since }) => since !== undefined);
+  if (lines.length === 0 || replica.status().history === undefined) return values;
+  const entries = await replica.getMany(lines.map(({ uuid }) => uuid));
+  for (const [at, line] of lines.entries()) {
+    const [entry, since = 0] = [entries[at], line.since];
+    if (entry === undefined || entry.modifiedAt.ts <= since) continue;
+    const past = await replica.get(line.uuid, { at: { ts: Math.max(since, entry.createdAt.ts) } });
+    // An entry of a kind that the history excludes has no past attributes.
+    if (past?.isComplete && Object.keys(past.attributes).length > 0)
+      values.set(nameOfLine(line), attributesToJson(past.attributes));
+  }
+  return values;
+};
 
 /** Returns the receipt for the edits of an exported line, and for the cells that the user has newly declined. */
 export const lineReceiptOf = (

@@ -1,9 +1,11 @@
-import type { Replica } from "@concordat/replica";
-import { withNotes } from "./import-notes.js";
+import { notesIn, type Replica } from "@concordat/replica";
+import { type ImportNotes, withNotes } from "./import-notes.js";
+import type { ImportRequest } from "./import-request.js";
 import { listImports } from "./import-runs.js";
 import type { ImportSummary } from "./run-notes.js";
 
-export type ImportedFile = Pick<ImportSummary, "file" | "kind">;
+/** A file whose import wrote nothing. Only an export has a `print`. */
+export type ImportedFile = Pick<ImportSummary, "file" | "kind" | "print">;
 
 /**
  * Returns the files of the later imports that are still in force, and that may have the same rows as the import `id`.
@@ -33,7 +35,13 @@ const UNCHANGED_FILES_MAX = 100;
  * Records an import that wrote nothing, in the summary of the newest import that is in force. With a record of its own,
  * it would count as the last import, and `--undo` would do nothing.
  */
-export const noteUnchangedImport = async (replica: Replica, { file, kind }: ImportedFile): Promise<void> => {
+export const noteUnchangedImport = async (replica: Replica, { file, kind, print }: ImportedFile): Promise<void> => {
+  if (print !== undefined)
+    await withNotes(replica, async (notes) => {
+      const others = (await readUnchangedExports(notes)).filter((one) => one.file !== file);
+      const all = [...others, { file, print, importedAt: notes.now }].slice(-UNCHANGED_FILES_MAX);
+      notesIn(notes.transaction).write(UNCHANGED_EXPORTS, JSON.stringify(all));
+    });
   const id = (await listImports(replica)).find(({ undoneAt }) => undoneAt === undefined)?.id;
   if (id === undefined) return;
   await withNotes(replica, (notes) => {
@@ -42,4 +50,31 @@ export const noteUnchangedImport = async (replica: Replica, { file, kind }: Impo
     const others = newest.unchanged?.filter((one) => one.file !== file || one.kind !== kind) ?? [];
     notes.noteRun({ id, unchanged: [...others, { file, kind }].slice(-UNCHANGED_FILES_MAX) });
   });
+};
+
+/** The name of the note that lists the exports whose last import wrote no value, and so may have left no receipts. */
+const UNCHANGED_EXPORTS = "unchanged exports";
+
+const readUnchangedExports = async ({
+  transaction,
+}: ImportNotes): Promise<readonly { file: string; print: string; importedAt: string }[]> =>
+  JSON.parse((await notesIn(transaction).read([UNCHANGED_EXPORTS]))[0] ?? "[]");
+
+/**
+ * Adds the fingerprint of a sheet's last import to `prints`, if that import wrote nothing. An upload is no sheet, because
+ * an upload with the same name and rows may undo the edits of another upload.
+ */
+export const addUnchangedPrint = async (
+  replica: Replica,
+  { file, sheet }: ImportRequest,
+  prints: Record<string, boolean>,
+): Promise<void> => {
+  if (sheet === undefined) return;
+  const add = async (notes: ImportNotes): Promise<void> => {
+    const last = (await readUnchangedExports(notes)).find((one) => one.file === file);
+    const hasWrittenSince = (time: string): boolean =>
+      [...notes.runs.values()].some((one) => one.file === file && (one.wroteAt ?? one.startedAt) >= time);
+    if (last && !hasWrittenSince(last.importedAt)) prints[last.print] ??= false;
+  };
+  await withNotes(replica, add, true);
 };

@@ -29,6 +29,10 @@ export class PlainRows {
     this.#hasDoubt = depthMax < 2 * DEPTH_MAX || entryBytesMax < 64 * SIZE_MAX;
   }
 
+  requireTrial(): void {
+    this.#hasDoubt = true;
+  }
+
   /** Checks a compared batch. Returns the number of batches so far, or `undefined` if the file needs a trial. */
   async observe(
     rules: EntryRules,
