@@ -19,14 +19,14 @@ export const NEXT_SITE_SCHEMA: Schema = {
 /**
  * Returns two versions of an application's kinds. A node switches to the other version at each start.
  *
- * An `item` may have a parent, and moves between areas unless they are fixed. A `stock` entry stays in its area, and is
- * written by its key.
+ * An `item` may have a parent, and moves between areas unless they are fixed. A `stock` entry is written by its key,
+ * and only the check of reused keys moves one.
  */
 export const siteKinds = ({ belongs, cascades, fixesAreas }: SiteFeatures): readonly Kinds[] => {
   const child = { reference: "item", belongs: cascades ? "cascade" : true } as const;
   const plain = { reference: "item" } as const;
   const area = { area: { fixed: fixesAreas === true } };
-  const stock = { area: {}, sku: { uniqueWith: ["area"] }, label: {} };
+  const stock = { area: { fixed: false }, sku: { uniqueWith: ["area"] }, label: {} };
   return [
     { item: { ...area, parent: belongs === "all-versions" ? child : plain }, stock },
     {
