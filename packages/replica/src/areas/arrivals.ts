@@ -50,6 +50,13 @@ export const findRemovalsBefore = (
   return ({ server, ts }) => arrivals.every(([, rows]) => rows.some(([one, newest]) => one === server && ts <= newest));
 };
 
+/** Returns whether an entry was created without an area, and has been in no area but its current one. */
+export const isInFirstArea = (entry: EntryState, attribute: string): boolean => {
+  const { area: current } = placementOf(entry, attribute);
+  const arrivals = arrivalsOf(entry);
+  return arrivals.length > 0 && arrivals.every(([area]) => area === current);
+};
+
 /** Reads all concurrent versions of the note. A site can write the note, so malformed rows are ignored. */
 const arrivalsOf = ({ attributes }: EntryState): Arrival[] => {
   const note = attributes.get(ORIGIN)?.named?.get(ARRIVALS);

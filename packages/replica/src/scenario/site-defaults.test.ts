@@ -40,6 +40,13 @@ describe("moves in a cluster with sites", () => {
     await expect(replaced).rejects.toMatchObject(UNMOVABLE);
   });
 
+  test("the mark of an exported entry allows no move", async () => {
+    const { hq } = await openShops({ kinds });
+    const order = await hq.replica.create({ kind: "order", area: "north" });
+    const replaced = hq.replica.transact((tx) => tx.put(order, { kind: "order", area: "all" }, { exported: true }));
+    await expect(replaced).rejects.toMatchObject(UNMOVABLE);
+  });
+
   test("a first area, a repeated area and an omitted area are no moves", async () => {
     const { hq } = await openShops({ kinds });
     const order = await hq.replica.create({ kind: "order" });
@@ -113,6 +120,17 @@ describe("a site without `gives`", () => {
     await hq.replica.resolveConflict(conflicts[0]?.id as string, { action: "keep-loser" });
     expect(await valuesAt(hq, job)).toMatchObject({ area: "all" });
   });
+});
+
+test("a modified site cannot change an entry that has received its first area elsewhere", async () => {
+  const { hq, delta, now, pass, read, send, sync } = await openFaultySite();
+  const salary = await hq.replica.create({ note: "honest" });
+  await hq.replica.modify(salary, { area: "all" });
+  pass(1_000);
+  await send(hq, [await delta({ note: valueAt(now(), "forged") }, salary)]);
+  await sync();
+  expect(await read("note", salary)).toEqual(["honest", "honest", "honest"]);
+  expect((await hq.replica.conflicts()).conflicts).toMatchObject([{ kind: "waiting" }]);
 });
 
 test("a site with several writable areas does not guess the area of a new entry", async () => {

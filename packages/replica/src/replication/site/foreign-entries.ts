@@ -23,9 +23,9 @@ export class ForeignEntries {
   /**
    * Returns whether the site's change from `held` to `after` would affect a foreign entry through another creation.
    *
-   * @param mayUpdate whether the site may update a creation with this placement directly.
+   * @param mayUpdate whether the site may update a creation directly.
    */
-  areAffected(held: EntryState | undefined, after: EntryState, mayUpdate: (placement: Placement) => boolean): boolean {
+  areAffected(held: EntryState | undefined, after: EntryState, mayUpdate: (creation: EntryState) => boolean): boolean {
     const foreign = this.#foreignTo(after);
     if (foreign.length === 0) return false;
     if (held === undefined && after.kind === "tombstone" && twinsAmong([after, ...foreign]).includes(after))
@@ -36,8 +36,7 @@ export class ForeignEntries {
       const strangers = neighbours.filter((other) => !this.#wereMovedTogether(after, other));
       return strangers.length > 0 && !this.#isMereRepeat(after, neighbours);
     }
-    const isProtected = (other: EntryState): boolean =>
-      !mayUpdate(this.#placementOf(other)) || this.#hasJoinedOutside(held, other);
+    const isProtected = (other: EntryState): boolean => !mayUpdate(other) || this.#hasJoinedOutside(held, other);
     return neighbours.some(isProtected) && !this.#isMereRepeat(after, neighbours);
   }
 
