@@ -65,7 +65,7 @@ export const SUITE_RULES = [
       "packages/storage-lmdb/src/{capacity,crash,directory-lock,free-list,shared-lmdb}",
       // These files take several seconds each.
       "packages/cluster/src/links/dial-partner",
-      "packages/cluster/src/serve/{outbound-only,serve-replica}",
+      "packages/cluster/src/serve/{outbound-only,quiet-cluster,serve-replica}",
       "packages/http-api/src/routes/{entries-routes,query-results}",
       "packages/membership/src/service/{member-capacity,ring,site-rounds,sites,stress}",
       "packages/membership/src/topology",

@@ -1,6 +1,7 @@
 import type { Uuid } from "@concordat/crdt";
 import { faultyStorage, memoryStorage } from "@concordat/storage";
 import { afterEach, beforeEach, expect, test } from "vitest";
+import { SILENT_LOG } from "../api/ports.js";
 import type { DiscardedEntry } from "../index.js";
 import { Gate } from "../testing/gate.js";
 import { becomes, eventually, linkState } from "../testing/links.js";
@@ -56,6 +57,21 @@ test("the secondary copies the primary's data, and the nodes synchronize without
   const [uuid] = await createEntries(secondary, 1, "b's");
   await eventually(async () => expect(uuid && (await primary.replica.get(uuid))).toBeDefined());
   await expectConverged([primary, secondary]);
+});
+
+test.for([
+  ["is about to copy it", true, 0, []],
+  ["has no automatic refresh", false, 0, ["domain_mismatch"]],
+  ["has entries of its own", true, 1, ["domain_mismatch"]],
+] as const)("the primary's warnings about a secondary that %s", async ([, automaticRefresh, entries, expected]) => {
+  const warnings: string[] = [];
+  await restart(primary, { log: { ...SILENT_LOG, warn: (event) => warnings.push(event) } });
+  await createEntries(secondary, entries);
+  // The secondary never connects, so the primary meets it before its first copy.
+  follow(secondary, primary, automaticRefresh, () => new Promise(() => undefined));
+  follow(primary, secondary, false);
+  await becomes(primary, secondary, "domain-mismatch");
+  expect(warnings).toEqual(expected);
 });
 
 test("a node's existing entries are passed to `onDiscard` in full before its first automatic refresh", async () => {

@@ -27,10 +27,12 @@ it("prints each warning and error once, with its cause or remedy, and nothing be
     log.info("refresh_done", "Copied the entries.");
     log.warn("refresh_refused", `Attempt ${attempt} failed.`, { remedy: "Pass onDiscard." });
     log.error("backup_failed", `Backup ${attempt} failed.`, { err: new Error("The disk is full.") });
+    log.error("http_request_failed", `Request ${attempt} failed.`, { error: new Error("The database is locked.") });
   }
   expect(warnings).toEqual([
     ["Attempt 1 failed.", { type: "ConcordatWarning", code: "refresh_refused", detail: "Pass onDiscard." }],
     ["Backup 1 failed.", { type: "ConcordatWarning", code: "backup_failed", detail: "The disk is full." }],
+    ["Request 1 failed.", { type: "ConcordatWarning", code: "http_request_failed", detail: "The database is locked." }],
   ]);
 });
 

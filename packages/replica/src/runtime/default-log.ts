@@ -7,7 +7,7 @@ export const createDefaultLog = (): Log => {
   const printed = new Set<string>();
   const print: Log["warn"] = (event, message, fields = {}) => {
     if (isAboutOfflinePartner(event, fields)) return;
-    const { code, err, kind, origin, remedy, state } = fields;
+    const { code, error, err = error, kind, origin, remedy, state } = fields;
     // The message cannot identify a problem, because it may contain a time or a count.
     const problem = [event, origin, kind, state, code].join(" ");
     if (printed.has(problem)) return;
