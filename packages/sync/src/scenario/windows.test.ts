@@ -1,13 +1,13 @@
 // Tests the option `windows`, which limits clients to the recent entries of a kind.
 
 import { memoryClientStorage, openClient } from "@concordat/client";
-import { openReplica, systemClock, type Uuid } from "@concordat/replica";
+import { domainRules, type KindReplica, type Kinds, openReplica, systemClock, type Uuid } from "@concordat/replica";
 import { memoryStorage } from "@concordat/storage";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { createSync } from "../index.js";
 import { withCountedReads } from "../testing/counted-reads.js";
 import { CLIENT_VERSIONS, loadClient } from "../testing/released-library.js";
-import { KEEP_MS, SHOP_KINDS, shopWorld, WINDOWS } from "../testing/shop-world.js";
+import { KEEP_MS, SHOP_KINDS, type Shop, shopWorld, WINDOWS } from "../testing/shop-world.js";
 import { DAY_MS } from "../testing/sync-world.js";
 
 const openShop = async (...given: Parameters<typeof shopWorld>) => {
@@ -165,6 +165,43 @@ test.for([
   await place(30);
   await expect(openTablet()).rejects.toMatchObject({ code: "server_error" });
   expect(world.logged.map(String)).toEqual([expect.stringMatching(error)]);
+});
+
+test("a window that precedes its schema rejects no write, and the sync resumes once the schema fits", async () => {
+  const db = await openReplica({ storage: memoryStorage(), rules: "domain" });
+  onTestFinished(() => db.close());
+  const unordered = { ...SHOP_KINDS.order, placedAt: { type: "date", required: true } } as const;
+  const apply = (kinds: Kinds) =>
+    domainRules(db).applyKinds(kinds, { check: () => {}, isDryRun: false, prunes: false });
+  await apply({ ...SHOP_KINDS, order: unordered });
+  const errors = new Set<string>();
+  const route = createSync(db as KindReplica<Shop>, {
+    rightsOf: () => ({ user: "ann", reads: ["north"], writes: ["north"], kinds: ["order", "line", "note"] }),
+    windows: WINDOWS,
+    onError: (error) => errors.add(String(error)),
+  });
+  const tablet = await openClient({
+    url: "http://localhost/sync",
+    user: "ann",
+    kinds: SHOP_KINDS,
+    storage: memoryClientStorage(),
+    autoSync: false,
+    fetch: (url, init) => route(new Request(url, init)),
+  });
+  onTestFinished(() => tablet.close());
+  const order = await tablet.kinds.order.create({ area: "north", placedAt: new Date() });
+  const line = await tablet.kinds.line.create({ order });
+  // The route gives up on a write whose check has failed five times, which must not apply here.
+  for (let attempt = 0; attempt < 7; attempt += 1) {
+    await tablet.kinds.line.modify(line, { quantity: { increment: 1 } });
+    await expect(tablet.sync()).rejects.toMatchObject({ code: "server_error" });
+  }
+  expect([...errors]).toEqual([expect.stringMatching(/"order" does not fit.*"placedAt".*ordered: true/)]);
+
+  await apply(SHOP_KINDS);
+  await tablet.sync();
+  expect(tablet.status()).toMatchObject({ unsent: 0, rejected: [] });
+  expect((await db.get(line))?.attributes.quantity).toBe(7);
 });
 
 test.for(
