@@ -1,11 +1,14 @@
 import type { Value } from "@concordat/crdt";
 import {
+  asWithholding,
+  elementKey,
   isPlainEntry,
   type LiveEntry,
   mergeAttributes,
   mergeRegisters,
   REMOVED,
   type ServerUuid,
+  TRACES,
   type Uuid,
   withoutMarks,
   writtenRegister,
@@ -100,6 +103,26 @@ test("an entry with a removal stamp stays on the fast path, even after concurren
       const slow = entryView(readEntry(record, SERVERS) as LiveEntry, NO_MERGES);
       expect(plainEntryView(NO_MERGES, SERVERS, record)).toStrictEqual(isFast ? slow : undefined);
     }),
+  );
+});
+
+test("the marker that the purge leaves in a set changes nothing on the fast path", () => {
+  const servers = [...SERVERS, asWithholding(SERVERS[0] as ServerUuid)];
+  const state = fc.record({
+    changeId: fc.record({ ts: fc.constantFrom(10, 2 ** 41, 2 ** 42), server: fc.constantFrom(...servers) }),
+    present: fc.boolean(),
+  });
+  const values = fc.constantFrom<Value>(TRACES, "a", `${TRACES.slice(0, -1)}t`, 1);
+  const element = values.map((one) => elementKey(encodeValue(one)));
+  fc.assert(
+    fc.property(fc.array(fc.tuple(element, state), { minLength: 1, maxLength: 4 }), (elements) => {
+      const attributes = new Map([["tags", { set: { elements: new Map(elements) } }]]);
+      const live: LiveEntry = { kind: "live", uuid: UUID, createdAt: CREATED, conflictOf: undefined, attributes };
+      const record = encodeEntry(live, (server) => servers.indexOf(server));
+      const slow = entryView(readEntry(record, servers) as LiveEntry, NO_MERGES);
+      expect(plainEntryView(NO_MERGES, servers, record)).toStrictEqual(slow);
+    }),
+    { numRuns: 500 },
   );
 });
 
