@@ -2,6 +2,7 @@ import {
   type AttributeState,
   type ChangeId,
   compareChangeIds,
+  elementKey,
   LOSERS,
   NO_CONTEXT,
   parseUuid,
@@ -10,6 +11,7 @@ import {
   type ServerUuid,
   sameValue,
   type Value,
+  type ValueBytes,
   type Version,
   valuesIn,
   versionsOf,
@@ -61,6 +63,15 @@ export const dropKeptLosers = (state: AttributeState, changeId: ChangeId, keys?:
   return left.length === rows.length ? state : withNote(state, left, changeId);
 };
 
+/** Removes the kept losers of a register that have the value `bytes`. */
+export const dropKeptValue = (state: AttributeState, bytes: ValueBytes, changeId: ChangeId): AttributeState => {
+  const rows = keptLosersOf(state);
+  const left = rows.filter(
+    ([, , key, value]) => key !== false || value === undefined || !sameValue(encodeValue(value), bytes),
+  );
+  return left.length === rows.length ? state : withNote(state, left, changeId);
+};
+
 const withNote = (state: AttributeState, rows: readonly KeptLoser[], changeId: ChangeId): AttributeState => {
   const value = rows.length === 0 ? undefined : encodeValue(rows as unknown as Value);
   const note = writtenRegister(state.named?.get(LOSERS), changeId, value);
@@ -71,25 +82,38 @@ const withNote = (state: AttributeState, rows: readonly KeptLoser[], changeId: C
 export const withKeptLosers = (state: AttributeState): AttributeState => {
   const note = state.named?.get(LOSERS);
   if (note === undefined) return state;
+  const byKey = new Map<string | false, Version[]>();
+  for (const [ts, server, key, value] of keptLosersOf(state)) {
+    const changeId = { ts, server: server as ServerUuid };
+    const losers = byKey.get(key) ?? [];
+    losers.push({ changeId, context: NO_CONTEXT, value: value === undefined ? value : encodeValue(value) });
+    byKey.set(key, losers);
+  }
   let { register } = state;
   let keys: Map<string, RegisterState> | undefined;
   // If the winner is the removal of a key, the purge may have dropped it.
   const removal = writtenRegister(undefined, note.changeId, undefined);
-  for (const [ts, server, key, value] of keptLosersOf(state)) {
-    const changeId = { ts, server: server as ServerUuid };
-    const loser = { changeId, context: NO_CONTEXT, value: value === undefined ? value : encodeValue(value) };
-    if (key === false) register &&= withSibling(register, loser);
+  for (const [key, losers] of byKey) {
+    if (key === false) register &&= withSiblings(register, losers);
     else if (state.map) {
       keys ??= new Map(state.map.keys);
-      keys.set(key, withSibling(keys.get(key) ?? removal, loser));
+      keys.set(key, withSiblings(keys.get(key) ?? removal, losers));
     }
   }
   return { ...state, register, map: keys ? { keys } : state.map };
 };
 
-const withSibling = (register: RegisterState, loser: Version): RegisterState => {
-  const isOlder = compareChangeIds(loser.changeId, register.changeId) < 0;
-  if (!isOlder || versionsOf(register).some(({ value }) => sameValue(value, loser.value))) return register;
-  const siblings = [...register.siblings, loser].sort((one, other) => compareChangeIds(other.changeId, one.changeId));
-  return registerOf([register, ...siblings]);
+/** Adds the older `losers` whose values the register lacks. A partner chooses their number, so this sorts only once. */
+const withSiblings = (register: RegisterState, losers: readonly Version[]): RegisterState => {
+  const keyOf = ({ value }: Version): string | undefined => value && elementKey(value);
+  const known = new Set(versionsOf(register).map(keyOf));
+  const siblings = [...register.siblings];
+  for (const loser of losers) {
+    const key = keyOf(loser);
+    if (compareChangeIds(loser.changeId, register.changeId) >= 0 || known.has(key)) continue;
+    known.add(key);
+    siblings.push(loser);
+  }
+  if (siblings.length === register.siblings.length) return register;
+  return registerOf([register, ...siblings.sort((one, other) => compareChangeIds(other.changeId, one.changeId))]);
 };

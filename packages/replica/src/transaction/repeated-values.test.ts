@@ -160,6 +160,22 @@ describe("a repeated value", () => {
     }
   });
 
+  it("is accepted, and is no change for readers, in duplicates and in a reference to a deleted entry", async () => {
+    const kinds = { user: { name: { type: "string", unique: true }, boss: { reference: "user" } } } as const;
+    const [a, b, boss] = await pairWith({ kind: "user" }, { kinds, attributes: {} });
+    const values = { kind: "user", name: "ann", boss };
+    const first = await a.replica.create(values);
+    await b.replica.delete(boss);
+    const second = await b.replica.create({ kind: "user", name: "ann" });
+    await heal(nodes);
+    const [after, conflicts] = [a.replica.changes().position, await conflictsOf(a)];
+    await a.replica.modify(first, values);
+    await b.replica.modify(second, { name: "ann" });
+    await heal(nodes);
+    expect(await changedSince(a.replica, after)).toEqual([]);
+    expect((await conflictsOf(a)).map(({ id }) => id)).toEqual(conflicts.map(({ id }) => id));
+  });
+
   it("leaves the last real change at its position for a reader that is behind", async () => {
     const [a, , uuid] = await pairWith({ name: "ann" });
     const after = a.replica.changes().position;
