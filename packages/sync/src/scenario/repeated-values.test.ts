@@ -1,6 +1,8 @@
 // A device writes a value that it already shows, while an earlier write from another node has yet to arrive.
-import { describe, expect, test } from "vitest";
+import { defineKinds, type KindReplica } from "@concordat/replica";
+import { describe, expect, onTestFinished, test } from "vitest";
 import { oneDevice } from "../testing/one-device.js";
+import { Device, SyncWorld } from "../testing/sync-world.js";
 
 const FIELDS = [
   { field: "register", name: "status", repeat: "in", earlier: "out", own: "in", other: "out" },
@@ -25,6 +27,7 @@ describe.each(FIELDS)("a repeated $field", ({ earlier, name, other, own, repeat 
     await db.sync();
     return {
       edit: () => partner.db.kinds.task.modify(id, { [name]: earlier }),
+      onNode: (changes: object) => node.db.kinds.task.modify(id, changes),
       repeatOnDevice: async () => {
         world.nowMs += 1_000;
         await db.kinds.task.modify(id, { [name]: repeat });
@@ -57,6 +60,15 @@ describe.each(FIELDS)("a repeated $field", ({ earlier, name, other, own, repeat 
     await expectEverywhere(other, ["in"]);
   });
 
+  test("that has lost stays listed after a job has repeated the winner", async () => {
+    const { edit, expectEverywhere, onNode, repeatOnDevice } = await setUp(false);
+    await edit();
+    await repeatOnDevice();
+    await expectEverywhere(other, ["in"]);
+    await onNode({ [name]: earlier });
+    await expectEverywhere(other, ["in"]);
+  });
+
   test("that its user may not change causes no conflict with a write that has seen it", async () => {
     const { edit, expectEverywhere, repeatOnDevice } = await setUp(false);
     await repeatOnDevice();
@@ -64,4 +76,97 @@ describe.each(FIELDS)("a repeated $field", ({ earlier, name, other, own, repeat 
     await edit();
     await expectEverywhere(other, []);
   });
+});
+
+const KINDS = defineKinds({
+  task: {
+    area: { type: "string", fixed: false },
+    code: { type: "string", unique: true },
+    credit: { type: "integer", required: true },
+    limits: { type: "json", default: { daily: 1 } },
+  },
+});
+const START = { area: "north", code: "a", credit: 0, limits: { daily: 1 } };
+
+/** Opens two nodes and a device of the first node. With `isProtected`, the device's user may change no value. */
+const twoNodes = async (areas: readonly string[], isProtected: boolean) => {
+  const world = new SyncWorld({ replica: { kinds: KINDS, area: "area" } });
+  onTestFinished(() => world.close());
+  const add = async () => (await world.addNode()).db as unknown as KindReplica<typeof KINDS>;
+  const near = await add();
+  const id = await near.kinds.task.create(START);
+  const far = await add();
+  await world.meet();
+  world.grant("ann", areas, {
+    kinds: ["task"],
+    ...(isProtected && {
+      allows: ({ after, before }) => JSON.stringify(before?.attributes) === JSON.stringify(after?.attributes),
+    }),
+  });
+  const client = await new Device(world, "ann").openTab({ kinds: KINDS });
+  await client.sync();
+  const onDevice = async (changes: object): Promise<void> => {
+    world.nowMs += 1_000;
+    await client.kinds.task.modify(id, changes);
+    await client.sync();
+    expect(client.status()).toMatchObject({ unsent: 0, rejected: [] });
+  };
+  const settled = async () => {
+    await world.meet();
+    return (await near.kinds.task.get(id))?.attributes;
+  };
+  return { client, far, id, near, onDevice, settled, world };
+};
+
+test.each([
+  ["placeholder", { credit: 0 }, { credit: 5 }],
+  ["default object", { limits: { daily: 1 } }, { limits: { daily: 5 } }],
+])("a protected value loses although its removal would read as the same %s", async (_, repeat, earlier) => {
+  const { far, id, onDevice, settled } = await twoNodes(["north"], true);
+  await far.kinds.task.modify(id, earlier);
+  await onDevice(repeat);
+  expect(await settled()).toEqual({ ...START, ...earlier });
+});
+
+test.each([
+  [["north"], "west"],
+  [["north", "south"], "north"],
+])("if a user with the areas %j repeats the area after a move, the entry ends up in %s", async (areas, area) => {
+  const { far, id, onDevice, settled } = await twoNodes(areas, false);
+  await far.kinds.task.modify(id, { area: "west" });
+  await onDevice({ area: "north" });
+  expect(await settled()).toMatchObject({ area });
+});
+
+test("a claim to have seen an area that the user may not write does not undo a move", async () => {
+  const { client, far, id, near, onDevice, settled, world } = await twoNodes(["north", "south"], false);
+  await near.kinds.task.modify(id, { area: "south" });
+  await client.sync();
+  await near.kinds.task.modify(id, { area: "north" });
+  await world.meet();
+  await far.kinds.task.modify(id, { area: "west" });
+  world.grant("ann", ["north"], { kinds: ["task"] });
+  await onDevice({ area: "north" });
+  expect(await settled()).toMatchObject({ area: "west" });
+});
+
+test("a protected value that a device has repeated does not win through a later save", async () => {
+  const { far, id, near, onDevice, settled } = await twoNodes(["north"], true);
+  await far.kinds.task.modify(id, { code: "b" });
+  await onDevice({ code: "a" });
+  await near.kinds.task.save({ code: "a", credit: 0 });
+  expect(await settled()).toMatchObject({ code: "b" });
+});
+
+test("a protected value that a device has repeated leaves no conflict after a resolution has removed it", async () => {
+  const { client, far, id, near, onDevice, settled, world } = await twoNodes(["north"], true);
+  await far.kinds.task.create({ ...START, code: "b" });
+  world.nowMs += 1_000;
+  await near.kinds.task.modify(id, { code: "b" });
+  await client.sync();
+  await onDevice({ code: "b" });
+  await settled();
+  for (const conflict of (await near.conflicts()).conflicts)
+    await near.resolveConflict(conflict.id, { action: "keep-winner" });
+  expect((await near.conflicts()).conflicts).toEqual([]);
 });

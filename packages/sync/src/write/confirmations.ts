@@ -1,7 +1,14 @@
 import type { Operation } from "@concordat/client/protocol";
 import type { AttributeChange, AttributeChanges, Attributes, Entry, Value } from "@concordat/replica";
 import type { EntryOutline } from "@concordat/replica/internal";
-import { acceptedOf, type EntryAttribute, type EntryKind, isRecord } from "@concordat/replica/portable";
+import {
+  acceptedOf,
+  type EntryAttribute,
+  type EntryKind,
+  isRecord,
+  isSameGiven,
+  storedValue,
+} from "@concordat/replica/portable";
 import { type Assignment, checkedChange, compareChange } from "./attribute-change.js";
 import { isClaimAllowed } from "./expect-allowed.js";
 import { splitFields } from "./field-changes.js";
@@ -46,17 +53,10 @@ export const splitConfirmations = async (
     };
     const keys = splitFields(given, now).flatMap(({ change, key }) => (isConfirmed(change) ? key : []));
     if (keys.length === 0) continue;
-    const mayChangeTo = (other: Value | undefined) => isReversible(context, entry, stored, other);
     if (given.merge === "register") {
       // Even a write that compares would store a default.
       delete edits[name];
-      const visible = now ?? attribute.default;
-      const hasOther = typeof visible === "boolean" || (visible !== undefined && visible !== attribute.default);
-      if (
-        !context.rights.hasAllows ||
-        (hasOther && (await mayChangeTo(typeof visible === "boolean" ? !visible : undefined)))
-      )
-        confirmations[name] = changes[name];
+      if (await mayChangeRegister(context, entry, attribute)) confirmations[name] = changes[name];
       else losers.push({ stored });
       continue;
     }
@@ -68,11 +68,33 @@ export const splitConfirmations = async (
     const isAllowed =
       !context.rights.hasAllows ||
       (others.length < members.length &&
-        (await mayChangeTo(others.length > 0 ? Object.fromEntries(others) : undefined)));
+        (await isReversible(context, entry, stored, others.length > 0 ? Object.fromEntries(others) : undefined)));
     if (isAllowed) confirmations[name] = { set: Object.fromEntries(members.filter(([key]) => named.has(key))), remove };
     else losers.push({ stored, keys });
   }
   return { edits, confirmations, losers };
+};
+
+/** Returns whether the user could give a register another value, and then its current value again. */
+const mayChangeRegister = async (
+  context: ConditionContext,
+  entry: Entry,
+  attribute: EntryAttribute,
+): Promise<boolean> => {
+  const { rights } = context;
+  const { absent, stored } = attribute;
+  const now = acceptedOf(entry, attribute);
+  if (stored === rights.layout.areaAttribute) {
+    const isOther = (area: string): boolean => area !== now && rights.mayWrite({ ...entry.attributes, [stored]: area });
+    const other = rights.areas("writes").find(isOther);
+    return other !== undefined && (!rights.hasAllows || isReversible(context, entry, stored, other));
+  }
+  if (!rights.hasAllows) return true;
+  const visible = now === undefined ? absent : now;
+  if (typeof visible === "boolean") return isReversible(context, entry, stored, !visible);
+  // A removed value reads as the default or the placeholder. If that equals the value, `allows` would see no change.
+  if (visible === undefined || isSameGiven(storedValue(visible), absent)) return false;
+  return isReversible(context, entry, stored, undefined);
 };
 
 /** Returns whether `allows` would let the user change an attribute to `other`, and then back. */
