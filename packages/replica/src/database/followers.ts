@@ -17,8 +17,40 @@ export const FOLLOWERS = jsonRow<Followers>("followers");
 
 export type ReadableStore = Pick<Store, "getMany" | "readNow" | "snapshot">;
 
+interface HoldingDatabase {
+  readonly holdCount: number;
+  readonly readable: ReadableStore;
+  readonly store: Store;
+}
+
 /** Returns a view of a store in which every read waits for `released`. */
 export const heldStore = (released: Promise<void>, current: () => ReadableStore): ReadableStore => ({
   getMany: (keys) => released.then(() => current().getMany(keys)),
   snapshot: (options) => released.then(() => current().snapshot(options)),
+});
+
+/** Returns a store in which every read rejects with `error`. */
+export const failingStore = (error: Error): ReadableStore => ({
+  getMany: () => Promise.reject(error),
+  snapshot: () => Promise.reject(error),
+});
+
+/**
+ * Returns a view of the database's store that repeats a read if `holdReads` was called while the read was under way.
+ * Such a read may have seen a part of a change, and a partner would never ask for the rest.
+ */
+export const recheckedStore = (database: HoldingDatabase): ReadableStore => ({
+  ...(database.store.readNow && { readNow: (key, use) => (database.store as Required<Store>).readNow(key, use) }),
+  getMany: async (keys) => {
+    const { holdCount, store } = database;
+    const values = await store.getMany(keys);
+    return holdCount === database.holdCount ? values : database.readable.getMany(keys);
+  },
+  snapshot: async (options) => {
+    const { holdCount, store } = database;
+    const snapshot = await store.snapshot(options);
+    if (holdCount === database.holdCount) return snapshot;
+    await snapshot.close();
+    return database.readable.snapshot({ ...options, turn: undefined });
+  },
 });

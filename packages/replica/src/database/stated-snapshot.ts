@@ -20,13 +20,8 @@ export interface StatedSnapshot {
  * overlaps with the call or the last commit has failed.
  */
 export const takeStatedSnapshot = async (database: Database, options?: SnapshotOptions): Promise<StatedSnapshot> => {
-  const { holdCount, isInDoubt, runningCommit, state } = database;
+  const { isInDoubt, runningCommit, state } = database;
   const snapshot = await database.readable.snapshot(options);
-  if (holdCount !== database.holdCount) {
-    // The snapshot may have a part of a change that its version vector covers. A partner would never get the rest.
-    await snapshot.close();
-    return takeStatedSnapshot(database, { ...options, turn: undefined });
-  }
   const isKnown = !isInDoubt && !database.isInDoubt;
   const isSettled = !runningCommit && !database.runningCommit && state === database.state;
   if (isKnown && isSettled) return { snapshot, ruv: state.ruv, head: state.head, areaFeed: state.areaFeed };

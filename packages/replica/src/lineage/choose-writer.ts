@@ -29,7 +29,8 @@ export const chooseWriter = async (database: Database, choice: WriterChoice): Pr
   const { formerWriter, state } = database;
   const markerText = storage.marker?.read() ?? "";
   const marked = writerIn(markerText, database);
-  const isProven = marked !== undefined && markerText === markerTextOf(marked, state.ruv);
+  // Followers are written before the application can renew the server UUID of a disk that was restored with its marker.
+  const isProven = marked !== undefined && !database.followers && markerText === markerTextOf(marked, state.ruv);
   const nowMicros = clock.wallMicros();
   const writersLeft = writerBudget === false ? Infinity : writerBudget - recentWriters(database, nowMicros).length;
   const incarnation = (writersLeft <= 1 && (await storage.incarnation?.())) || "";

@@ -109,21 +109,75 @@ test.for(WRITES)("readers, writers and partners see no part of a $name", async (
   expect(await areasOf(partner.replica, children)).toEqual([area]);
 });
 
-test.for(WRITES)("an interrupted $name is completed after a restart, on partners too", async ({ area, write }) => {
+test.for(WRITES)("an interrupted $name is complete when the replica opens", async ({ area, write }) => {
   const disk = fillingDisk();
   const { children, node, partner, project } = await openPair(disk);
+  const marker = { text: "", read: () => marker.text, write: (text: string) => Object.assign(marker, { text }) };
+  Object.assign(disk, { marker });
+  await restart(node);
   disk.commitsLeft = 2;
   await write(node.replica, project);
-  expect(await areasOf(node.replica, children)).toContain("north");
-  await pullOnce(partner, node);
+  const { followers, writerUuid } = databaseOf(node);
+  expect(followers).toBeDefined();
+  await pullOnce(partner, node).catch(() => undefined);
   await node.replica.close().catch(() => undefined);
   disk.commitsLeft = Number.POSITIVE_INFINITY;
   await restart(node);
-  await expect.poll(() => areasOf(node.replica, children)).toEqual([area]);
+  expect(await areasOf(node.replica, children)).toEqual([area]);
+  // The disk could be an old image, whose writer has made further changes.
+  expect(databaseOf(node).writerUuid).not.toBe(writerUuid);
   await pullOnce(partner, node);
   await pullOnce(node, partner);
   expect(await areasOf(partner.replica, children)).toEqual([area]);
   await expectConverged([node, partner]);
+});
+
+test("while a full disk interrupts a move, nobody reads a child in its former area", async () => {
+  const disk = fillingDisk();
+  const { children, node, partner, project } = await openPair(disk);
+  const child = children.at(-1) as Uuid;
+  const readInTransaction = () => node.replica.transact((transaction) => transaction.get(child));
+  const expectRejected = async (): Promise<void> => {
+    for (const read of [() => node.replica.get(child), () => node.replica.list(), readInTransaction])
+      await expect(read()).rejects.toMatchObject({ code: "store_full" });
+  };
+  disk.commitsLeft = 2;
+  await node.replica.modify(project, { area: "south" });
+  await expectRejected();
+  await pullOnce(partner, node).catch(() => undefined);
+  expect(await areasOf(partner.replica, [project, ...children])).toEqual(["north"]);
+  await node.replica.close().catch(() => undefined);
+  await restart(node);
+  await expectRejected();
+  disk.commitsLeft = Number.POSITIVE_INFINITY;
+  expect((await readInTransaction()).result?.attributes.area).toBe("south");
+  expect(await areasOf(node.replica, children)).toEqual(["south"]);
+});
+
+test("a deletion whose children do not fit onto the disk is rejected as a whole", async () => {
+  const { children, node, project } = await openPair();
+  databaseOf(node).store.room = async () => ({ diskBytes: 0, reusableBytes: 3 * image.length });
+  await expect(node.replica.delete(project)).rejects.toMatchObject({ code: "store_full" });
+  expect(await areasOf(node.replica, [project, ...children])).toEqual(["north"]);
+});
+
+test("a read that a slow store starts in the middle of a move sees the whole move", async () => {
+  const storage = gatedCommits(memoryStorage());
+  const { children, node, project } = await openPair(storage);
+  const { replica } = node;
+  const { store } = databaseOf(node);
+  const gate = new Gate();
+  vi.spyOn(store, "snapshot").mockImplementationOnce(() => gate.reached.then(() => store.snapshot()));
+  vi.spyOn(store, "getMany").mockImplementationOnce((keys) => gate.reached.then(() => store.getMany(keys)));
+  const [read, listed] = [replica.getMany([project, ...children]), replica.list()];
+  storage.holdCommit(gate, 1);
+  const moved = replica.modify(project, { area: "south" });
+  await gate.reached;
+  for (let turn = 0; turn < 50; turn += 1) await new Promise(setImmediate);
+  gate.open();
+  await moved;
+  for (const entries of [await read, (await listed).entries])
+    expect(entries.map((entry) => entry?.attributes.area)).toEqual(Array(13).fill("south"));
 });
 
 test("an interrupted deletion spares a child that has got a new parent", async () => {
