@@ -12,7 +12,9 @@ export const HTTP_LIMITS = {
   largeBodiesMax: 4,
   /** The total size of the large bodies that have been parsed, and not yet answered. One body may have it all. */
   parsedBytesMax: 16 * 1024 * 1024,
-  /** A large body is rejected if no byte of it arrives for this long, so that a stalled upload frees its place. */
+  /** The progress that a large body must make within `bodyIdleMsMax`. It corresponds to about 13 kbit/s. */
+  bodyProgressBytesMin: 16 * 1024,
+  /** A large body is rejected if it makes no progress for this long, so that a stalled upload frees its place. */
   bodyIdleMsMax: 10_000,
   /** The default number of seconds that a request waits for the write identified by its consistency token. */
   waitDefaultS: 10,

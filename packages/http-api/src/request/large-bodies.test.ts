@@ -75,6 +75,24 @@ test("only a few large bodies are read at once, and a stalled one gives up its p
   expect((await waiting.response).status).toBe(201);
 });
 
+test.for([
+  { bytes: 1, status: 400 },
+  { bytes: HTTP_LIMITS.bodyProgressBytesMin, status: 201 },
+])("an upload that sends $bytes bytes every few seconds gets the status $status", async ({ bytes, status }) => {
+  const { app } = await openApi();
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
+  const parts = [JSON.stringify(LARGE), ...Array(4).fill(" ".repeat(bytes))];
+  const pull = async (controller: ReadableStreamDefaultController): Promise<void> => {
+    await passTurns();
+    vi.advanceTimersByTime(0.6 * HTTP_LIMITS.bodyIdleMsMax);
+    if (parts.length > 0) controller.enqueue(Buffer.from(parts.shift()));
+    else controller.close();
+  };
+  const body = new ReadableStream({ pull }, { highWaterMark: 0 });
+  const init = { method: "POST", headers: HEADERS, body, duplex: "half" };
+  expect((await app.request("/v1/entries", init as RequestInit)).status).toBe(status);
+});
+
 test("while a large request is unanswered, another body is parsed only if both fit into memory", async () => {
   const [parsed, answer] = [newSignal(), newSignal()];
   const order: string[] = [];
