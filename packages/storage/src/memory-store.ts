@@ -33,7 +33,7 @@ export class MemoryStore implements Store {
 
   async snapshot(): Promise<Snapshot> {
     this.#assertOpen();
-    return new TreeSnapshot(this.database.tree, () => this.#assertOpen());
+    return new TreeSnapshot(this.database.tree, () => this.#assertOpen(), createPacer());
   }
 
   async commit(batch: Batch): Promise<void> {
@@ -57,3 +57,32 @@ export class MemoryStore implements Store {
     if (this.#closed) throw new StorageError("store_closed", "The store is closed. Open it again.");
   }
 }
+
+/** The number of rows that a snapshot reads before it yields to the event loop. */
+const ROWS_PER_TURN = 8_192;
+
+/**
+ * Returns a function that counts a snapshot's rows, and regularly yields to the event loop. A long scan would otherwise
+ * starve timers and sockets. It counts rows instead of time, so that tests with little data stay deterministic.
+ */
+const createPacer = (): ((rowCount: number) => Promise<void> | undefined) => {
+  let readCount = 0;
+  return (rowCount) => {
+    readCount += rowCount;
+    if (readCount < ROWS_PER_TURN) return undefined;
+    readCount = 0;
+    return nextTurn();
+  };
+};
+
+/** Resolves in a later task. It uses a message, because a test's fake timers would never resolve it. */
+const nextTurn = (): Promise<void> =>
+  new Promise((resolve) => {
+    const { port1, port2 } = new MessageChannel();
+    port1.addEventListener("message", () => {
+      port1.close();
+      resolve();
+    });
+    port1.start();
+    port2.postMessage(undefined);
+  });

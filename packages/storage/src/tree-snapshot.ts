@@ -20,12 +20,17 @@ export class TreeSnapshot implements Snapshot {
     tree: ReadTree,
     /** Throws if the snapshot's store is closed. */
     private readonly assertStoreOpen: () => void,
+    /** Receives the number of rows of each read. If it returns a promise, the read waits for that promise. */
+    private readonly afterRead?: (rowCount: number) => Promise<void> | undefined,
   ) {
     this.#tree = tree;
   }
 
   async getMany(keys: readonly Uint8Array[]): Promise<(Uint8Array | undefined)[]> {
-    return valuesIn(this.#openTree(), keys);
+    const values = valuesIn(this.#openTree(), keys);
+    const turn = this.afterRead?.(keys.length);
+    if (turn) await turn;
+    return values;
   }
 
   async scan(range: KeyRange, limits: PageLimits): Promise<Page> {
@@ -35,7 +40,10 @@ export class TreeSnapshot implements Snapshot {
       if (taken) page.add(key.slice(), value.slice());
       return taken;
     });
-    return page.page();
+    const result = page.page();
+    const turn = this.afterRead?.(result.rows.length);
+    if (turn) await turn;
+    return result;
   }
 
   async close(): Promise<void> {
