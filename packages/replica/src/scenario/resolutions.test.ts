@@ -86,6 +86,7 @@ describe("an entry that several nodes have created", () => {
     await c.replica.resolveConflict((await conflictOf(c, "overwrite")).id, { action: "keep-winner" });
     await heal(nodes);
     expect(await shown(b, ONE)).toEqual({ name: "ann" });
+    expect((await conflictOf(b, "unique")).winner?.uuid).toBe(ONE);
   });
 
   test("a resolution that removes the winning value preserves the values written by the entry's other creators", async () => {

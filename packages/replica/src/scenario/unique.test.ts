@@ -328,9 +328,10 @@ describe('with uniqueConflict: "all"', () => {
     },
   );
 
-  test('with the policy "all", an uncontested value is visible', async () => {
+  test('with the policy "all", an uncontested value is found', async () => {
     const uuid = await a.replica.create({ email: "x" });
     await expectSettled([[uuid, { email: "x" }]]);
+    expect([await found(c, "x"), await found(c, "x", 1)]).toEqual([[uuid], [uuid]]);
   });
 });
 
