@@ -12,7 +12,8 @@ import {
   visibleKind,
   writtenRegister,
 } from "@concordat/crdt";
-import { uniqueValuesOf, type VisibleValue } from "../constraint/ruled-values.js";
+import { ruledAttribute } from "../constraint/constraints.js";
+import { uniqueValuesOf } from "../constraint/ruled-values.js";
 import { readUniqueRows } from "../constraint/unique-index.js";
 import type { Database } from "../database/database.js";
 
@@ -27,8 +28,8 @@ export const withLaterUniqueValues = async (
   changeId: ChangeId,
 ): Promise<readonly EntryState[]> => {
   const { constraints } = into.index;
-  if (constraints.unique.length === 0) return states;
-  const claims = states.map((state) => uniqueValuesOf(state, into.index, constraints.unique));
+  if (constraints.claimed.length === 0) return states;
+  const claims = states.map((state) => uniqueValuesOf(state, into.index));
   const held = await readUniqueRows(into.store, [...new Set(claims.flatMap((one) => [...one.keys()]))]);
   return states.map((state, index) => {
     // Do not rewrite a value that this entry already claims in `into`, because the next claimant would then win the
@@ -37,24 +38,33 @@ export const withLaterUniqueValues = async (
       claimants.size > 0 && !claimants.has(state.uuid);
     const contested = [...(claims[index] ?? [])].filter(([key]) => isContested(held.get(key)));
     const ts = Math.max(changeId.ts, newestChangeOfEntry(state).ts + 1);
-    return contested.reduce((after, [, value]) => writtenAgain(after, value, { ...changeId, ts }), state);
+    return contested.reduce(
+      (after, [, { attribute, bytes }]) =>
+        writtenAgain(after, ruledAttribute(attribute, constraints).name, bytes, { ...changeId, ts }),
+      state,
+    );
   });
 };
 
-const writtenAgain = (state: EntryState, { attribute, bytes }: VisibleValue, changeId: ChangeId): EntryState => {
-  const before = state.attributes.get(attribute) as AttributeState;
-  const after: AttributeState =
-    visibleKind(before) === "set"
-      ? {
-          ...before,
-          set: { elements: new Map(before.set?.elements).set(elementKey(bytes), { changeId, present: true }) },
-        }
-      : { ...before, register: rewrittenRegister(before.register, changeId, bytes) };
-  return { ...state, attributes: new Map(state.attributes).set(attribute, after) };
+/**
+ * Rewrites an attribute's register, or the element `bytes` of its set. A composite key has the time of its latest part,
+ * so one rewritten part is enough. A default that is not stored cannot be rewritten.
+ */
+const writtenAgain = (state: EntryState, attribute: string, bytes: ValueBytes, changeId: ChangeId): EntryState => {
+  const before = state.attributes.get(attribute) ?? {};
+  const { register, set } = before;
+  const withAttribute = (after: AttributeState): EntryState => ({
+    ...state,
+    attributes: new Map(state.attributes).set(attribute, after),
+  });
+  const [kind, key] = [visibleKind(before), elementKey(bytes)];
+  if (kind === "set" && set?.elements.get(key)?.present)
+    return withAttribute({ ...before, set: { elements: new Map(set.elements).set(key, { changeId, present: true }) } });
+  // Several constraints can apply to one attribute, which is rewritten only once.
+  if (kind !== "register" || !register?.value || register.changeId.ts === changeId.ts) return state;
+  return withAttribute({ ...before, register: rewrittenRegister(register, changeId, register.value) });
 };
 
 /** Rewrites only the winning version of a register, so that the losing versions remain as conflicts. */
-const rewrittenRegister = (before: RegisterState | undefined, changeId: ChangeId, bytes: ValueBytes): RegisterState => {
-  const written = writtenRegister(before && registerOf([before]), changeId, bytes);
-  return before ? mergeRegisters(before, written) : written;
-};
+const rewrittenRegister = (before: RegisterState, changeId: ChangeId, bytes: ValueBytes): RegisterState =>
+  mergeRegisters(before, writtenRegister(registerOf([before]), changeId, bytes));

@@ -12,7 +12,7 @@ import {
 } from "../index.js";
 import { backupOf, inPieces } from "../testing/backups.js";
 import { closeAll, heal, pullOnce, refreshFrom, restart, type TestNode, testNode } from "../testing/test-topology.js";
-import { expectSameViews } from "../testing/views.js";
+import { conflictsOf, duplicates, expectSameViews, only } from "../testing/views.js";
 
 // A domain has one shared list of rules. Rules from applications' kinds and from configuration files are published to
 // that list, and daemons enforce them.
@@ -87,6 +87,58 @@ test("a unique attribute of one node has the same effect on a node that has rece
   await heal([a, b]);
   await b.replica.create({ name: "ann" });
   await closeAll([a, b]);
+});
+
+test("a unique conflict can be resolved with the ID of a node that has declared the rule, or has received it", async () => {
+  const [a, b] = [await daemon("a", { name: { unique: true } }), await daemon("b")];
+  await refreshFrom(b, a);
+  for (const [lister, resolver] of [
+    [a, b],
+    [b, a],
+  ] as const) {
+    for (const { replica } of [a, b]) await replica.create({ name: lister.name });
+    await heal([a, b]);
+    const { id, winner } = only(await conflictsOf(lister));
+    expect(await resolver.replica.conflict(id)).toMatchObject({ winner });
+    await resolver.replica.resolveConflict(id, { action: "keep-winner" });
+    await heal([a, b]);
+    expect(await conflictsOf(lister)).toEqual([]);
+  }
+  await closeAll([a, b]);
+});
+
+test("when domains merge, the surviving domain keeps a unique value under a received rule", async () => {
+  const attributes = { name: { unique: true } };
+  const [here, old, there] = [await daemon("here", attributes), await daemon("old", attributes), await daemon("there")];
+  await refreshFrom(there, old);
+  await heal([old, there]);
+  const earlier = await there.replica.create({ name: "ada" });
+  here.clock.advance(60_000);
+  await here.replica.create({ name: "ada" });
+  await refreshFrom(there, here, { keepLocalChanges: true });
+  await heal([here, there]);
+  for (const node of [here, there]) expect(await duplicates(node)).toEqual([earlier]);
+  await closeAll([here, old, there]);
+});
+
+test.each([
+  ["a value", { unique: true }, "ada"],
+  ["an element", { unique: true, merge: "set" }, ["ada"]],
+  ["a composite key", { uniqueWith: ["team"] }, "ada"],
+] as const)("when domains merge, the surviving domain keeps %s that is unique in a kind", async (_, rules, name) => {
+  const kinds = { person: { name: { ...rules, stored: "login" }, team: {} } };
+  const [here, there] = [await program("here", kinds), await program("there", kinds)];
+  const person = { kind: "person", login: name, team: "red" };
+  const earlier = await there.replica.create(person);
+  here.clock.advance(60_000);
+  await here.replica.create(person);
+  await refreshFrom(there, here, { keepLocalChanges: true });
+  await heal([here, there]);
+  for (const node of [here, there]) {
+    expect(only(await conflictsOf(node)).losers).toMatchObject([{ uuid: earlier }]);
+    expect((await node.replica.get(earlier))?.attributes).toEqual(person);
+  }
+  await closeAll([here, there]);
 });
 
 test("a reference to a deleted entry is also hidden on a node that has received the rule", async () => {
