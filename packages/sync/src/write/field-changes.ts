@@ -12,6 +12,7 @@ export interface FieldChange {
   readonly now: Value | undefined;
 }
 
+/** Splits a change into one part for each field. If a change both removes and sets a key, the value wins. */
 export const splitFields = (change: Assignment, now: Value | undefined): FieldChange[] => {
   if (change.merge === "register") return [{ key: "", change, now }];
   if (change.merge === "map")
@@ -21,7 +22,9 @@ export const splitFields = (change: Assignment, now: Value | undefined): FieldCh
         change: { ...change, set: { [key]: value }, remove: [] },
         now,
       })),
-      ...change.remove.map((key) => ({ key, change: { ...change, set: {}, remove: [key] }, now })),
+      ...change.remove
+        .filter((key) => !Object.hasOwn(change.set, key))
+        .map((key) => ({ key, change: { ...change, set: {}, remove: [key] }, now })),
     ];
   const present = new Map<string, Value[]>(Array.isArray(now) ? now.map((one) => [keyOfGiven(one), [one]]) : []);
   return (["add", "remove"] as const).flatMap((list) =>
