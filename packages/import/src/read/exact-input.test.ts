@@ -74,7 +74,7 @@ test("a null is kept wherever the declaration accepts it", async () => {
   const { load, replica } = await openImporting(declared);
   const attributes = { limits: { pro: { seats: null }, free: null }, contact: { fax: null, tags: [null] } };
   await load(JSON.stringify({ attributes }), { kind: "item" });
-  const stored = { kind: "item", limits: { pro: { seats: null } }, contact: { tags: [null] } };
+  const stored = { kind: "item", limits: attributes.limits, contact: { tags: [null] } };
   expect((await replica.list()).entries[0]?.attributes).toEqual(stored);
 });
 

@@ -6,13 +6,14 @@ type Path = readonly string[];
 
 /**
  * Removes the null properties of a value that its declaration rejects, because other systems write null for a missing
- * value. A null that the declaration accepts is kept. A key of a map has no value if it is null.
+ * value. A null that the declaration accepts is kept. A null key of a map is kept only if the map's type or
+ * validator accepts null.
  */
 export const withoutRejectedNulls = (json: Json, rules: AttributeSchema | undefined): Json => {
   const paths = rules && typeof json === "object" ? nullsIn(json) : [];
   if (!rules || paths.length === 0) return json;
-  const isKey = (path: Path): boolean =>
-    rules.merge === "map" && path.filter((name) => name !== "$object").length === 1;
+  const dropsKeys = rules.merge === "map" && !acceptsNullKey(rules);
+  const isKey = (path: Path): boolean => dropsKeys && path.filter((name) => name !== "$object").length === 1;
   let kept = paths.filter(isKey).reduce(without, json);
   let problems = problemsOf(kept, rules);
   for (const path of paths) {
@@ -26,6 +27,9 @@ export const withoutRejectedNulls = (json: Json, rules: AttributeSchema | undefi
   const bare = problems.length > 0 ? paths.reduce(without, json) : kept;
   return problemsOf(bare, rules).length === 0 ? bare : kept;
 };
+
+const acceptsNullKey = (rules: AttributeSchema): boolean =>
+  (rules.type ?? rules.validate) !== undefined && problemsOf({ key: { $object: null } }, rules).length === 0;
 
 /** Lists the null properties. A null in an array is no property, and removing it would shift the later elements. */
 const nullsIn = (json: Json): Path[] =>
