@@ -8,7 +8,7 @@ const DAY_MS = 86_400_000;
 test("a sleep ends once enough time has been skipped, or when it is aborted", async () => {
   const [clock, stop] = [testClock(), new AbortController()];
   const ended: number[] = [];
-  const [day, week, month] = [1, 7, 30].map((days) =>
+  const [day, week, fortnight] = [1, 7, 14].map((days) =>
     clock.sleep(days * DAY_MS - 1, stop.signal).then(() => ended.push(days)),
   );
   clock.advance(DAY_MS);
@@ -19,7 +19,7 @@ test("a sleep ends once enough time has been skipped, or when it is aborted", as
   await week;
   expect(ended).toEqual([1, 7]);
   stop.abort();
-  await month;
+  await fortnight;
 });
 
 test.each([-1, Number.NaN, undefined])("rejects an advance by %s", (ms) => {

@@ -7,7 +7,7 @@ import { type Kinds, openReplica, type SiteOptions } from "../index.js";
 import { openFaultySite, valueAt } from "../testing/faulty-site.js";
 import { openShops } from "../testing/shops.js";
 import { admit, follow, give } from "../testing/sites.js";
-import { partner, restart, type TestNode, testNode } from "../testing/test-topology.js";
+import { dial, partner, restart, type TestNode, testNode } from "../testing/test-topology.js";
 import { skipJudging } from "../transaction/own-transaction.js";
 
 const area = { type: "string" } as const;
@@ -139,6 +139,34 @@ test("a site with several writable areas does not guess the area of a new entry"
   await expect(north.replica.create({ kind: "order" })).rejects.toMatchObject({ code: "area_not_writable" });
   const order = await north.replica.create({ kind: "order", area: "north" });
   expect(await valuesAt(north, await north.replica.create({ kind: "line", order }))).toMatchObject({ area: "north" });
+});
+
+describe("an entry that gets its first area after its creation", () => {
+  test("is not announced to the other sites", async () => {
+    const { hq, north, sync } = await openShops({ kinds });
+    const order = await hq.replica.create({ kind: "order" });
+    const job = await hq.replica.create({ kind: "job", area: "north" });
+    await sync();
+    await hq.replica.modify(order, { area: "payroll" });
+    await hq.replica.modify(job, { area: "office" });
+    const channel = dial(north, hq);
+    const receive = vi.spyOn(channel, "receive");
+    await north.replica.pullFrom(channel);
+    const received = Buffer.concat(receive.mock.settledResults.map(({ value }) => value ?? Buffer.of()));
+    expect(["payroll", "office"].filter((name) => received.includes(name))).toEqual(["office"]);
+  });
+
+  test("leaves a site whose area has lost to a concurrent first area", async () => {
+    const { hq, hq2, north, sync } = await openShops({ kinds });
+    const order = await hq.replica.create({ kind: "order" });
+    await sync();
+    await hq.replica.modify(order, { area: "north" });
+    await follow(north, hq);
+    hq2.clock.advance(60_000);
+    await hq2.replica.modify(order, { area: "south" });
+    await sync();
+    expect(await valuesAt(north, order)).toBeUndefined();
+  });
 });
 
 describe("the removed elements of a moved entry", () => {
