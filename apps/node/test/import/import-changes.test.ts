@@ -6,6 +6,8 @@ const BY_NAME = ["--key", "name"];
 /** Exports Ann and Bob, and then changes Bob's phone number as a colleague would. */
 const exported = async (format: "table" | "lines" = "table") => {
   const desk = await ImportingNode.start();
+  // Only the history shows which values of a line are unedited.
+  if (format === "lines") await desk.node.run("history", "on");
   const ann = await desk.node.put({ name: "Ann Łąka-Müller", town: "Bern" });
   const bob = await desk.node.put({ name: "Bob", phone: "old" });
   const text = format === "table" ? await desk.table() : await desk.node.export();

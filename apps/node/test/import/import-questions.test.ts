@@ -55,6 +55,7 @@ describe.skipIf(!hasTerminal)("import prompts on a terminal", () => {
 
   it("asks before inserting the new entries of an export", async () => {
     const desk = await ImportingNode.start();
+    await desk.node.run("history", "on");
     const ann = await desk.node.put({ name: "Ann" });
     const text = await desk.node.export();
     await desk.node.patch(ann, { name: "Anna" });

@@ -185,6 +185,7 @@ describe("import previews and safeguards", () => {
   });
 
   it("applies only the edits of an edited export, even if a cell is corrected back", async () => {
+    expect((await node.run("history", "on")).exitCode).toBe(0);
     const file = join(node.directory, "entries.ndjson");
     const entry = (attributes: object) => `${JSON.stringify({ attributes })}\n`;
     await writeFile(file, entry({ name: "tea", price: 1 }) + entry({ name: "cup", price: 2 }));
