@@ -85,7 +85,8 @@ export const areaChoices = ({ holders, own }: Areas, isNew: boolean): AreaChoice
   if (isNew) return { known: own.writes, allowsNone: false, allowsOthers: false };
   const { writes, gives = [] } = own;
   const named = gives.filter((area) => !area.endsWith("*"));
-  return { known: sorted([...writes, ...named]), allowsNone: false, allowsOthers: named.length < gives.length };
+  const known = sorted([...writes, ...named]);
+  return { known, allowsNone: gives.includes("*"), allowsOthers: named.length < gives.length };
 };
 
 const BY_NAME = new Intl.Collator(undefined, { numeric: true });
