@@ -76,10 +76,20 @@ const SOURCE = `
     flushSync(() => root.render(isStrict ? <StrictMode>{element}</StrictMode> : element));
   };
 
-  /** Resolves after React has had many turns to render, and to run the effects of each render. */
+  // A live query may have to read its entries from IndexedDB.
+  let openTransactions = 0;
+  const { transaction } = IDBDatabase.prototype;
+  IDBDatabase.prototype.transaction = function (...given) {
+    const opened = transaction.apply(this, given);
+    openTransactions += 1;
+    for (const end of ["complete", "abort"]) opened.addEventListener(end, () => (openTransactions -= 1));
+    return opened;
+  };
+
+  /** Resolves once the storage is idle, and React has had many turns to render and to run its effects. */
   globalThis.settle = async () => {
     const { port1, port2 } = new MessageChannel();
-    for (let turn = 0; turn < 200; turn += 1)
+    for (let turn = 0; turn < 200; turn = openTransactions > 0 ? 0 : turn + 1)
       await new Promise((next) => { port1.onmessage = next; port2.postMessage(0); });
   };`;
 
