@@ -2,8 +2,9 @@
 import type { Client, ClientStore, Uuid } from "@concordat/client";
 import { expect, test } from "vitest";
 import { oneDevice } from "../testing/one-device.js";
+import { jpeg, photoWorld } from "../testing/photo-world.js";
 import { loadClient } from "../testing/released-library.js";
-import type { Board } from "../testing/sync-world.js";
+import { type Board, DAY_MS } from "../testing/sync-world.js";
 
 const COUNT = 30;
 
@@ -72,6 +73,62 @@ test("an open tab of version 1.5.0 cannot write to a converted store", async () 
   await expect(device.openTab({}, await loadClient())).rejects.toMatchObject({ code: "storage_failed" });
   expect(await rows()).toEqual(before);
   await expectSynced(db);
+});
+
+test.for([0, 1, 5])(
+  "a tab of version 1.5.0 that writes before step %i of a conversion loses nothing",
+  async (count) => {
+    const { device, disk, expectSynced, vote } = await releasedDevice();
+    disk.failureOf = (length) => (length > COUNT * 800 ? noSpace() : undefined);
+    const { storage } = device;
+    let [left, outcome]: [number, unknown] = [count, undefined];
+    const open = async (name: string): Promise<ClientStore> => {
+      const store = await storage.open(name);
+      const write: ClientStore["write"] = async (rows, expected) => {
+        const fits = !disk.failureOf([...rows.values()].join("").length);
+        if (fits && left-- === 0) outcome = await vote().catch(({ code }) => code);
+        return store.write(rows, expected);
+      };
+      return { ...store, write };
+    };
+    const db = await device.openTab({ storage: { open } });
+    expect([outcome, db.status().unsent]).toEqual(count === 0 ? [undefined, 2] : ["storage_failed", 1]);
+    disk.failureOf = () => undefined;
+    await expectSynced(db, count === 0 ? 3 : 2);
+  },
+);
+
+test("a response that reaches a tab of version 1.5.0 after the conversion changes nothing", async () => {
+  const { device, expectSynced, id, node, released } = await releasedDevice();
+  let db: Client<Board> | undefined;
+  device.node = node;
+  device.prepare = async (request) => {
+    if (request.writes[0]?.operations) db ??= await device.openTab();
+    return request;
+  };
+  await expect(released.sync()).rejects.toMatchObject({ code: "storage_failed" });
+  expect([(await node.db.kinds.task.get(id))?.attributes.votes, db?.status().unsent]).toEqual([2, 1]);
+  await expectSynced(db as Client<Board>);
+});
+
+test("an open tab of version 1.5.0 keeps the unsent files of a converted store without entries", async () => {
+  const { addDevice, onNode, world } = await photoWorld();
+  world.grant("ann", ["south"]);
+  const device = addDevice();
+  const released = await device.open({}, await loadClient());
+  const task = await released.kinds.task.create({ area: "south", title: "Depot" });
+  const id = await released.kinds.comment.create({ task });
+  await released.kinds.comment.putFile(id, "photo", jpeg("first"));
+  const db = await device.open();
+  const other = await db.kinds.comment.create({ task });
+  await db.kinds.comment.putFile(other, "photo", jpeg("second"));
+  // The claim that protects a new file ends.
+  world.nowMs += DAY_MS;
+  await expect(released.kinds.comment.putFile(id, "photo", jpeg("third"))).rejects.toMatchObject({
+    code: "storage_failed",
+  });
+  await db.sync();
+  expect([await onNode(id), await onNode(other), db.status().rejected]).toEqual(["first", "second", []]);
 });
 
 test("a store in the middle of a download shows its former entries, and completes the download", async () => {
