@@ -25,7 +25,9 @@ export const addVisibleCache = (
 /** Removes garbage whenever it is due, until the client closes. This needs neither a network nor free space. */
 export const collectGarbage = (state: LocalState, clock: ClientPorts["clock"], closing: AbortSignal): void => {
   const removeOldest = async (): Promise<void> => {
-    const waitsMs = state.keys(GARBAGE).map((key) => [key, waitMsOf(state.garbage(key), clock.wallMicros())] as const);
+    const waitsMs = state
+      .keys(GARBAGE)
+      .map((key) => [key, waitMsOf(state.garbage(key), GARBAGE_MS, clock.wallMicros())] as const);
     const waitMs = Math.min(...waitsMs.map(([, ms]) => ms));
     if (waitMs > 0) await clock.sleep(waitMs, closing, true);
     // A busy device removes the garbage of several responses at once.
@@ -46,8 +48,8 @@ export const collectGarbage = (state: LocalState, clock: ClientPorts["clock"], c
 
 /** Returns the rows of garbage that are due. A timer does not count the time for which the device has slept. */
 export const findDueGarbage = (state: LocalState): string[] =>
-  state.keys(GARBAGE).filter((key) => waitMsOf(state.garbage(key), state.wallMicros()) === 0);
+  state.keys(GARBAGE).filter((key) => waitMsOf(state.garbage(key), GARBAGE_MS, state.wallMicros()) === 0);
 
-/** The device's date can be set back, so no wait exceeds `GARBAGE_MS`. */
-const waitMsOf = ({ micros }: Garbage, nowMicros: number): number =>
-  Math.min(Math.max(GARBAGE_MS - (nowMicros - micros) / 1_000, 0), GARBAGE_MS);
+/** Returns the rest of a delay that began at `micros`. It never exceeds the delay, even if the date was set back. */
+export const waitMsOf = ({ micros }: Pick<Garbage, "micros">, delayMs: number, nowMicros: number): number =>
+  Math.min(Math.max(delayMs - (nowMicros - micros) / 1_000, 0), delayMs);

@@ -121,30 +121,36 @@ test("an adapter that follows the manual of version 1.5.0 gives right results", 
   }
 });
 
+/** Opens tabs whose timers follow the world's clock. `isStored` returns whether the storage contains a secret. */
+const withTimers = (world: SyncWorld, device: Device) => {
+  const timers = new Set<{ readonly dueMs: number; readonly resolve: () => void }>();
+  const sleep = (ms: number, signal?: AbortSignal) =>
+    new Promise<void>((resolve) => {
+      timers.add({ dueMs: world.nowMs + ms, resolve });
+      signal?.addEventListener("abort", () => resolve());
+    });
+  const open = () => device.openTab({ ports: { clock: { ...world.clock, sleep }, random: world.random() } });
+  const pass = async (ms: number): Promise<void> => {
+    for (const endMs = world.nowMs + ms; world.nowMs < endMs; world.nowMs += 1_000) {
+      for (const timer of timers) if (timer.dueMs <= world.nowMs && timers.delete(timer)) timer.resolve();
+      await setImmediate();
+    }
+  };
+  const isStored = async () => [...(await (await device.openStore()).read())].join().includes("secret");
+  return { isStored, open, pass };
+};
+
 describe("revoked entries leave the storage", () => {
   const revoke = async () => {
     const { db: first, device, node, world } = await oneDevice(5);
     await first.close();
     for (const code of ["secret 1", "secret 2"]) await node.db.kinds.task.create({ area: "south", title: code, code });
-    const timers = new Set<{ readonly dueMs: number; readonly resolve: () => void }>();
-    const sleep = (ms: number, signal?: AbortSignal) =>
-      new Promise<void>((resolve) => {
-        timers.add({ dueMs: world.nowMs + ms, resolve });
-        signal?.addEventListener("abort", () => resolve());
-      });
-    const open = () => device.openTab({ ports: { clock: { ...world.clock, sleep }, random: world.random() } });
+    const { isStored, open, pass } = withTimers(world, device);
     const db = await open();
     await db.sync();
     world.grant("ann", ["north"]);
     await db.sync();
     device.node = undefined;
-    const pass = async (ms: number): Promise<void> => {
-      for (const endMs = world.nowMs + ms; world.nowMs < endMs; world.nowMs += 1_000) {
-        for (const timer of timers) if (timer.dueMs <= world.nowMs && timers.delete(timer)) timer.resolve();
-        await setImmediate();
-      }
-    };
-    const isStored = async () => [...(await (await device.openStore()).read())].join().includes("secret");
     expect([await db.kinds.task.count(), await isStored()]).toEqual([5, true]);
     return { db, isStored, open, pass };
   };
@@ -167,6 +173,86 @@ describe("revoked entries leave the storage", () => {
     const { db, isStored } = await revoke();
     await db.close({ erase: true });
     expect(await isStored()).toBe(false);
+  });
+});
+
+describe("a download that is interrupted after its first page", () => {
+  /** Changes most tasks, moves one to an area that comes later in the download, and revokes the secret ones. */
+  const interrupt = async (revoked: "an area" | "an entry" | "the last entry") => {
+    const { db: first, device, ids, node, world } = await oneDevice(12);
+    await first.close();
+    const { task } = node.db.kinds;
+    const areas = ["south", "north", "east"];
+    world.grant("ann", areas);
+    const secret = await task.create({ area: "south", title: "secret", code: "secret" });
+    const moved = await task.create({ area: "south", title: "moved" });
+    if (revoked === "an entry") await task.create({ area: "south", title: "kept" });
+    if (revoked === "an area") await task.modify(moved, { area: "north" });
+    const timed = withTimers(world, device);
+    const db = await timed.open();
+    await db.sync();
+    const count = await db.kinds.task.count();
+    for (const uuid of ids) await task.modify(uuid, { status: "changed" });
+    await task.modify(moved, { area: "east" });
+    if (revoked === "an area") world.grant("ann", areas.slice(1));
+    else await task.modify(secret, { area: "west" });
+    let requests = 0;
+    device.prepare = async (request) => ({ ...request, pageBytes: 2_000 });
+    device.faultOf = () => (requests++ > 0 ? "lose-request" : undefined);
+    await expect(db.sync()).rejects.toMatchObject({ code: "offline" });
+    expect([await db.kinds.task.count(), await timed.isStored()]).toEqual([count, true]);
+    const expectRemoved = async (tab: typeof db): Promise<void> => {
+      const { task: own } = tab.kinds;
+      await expect.poll(timed.isStored).toBe(false);
+      expect([await own.count(), await own.get(secret), await own.count({ status: "changed" })]).toEqual([
+        count - 1,
+        undefined,
+        0,
+      ]);
+      expect(await own.get(moved)).toBeDefined();
+    };
+    /** Ends the download, and checks that the storage has exactly the pages that the cache uses. */
+    const expectCompleted = async (tab: typeof db, expectedCount: number): Promise<void> => {
+      device.faultOf = () => undefined;
+      await tab.sync();
+      await timed.pass(60_000);
+      const { task: own } = (await timed.open()).kinds;
+      expect([(await own.query()).entries.length, await own.count({ status: "changed" })]).toEqual([expectedCount, 12]);
+      const rows = await (await device.openStore()).read();
+      const used = [...rows.values()].join().match(/(?<=\[")~[^"]+/g);
+      expect(used?.sort()).toEqual([...rows.keys()].filter((key) => key.startsWith("~")).sort());
+    };
+    return { ...timed, areas, count, db, device, expectCompleted, expectRemoved, world };
+  };
+
+  test.for(["an area", "an entry", "the last entry"] as const)("removes %s within a minute", async (revoked) => {
+    const { count, db, expectCompleted, expectRemoved, open, pass } = await interrupt(revoked);
+    const other = await open();
+    await pass(60_000);
+    for (const tab of [db, other]) await expectRemoved(tab);
+    await expectCompleted(db, count - 1);
+  });
+
+  test("removes an area when a tab opens after that minute, and receives the area again", async () => {
+    const { areas, count, db, expectCompleted, expectRemoved, open, pass, world } = await interrupt("an area");
+    await db.close();
+    await pass(60_000);
+    const reopened = await open();
+    await pass(20_000);
+    await expectRemoved(reopened);
+    world.grant("ann", areas);
+    await expectCompleted(reopened, count);
+  });
+
+  test("receives a removed area again if the download has become void", async () => {
+    const { areas, count, db, device, expectCompleted, open, pass, world } = await interrupt("an area");
+    await pass(60_000);
+    await db.close();
+    const [store, key] = [await device.openStore(), "head"];
+    const value = (await store.read([key])).get(key) as string;
+    await store.write(new Map([[key, JSON.stringify({ ...JSON.parse(value), responses: 1_000 })]]), { key, value });
+    world.grant("ann", areas);
+    await expectCompleted(await open(), count);
   });
 });
 
