@@ -54,17 +54,18 @@ describe.skipIf(!hasChromium)("the React hooks", () => {
     return result as [Uuid, Uuid, ...Uuid[]];
   };
 
-  it("render one of 1,000 memoized rows for an edit, for its confirmation and for another user's change", async () => {
+  it("render only the changed ones of 1,000 memoized rows after an edit and after another user's change", async () => {
     const [mine, theirs] = await createTasks(1_000);
     await show("Tasks");
     expect(await takeRenders()).toHaveLength(1_000);
     await rename(mine, "Zebra");
     expect(await takeRenders()).toEqual(["Zebra"]);
     await sync();
-    expect(await takeRenders()).toEqual(["Zebra"]);
+    expect(await takeRenders()).toEqual([]);
     await site.a.db.kinds.task.modify(theirs, { title: "Yak" });
     await sync();
-    expect(await takeRenders()).toEqual(["Yak"]);
+    // A confirmation changes no value, so the confirmed version of the edited row arrives with the next result.
+    expect(await takeRenders()).toEqual(["Yak", "Zebra"]);
     expect(await page.evaluate("seen.result.entries.includes(seen.result.changed[0])")).toBe(true);
   });
 
