@@ -24,13 +24,9 @@ test("the same count on two tills gives that count, and includes the goods of tr
   ]);
 });
 
-// A product's first count cannot tell the other count from the sale, so the till reports that count as overtaken.
-test.for([
-  { when: "at its first count", rejections: ["version_mismatch"] },
-  { when: "at a later count", rejections: [] },
-])("a product keeps a count and a sale that arrive while the dialog is open, $when", async ({ when, rejections }) => {
+test.for(["first", "second"])("a %s count keeps an equal count and a sale that arrive meanwhile", async (which) => {
   const { tea, ann, bob, syncTills, stockIn } = await openTestShop();
-  if (when === "at a later count") await (await beginCount(ann, tea))(9);
+  if (which === "second") await (await beginCount(ann, tea))(9);
   await syncTills();
   const save = await beginCount(ann, tea);
   await (await beginCount(bob, tea))(7);
@@ -39,7 +35,21 @@ test.for([
   await ann.db.sync();
   await save(7);
   await syncTills();
-  expect([await stockIn("north"), ann.rejectionCodes()]).toEqual([5, rejections]);
+  expect([await stockIn("north"), ann.rejectionCodes()]).toEqual([5, []]);
+});
+
+test("a count keeps a sale that arrives meanwhile, even if the till has an earlier notice about the product", async () => {
+  const { tea, ann, bob, syncTills, stockIn } = await openTestShop();
+  const order = await ann.orderTwoTeas("open");
+  await syncTills();
+  for (const till of [ann, bob]) await till.pay(order, "cash");
+  await syncTills();
+  const save = await beginCount(bob, tea);
+  await ann.orderTwoTeas("paid");
+  await syncTills();
+  await save(7);
+  await syncTills();
+  expect([await stockIn("north"), bob.rejectionCodes()]).toEqual([5, ["version_mismatch"]]);
 });
 
 test.for(["a product in stock", "a new product"])("a rival count of %s takes no sale along", async (subject) => {

@@ -15,6 +15,7 @@ const SITUATIONS = [
   "a restore of headquarters",
   "a correction",
   "the same count on two tills",
+  "a count that arrives while the dialog is open",
   "a recorded sale of a cancelled order",
   "a payment that is handed back",
   "a lost request",

@@ -8,6 +8,9 @@ const FIRST_LOSS = 1_000;
 /** A further count would be larger than the node accepts. */
 const COUNTS_MAX = 10;
 
+/** Returns whether two quantities differ only by sales, and not by a count. */
+export const haveSameCounts = (one, other) => Math.abs(one - other) < FIRST_LOSS / 2;
+
 export class StockCounts {
   #counts = [];
 
@@ -19,9 +22,13 @@ export class StockCounts {
     return this.#counts.at(-1);
   }
 
-  /** Excuses a shop's counts so far, because a till has told its cashier that a count was rejected. */
-  excuse(shop) {
-    for (const count of this.#counts) count.isExcused ||= count.shop === shop;
+  /**
+   * Excuses a tablet's counts so far, because the tablet has told its cashier that a count was rejected. A retry also
+   * replaces the counts of the shop's other tablets.
+   */
+  excuse(tablet, isRetried) {
+    for (const count of this.#counts)
+      count.isExcused ||= isRetried ? count.shop === tablet.till.shop : count.tablets.includes(tablet);
   }
 
   /** @param missing The number of loaves by which the shop's stock has fallen, apart from the sold ones. */

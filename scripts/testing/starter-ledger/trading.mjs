@@ -14,7 +14,7 @@ import { cashUp } from "../../../examples/starter/shared/takings.ts";
 import { describeRejection } from "../../../examples/starter/till/describe-rejection.ts";
 import { Chain } from "./chain.mjs";
 import { Ledger } from "./ledger.mjs";
-import { StockCounts } from "./stock-counts.mjs";
+import { haveSameCounts, StockCounts } from "./stock-counts.mjs";
 import { clock, time, withWrongClock } from "./time.mjs";
 
 const TIME_ZONE = "Europe/Berlin";
@@ -125,17 +125,30 @@ export class Trading {
     if (uuid) await this.#transact(tablet, (tx) => orders.cancelOrder(tx, tablet.cashier, uuid));
   }
 
-  /** Enters one count on the first tablet, and the same count on each other tablet that expects the same quantity. */
+  /**
+   * Enters one count on the first tablet, and the same count on each other tablet that expects the same quantity. The
+   * first count and a sale may reach the other tablet while its dialog is open.
+   */
   async count(...tablets) {
     const { shop } = tablets[0].till;
     const count = this.counts.add(shop);
+    const read = (tablet) => this.#transact(tablet, (tx) => readShelf(tx, shop.code, this.product));
     let expected;
     for (const tablet of count ? tablets : []) {
-      const shelf = await this.#transact(tablet, (tx) => readShelf(tx, shop.code, this.product));
+      const shelf = await read(tablet);
       expected ??= quantityOf(shelf);
       if (quantityOf(shelf) !== expected) continue;
-      await this.#transact(tablet, (tx) => countStock(tx, shelf, expected - count.loss));
+      if (tablet !== tablets[0] && this.chance.is(0.5)) {
+        await this.sell(tablets[0]);
+        for (const one of tablets) await this.sync(one);
+      }
+      const [now, quantity] = [await read(tablet), expected - count.loss];
+      const rejectedCount = tablet.db.status().rejected.length;
+      await this.#transact(tablet, (tx) => countStock(tx, shelf, quantity));
       if (count.tablets.push(tablet) > 1) this.log("the same count on two tills");
+      if (now.counted.uuid !== shelf.counted.uuid || !haveSameCounts(quantityOf(now), quantity)) continue;
+      this.log("a count that arrives while the dialog is open");
+      assert.equal(tablet.db.status().rejected.length, rejectedCount, "A till has rejected an equal count.");
     }
   }
 
@@ -165,8 +178,7 @@ export class Trading {
       const [write] = rejected.writes.filter(({ kind }) => kind === "order");
       const order = write && (await db.kinds.order.get(write.uuid))?.attributes;
       const { advice, canRetry, reopens, isRecorded } = describeRejection(rejected, order);
-      // A retried count replaces the count that has overtaken it.
-      if (rejected.writes.some(isCount)) this.counts.excuse(tablet.till.shop);
+      if (rejected.writes.some(isCount)) this.counts.excuse(tablet, canRetry);
       if (reopens) {
         this.log("a recorded sale of a cancelled order", tablet.till.code);
         await this.#transact(tablet, (tx) => orders.reopenOrder(tx, write.uuid));

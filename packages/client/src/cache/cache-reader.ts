@@ -43,8 +43,8 @@ export class CacheReader {
     });
     const duplicates = row.duplicates && mapMembers(row.duplicates, (values) => values.map(decodeValue));
     if (duplicates) DUPLICATES.set(entry, duplicates);
-    if (row.adjustments)
-      setReadings(entry, new Map(Object.entries(mapMembers(row.adjustments, (adjustment) => ({ adjustment })))));
+    const adjustments = row.adjustments && mapMembers(row.adjustments, (adjustment) => ({ adjustment }));
+    setReadings(entry, this.kinds.byName.get(kind), adjustments && new Map(Object.entries(adjustments)));
     return entry;
   };
 }

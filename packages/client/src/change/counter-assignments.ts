@@ -1,6 +1,6 @@
 import { mapMembers } from "@concordat/json/portable";
-import type { Entry } from "@concordat/replica/portable";
-import { ADJUSTMENT_STEP, COUNTER_READINGS } from "@concordat/replica/portable/internal";
+import type { Entry, EntryKind } from "@concordat/replica/portable";
+import { ADJUSTMENT_STEP, COUNTER_READINGS, type CounterReading } from "@concordat/replica/portable/internal";
 import {
   type CounterChange,
   type CounterState,
@@ -16,15 +16,32 @@ export const counterStateOf = ({ attributes }: Entry, stored: string, included =
   return { value: numberOf(attributes[stored]), adjustment, included };
 };
 
-/** The adjustments of an entry's counters that have been assigned, by stored name. */
-export type Adjustments = ReadonlyMap<string, { readonly adjustment: number }>;
+type Adjustment = Omit<CounterReading, "value">;
 
-/** Records the readings of an entry's assigned counters, which a form later passes back in `seen`. */
-export const setReadings = ({ attributes }: Entry, adjustments: Adjustments): void => {
-  const readings = [...adjustments].map(
-    ([stored, { adjustment }]) => [stored, { value: numberOf(attributes[stored]), adjustment }] as const,
-  );
-  COUNTER_READINGS.set(attributes, new Map(readings));
+/** The adjustments of an entry's counters, by stored name. */
+export type Adjustments = ReadonlyMap<string, Adjustment>;
+
+/**
+ * Records the readings of an entry's counters, which a form later passes back in `seen`. A counter that has never been
+ * assigned gets a reading too, because the values would otherwise look like a copy that has lost its readings.
+ */
+export const setReadings = ({ attributes }: Entry, kind: EntryKind | undefined, adjustments?: Adjustments): void => {
+  let readings: Map<string, CounterReading> | undefined;
+  for (const { rules, stored } of kind?.attributes.values() ?? []) {
+    if (rules.merge !== "counter") continue;
+    readings ??= new Map();
+    readings.set(stored, { ...(adjustments?.get(stored) ?? UNASSIGNED), value: numberOf(attributes[stored]) });
+  }
+  if (readings) COUNTER_READINGS.set(attributes, readings);
+};
+
+const UNASSIGNED: Adjustment = { adjustment: 0, isUnassigned: true };
+
+/** Returns a counter's adjustment after a change that no node has confirmed yet. */
+export const withPending = (before = UNASSIGNED, change: CounterChange, madeMicros: number): Adjustment => {
+  const pendingMicros = Math.min(before.pendingMicros ?? madeMicros, madeMicros);
+  if (!change.isAssigned) return { ...before, pendingMicros };
+  return { adjustment: before.adjustment + change.increment, pendingMicros };
 };
 
 /** Returns the operations of a new transaction, whose assignments keep their differences if other writes may record them. */

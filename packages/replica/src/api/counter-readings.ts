@@ -5,12 +5,16 @@ export interface CounterReading {
   readonly value: number;
   /** The net amount by which assignments have changed the counter. Increments do not affect it. */
   readonly adjustment: number;
+  /** Whether the counter has never been assigned. Only a client records such a reading. */
+  readonly isUnassigned?: boolean;
+  /** When a client made the oldest of its unconfirmed changes that the value includes. */
+  readonly pendingMicros?: number;
 }
 
 /**
- * Maps the `attributes` of an entry to the readings of its counters that have been assigned, by stored name. The
- * library's own copies keep the readings. If the application passes the object back as `seen`, a write can therefore
- * tell another user's assignment from increments.
+ * Maps the `attributes` of an entry to the readings of its counters, by stored name. The library's own copies keep the
+ * readings. If the application passes the object back as `seen`, a write can therefore tell another user's assignment
+ * from increments.
  */
 export const COUNTER_READINGS = /* @__PURE__ */ hiddenProperty<object, ReadonlyMap<string, CounterReading>>(
   "counterReadings",
@@ -34,10 +38,10 @@ export const ADJUSTMENT_STEP = 2 ** 32;
  * since then is attributed to an assignment, so that the user's number is never added to somebody else's.
  *
  * @param then the reading that came with the seen values, if any.
- * @param now the current reading, or `undefined` if the counter has never been assigned.
+ * @param now the current reading. It may be missing if the counter has never been assigned.
  */
 export const adjustmentAt = (seen: number, then?: CounterReading, now?: CounterReading): number => {
   if (seen === now?.value) return now.adjustment;
   if (seen === then?.value) return then.adjustment;
-  return now ? now.adjustment - (now.value - seen) : 0;
+  return now && !now.isUnassigned ? now.adjustment - (now.value - seen) : 0;
 };

@@ -189,16 +189,26 @@ describe.for(["device", "server"])("a form on a %s", (place) => {
   );
 });
 
-test("a device's form that repeats a colleague's count keeps the sales since that count", async () => {
-  const { id, one, other, set, stock } = await setUp();
-  await set(one, 20);
-  for (const db of [one, other]) await db.sync();
-  const seen = (await other.kinds.task.get(id))?.attributes;
-  for (const votes of [22, sell(3)]) await set(one, votes);
-  for (const db of [one, other]) await db.sync();
-  await other.kinds.task.modify(id, { votes: 22 }, { seen });
-  await other.sync();
-  expect([await stock(), other.status().rejected]).toEqual([19, []]);
+describe.for(["first", "second"])("a device's form that repeats a colleague's %s count", (which) => {
+  const countTwice = async (beginning: (typeof BEGINNINGS)[number], copy: <T>(read: T) => T) => {
+    const { id, one, other, set, stock } = await setUp(beginning);
+    if (which === "second") await set(one, 20);
+    for (const db of [one, other]) await db.sync();
+    const seen = copy((await other.kinds.task.get(id))?.attributes);
+    for (const votes of [22, sell(3)]) await set(one, votes);
+    for (const db of [one, other]) await db.sync();
+    await other.kinds.task.modify(id, { votes: 22 }, { seen });
+    await other.sync();
+    return [await stock(), other.status().rejected.map(({ code }) => code)];
+  };
+
+  test.for(BEGINNINGS)("keeps the sales since that count, in an entry that was created %s", async (beginning) => {
+    expect(await countTwice(beginning, (read) => read)).toEqual([19, []]);
+  });
+
+  test("is rejected if it passes a copy of the values", async () => {
+    expect(await countTwice("once", structuredClone)).toEqual([19, ["version_mismatch"]]);
+  });
 });
 
 test("a device notices a count that a form on the server has saved", async () => {
