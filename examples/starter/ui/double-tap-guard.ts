@@ -31,6 +31,13 @@ export const guardDoubleTaps = (): void => {
     block(isOver ? undefined : click);
     if (!isOver) requestAnimationFrame(() => follow(click));
   };
+  // A control can move under the pointer between two frames, as it does when the page scrolls.
+  const onPress = (event: PointerEvent): void => {
+    const click = first;
+    if (!click || event.timeStamp - click.event.timeStamp > DOUBLE_CLICK_MS) return;
+    block(click);
+    requestAnimationFrame(() => follow(click));
+  };
   const onClick = (event: MouseEvent): void => {
     // A key press or a script has caused the click.
     if (event.detail === 0) return;
@@ -47,6 +54,7 @@ export const guardDoubleTaps = (): void => {
     first = click;
     requestAnimationFrame(() => follow(click));
   };
+  addEventListener("pointerdown", onPress, { capture: true });
   addEventListener("click", onClick, { capture: true });
 };
 

@@ -1,6 +1,7 @@
 import type { Overview } from "@concordat/cli";
 import type { Browser, Locator, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { doubleClick } from "../../../../scripts/testing/double-click.js";
 import { hasChromium, launchChromium } from "../testing/chromium.js";
 import { TestNode } from "../testing/node.js";
 import { showNode, showSection } from "../testing/page.js";
@@ -179,6 +180,17 @@ describe.runIf(hasChromium)("the layout of the web UI", () => {
     await page.getByRole("heading", { level: 1, name: "shop-700" }).waitFor();
     await page.goBack();
     await page.getByText("10 of 1,007 nodes").waitFor();
+  });
+
+  it("takes two quick clicks on a pager's button or on a column header", async () => {
+    overview = SAMPLE_FLEET;
+    await showSection(page, "Nodes");
+    await page.getByText("1–50 of 1,007").waitFor();
+    await doubleClick(page.getByRole("button", { name: "Next" }), "mouse", () => page.getByText("51–100 of").waitFor());
+    await page.getByText("101–150 of").waitFor();
+    const sorted = (order: string) => page.locator(`th[aria-sort="${order}"]`).getByText("Name").waitFor();
+    await doubleClick(page.getByRole("button", { name: "Name" }), "mouse", () => sorted("ascending"));
+    await sorted("descending");
   });
 
   it("quotes commands for PowerShell if the node runs on Windows", async () => {

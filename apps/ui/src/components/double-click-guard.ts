@@ -17,7 +17,7 @@ interface FirstClick {
 /**
  * Makes a double click or a double tap cause one action. For half a second after a click, the clicked button takes no
  * other click, and neither does a control that has appeared or moved under the pointer. All other controls and the
- * keyboard work as usual.
+ * keyboard work as usual. Give `data-repeatable` to a button that is meant to be clicked several times in a row.
  */
 export const guardDoubleClicks = (): void => {
   let first: FirstClick | undefined;
@@ -32,6 +32,13 @@ export const guardDoubleClicks = (): void => {
     const isOver = performance.now() - click.event.timeStamp > DOUBLE_CLICK_MS;
     block(isOver ? undefined : click);
     if (!isOver) requestAnimationFrame(() => follow(click));
+  };
+  // A control can move under the pointer between two frames, as it does when the page scrolls.
+  const onPress = (event: PointerEvent): void => {
+    const click = first;
+    if (!click || event.timeStamp - click.event.timeStamp > DOUBLE_CLICK_MS) return;
+    block(click);
+    requestAnimationFrame(() => follow(click));
   };
   const onClick = (event: MouseEvent): void => {
     // A key press or a script has caused the click.
@@ -49,11 +56,12 @@ export const guardDoubleClicks = (): void => {
     first = click;
     requestAnimationFrame(() => follow(click));
   };
+  addEventListener("pointerdown", onPress, { capture: true });
   addEventListener("click", onClick, { capture: true });
 };
 
 const recordClick = (event: MouseEvent): FirstClick => {
-  const button = (event.target as Element).closest("button");
+  const button = (event.target as Element).closest("button:not([data-repeatable])");
   const others = findControlsNear(event).filter((control) => control !== button);
   return { event, places: new Map(others.map((control) => [control, control.getBoundingClientRect()])) };
 };

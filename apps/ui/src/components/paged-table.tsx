@@ -29,10 +29,10 @@ export const PagedTable = <Row,>({ rows, pageSize, page: given, onPage, ...table
           <p role="status">
             {formatCount(start + 1)}–{formatCount(start + shown.length)} of {formatCount(rows.length)}
           </p>
-          <Button isSmall icon={ChevronLeft} {...turn(page - 1)}>
+          <Button isSmall data-repeatable icon={ChevronLeft} {...turn(page - 1)}>
             Previous
           </Button>
-          <Button isSmall {...turn(page + 1)}>
+          <Button isSmall data-repeatable {...turn(page + 1)}>
             Next
             <ChevronRight />
           </Button>

@@ -80,7 +80,12 @@ const Heading = ({ column: { label, type }, sort, onSort }: HeadingProps) => {
   const own = sort?.label === label ? sort : undefined;
   return (
     <th scope="col" class={type} aria-sort={own && (own.isDescending ? "descending" : "ascending")}>
-      <button type="button" class="sort" onClick={() => onSort({ label, isDescending: own?.isDescending === false })}>
+      <button
+        type="button"
+        class="sort"
+        data-repeatable
+        onClick={() => onSort({ label, isDescending: own?.isDescending === false })}
+      >
         {label}
         {own && (own.isDescending ? <ArrowDown /> : <ArrowUp />)}
       </button>
