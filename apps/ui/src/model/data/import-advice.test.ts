@@ -58,6 +58,11 @@ it("keeps the words that follow a flag, and a cell that looks like a flag", () =
   );
 });
 
+it("neither changes nor offers a flag inside a quoted cell", () => {
+  const remedy = 'Correct the cell "run it with --replace or --key sku".';
+  expect(adviceIn(remedy)).toEqual({ sentences: [remedy], offers: [], open: [] });
+});
+
 it("offers only the date patterns that fit a cell", () => {
   const patternsFor = (cell: string) => offerDatePatterns("due", cell).map(({ choices }) => choices[0]?.[1]);
   expect(patternsFor("24.12.2026")).toEqual(["due=DD.MM.YYYY"]);

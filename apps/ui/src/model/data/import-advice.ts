@@ -41,10 +41,17 @@ export interface ImportAdvice {
 }
 
 const FLAG = `(?<![\\w"-])--(${Object.keys(OPTION_LABELS).join("|")})(?![\\w-])`;
-const QUOTED = String.raw`"(?:[^"\\]|\\.)*"|'(?:[^']|'\\''|'')*'`;
+const JSON_STRING = String.raw`"(?:[^"\\]|\\.)*"`;
+const QUOTED = String.raw`${JSON_STRING}|'(?:[^']|'\\''|'')*'`;
 
-/** In a sentence, the word after a flag is its value only if a clause or an alternative ends there. */
-const IN_SENTENCE = new RegExp(`${FLAG}(?: (${QUOTED}|(?!--)\\S+?(?=[.,]?$|[.,] | or | instead| --)))?`, "g");
+/**
+ * In a sentence, the word after a flag is its value only if a clause or an alternative ends there. A quoted string
+ * matches without a flag, because it comes from the user's file.
+ */
+const IN_SENTENCE = new RegExp(
+  `${JSON_STRING}|${FLAG}(?: (${QUOTED}|(?!--)\\S+?(?=[.,]?$|[.,] | or | instead| --)))?`,
+  "g",
+);
 const IN_LIST = new RegExp(`${FLAG}(?: (?!--)(${QUOTED}|.+?(?= --|$)))?`, "g");
 
 /** Matches a line such as `To update the entries:  --key sku`, which may begin with other sentences. */
@@ -78,10 +85,9 @@ const adviceInLine = (line: string): ImportAdvice => {
 };
 
 const flagsIn = (text: string, pattern: RegExp): ImportChoices =>
-  [...text.matchAll(pattern)].map(([, flag = "", value = ""]) => [
-    flag,
-    SWITCHES.includes(flag) ? "true" : unquoted(value),
-  ]);
+  [...text.matchAll(pattern)].flatMap(([, flag, value = ""]) =>
+    flag === undefined ? [] : [[flag, SWITCHES.includes(flag) ? "true" : unquoted(value)] as const],
+  );
 
 const unquoted = (value: string): string => {
   if (value.startsWith('"')) return JSON.parse(value) as string;
@@ -96,7 +102,8 @@ const describeChoice = ([flag, value]: ImportChoices[number]): string => {
 /** Replaces the flags in a message of the import with the names of the page's controls. */
 export const withoutFlags = (message: string): string =>
   message
-    .replace(IN_SENTENCE, (_, flag: string, value = "") => {
+    .replace(IN_SENTENCE, (match, flag: string | undefined, value = "") => {
+      if (flag === undefined) return match;
       const hasValue = flag !== "undo" && !SWITCHES.includes(flag);
       const rest = hasValue || value === "" ? "" : ` ${value}`;
       return `“${describeChoice([flag, hasValue ? unquoted(value) : ""])}”${rest}`;
