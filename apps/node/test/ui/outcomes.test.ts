@@ -71,6 +71,8 @@ describe.runIf(hasChromium)("the outcome of an action in the web UI", () => {
     await page.getByText("Restored Pot").waitFor();
     await page.getByRole("button", { name: "Restore Cup" }).click();
     await page.getByText("Restored Cup").waitFor();
+    // The list follows a write with a delay. Until then, it has outdated rows, and the page can still shift.
+    await page.getByText("No deleted entries").waitFor();
     expect(await page.getByText("Nothing was written").count()).toBe(0);
 
     await doubleClick(page.getByRole("button", { name: "Undo", exact: true }), pointer, async () => {});
