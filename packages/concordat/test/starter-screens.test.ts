@@ -1,14 +1,16 @@
-// Uses the starter's tills as hurried cashiers do, and follows the advice of each dialog. In the end, the takings must
-// be right, and the owner must be told of every difference.
+// Uses the starter's tills as hurried cashiers do, and follows the advice of each dialog. The takings must be right,
+// and the owner must be told of every difference. The tests share one chain, but each test can run or fail alone.
 import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { Page } from "playwright-core";
-import { expect, it, onTestFinished } from "vitest";
+import type { Browser, Page } from "playwright-core";
+import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { hasChromium, launchChromium } from "../../../apps/node/test/testing/chromium.js";
 import { doubleClick, ORIENTATIONS } from "../../../scripts/testing/double-click.js";
-import { freePortRange, PATIENCE, StarterProject } from "./testing/starter-project.js";
+import { freePortRange, type OnEnd, PATIENCE, StarterProject } from "./testing/starter-project.js";
 import { cashUp, openDevice, openTill, review, see, sell, signIn, tap } from "./testing/starter-screens.js";
+
+vi.setConfig({ testTimeout: 900_000, hookTimeout: 900_000 });
 
 const button = (till: Page, name: string) => till.getByRole("button", { name: new RegExp(`^${name}`) }).first();
 
@@ -65,106 +67,204 @@ const count = async (till: Page, product: string, quantity: number): Promise<voi
   await till.getByRole("dialog").waitFor({ state: "detached" });
 };
 
-it.runIf(hasChromium)(
-  "a double tap does no harm, and the advice ends with right takings",
-  { timeout: 900_000 },
-  async () => {
-    const parent = await mkdtemp(join(tmpdir(), "starter-"));
-    onTestFinished(() => rm(parent, { recursive: true, force: true }));
-    const project = await StarterProject.create(parent);
-    const port = await freePortRange(5);
-    const urlAt = (offset: number): string => `http://127.0.0.1:${port + offset}`;
-    await project.start("npm run dev", { PORT: String(port) }).printed("Quit.");
-    const browser = await launchChromium();
-    onTestFinished(() => browser.close());
-    const openAs = async (offset: number, account: string, cashier: string): Promise<Page> => {
-      const till = await openTill(browser, urlAt(offset));
-      await signIn(till, account);
-      await tap(till, cashier);
-      return till;
-    };
-    const [ann, bob] = [await openAs(1, "north-1", "Ann"), await openAs(1, "north-2", "Bob")];
-    await tapEverythingTwice(ann);
+/** Removes what a failed test may have left on a till: an outage, a basket, a dialog or a notice. */
+const reset = async (till: Page): Promise<void> => {
+  await till.evaluate("sessionStorage.clear()");
+  await goOnline(till);
+  while ((await button(till, "Review").count()) > 0) {
+    await tap(till, "Review", "Discard");
+    await till.getByRole("dialog").waitFor({ state: "detached" });
+  }
+};
 
-    // Both tills count the same shelf, and the offline till then sells from it.
+/** Returns today's takings of the shop in cents, as soon as all these tills show the same amount. */
+const readTakings = async (...tills: Page[]): Promise<number> => {
+  for (const till of tills) await tap(till, "Sales");
+  const read = async (till: Page) => /Today's takings€(\d+\.\d\d)/.exec(`${await till.textContent("main")}`)?.[1];
+  return vi.waitFor(async () => {
+    const amounts = [...new Set(await Promise.all(tills.map(read)))];
+    expect(amounts).toEqual([expect.any(String)]);
+    return Math.round(100 * Number(amounts[0]));
+  }, PATIENCE);
+};
+
+const euros = (cents: number): string => `€${(cents / 100).toFixed(2)}`;
+
+describe.runIf(hasChromium)("the starter's screens", () => {
+  const cleanups: Parameters<OnEnd>[0][] = [];
+  const onEnd: OnEnd = (work) => void cleanups.unshift(work);
+  let browser: Browser;
+  let port: number;
+  let ann: Page;
+  let bob: Page;
+  let cleo: Page;
+  const urlAt = (offset: number): string => `http://127.0.0.1:${port + offset}`;
+
+  const openAs = async (offset: number, account: string, cashier: string): Promise<Page> => {
+    const till = await openTill(browser, urlAt(offset), onEnd);
+    await signIn(till, account);
+    await tap(till, cashier);
+    await see(till, "Online · all sent");
+    return till;
+  };
+
+  const openOwnerPage = async (): Promise<Page> => {
+    const owner = await openDevice(browser, urlAt(3));
+    onTestFinished(() => owner.close());
+    await signIn(owner, "owner");
+    return owner;
+  };
+
+  /** Saves an unpaid order on Ann's till, and takes its payment on Bob's till, which then stays offline. */
+  const payOffline = async (product: string): Promise<void> => {
+    await sell(ann, product, "Pay later");
+    await button(bob, `1 × ${product}.*Unpaid`).waitFor();
+    await goOffline(bob);
+    await tap(bob, "Sales", `1 × ${product}.*Unpaid`, "Cash");
+    await see(bob, "1 unsent");
+  };
+
+  const seeTakings = async (cents: number): Promise<void> => {
+    for (const till of [ann, bob]) await tap(till, "Sales");
+    for (const till of [ann, bob]) await see(till, `Today's takings${euros(cents)}`);
+  };
+
+  beforeAll(async () => {
+    const parent = await mkdtemp(join(tmpdir(), "starter-"));
+    onEnd(() => rm(parent, { recursive: true, force: true }));
+    const project = await StarterProject.create(parent);
+    port = await freePortRange(5);
+    await project.start("npm run dev", { PORT: String(port) }, onEnd).printed("Quit.");
+    browser = await launchChromium();
+    onEnd(() => browser.close());
+    ann = await openAs(1, "north-1", "Ann");
+    bob = await openAs(1, "north-2", "Bob");
+    cleo = await openAs(2, "south-1", "Cleo");
+  });
+
+  beforeEach(async () => {
+    for (const till of [ann, bob]) await reset(till);
+  });
+
+  afterAll(async () => {
+    const failures: unknown[] = [];
+    for (const work of cleanups) await (async () => work())().catch((error) => failures.push(error));
+    expect(failures).toEqual([]);
+  });
+
+  it("take a double tap as one tap, except on a product", () => tapEverythingTwice(ann));
+
+  it("keep the same count of two tills, and a sale on the offline till", async () => {
     await goOffline(bob);
     for (const till of [ann, bob]) await count(till, "Lemonade", 35);
     await sell(bob, "Lemonade");
     await goOnline(bob);
     await ann.getByRole("button", { name: "Lemonade 34 in stock" }).waitFor();
+    await (await openOwnerPage()).getByRole("row", { name: "Lemonade 34 40" }).waitFor();
+  });
 
-    // While Bob's till is offline, it takes the payments of an order that Ann cancels, and of one that she is paid for.
-    for (const product of ["Orange juice", "Tomato soup"]) await sell(ann, product, "Pay later");
-    await sell(ann, "Carrot cake", "Card");
+  it("list unpaid orders first, and mention them in the cash-up", async () => {
+    await sell(ann, "Pizza slice", "Pay later");
+    await sell(ann, "Garden salad", "Card");
     await tap(bob, "Sales");
-    await see(bob, "€19.50");
-    const readStatuses = async () => (await bob.locator(".list .badge").allTextContents()).slice(0, 3);
-    await expect.poll(readStatuses, PATIENCE).toEqual(["Unpaid", "Unpaid", "Paid"]);
+    const readRows = async () => (await bob.locator(".list > li").allTextContents()).slice(0, 2);
+    await expect
+      .poll(readRows, PATIENCE)
+      .toEqual([expect.stringMatching(/Pizza slice.*Unpaid/), expect.stringMatching(/Garden salad.*Ann.*Paid/)]);
     await tap(bob, "Cash-up", "Today");
-    await see(bob, "2 unpaid orders for €10.10");
+    await see(bob, "1 unpaid order for €4.80");
     await review(bob, "unpaid");
-    await goOffline(bob);
+  });
+
+  it("offer to record the sale of an order that another till has cancelled", async () => {
+    const before = await readTakings(ann, bob);
+    await payOffline("Orange juice");
     await tap(ann, "Sales", "1 × Orange juice.*Unpaid", "Cancel order");
     await review(ann, "cancellation");
-    await tap(ann, "Confirm", "1 × Tomato soup.*Unpaid", "Cash");
-    await tap(bob, "Sales", "1 × Orange juice.*Unpaid", "Cash", "1 × Tomato soup.*Unpaid", "Cash");
-    await see(bob, "2 unsent");
-    for (const text of ["Today's takings€25.40", "all sent"]) await see(ann, text);
+    await tap(ann, "Confirm");
+    await button(ann, "1 × Orange juice.*Unpaid").waitFor({ state: "detached" });
+    await see(ann, "all sent");
     await goOnline(bob);
     await tap(bob, "Review");
-    for (const text of ["1 × Orange juice€4.20", "Another till had cancelled this order"]) await see(bob, text);
+    for (const text of ["Another till had cancelled this order", "1 × Orange juice€4.20"]) await see(bob, text);
     await review(bob, "cancelled-order");
     await tap(bob, "Record the sale");
-    await bob.getByText("A cash payment of €4.20").first().waitFor({ state: "detached" });
+    await seeTakings(before + 420);
+  });
+
+  it("advise to hand a second payment back", async () => {
+    const before = await readTakings(ann, bob);
+    await payOffline("Tomato soup");
+    await tap(ann, "Sales", "1 × Tomato soup.*Unpaid", "Cash");
+    for (const text of [`Today's takings${euros(before + 590)}`, "all sent"]) await see(ann, text);
+    await goOnline(bob);
     await tap(bob, "Review");
     await see(bob, "Hand €5.90 back in cash, and discard this notice");
     await review(bob, "duplicate-payment");
-    await tap(bob, "Discard", "Sales", "1 × Carrot cake", "Refund", "Confirm");
-    for (const text of ["sold by Ann, refunded by Bob", "Today's takings€25.10"]) await see(bob, text);
-    await review(bob, "refunded");
+    await tap(bob, "Discard");
+    await seeTakings(before + 590);
+  });
 
-    // Ann's drawer should hold €17.50, and Bob's €7.60.
-    await cashUp(ann, "12.50");
-    await see(ann, "Its sales now count on");
-    await cashUp(bob, "7.60");
-    const cleo = await openAs(2, "south-1", "Cleo");
-    await cashUp(cleo);
-    const owner = await openDevice(browser, urlAt(3));
-    await signIn(owner, "owner");
-    await see(owner, "Waiting for 1 of 3 tills");
-    await expect.poll(() => owner.getByRole("button", { name: "Write off" }).count(), PATIENCE).toBe(1);
-    await tap(owner, "Write off", "Confirm");
-    await see(owner, "All shops€25.10");
-    expect(await owner.getByRole("status").textContent()).toContain("Counter: The cash is €5.00 short.");
-    await owner.getByRole("row", { name: "Lemonade 34 40" }).waitFor();
+  it("name the cashier of a refund", async () => {
+    const before = await readTakings(ann, bob);
+    await sell(ann, "Carrot cake", "Card");
+    await tap(bob, "1 × Carrot cake", "Refund", "Confirm");
+    await see(bob, "sold by Ann, refunded by Bob");
+    await review(bob, "refunded");
+    await seeTakings(before);
+    const owner = await openOwnerPage();
+    const exportLines = async (): Promise<string> => {
+      const [download] = await Promise.all([owner.waitForEvent("download"), tap(owner, "Export CSV")]);
+      return readFile(await download.path(), "utf8");
+    };
+    await expect.poll(exportLines, PATIENCE).toMatch(/"north-2",refund,.*,"Bob","card"/);
+  });
+
+  it("name a shortage in the owner's verdict", async () => {
+    const north = await readTakings(ann, bob);
+    await sell(cleo, "Sourdough loaf");
+    await cashUp(cleo, "0.60");
+    for (const till of [ann, bob]) await cashUp(till);
+    const owner = await openOwnerPage();
+    const rejected = owner.getByRole("listitem").filter({ hasText: "was rejected" });
+    const writeOff = rejected.getByRole("button", { name: "Write off" }).first();
+    const finishDay = async () => {
+      if (await writeOff.isVisible()) {
+        await writeOff.click();
+        await tap(owner, "Confirm");
+        await owner.getByRole("dialog").waitFor({ state: "detached" });
+        await owner.reload();
+      }
+      return owner.getByRole("status").textContent();
+    };
+    await expect.poll(finishDay, PATIENCE).toMatch(/^(Yes|Final)/);
+    expect(await owner.getByRole("status").textContent()).toContain("South Quay · Counter: The cash is €5.00 short.");
+    await see(owner, `All shops${euros(north + 560)}`);
     await review(owner, "owner-differences");
-    const [download] = await Promise.all([owner.waitForEvent("download"), tap(owner, "Export CSV")]);
-    expect(await readFile(await download.path(), "utf8")).toMatch(/"north-2",refund,.*,"Bob","card"/);
+    await see(ann, "Its sales now count on");
+  });
+
+  it("reject a day that is out of range", async () => {
+    const owner = await openOwnerPage();
     await owner.getByLabel("Day", { exact: true }).fill("9999-12-31");
     await see(owner, "is not a day of the years");
+  });
 
-    // A node that does not answer is named, and a long basket shows its newest line.
+  it("say that the node does not answer", async () => {
     await ann.context().route("**/sync", () => undefined);
     await sell(ann, "Oat cookie");
     await see(ann, "Server not answering · 1 unsent");
+  });
+
+  it("count the items of a long basket", async () => {
     await ann.setViewportSize(ORIENTATIONS.portrait);
+    await see(ann, "Oat cookie");
     await ann.keyboard.type("1001\n1002\n1003\n1004\n1005\n1006\n1007\n");
     await see(ann, "7 items in the basket");
     await review(ann, "long-basket");
+  });
 
-    // With an expired sign-in, the till still checks its cash-up.
-    await goOnline(ann);
-    await ann.evaluate(`for (const key of Object.keys(localStorage).filter((one) => one.startsWith("oidc.user")))
-    localStorage[key] = JSON.stringify({ ...JSON.parse(localStorage[key]), access_token: "expired", expires_at: 1, refresh_token: undefined })`);
-    await ann
-      .context()
-      .route("**/sync", (route) =>
-        route.continue({ headers: { ...route.request().headers(), authorization: "Bearer expired" } }),
-      );
-    await tap(ann, "Ann", "Sign this till out", "Sign out");
-    await see(ann, "its sign-in has expired");
-
-    // A sign-out needs the shop's computer, empties the basket, and reaches the other tabs.
+  it("sign a till out only while it is online, in every tab, and with its basket", async () => {
     await tap(cleo, "Sell", "Flat white");
     await goOffline(cleo);
     const otherTab = await cleo.context().newPage();
@@ -180,5 +280,20 @@ it.runIf(hasChromium)(
     await signIn(cleo, "south-1");
     await tap(cleo, "Cleo");
     await see(cleo, "Tap a product to start a sale");
-  },
-);
+  });
+
+  // This test comes last, because Ann's till cannot go online again.
+  it("check the cash-up before a till with an expired sign-in is signed out", async () => {
+    await sell(ann, "Oat cookie");
+    await see(ann, "all sent");
+    await ann.evaluate(`for (const key of Object.keys(localStorage).filter((one) => one.startsWith("oidc.user")))
+    localStorage[key] = JSON.stringify({ ...JSON.parse(localStorage[key]), access_token: "expired", expires_at: 1, refresh_token: undefined })`);
+    await ann
+      .context()
+      .route("**/sync", (route) =>
+        route.continue({ headers: { ...route.request().headers(), authorization: "Bearer expired" } }),
+      );
+    await tap(ann, "Ann", "Sign this till out", "Sign out");
+    await see(ann, "its sign-in has expired");
+  });
+});

@@ -5,7 +5,7 @@ import { readFile, writeFile } from "node:fs/promises";
 import { createServer } from "node:net";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { expect, onTestFinished } from "vitest";
+import { expect, onTestFinished, vi } from "vitest";
 import { TARBALLS } from "./pack.js";
 
 const hoursAfterNoon = new Date().getUTCHours() - 12;
@@ -26,6 +26,9 @@ const ENV = {
 };
 
 export const PATIENCE = { timeout: 180_000 };
+
+/** Registers work for the end of a test, or for the end of all tests that share a setup. */
+export type OnEnd = (work: () => void | Promise<void>) => void;
 
 /** A project that `create-concordat` has made from the tarballs. */
 export class StarterProject {
@@ -58,7 +61,7 @@ export class StarterProject {
   }
 
   /** Starts a shell command, which is killed with its children at the end of the test. */
-  start(line: string, env: NodeJS.ProcessEnv) {
+  start(line: string, env: NodeJS.ProcessEnv, onEnd: OnEnd = onTestFinished) {
     const child = spawn(line, { cwd: this.directory, env: { ...ENV, ...env }, shell: true, detached: true });
     let [output, isRunning] = ["", true];
     const closed = once(child, "close").finally(() => (isRunning = false));
@@ -67,8 +70,8 @@ export class StarterProject {
       if (isRunning) process.kill(-Number(child.pid), "SIGKILL");
       await closed;
     };
-    onTestFinished(kill);
-    const printed = (text: string, from = 0) => expect.poll(() => output.slice(from), PATIENCE).toContain(text);
+    onEnd(kill);
+    const printed = (text: string, from = 0) => vi.waitFor(() => expect(output.slice(from)).toContain(text), PATIENCE);
     const press = async (key: string, answer = ""): Promise<void> => {
       child.stdin.write(key);
       await printed(answer, output.length);

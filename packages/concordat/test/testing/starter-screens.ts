@@ -3,25 +3,25 @@ import { join } from "node:path";
 import type { Browser, Page } from "playwright-core";
 import { expect, onTestFinished, vi } from "vitest";
 import { barriersOn } from "../../../../apps/node/test/testing/barriers.js";
-import { PATIENCE, TIME_ZONE } from "./starter-project.js";
+import { type OnEnd, PATIENCE, TIME_ZONE } from "./starter-project.js";
 
 const SIZES = { phone: { width: 390, height: 800 }, tablet: { width: 1_180, height: 780 } };
 
 /** Opens a page on a device of its own. The test fails if the content security policy blocks a part of the page. */
-export const openDevice = async (browser: Browser, url: string): Promise<Page> => {
+export const openDevice = async (browser: Browser, url: string, onEnd: OnEnd = onTestFinished): Promise<Page> => {
   const device = await browser.newContext({ viewport: SIZES.tablet, timezoneId: TIME_ZONE, hasTouch: true });
   const page = await device.newPage();
   page.setDefaultTimeout(PATIENCE.timeout);
   const messages: string[] = [];
   page.on("console", (message) => messages.push(message.text()));
-  onTestFinished(() => expect(messages.filter((text) => text.includes("Content Security Policy"))).toEqual([]));
+  onEnd(() => expect(messages.filter((text) => text.includes("Content Security Policy"))).toEqual([]));
   const response = await vi.waitFor(() => page.goto(url), PATIENCE);
   expect(response?.headers()["content-security-policy"]).toContain("default-src 'self'");
   return page;
 };
 
-export const openTill = async (browser: Browser, url: string): Promise<Page> => {
-  const till = await openDevice(browser, url);
+export const openTill = async (browser: Browser, url: string, onEnd?: OnEnd): Promise<Page> => {
+  const till = await openDevice(browser, url, onEnd);
   await till.evaluate("navigator.serviceWorker.ready.then(() => {})");
   return till;
 };
