@@ -16,7 +16,7 @@ export interface Problem {
 }
 
 /** A till resends the last six days, so a gap can affect only the days before those. */
-const RESENT_DAY_COUNT = 5;
+export const RESENT_DAY_COUNT = 5;
 
 /** Returns the tills that were in service on a day, or that were used although they were not. */
 export const findTills = (records: ShopRecords, day: string, receipts: readonly Receipt[]): string[] => {
@@ -130,7 +130,7 @@ const findGaps: Finder = ({ cashUps, gaps, shop }, day, till) => {
       key: `gap ${key}`,
       text: `On ${foundOn}, the shop's computer lacked old sales that the till could not send again.`,
       remedy:
-        "Restore the shop's newest backup if you have one. Then compare the day with your records, and write it off.",
+        "Restore the shop's newest backup if you have one. Then compare the day with your records, and write it off. Count the stock again, because deliveries and counts may be missing too.",
     }));
 };
 

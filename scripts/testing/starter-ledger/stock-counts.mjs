@@ -15,10 +15,10 @@ export class StockCounts {
   #counts = [];
 
   /** Returns a shop's next count, unless the shop has had too many. */
-  add(shop) {
+  add(shop, day) {
     const index = this.#counts.filter((count) => count.shop === shop).length;
     if (index >= COUNTS_MAX) return undefined;
-    this.#counts.push({ shop, loss: FIRST_LOSS * 3 ** index, tablets: [] });
+    this.#counts.push({ shop, day, loss: FIRST_LOSS * 3 ** index, tablets: [] });
     return this.#counts.at(-1);
   }
 
@@ -29,6 +29,12 @@ export class StockCounts {
   excuse(tablet, isRetried) {
     for (const count of this.#counts)
       count.isExcused ||= isRetried ? count.shop === tablet.till.shop : count.tablets.includes(tablet);
+  }
+
+  /** Excuses a till's counts until `lastDay`, because the owner was told that the till could not resend those days. */
+  excuseGap(till, lastDay) {
+    for (const count of this.#counts)
+      count.isExcused ||= count.day <= lastDay && count.tablets.some((tablet) => tablet.till === till);
   }
 
   /** @param missing The number of loaves by which the shop's stock has fallen, apart from the sold ones. */

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { DAY_MS, turns } from "../../../apps/whole-application/src/world/test-clock.ts";
 import { exportLines } from "../../../examples/starter/server/export-lines.ts";
+import { RESENT_DAY_COUNT } from "../../../examples/starter/server/problems.ts";
 import { reportDays } from "../../../examples/starter/server/report.ts";
 import { findHold } from "../../../examples/starter/server/restore.ts";
 import { addDays, dayOf } from "../../../examples/starter/shared/days.ts";
@@ -131,7 +132,7 @@ export class Trading {
    */
   async count(...tablets) {
     const { shop } = tablets[0].till;
-    const count = this.counts.add(shop);
+    const count = this.counts.add(shop, this.today);
     const read = (tablet) => this.#transact(tablet, (tx) => readShelf(tx, shop.code, this.product));
     let expected;
     for (const tablet of count ? tablets : []) {
@@ -301,7 +302,7 @@ export class Trading {
   }
 
   /** Writes a problem off, which is right only if money was really lost or is really in doubt. */
-  async writeOff(day, shop, { key, till: code, text }) {
+  async writeOff(day, shop, { key, till: code, text, remedy }) {
     const till = this.tills.find((one) => one.code === code);
     const [type, ...rest] = key.split(" ");
     const missing = type === "tablet" && (await this.findTablet(rest[0]));
@@ -313,6 +314,7 @@ export class Trading {
     const isDiscarded = this.ledger.receipts.some((one) => one.mayBeDiscarded && key.endsWith(one.id));
     assert(till.hasLostData || isDiscarded, `The owner has to write off "${text}" for ${code} on ${day}.`);
 
+    if (remedy.includes("Count the stock again")) this.counts.excuseGap(till, addDays(this.today, -RESENT_DAY_COUNT));
     this.log(`a write-off (${type})`, day, key);
     const path = ["/write-off", ...[day, shop, key].map(encodeURIComponent)].join("/");
     const response = await this.chain.api.request(path, { method: "POST" });
