@@ -19,15 +19,21 @@ import { placementOf } from "../database/area.js";
 /** An area, and the time of each server's newest removal when the entry first arrived there. */
 type Arrival = readonly [area: string, removals: readonly (readonly [server: string, ts: number])[]];
 
-/** Returns the new value of the note for a creation that changes from `before` to `after`, if it needs one. */
-export const arrivalsAfter = (before: EntryState, after: EntryState, attribute: string): ValueBytes | undefined => {
+/** Returns the new value of the note for a creation that `move` changes from `before` to `after`, if it needs one. */
+export const arrivalsAfter = (
+  before: EntryState,
+  after: EntryState,
+  attribute: string,
+  move: ChangeId,
+): ValueBytes | undefined => {
   const [from, to] = [placementOf(before, attribute).area, placementOf(after, attribute).area];
   const known = arrivalsOf(before);
   const isNew = (area: string | undefined): area is string =>
     area !== undefined && from !== to && !known.some(([one]) => one === area);
   if (!isNew(from) && !isNew(to)) return undefined;
+  // The moving transaction can still remove elements.
+  const removals = new Map<string, number>([[move.server, move.ts]]);
   // A site that moves the entry may itself lack the tombstones from before an earlier move.
-  const removals = new Map<string, number>();
   for (const [server, ts] of [...newestRemovals(after), ...known.flatMap(([, rows]) => rows)])
     removals.set(server, Math.max(ts, removals.get(server) ?? 0));
   const added: Arrival[] = [];

@@ -67,7 +67,7 @@ export const withOrigin = <E extends EntryState>(
   let noted = after;
   const area = noteOf(after, ORIGIN) ? undefined : originalAreaOf(database, before, attribute);
   if (area) noted = withNote(noted, ORIGIN, encodeValue(area.value), at);
-  const arrivals = arrivalsAfter(before, after, attribute);
+  const arrivals = arrivalsAfter(before, after, attribute, at);
   if (arrivals) noted = withNote(noted, ARRIVALS, arrivals, at);
   // A site may not take a child away from a parent in another area, so its changes of parent prove nothing.
   const parent = database.site || noteOf(after, FIRST_PARENT) ? undefined : parentOf(database, before);

@@ -183,7 +183,10 @@ describe("the removed elements of a moved entry", () => {
     await removeSecret(hq, job, "secret-1");
     await hq.replica.modify(job, { area: "review" });
     await removeSecret(hq, job, "secret-2");
-    await hq.replica.modify(job, { area: "all", tags: { remove: ["secret-3"] } });
+    await hq.replica.transact(async (transaction) => {
+      await transaction.modify(job, { area: "all" });
+      await transaction.modify(job, { tags: { remove: ["secret-3"] } });
+    });
     await sync();
     await follow(south, hq2);
     expect((await backupOf(hq)).includes("secret-2")).toBe(true);
