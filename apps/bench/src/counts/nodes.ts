@@ -9,6 +9,7 @@ import {
   type Random,
   type Replica,
   type ReplicaOptions,
+  SILENT_LOG,
 } from "@concordat/replica";
 import { temporaryDirectory } from "../subject/temporary-directory.js";
 
@@ -36,8 +37,8 @@ export class Nodes {
     options?: Partial<Pick<ReplicaOptions, "area" | "storage">>,
   ): Promise<Node<KindReplica<K>>> {
     const directory = temporaryDirectory("counts");
-    const open = () =>
-      openReplica({ ...this.ports, storage: this.storageIn(directory), ...options, kinds }) as Promise<KindReplica<K>>;
+    const given = { ...this.ports, log: SILENT_LOG, ...options, kinds };
+    const open = () => openReplica({ storage: this.storageIn(directory), ...given }) as Promise<KindReplica<K>>;
     const node = { origin: `repl://node-${this.#opened.size}`, onMessage: this.onMessage, db: await open() };
     this.#opened.set(node, open);
     return node;

@@ -72,6 +72,11 @@ test("a default value that was removed does not reappear", async () => {
   for (const { clock } of nodes) clock.advance(8 * 86_400_000);
   await a.replica.purge();
   await start(b);
+  await heal(nodes);
+  // A trace cannot prove that the same element was removed, so the withheld defaults are listed.
+  const withheld = await conflictsOf(a);
+  expect(withheld).toMatchObject([{ attribute: "columns" }, { attribute: "sizes" }]);
+  for (const { id } of withheld) await a.replica.resolveConflict(id, { action: "keep-winner" });
   await everywhere({ theme: "light", columns: ["name"], sizes: { font: 12 }, budget: 100 });
 });
 

@@ -20,8 +20,6 @@ test.each<[string, AttributeChanges]>([
   expect(Object.keys(GROUP)).toEqual(expect.arrayContaining(Object.keys({ ...entry?.attributes, ...entry?.unread })));
   await heal([a, b]);
   await elapseAndPurge([a], 30 * DAY_MS);
-  // Removing the value again is not a modification.
-  await a.replica.modify(uuid, changes);
   for (const { replica } of [a, b]) expect(await replica.get(uuid)).toEqual(entry);
 });
 

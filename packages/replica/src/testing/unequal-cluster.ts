@@ -18,7 +18,7 @@ import type { Cut } from "./wire.js";
 
 const KINDS = defineKinds({
   order: {
-    area: { type: "string" },
+    area: { type: "string", fixed: false },
     code: { type: "string", unique: true },
     status: { type: "string" },
     tags: { merge: "set", type: "string" },
