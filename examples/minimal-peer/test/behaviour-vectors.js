@@ -13,7 +13,8 @@ import { supply } from "../src/supplier.js";
 export const vectorFile = (name) =>
   JSON.parse(readFileSync(new URL(`../../../packages/protocol/vectors/${name}.json`, import.meta.url), "utf8"));
 
-const servers = vectorFile("entries").servers.map((server) => server.replaceAll("-", ""));
+/** The server table of the purge vectors extends the table of the other files. */
+const servers = vectorFile("purges").servers.map((server) => server.replaceAll("-", ""));
 const decode = (hex) => readRecord(bytesOf(hex), servers, Number.MAX_SAFE_INTEGER);
 const encode = (entry) => (entry ? hexOf(writeRecord(entry, (server) => servers.indexOf(server))) : null);
 
