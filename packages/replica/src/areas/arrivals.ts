@@ -2,10 +2,10 @@ import {
   ARRIVALS,
   type ChangeId,
   type EntryState,
-  newestRemovals,
   ORIGIN,
   type ValueBytes,
   versionsOf,
+  withoutRemovedElements,
 } from "@concordat/crdt";
 import { encodeValue, readValue } from "@concordat/protocol";
 import { placementOf } from "../database/area.js";
@@ -33,9 +33,12 @@ export const arrivalsAfter = (
   if (!isNew(from) && !isNew(to)) return undefined;
   // The moving transaction can still remove elements.
   const removals = new Map<string, number>([[move.server, move.ts]]);
-  // A site that moves the entry may itself lack the tombstones from before an earlier move.
-  for (const [server, ts] of [...newestRemovals(after), ...known.flatMap(([, rows]) => rows)])
+  const observe = (server: string, ts: number): void => {
     removals.set(server, Math.max(ts, removals.get(server) ?? 0));
+  };
+  for (const { server, ts } of elementRemovalsOf(after)) observe(server, ts);
+  // A site that moves the entry may itself lack the tombstones from before an earlier move.
+  for (const [, rows] of known) for (const [server, ts] of rows) observe(server, ts);
   const added: Arrival[] = [];
   if (isNew(from)) added.push([from, []]);
   if (isNew(to)) added.push([to, [...removals]]);
@@ -61,6 +64,16 @@ export const isInFirstArea = (entry: EntryState, attribute: string): boolean => 
   const { area: current } = placementOf(entry, attribute);
   const arrivals = arrivalsOf(entry);
   return arrivals.length > 0 && arrivals.every(([area]) => area === current);
+};
+
+/** Returns the removals whose tombstones a site's copy of `entry` could omit. */
+const elementRemovalsOf = (entry: EntryState): ChangeId[] => {
+  const removals: ChangeId[] = [];
+  withoutRemovedElements(entry, (removal) => {
+    removals.push(removal);
+    return false;
+  });
+  return removals;
 };
 
 /** Reads all concurrent versions of the note. A site can write the note, so malformed rows are ignored. */
