@@ -65,10 +65,10 @@ it("lists the same entries with and without an index", async () => {
           let cursor = "";
           do {
             const query = new URLSearchParams({ filter: text, limit, ...(cursor && { cursor }) });
-            const page = (await (await send("GET", `/v1/entries?${query}`)).json()) as {
-              entries: { uuid: string }[];
-              next?: string;
-            };
+            const response = await send("GET", `/v1/entries?${query}`);
+            // A negation is rejected if its operand has another type than the stored values.
+            if (response.status === 400 && /^not | ne /.test(text)) return ["rejected"];
+            const page = (await response.json()) as { entries: { uuid: string }[]; next?: string };
             uuids.push(...page.entries.map(({ uuid }) => uuid));
             cursor = page.next ?? "";
           } while (cursor);

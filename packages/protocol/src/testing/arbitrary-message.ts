@@ -145,6 +145,7 @@ export const arbitraryEitherWay: fc.Arbitrary<Message> = fc.oneof(
         attribute: text,
         reads: fc.array(text),
         writes: fc.array(text),
+        gives: fc.array(text),
       }),
     ),
   }),
