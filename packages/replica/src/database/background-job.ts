@@ -24,7 +24,7 @@ export interface BackgroundJob {
   /** Replaces the bounds of the delay after a failed step, for a job whose attempts are expensive. */
   readonly retryBounds?: RetryBounds;
   /** Reports a failed step. `failures` is the number of consecutive failures. */
-  onFailure?(message: string, failures: number): void;
+  onFailure?(message: string, failures: number, error: unknown): void;
   /** Called when the job has finished, its state forbids it, or the replica closes. */
   onStopped?(): void;
   /** Resolves when the storage may close. By default, closing waits for the running step. */

@@ -1,3 +1,4 @@
+import { StorageError } from "@concordat/storage";
 import { isColumnOf } from "../api/column.js";
 import { type EntryKinds, nameInKind } from "../api/entry-kinds.js";
 import { ReplicaError } from "../api/replica-error.js";
@@ -10,9 +11,15 @@ export interface BuildContext extends Pick<ReplicaContext, "database" | "log"> {
   readonly rules: "own" | "domain";
 }
 
+/** The error that ended an index build, and its message. */
+export interface BuildFailure {
+  readonly problem: string;
+  readonly error: unknown;
+}
+
 interface Waiting {
   readonly kinds: readonly string[];
-  readonly writes: { readonly resolve: () => void; readonly reject: (error: ReplicaError) => void }[];
+  readonly writes: { readonly resolve: () => void; readonly reject: (error: Error) => void }[];
 }
 
 /**
@@ -22,15 +29,15 @@ interface Waiting {
 export class UniqueBuild {
   #waiting: Waiting | undefined;
 
-  /** @param problem returns the reason why the build has failed, until a retry succeeds. */
+  /** @param failure returns the reason why the build has failed, until a retry succeeds. */
   constructor(
     private readonly context: BuildContext,
-    private readonly problem: () => string | undefined,
+    private readonly failure: () => BuildFailure | undefined,
   ) {}
 
   /**
    * Returns a promise that a write must await, or `undefined` if it can start now. The promise rejects with
-   * `not_indexed` if the build fails.
+   * `not_indexed` if the build fails, or with `store_io` if an I/O error was the cause.
    *
    * @param kind is `undefined` for a write that may change any kind.
    */
@@ -41,8 +48,8 @@ export class UniqueBuild {
     if (!allows(this.context.database(), "write")) return undefined;
     const kinds = this.#waiting?.kinds ?? this.#incompleteKinds();
     if (kind === undefined ? kinds.length === 0 : !this.#withAncestors(kinds).has(kind)) return undefined;
-    const problem = this.problem();
-    if (problem !== undefined) return Promise.reject(buildFailed(kinds, problem));
+    const failure = this.failure();
+    if (failure !== undefined) return Promise.reject(buildFailed(kinds, failure));
     if (this.#waiting === undefined) {
       this.#waiting = { kinds, writes: [] };
       const message = `Transactions and writes to ${kinds.join(", ")} wait until a new unique index is complete.`;
@@ -52,13 +59,13 @@ export class UniqueBuild {
     return new Promise((resolve, reject) => writes.push({ resolve, reject }));
   }
 
-  /** Resumes the waiting writes in their order, or rejects them if the build has failed with `problem`. */
-  release(problem?: string): void {
+  /** Resumes the waiting writes in their order, or rejects them if the build has failed. */
+  release(failure?: BuildFailure): void {
     const { kinds = [], writes = [] } = this.#waiting ?? {};
     this.#waiting = undefined;
     for (const { resolve, reject } of writes)
-      if (problem === undefined) resolve();
-      else reject(buildFailed(kinds, problem));
+      if (failure === undefined) resolve();
+      else reject(buildFailed(kinds, failure));
   }
 
   /** Adds the kinds that `kinds` belong to. Moving a parent changes its children's area, which a key may include. */
@@ -80,7 +87,7 @@ export class UniqueBuild {
     // Kinds from the shared schema are built online, because one operator's change must not stop every node's writes.
     if (entryKinds === undefined || (this.context.rules === "domain" && entryKinds !== this.context.entryKinds))
       return [];
-    const lacksAll = rows !== "whole" && this.problem() !== undefined;
+    const lacksAll = rows !== "whole" && this.failure() !== undefined;
     const isIncomplete = (column: string): boolean =>
       isColumnOf("unique", column) && (lacksAll || former?.changed.has(column) === true);
     return [...entryKinds.byName.values()]
@@ -89,8 +96,12 @@ export class UniqueBuild {
   }
 }
 
-const buildFailed = (kinds: readonly string[], problem: string): ReplicaError =>
-  new ReplicaError(
+const buildFailed = (kinds: readonly string[], { problem, error }: BuildFailure): Error => {
+  // Only this code tells the application to reopen the storage. Until it does, every retry of the build may fail.
+  if (error instanceof StorageError && error.code === "store_io") return error;
+  return new ReplicaError(
     "not_indexed",
     `Nothing was written, because the unique index of ${kinds.join(", ")} could not be built. Correct the cause, or open the replica without the constraint. Cause: ${problem}`,
+    { cause: error },
   );
+};

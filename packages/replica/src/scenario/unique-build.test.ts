@@ -9,12 +9,12 @@ const DUPLICATE = { status: "rejected", reason: { code: "unique_violation" } };
 
 const start = async () => {
   const storage = memoryStorage();
-  const disk = { isFull: false };
+  const disk: { error?: StorageError | undefined } = {};
   const openStore = storage.openStore.bind(storage);
   storage.openStore = async (name) => {
     const store = await openStore(name);
     const commit = store.commit.bind(store);
-    store.commit = (batch) => (disk.isFull ? Promise.reject(new StorageError("store_full", "Full.")) : commit(batch));
+    store.commit = (batch) => (disk.error ? Promise.reject(disk.error) : commit(batch));
     return store;
   };
   const events: string[] = [];
@@ -67,13 +67,16 @@ test("closing rejects the waiting writes, and the next start waits again", async
   await expect((await open({ unique: true })).kinds.user.create(duplicate)).rejects.toMatchObject(DUPLICATE.reason);
 });
 
-test("writes fail while the build fails, and are checked once it has recovered", async () => {
+test.each([
+  ["store_full", "not_indexed"],
+  ["store_io", "store_io"],
+] as const)("after %s in the build, writes fail with %s until the build recovers", async (cause, expected) => {
   const { disk, duplicate, open } = await start();
   const db = await open({ unique: true });
   const write = () => db.kinds.user.create(duplicate).catch(({ code }) => code);
-  disk.isFull = true;
-  expect([await write(), await write()]).toEqual(["not_indexed", "not_indexed"]);
-  disk.isFull = false;
+  disk.error = new StorageError(cause, "The disk could not write.");
+  expect([await write(), await write()]).toEqual([expected, expected]);
+  disk.error = undefined;
   await expect.poll(write).toBe("unique_violation");
   expect(await db.kinds.user.count()).toBe(USERS);
 });

@@ -98,7 +98,7 @@ export class Scheduler {
       } catch (error) {
         failures += 1;
         run.retryAtMs = clock.monotonicMs() + retryDelayMs(failures, this.context, job.retryBounds);
-        if (!closing.aborted) job.onFailure?.(messageOf(error), failures);
+        if (!closing.aborted) job.onFailure?.(messageOf(error), failures, error);
       }
       // The step may have changed the schema without a commit.
       this.observeCommit();
