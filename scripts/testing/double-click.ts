@@ -14,6 +14,20 @@ interface DevTools {
 export const ORIENTATIONS = { landscape: { width: 1_024, height: 768 }, portrait: { width: 768, height: 1_024 } };
 
 /**
+ * An init script that hides a page's clicks from the guards against double clicks, until `doubleClick` is used on that
+ * page. A test clicks faster than any user, so a guard could otherwise take two of its clicks for a double click. The
+ * script sets the click count to 0, which is the count of a screen reader's click.
+ */
+export const UNGUARDED_CLICKS = `{
+  const { get } = Object.getOwnPropertyDescriptor(UIEvent.prototype, "detail");
+  Object.defineProperty(UIEvent.prototype, "detail", {
+    get() {
+      return this.type === "click" && !globalThis.areClicksGuarded ? 0 : get.call(this);
+    },
+  });
+}`;
+
+/**
  * Double-clicks or double-taps the middle of an element with Chromium's real input events. The second half lands two
  * pixels away, as soon as `between` has resolved. Its events are dated 200 ms after the first half, so the test does not
  * depend on the machine's speed.
@@ -28,6 +42,7 @@ export const doubleClick = async (
   if (box === null) throw new Error("The element is not visible.");
   const page = target.page();
   const tools = (await page.context().newCDPSession(page as never)) as DevTools;
+  await tools.send("Runtime.evaluate", { expression: "globalThis.areClicksGuarded = true" });
   const startSeconds = Date.now() / 1_000;
   const click = async (half: 0 | 1): Promise<void> => {
     const point = { x: box.x + box.width / 2 + 2 * half, y: box.y + box.height / 2 };

@@ -1,6 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import { type Browser, type BrowserContext, chromium, type Page } from "playwright-core";
+import { UNGUARDED_CLICKS } from "../../../../scripts/testing/double-click.js";
 
 const SCRIPT = fileURLToPath(new URL("../../../../scripts/chromium.mjs", import.meta.url));
 
@@ -33,6 +34,13 @@ const LAUNCH_OPTIONS = { executablePath: found.stdout.trim(), args: process.getu
  */
 export const launchChromium = async (flags: readonly string[] = []): Promise<Browser> => {
   const browser = await chromium.launch({ ...LAUNCH_OPTIONS, args: [...LAUNCH_OPTIONS.args, ...flags] });
+  // `newPage` calls `newContext` too. A listener for new contexts could not make the test wait for the script.
+  const newContext = browser.newContext.bind(browser);
+  browser.newContext = async (options) => {
+    const context = await newContext(options);
+    await context.addInitScript(UNGUARDED_CLICKS);
+    return context;
+  };
   if (SLOWDOWN > 1) browser.on("context", (context) => context.on("page", slowDown));
   return browser;
 };

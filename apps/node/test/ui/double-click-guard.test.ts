@@ -33,6 +33,10 @@ describe.runIf(hasChromium)("the guard against double clicks", () => {
     const takeClicks = () => page.evaluate("clicked.splice(0)");
     const [once, repeatable] = [page.getByText("Once"), page.getByText("Repeatable")];
 
+    // The guard sees no click before the first `doubleClick`, so the other browser tests cannot lose a click to it.
+    await once.dblclick();
+    expect(await takeClicks()).toEqual(["Once", "Once"]);
+
     for (const pointer of ["mouse", "touch"] as const) {
       await doubleClick(repeatable, pointer, async () => {});
       // A key press and a screen reader's click come between the two halves.
