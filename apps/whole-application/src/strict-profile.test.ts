@@ -18,8 +18,8 @@ it("the strict profile passes its seeds", { timeout: seeds.length * 120_000 }, a
 });
 
 it("the model predicts that a deletion spares a creation by save that it has not seen", async () => {
-  const steps = [3, 11, 31, 35, 49, 52];
-  const { events, failure } = await runSeed(15_740_849, { steps, overrides: { ...PINNED, strict: true, fixed: true } });
+  const steps = [169, 221, 880];
+  const { events, failure } = await runSeed(15_741_042, { steps, overrides: { ...PINNED, strict: true, fixed: true } });
   expect(failure).toBeUndefined();
   expect(events.counts.get("saved entries that outlive a deletion")).toBe(1);
 });
