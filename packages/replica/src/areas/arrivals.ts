@@ -26,7 +26,9 @@ export const arrivalsAfter = (
   attribute: string,
   move: ChangeId,
 ): ValueBytes | undefined => {
-  const [from, to] = [placementOf(before, attribute).area, placementOf(after, attribute).area];
+  const [{ area: from, movedMicros }, { area: to }] = [placementOf(before, attribute), placementOf(after, attribute)];
+  // Without the note, a repeated area would look like a move.
+  if (from === to && from !== undefined && movedMicros === 0) return encodeValue([[from, []]]);
   const known = arrivalsOf(before);
   const isNew = (area: string | undefined): area is string =>
     area !== undefined && from !== to && !known.some(([one]) => one === area);
@@ -59,7 +61,7 @@ export const findRemovalsBefore = (
   return ({ server, ts }) => arrivals.every(([, rows]) => rows.some(([one, newest]) => one === server && ts <= newest));
 };
 
-/** Returns whether an entry was created without an area, and has been in no area but its current one. */
+/** Returns whether an entry has been in no other area, although its area was written after its creation. */
 export const isInFirstArea = (entry: EntryState, attribute: string): boolean => {
   const { area: current } = placementOf(entry, attribute);
   const arrivals = arrivalsOf(entry);

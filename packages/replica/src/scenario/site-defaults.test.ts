@@ -141,19 +141,33 @@ test("a site with several writable areas does not guess the area of a new entry"
   expect(await valuesAt(north, await north.replica.create({ kind: "line", order }))).toMatchObject({ area: "north" });
 });
 
-describe("an entry that gets its first area after its creation", () => {
+describe("an entry whose first area is written after its creation", () => {
   test("is not announced to the other sites", async () => {
     const { hq, north, sync } = await openShops({ kinds });
     const order = await hq.replica.create({ kind: "order" });
+    const repeated = await hq.replica.create({ kind: "order", area: "south" });
     const job = await hq.replica.create({ kind: "job", area: "north" });
     await sync();
     await hq.replica.modify(order, { area: "payroll" });
+    await hq.replica.modify(repeated, { area: "south" });
     await hq.replica.modify(job, { area: "office" });
     const channel = dial(north, hq);
     const receive = vi.spyOn(channel, "receive");
     await north.replica.pullFrom(channel);
     const received = Buffer.concat(receive.mock.settledResults.map(({ value }) => value ?? Buffer.of()));
-    expect(["payroll", "office"].filter((name) => received.includes(name))).toEqual(["office"]);
+    expect(["payroll", "south", "office"].filter((name) => received.includes(name))).toEqual(["office"]);
+  });
+
+  test("leaves a site whose move has lost to a repeated area", async () => {
+    const { hq, hq2, south, sync } = await openShops({ kinds });
+    const job = await hq.replica.create({ kind: "job", area: "north" });
+    await sync();
+    await hq.replica.modify(job, { area: "south" });
+    await follow(south, hq);
+    hq2.clock.advance(60_000);
+    await hq2.replica.modify(job, { area: "north" });
+    await sync();
+    expect(await valuesAt(south, job)).toBeUndefined();
   });
 
   test("leaves a site whose area has lost to a concurrent first area", async () => {
