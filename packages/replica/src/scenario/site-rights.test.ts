@@ -12,7 +12,7 @@ import { heal, pullOnce, restart, SCHEMA, type TestNode, testNode } from "../tes
 
 const kinds = defineKinds({
   customer: { email: { type: "string", unique: true }, note: { type: "string" } },
-  folder: { area: { type: "string" }, parent: { reference: "folder", belongs: true } },
+  folder: { area: { type: "string", fixed: false }, parent: { reference: "folder", belongs: true } },
 });
 
 const at = (node: TestNode) => kindsAt<typeof kinds>(node);

@@ -11,7 +11,7 @@ describe("a site that reuses a key", () => {
     const world = new SyncWorld({ replica: { area: "area" } });
     onTestFinished(() => world.close());
     const [hub, lagging] = [await world.addNode(), await world.addNode()];
-    const north = await world.addNode({ site: { reads: ["north"], writes: ["north"] } });
+    const north = await world.addNode({ site: { reads: ["north"], writes: ["north"], gives: ["*"] } });
     const south = await world.addNode({ site: { reads: ["south"], writes: ["south"] } });
     lagging.admit(north);
     const move = async (author: TestNode): Promise<void> => {

@@ -12,7 +12,7 @@ const setUp = async () => {
   const { world, node: hub, id, device, db } = await oneDevice(1, { replica: { area: "area" } });
   await hub.db.kinds.task.create({ area: "south", title: "of another shop" });
   const lagging = await world.addNode();
-  const site = await world.addNode({ site: { reads: ["north", "south"], writes: ["north"] } });
+  const site = await world.addNode({ site: { reads: ["north", "south"], writes: ["north"], gives: ["west"] } });
   lagging.admit(site);
   world.grant("ann", ["north"]);
   device.node = site;
@@ -23,7 +23,7 @@ const setUp = async () => {
   await world.pull(hub, site);
   world.nowMs += 1_000;
   const setAreas = (reads: readonly string[], writes: readonly string[]): void =>
-    hub.db.setPartners(hub.sites.map((partner) => ({ ...partner, site: { reads, writes } })));
+    hub.db.setPartners(hub.sites.map((partner) => ({ ...partner, site: { ...partner.site, reads, writes } })));
   /** Lets the site copy from both hubs in turn, and returns the number of its gaps after the till's return. */
   const countGaps = async (): Promise<number> => {
     for (const next of [hub, hub, lagging]) await world.copy(site, next);
