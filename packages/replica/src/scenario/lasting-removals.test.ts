@@ -150,6 +150,30 @@ describe.each(RIGHTS)("the removal of $field", ({ grant, granted, revoke, value 
     await expectEverywhere({}, [value]);
   });
 
+  it("holds on a node that has stored both creations, and receives only the purged removal", async () => {
+    await create(a, {});
+    await create(c, granted);
+    await pullOnce(c, a);
+    await write(a, revoke);
+    await purgeAfterMonth(a, b);
+    await pullOnce(c, a);
+    expect((await c.replica.get(ANN))?.attributes).toEqual({});
+    await expectEverywhere({}, [value]);
+  });
+
+  it("holds after the purge against a grant that replaces an earlier removal in another creation", async () => {
+    await create(c, {});
+    await write(c, revoke);
+    await create(a, {});
+    await pullOnce(a, c);
+    await write(c, grant);
+    await write(a, revoke);
+    await purgeAfterMonth(a, b);
+    await pullOnce(a, c);
+    expect((await a.replica.get(ANN))?.attributes).toEqual({});
+    await expectEverywhere({}, [value]);
+  });
+
   it("holds in a third creation, after a write to the combined entry", async () => {
     await create(a, {});
     await create(c, granted);
@@ -197,6 +221,23 @@ describe("a write that has moved a value to the first creation", () => {
     await withLimits({ chunksAppliedMax: 1 }, () => pullOnce(c, a));
     await heal(nodes);
     expect((await a.replica.get(uuid))?.attributes).toEqual({ price: 2, title: "new" });
+    expect(await conflictsOf(a)).toEqual([]);
+    await expectConverged(nodes);
+  });
+});
+
+describe("a removal from both creations", () => {
+  it("is no conflict for a node that rejoins after the purge", async () => {
+    // The second creation arrives in an earlier commit, while the first creation still has the element.
+    const uuid = "ffffffff-0000-4000-8000-000000000001" as Uuid;
+    await restart(a, { chunk: { entriesMax: 1, bytesMax: 1_024 } });
+    for (const { replica } of [a, b]) await replica.create({ tags: ["old"] }, { uuid });
+    await heal(nodes);
+    pass(1);
+    await a.replica.modify(uuid, { tags: { remove: ["old"] } });
+    await purgeAfterMonth(a, b);
+    await withLimits({ chunksAppliedMax: 1 }, () => pullOnce(c, a));
+    await heal(nodes);
     expect(await conflictsOf(a)).toEqual([]);
     await expectConverged(nodes);
   });
