@@ -1,6 +1,6 @@
 import type { DomainUuid, EntryState } from "@concordat/crdt";
 import type { Kinds, Replica, Schema } from "@concordat/replica";
-import { isOfDisk } from "../disk/disk-error.js";
+import { isIndexWithoutSpace, isOfDisk } from "../disk/disk-error.js";
 import { storedStates } from "../disk/stored-states.js";
 import { historyOf } from "../model/content-check.js";
 import { CounterLedger } from "../model/counter-ledger.js";
@@ -180,7 +180,7 @@ export class World {
    */
   watch(what: string, work: Promise<unknown>, mayReject: (error: unknown) => boolean = () => false): void {
     work.catch((error: unknown) => {
-      if (mayReject(error) || isOfDisk(error)) return;
+      if (mayReject(error) || isOfDisk(error) || isIndexWithoutSpace(error)) return;
       this.violate("unexpected-error", `${what}: ${messageOf(error)}`, error);
     });
   }
