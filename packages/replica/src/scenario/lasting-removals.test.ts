@@ -165,7 +165,7 @@ describe.each(RIGHTS)("the removal of $field", ({ grant, granted, revoke, value 
     await create(c, {});
     await write(c, revoke);
     await create(a, {});
-    await pullOnce(a, c);
+    await pullOnce(b, c);
     await write(c, grant);
     await write(a, revoke);
     await purgeAfterMonth(a, b);
