@@ -29,8 +29,8 @@ export const UNGUARDED_CLICKS = `{
 
 /**
  * Double-clicks or double-taps the middle of an element with Chromium's real input events. The second half lands two
- * pixels away, as soon as `between` has resolved. Its events are dated 200 ms after the first half, so the test does not
- * depend on the machine's speed.
+ * pixels away, as soon as `between` has resolved. Its events are dated 200 ms after the first half, so the test does
+ * not depend on the machine's speed.
  */
 export const doubleClick = async (
   target: Target,

@@ -1,10 +1,11 @@
 // Times the bulk operations that users wait for, with default settings, beside node:sqlite in the same process.
-// Run it with `npm run bench -- everyday --node 24`, on Linux. ROWS, HISTORY and ONLY in the environment change the defaults.
+// Run it with `npm run bench -- everyday --node 24`, on Linux. ROWS, HISTORY and ONLY in the environment change the
+// defaults.
 //
 // The data is a library catalogue: ROWS titles, and ROWS copies that refer to them. A figure is the CPU time of this
-// process and of the commands that it starts, until the node is idle again. SQLite has the same indexes and foreign keys,
-// and commits durably in batches of 500. It keeps no history, and nothing for replication.
-// MARKS=file records when each step began and ended, to slice the output of `perf record -k monotonic`. KEEP=1 keeps the databases.
+// process and of the commands that it starts, until the node is idle again. SQLite has the same indexes and foreign
+// keys, and commits durably in batches of 500. It keeps no history, and nothing for replication. MARKS=file records
+// when each step began and ended, to slice the output of `perf record -k monotonic`. KEEP=1 keeps the databases.
 import { execFile } from "node:child_process";
 import { once } from "node:events";
 import fs from "node:fs";

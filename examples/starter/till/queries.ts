@@ -60,7 +60,9 @@ export const useOrderRead = <T>(read: (session: Session) => Promise<T>): T | und
   return useRead(read, orders);
 };
 
-/** Reads again after each cash-up, when `trigger` changes, and every minute, because a screen may stay open overnight. */
+/**
+ * Reads again after each cash-up, when `trigger` changes, and every minute, because a screen may stay open overnight.
+ */
 const useRead = <T>(read: (session: Session) => Promise<T>, trigger: unknown): T | undefined => {
   const session = useSession();
   const { db } = session;

@@ -22,7 +22,9 @@ export interface ClaimRule {
 export interface LoginSettings {
   /** The identity provider's URL. It must equal the claim `iss` exactly. */
   readonly issuer: string;
-  /** The name of this application at the issuer, or several names. One must equal a value of the claim `aud` exactly. */
+  /**
+   * The name of this application at the issuer, or several names. One must equal a value of the claim `aud` exactly.
+   */
   readonly audience: string | readonly string[];
   /**
    * The claim that must equal the audience, such as `"client_id"`, for an issuer whose access tokens have no `aud`. If

@@ -69,8 +69,8 @@ export const findLateWrites = (
 /**
  * Removes late writes. A register or a map key keeps the value as the loser of a conflict, unless `isReplacing` is set.
  *
- * @param changeAfter returns a new change ID that is later than a removal, but as early as possible. The writes that are
- * later than the removal then still win.
+ * @param changeAfter returns a new change ID that is later than a removal, but as early as possible. The writes that
+ * are later than the removal then still win.
  *
  * @internal
  */
@@ -107,8 +107,8 @@ export const withoutLateWrites = (
 const WITHHOLDING_SUFFIX = "1a7e1a7e1a7e";
 
 /**
- * Turns a random UUID into that of a temporary server whose removals withhold late writes. A set has no losing versions,
- * so only the server UUID tells such a removal from an ordinary one.
+ * Turns a random UUID into that of a temporary server whose removals withhold late writes. A set has no losing
+ * versions, so only the server UUID tells such a removal from an ordinary one.
  *
  * @internal
  */

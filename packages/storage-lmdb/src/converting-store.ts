@@ -41,9 +41,9 @@ const RETRY_MS = 1_000;
 const PAUSE_MS_MAX = 600_000;
 
 /**
- * The store of a database that version 1.5 or earlier has written. The first commit copies the database into a new file,
- * because lmdb 2.9 would abort the process when it met the free list of lmdb 3. Until then, the store reads the old
- * files and changes nothing. Without disk space for the copy, commits reject with `store_full`.
+ * The store of a database that version 1.5 or earlier has written. The first commit copies the database into a new
+ * file, because lmdb 2.9 would abort the process when it met the free list of lmdb 3. Until then, the store reads the
+ * old files and changes nothing. Without disk space for the copy, commits reject with `store_full`.
  */
 export class ConvertingStore implements Store {
   readonly supports: StoreSupport = { durable: true, keyBytesMax: KEY_BYTES_MAX };

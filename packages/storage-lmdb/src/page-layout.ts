@@ -226,7 +226,9 @@ export const parseFreeList = (value: Uint8Array): Extent[] | undefined => {
   return extents;
 };
 
-/** Returns whether a well-formed value of the free tree lists single pages in descending order, as lmdb 2.9 requires. */
+/**
+ * Returns whether a well-formed value of the free tree lists single pages in descending order, as lmdb 2.9 requires.
+ */
 export const isOriginalFreeList = (value: Uint8Array): boolean => {
   const list = Buffer.from(value.buffer, value.byteOffset, value.length);
   let previous = Number.POSITIVE_INFINITY;

@@ -1,8 +1,8 @@
 import type { StorageError } from "./storage-error.js";
 
 /**
- * Detects damage to a store's files, with a checksum for every row. Once damage has been found, every read and commit of the store fails with a
- * `StorageError` that has `isDamage` set.
+ * Detects damage to a store's files, with a checksum for every row. Once damage has been found, every read and commit
+ * of the store fails with a `StorageError` that has `isDamage` set.
  */
 export interface StoreIntegrity {
   /** Resolves when a read, a commit or a background check first finds damage. It never rejects. */

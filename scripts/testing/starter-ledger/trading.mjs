@@ -283,7 +283,10 @@ export class Trading {
     return reports;
   }
 
-  /** Checks that each shop's stock at headquarters has fallen by exactly the goods of the shop's paid orders, and by its counts. */
+  /**
+   * Checks that each shop's stock at headquarters has fallen by exactly the goods of the shop's paid orders, and by its
+   * counts.
+   */
   async checkStock() {
     for (const shop of this.chain.shops) {
       const area = shop.code;

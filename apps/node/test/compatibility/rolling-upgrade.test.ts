@@ -1,5 +1,6 @@
 // Upgrades a chain from the recorded program of 1.5.0, one node at a time, while the other nodes and the device keep
-// selling. The first full node is killed in the middle of its migration. In the end, every sale must count once everywhere.
+// selling. The first full node is killed in the middle of its migration. In the end, every sale must count once
+// everywhere.
 import { createHash } from "node:crypto";
 import { readdir, readFile, rm } from "node:fs/promises";
 import { join } from "node:path";

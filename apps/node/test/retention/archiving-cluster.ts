@@ -32,7 +32,9 @@ export interface ClusterNode {
   readonly storage: Storage;
 }
 
-/** Two hubs, two sites, a third full node and a client. Both hubs have a rule for the same archive, which `hub-1` owns. */
+/**
+ * Two hubs, two sites, a third full node and a client. Both hubs have a rule for the same archive, which `hub-1` owns.
+ */
 export class ArchivingCluster {
   readonly time = new VirtualTime();
   readonly nodes = {} as Record<NodeName, ClusterNode>;

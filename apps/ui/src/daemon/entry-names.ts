@@ -11,7 +11,9 @@ export interface NamedEntry {
   readonly exists: boolean | undefined;
 }
 
-/** Looks up the names of entries. An entry that does not exist is named after its values in `changes`, if it has any. */
+/**
+ * Looks up the names of entries. An entry that does not exist is named after its values in `changes`, if it has any.
+ */
 export const findEntryNames = async (
   api: DataApi,
   uuids: readonly string[],

@@ -37,7 +37,9 @@ export const isNewer = (one: string, other: string): boolean => {
   return at >= 0 && (ours?.[at] ?? 0) > (theirs?.[at] ?? 0);
 };
 
-/** Checks the free disk space, because the first start after an upgrade may copy the database, or rebuild all indexes. */
+/**
+ * Checks the free disk space, because the first start after an upgrade may copy the database, or rebuild all indexes.
+ */
 const diskSpaceFindings = async (
   { attributes, dbPath, storage }: Config,
   { totals, version }: RunningNode,

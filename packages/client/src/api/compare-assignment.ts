@@ -41,7 +41,8 @@ export const compareAssignment = (
 
 /**
  * Returns whether a transaction creates an entry or increments a counter. Such a write may record the difference of the
- * transaction's assignments, as a stock movement does, so those assignments must apply exactly their difference or fail.
+ * transaction's assignments, as a stock movement does, so those assignments must apply exactly their difference or
+ * fail.
  */
 export const mayRecordDifference = (operations: readonly Operation[]): boolean =>
   operations.some(

@@ -44,7 +44,10 @@ export const withPending = (before = UNASSIGNED, change: CounterChange, madeMicr
   return { adjustment: before.adjustment + change.increment, pendingMicros };
 };
 
-/** Returns the operations of a new transaction, whose assignments keep their differences if other writes may record them. */
+/**
+ * Returns the operations of a new transaction, whose assignments keep their differences if other writes may record
+ * them.
+ */
 export const withKeptDifferences = (operations: readonly Operation[]): readonly Operation[] => {
   const assigns = ({ changes }: Operation): boolean => Object.values(changes).some(isAssignment);
   if (!operations.some(assigns) || !mayRecordDifference(operations)) return operations;
@@ -54,8 +57,8 @@ export const withKeptDifferences = (operations: readonly Operation[]): readonly 
 };
 
 /**
- * Compares an assignment with the other assignments that a counter has received. The counter's value is ignored, because
- * later increments may have brought it to the user's number by chance.
+ * Compares an assignment with the other assignments that a counter has received. The counter's value is ignored,
+ * because later increments may have brought it to the user's number by chance.
  */
 export const compareAdjustments = (change: CounterChange, now: CounterState): ReturnType<typeof compareAssignment> =>
   compareAssignment({ ...change, value: undefined }, now);

@@ -94,7 +94,9 @@ export const counterMismatchesOf = (
   });
 };
 
-/** Returns the entries that an item's deletions would remove, although they are new or changed since the user saw them. */
+/**
+ * Returns the entries that an item's deletions would remove, although they are new or changed since the user saw them.
+ */
 export const unseenDeletionsOf = (
   item: readonly Rejection[],
   kinds: EntryKinds,

@@ -1,5 +1,6 @@
-// Draws conditions, filters, searches, sort orders and limits on entries with missing values. Following the cursors must
-// give the result of a plain array, through the library, a transaction, the client and HTTP, with and without indexes.
+// Draws conditions, filters, searches, sort orders and limits on entries with missing values. Following the cursors
+// must give the result of a plain array, through the library, a transaction, the client and HTTP, with and without
+// indexes.
 import { expect, it } from "vitest";
 import { loadRelease } from "../../../../apps/node/test/released/released-bundle.js";
 import { Dice } from "./draw/dice.js";

@@ -48,8 +48,8 @@ interface SeedOptions {
 }
 
 /**
- * Runs every scenario with the schema of a seed, on this build and then with the same calls on the last release. Each scenario
- * ends at its first difference.
+ * Runs every scenario with the schema of a seed, on this build and then with the same calls on the last release. Each
+ * scenario ends at its first difference.
  */
 export const runSeed = async (seed: number, options: SeedOptions = {}): Promise<Failure[]> => {
   const { onCorrection } = options;

@@ -105,7 +105,9 @@ export const removeLeftovers = async (dbPath: string): Promise<void> => {
   for (const path of await unfinishedIn(dbPath)) await removed(path);
 };
 
-/** Lists incomplete files, including the `.restore-*` and `*.ndjson.rest` files that a data directory may still contain. */
+/**
+ * Lists incomplete files, including the `.restore-*` and `*.ndjson.rest` files that a data directory may still contain.
+ */
 const unfinishedIn = async (dbPath: string): Promise<string[]> => [
   ...(await leftoversIn(dbPath)),
   ...(await named(/^\.restore-|\.ndjson\.rest$/)({ dbPath })),

@@ -95,7 +95,8 @@ export const openNodeReplica = async ({
 
 /**
  * Opens the replica of a stopped node, without starting replication. Returns `undefined` if there is no database yet,
- * and throws `storage_locked` if the node is running. A database of an earlier version is converted only with `converts`.
+ * and throws `storage_locked` if the node is running. A database of an earlier version is converted only with
+ * `converts`.
  */
 export const openStoppedReplica = async (config: Config, { converts = false } = {}): Promise<Replica | undefined> => {
   const { attributes, dbPath, replication, storage: kept } = config;

@@ -8,7 +8,10 @@ import { type Actor, writingAs } from "../actor/request-actor.js";
  */
 const NOTE = "late-deletion/";
 
-/** The key prefix of the local note that stores the actor of a pending deletion. A stored deletion may have no such note. */
+/**
+ * The key prefix of the local note that stores the actor of a pending deletion. A stored deletion may have no such
+ * note.
+ */
 const ACTOR_NOTE = "late-deletion-by/";
 
 /** An entry that has not arrived within 30 days was either deleted and purged, or never existed. */

@@ -1,7 +1,7 @@
 /*
- * A parsed body takes several times its size in memory until its request has been answered. A large body therefore waits
- * twice: for one of a few places before the rest of it is read, and for its share of the memory before it is parsed. A
- * slow upload occupies a place, but no share. The queues belong to the process, as the memory does.
+ * A parsed body takes several times its size in memory until its request has been answered. A large body therefore
+ * waits twice: for one of a few places before the rest of it is read, and for its share of the memory before it is
+ * parsed. A slow upload occupies a place, but no share. The queues belong to the process, as the memory does.
  */
 import type { Context, MiddlewareHandler } from "hono";
 import { HTTP_LIMITS } from "./http-limits.js";

@@ -33,7 +33,9 @@ export interface Column extends CellRules {
    * this column has a decimal comma of its own.
    */
   borrowedDecimal?: DecimalEvidence | undefined;
-  /** Whether quotation marks around a cell belong to its value. `true` excepts those that an export would have added. */
+  /**
+   * Whether quotation marks around a cell belong to its value. `true` excepts those that an export would have added.
+   */
   readonly keepsQuotes?: boolean | "always" | undefined;
   /** Returns whether a cell such as `[1]` is a string, because the schema does not accept the parsed value. */
   readonly keepsBrackets?: ((json: Json) => boolean) | undefined;

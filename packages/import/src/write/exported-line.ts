@@ -15,7 +15,8 @@ export const nameOfLine = ({ uuid, since }: ImportRow): string => `${uuid} ${sin
 
 /**
  * Reads from the history the values with which lines were exported, by `nameOfLine`. An entry that was copied from an
- * export has those values at its creation. The result omits a line whose entry is unchanged, or has no complete history.
+ * export has those values at its creation. The result omits a line whose entry is unchanged, or has no complete
+ * history.
  */
 export const readExportedValues = async (
   replica: Replica,

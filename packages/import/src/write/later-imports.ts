@@ -61,8 +61,8 @@ const readUnchangedExports = async ({
   JSON.parse((await notesIn(transaction).read([UNCHANGED_EXPORTS]))[0] ?? "[]");
 
 /**
- * Adds the fingerprint of a sheet's last import to `prints`, if that import wrote nothing. An upload is no sheet, because
- * an upload with the same name and rows may undo the edits of another upload.
+ * Adds the fingerprint of a sheet's last import to `prints`, if that import wrote nothing. An upload is no sheet,
+ * because an upload with the same name and rows may undo the edits of another upload.
  */
 export const addUnchangedPrint = async (
   replica: Replica,

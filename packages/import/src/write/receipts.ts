@@ -10,7 +10,9 @@ import type { ImportRequest } from "./import-request.js";
  * hashes and the values of counters.
  */
 export interface Receipt {
-  /** A hash of the row's `exported` cell, or of the time of an NDJSON line. It is the same in every copy of the export. */
+  /**
+   * A hash of the row's `exported` cell, or of the time of an NDJSON line. It is the same in every copy of the export.
+   */
   readonly source: string;
   /** The request's `sheet`, or an empty string. */
   readonly sheet: string;
@@ -75,7 +77,9 @@ export const mayHaveDropped = (receipts: readonly Receipt[], micros: number): bo
   new Set(receipts.filter(({ change }) => changeNamed(change).ts > micros).map(({ source }) => source)).size >=
   SOURCES_MAX;
 
-/** Adds the fingerprints in an entry's receipts to `prints`. A file is continued if another one has its edited cells. */
+/**
+ * Adds the fingerprints in an entry's receipts to `prints`. A file is continued if another one has its edited cells.
+ */
 export const collectPrints = (receipts: readonly Receipt[], prints: Record<string, boolean>): void => {
   for (const [at, { cells, print, source }] of receipts.entries()) {
     const continues = (later: Receipt): boolean =>

@@ -24,9 +24,9 @@ export const exportedMicros = ({ base }: ImportRow): number | undefined => {
 export const keyOf = (cell: Cell): string => hashOfAttribute(cell.name) + shortHashOf(nameOfCell(cell));
 
 /**
- * Decides which cells of an exported CSV row are new edits. A cell is compared with what the same sheet said when it was
- * last imported on any node, or else with the export. Only the same path on the same machine is known to be the same
- * sheet, because the copies of several people often have the same name.
+ * Decides which cells of an exported CSV row are new edits. A cell is compared with what the same sheet said when it
+ * was last imported on any node, or else with the export. Only the same path on the same machine is known to be the
+ * same sheet, because the copies of several people often have the same name.
  */
 export class SheetEdits {
   readonly source: string;

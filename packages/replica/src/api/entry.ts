@@ -49,8 +49,8 @@ export interface Entry<A = Attributes> extends EntryContent<A> {
    */
   readonly modifiedAt: ChangeId;
   /**
-   * The original UUID of a discarded creation that was stored under a derived UUID. It is `undefined` in the result of a
-   * read, because a UUID identifies one entry, even if several nodes created it.
+   * The original UUID of a discarded creation that was stored under a derived UUID. It is `undefined` in the result of
+   * a read, because a UUID identifies one entry, even if several nodes created it.
    */
   readonly conflictOf: Uuid | undefined;
   /** The names of the attributes with a hidden reference, which has no target. The list of conflicts explains why. */

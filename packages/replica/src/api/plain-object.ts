@@ -5,7 +5,8 @@ import { ReplicaError } from "./replica-error.js";
 type Names = Readonly<Record<string, unknown>>;
 
 /**
- * Rejects an object whose values a call would overlook, because the object inherits them, as from the getters of a class.
+ * Rejects an object whose values a call would overlook, because the object inherits them, as from the getters of a
+ * class.
  *
  * @throws ReplicaError `invalid_argument`.
  */

@@ -11,9 +11,9 @@ import { encodeValue, readValue } from "@concordat/protocol";
 import { placementOf } from "../database/area.js";
 
 /*
- * The tombstone of a set element or a map key names the removed value. A site that first receives an entry through a move
- * has never had the values that were removed before that move, so it needs no tombstones for them, and must not learn
- * them. The note `ARRIVALS` tells a full node which sites and tombstones those are. See docs/internals/sites.md.
+ * The tombstone of a set element or a map key names the removed value. A site that first receives an entry through a
+ * move has never had the values that were removed before that move, so it needs no tombstones for them, and must not
+ * learn them. The note `ARRIVALS` tells a full node which sites and tombstones those are. See docs/internals/sites.md.
  */
 
 /** An area, and the time of each server's newest removal when the entry first arrived there. */

@@ -5,8 +5,9 @@ import { cachedByPair } from "../runtime/cached-by-pair.js";
 import { readAreaRules } from "./fixed-kinds.js";
 
 /**
- * Returns the kinds whose entries an application may move in a cluster with sites. Such a kind, or one of its ancestors,
- * declares `fixed: false` on the area `attribute`, either in the shared schema or in this node's application.
+ * Returns the kinds whose entries an application may move in a cluster with sites. Such a kind, or one of its
+ * ancestors, declares `fixed: false` on the area `attribute`, either in the shared schema or in this node's
+ * application.
  */
 export const movableKindsOf = ({ index, rules }: Database, attribute: string): ReadonlySet<string> => {
   const schemas = schemasOf(rules, index.constraints.declared);

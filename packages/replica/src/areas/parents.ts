@@ -72,7 +72,9 @@ const readParentRules = (list: RuleList): ParentRules => {
 
 const AREA_OF_PARENTS = new WeakMap<EntryKinds, string | undefined>();
 
-/** Returns `"area"` if a parent kind declares a string of that name, and no kind declares that name as anything else. */
+/**
+ * Returns `"area"` if a parent kind declares a string of that name, and no kind declares that name as anything else.
+ */
 export const areaOfParents = (kinds: EntryKinds): string | undefined => {
   if (AREA_OF_PARENTS.has(kinds)) return AREA_OF_PARENTS.get(kinds);
   const all = [...kinds.byName.values()];

@@ -3,7 +3,9 @@ import type { Followers } from "../database/followers.js";
 import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
 import type { BatchEntries } from "./batch-entries.js";
 
-/** The sizes of entries are unknown before they are read, so the reads start small, and grow while little has arrived. */
+/**
+ * The sizes of entries are unknown before they are read, so the reads start small, and grow while little has arrived.
+ */
 const READ_COUNT = { first: 4, max: 32 } as const;
 
 /**

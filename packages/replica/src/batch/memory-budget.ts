@@ -5,7 +5,9 @@ import { heapLimitBytes } from "../runtime/system-ports.js";
 
 const MIB = 2 ** 20;
 
-/** The budget on the smallest supported heap. Most transactions stay far below it, and never ask for the heap's size. */
+/**
+ * The budget on the smallest supported heap. Most transactions stay far below it, and never ask for the heap's size.
+ */
 const BUDGET_BYTES_MIN = 128 * MIB;
 
 /**

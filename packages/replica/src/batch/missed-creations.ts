@@ -23,8 +23,8 @@ export const areIndependent = (creations: readonly EntryState[]): boolean =>
 
 /**
  * Returns the deleted creations whose deletion has missed an earlier creation in the same area, so that the entry still
- * exists. They are listed as a conflict, and are not purged until it is resolved. A tombstone with a lost update is left
- * out, because it has a conflict of its own.
+ * exists. They are listed as a conflict, and are not purged until it is resolved. A tombstone with a lost update is
+ * left out, because it has a conflict of its own.
  */
 export const incompleteDeletions = (database: Database, creations: readonly EntryState[]): Tombstone[] => {
   if (creations.length < 2 || !areIndependent(creations)) return [];

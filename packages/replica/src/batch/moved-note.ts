@@ -3,8 +3,8 @@ import { encodeValue } from "@concordat/protocol";
 import { withElements } from "../merge-type/merge-type-writes.js";
 
 /*
- * A write to an entry with several creations stores its values in the first creation, and removes the old values from the
- * others. A partner may receive those removals before the new values, and must not take them for an application's.
+ * A write to an entry with several creations stores its values in the first creation, and removes the old values from
+ * the others. A partner may receive those removals before the new values, and must not take them for an application's.
  *
  * The note is a set with one removed element for each such change. Readers do not see it. A value leaves a creation
  * only once, so the note stays small although it is never purged.

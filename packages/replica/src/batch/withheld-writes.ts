@@ -27,8 +27,8 @@ export const withholdLateArrivals = (batch: WriteBatch): void => {
 };
 
 /**
- * Withholds the values of `entry` that match a trace in `purger`, which is a complete state of the same creation. A site
- * leaves that to its hub, which accepts no change from a temporary server of a site.
+ * Withholds the values of `entry` that match a trace in `purger`, which is a complete state of the same creation. A
+ * site leaves that to its hub, which accepts no change from a temporary server of a site.
  */
 export const withholdTraced = (batch: WriteBatch, entry: EntryState, purger: EntryState): EntryState => {
   if (batch.database.site || !purger.attributes.has(TRACES)) return entry;

@@ -9,7 +9,9 @@ import { firstRowOf, withSnapshot } from "../database/snapshot-reads.js";
 import { completeSpareRows } from "../database/spare-rows.js";
 import type { MigrationStep } from "./migration-step.js";
 
-/** Version 0.7 and earlier stored no list of suppliers, so every partner that the node has pulled from counts as one. */
+/**
+ * Version 0.7 and earlier stored no list of suppliers, so every partner that the node has pulled from counts as one.
+ */
 export const PRESUME_SUPPLIERS: MigrationStep = {
   name: "suppliers",
   async run({ state, store, suppliers }) {
@@ -29,7 +31,9 @@ const findPulledOrigins = async (snapshot: Snapshot): Promise<string[]> => {
   return cursor ? [uuidAtEnd(cursor.key)] : origins;
 };
 
-/** Version 0.1 did not record what it purged. If it has purged anything, any gap in the feed may be a purged deletion. */
+/**
+ * Version 0.1 did not record what it purged. If it has purged anything, any gap in the feed may be a purged deletion.
+ */
 export const FIND_PURGED_SEQUENCE: MigrationStep = {
   name: "purged-sequence",
   async run(database) {

@@ -14,8 +14,8 @@ import type { MigrationStep } from "./migration-step.js";
 import { stepOverRows } from "./step-over-rows.js";
 
 /*
- * Version 1.5 and earlier purged the removals of registers, and did not purge a set or a map that had a hidden note. Their
- * purge rows therefore differ from those that `purgeableSince` gives.
+ * Version 1.5 and earlier purged the removals of registers, and did not purge a set or a map that had a hidden note.
+ * Their purge rows therefore differ from those that `purgeableSince` gives.
  */
 
 /** The disk space of a purge row, in pages that are half full. */

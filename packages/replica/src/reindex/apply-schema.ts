@@ -157,7 +157,8 @@ const removeRows = async (store: Store, ranges: readonly KeyRange[]): Promise<vo
 
 /**
  * Rebuilds the combined entry of every UUID that was created more than once, by rewriting every creation after the
- * first. Combined entries are missing from databases that were copied from a partner, and may be outdated after a migration.
+ * first. Combined entries are missing from databases that were copied from a partner, and may be outdated after a
+ * migration.
  */
 const joinCreations = async (database: Database, signal: AbortSignal | undefined): Promise<void> => {
   const later: Uuid[] = [];

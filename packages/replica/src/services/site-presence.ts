@@ -6,8 +6,8 @@ import type { ReplicaContext } from "../database/replica-context.js";
 const AREA_OF_SITES = jsonRow<string>("area-of-sites");
 
 /**
- * Remembers that the cluster has sites. A full node learns that from its partners, but can be opened without them, as by
- * a script, or before `serve` is called.
+ * Remembers that the cluster has sites. A full node learns that from its partners, but can be opened without them, as
+ * by a script, or before `serve` is called.
  */
 export class SitePresence {
   #attribute: string | undefined;

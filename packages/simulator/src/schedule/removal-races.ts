@@ -23,8 +23,8 @@ export const withRemovalRaces = (plan: Plan, isPlain: boolean, asked: number, ra
 };
 
 /**
- * Generates a sequence in which a disconnected node grants a right, and another node revokes it later. The revoking node
- * may have created the entry a second time, may never have seen the right, and may purge the removal.
+ * Generates a sequence in which a disconnected node grants a right, and another node revokes it later. The revoking
+ * node may have created the entry a second time, may never have seen the right, and may purge the removal.
  */
 export const drawRemovalRace = ({ changelogMaxAgeMs, nodes }: Plan, random: SeededRandom): readonly LaterAction[] => {
   const [entry, offline] = [random.word(), random.below(nodes)];

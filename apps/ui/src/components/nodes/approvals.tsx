@@ -92,7 +92,9 @@ const ApproveDialog = ({ name, onClose, children }: ApproveDialogProps) => {
   );
 };
 
-/** Identifies the machine that would be admitted by approving `name`, or returns `undefined` if no machine is waiting. */
+/**
+ * Identifies the machine that would be admitted by approving `name`, or returns `undefined` if no machine is waiting.
+ */
 const applicantOf = (answer: MembersAnswer | undefined, name: string): string | undefined => {
   if (answer?.recoveries.includes(name))
     return `recovery of ${answer.members.find(({ origin }) => origin === name)?.id ?? name}`;

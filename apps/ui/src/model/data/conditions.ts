@@ -45,7 +45,9 @@ const SYMBOLS: Readonly<Record<string, string>> = {
   "<>": "ne",
 };
 
-/** Returns the filter that a search such as `price > 4` probably means, or `undefined` if the search is no comparison. */
+/**
+ * Returns the filter that a search such as `price > 4` probably means, or `undefined` if the search is no comparison.
+ */
 export const suggestFilter = (typed: string, attributes: readonly string[]): string | undefined => {
   const [, name = "", symbol = "", operand = ""] = /^(.+?) *([<>=!]=|<>|[<>=]) *(.+)$/.exec(typed) ?? [];
   const attribute = attributes.find((one) => one.toLowerCase() === name.toLowerCase());

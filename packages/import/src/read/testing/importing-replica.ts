@@ -14,7 +14,9 @@ import { type FileImportOptions, importFile } from "../import-file.js";
 import { tableOf } from "../write-table.js";
 
 interface Settings {
-  /** Whether the kinds reject undeclared attributes. By default, a test declares only the attributes that matter to it. */
+  /**
+   * Whether the kinds reject undeclared attributes. By default, a test declares only the attributes that matter to it.
+   */
   readonly strict?: boolean;
   readonly history?: boolean;
 }

@@ -110,7 +110,8 @@ export const excuseImport = async (world: World, node: SimulatedNode, replica: R
 /** Records what a revert of the transaction may write, because the models cannot predict the resulting values. */
 const excuseEntries = (world: World, { schema }: SimulatedNode, { changeId, entries }: RecordedTransaction): void => {
   const { changes, rewrites } = world.history;
-  // `merges` omits a write that repeated the visible value. Its revert still brings back a concurrent value that it beat.
+  // `merges` omits a write that repeated the visible value. Its revert still brings back a concurrent value that it
+  // beat.
   const change = changes.find(({ server, ts }) => server === changeId.server && ts === changeId.ts);
   for (const operation of change?.operations ?? [])
     if (

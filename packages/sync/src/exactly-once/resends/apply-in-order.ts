@@ -86,7 +86,9 @@ export const applyInOrder = async (context: OrderContext, write: UnpackedWrite):
   return { kind: "applied", repeatsHash: hashFields(unchanged.repeated), warnings: reportDoubts(context, doubts) };
 };
 
-/** A later write to a register, a map key or a file returns from a partner as a conflict, but a set has no conflicts. */
+/**
+ * A later write to a register, a map key or a file returns from a partner as a conflict, but a set has no conflicts.
+ */
 const changedSetsOf = ({ held, operations }: ResendPlan): Counter[] =>
   operations
     .filter((one) => one.op === "modify" && !held.has(one))
