@@ -62,6 +62,7 @@ const meet = async (consumer: Node, supplier: Node): Promise<void> => {
 interface Things {
   create(attributes: object): Promise<unknown>;
   count(): Promise<number>;
+  modifyAll(where: object, changes: object): Promise<unknown>;
 }
 const things = ({ replica: one }: Node): Things =>
   (one as unknown as { readonly kinds: { readonly thing: Things } }).kinds.thing;
@@ -99,6 +100,9 @@ test("a restart never changes the schema, all nodes converge on one schema, and 
             // A restart may only add rules that nobody had declared before.
             for (const line of before.split("\n")) expect(program.rules).toContain(line);
           } else if (act === "upgrade" || act === "back") {
+            // A default can change only once the entries store it.
+            for (const [name, rules] of Object.entries(versions[program.version] ?? {}))
+              if (rules?.default) await things(program).modifyAll({ [name]: rules.default }, { [name]: rules.default });
             await program.open(Math.max(0, Math.min(2, program.version + (act === "back" ? -1 : 1))));
             const [hub] = daemons as [Node, ...Node[]];
             await meet(hub, program);
