@@ -27,6 +27,19 @@ test.for([true, false])("a resent change of a set is reported if a partner is mi
   expect(findingsOn(node)).toMatchObject(isMissing ? [{ uuid: id, attribute: "tags" }] : []);
 });
 
+test("a resent change of a set without elements is not reported, even if a partner is missing", async () => {
+  const { db, id, node, world } = await oneDevice(1);
+  const [partner, restore] = [await world.addNode(), await node.backUp()];
+  await db.sync();
+  await db.kinds.task.modify(id, { tags: { add: [], remove: [] }, title: "Manager" });
+  await db.sync();
+  await restore();
+  addUnreachable(node, partner);
+  await db.sync();
+  expect((await node.db.kinds.task.get(id))?.attributes.title).toBe("Manager");
+  expect(findingsOn(node)).toEqual([]);
+});
+
 test.for([
   { area: "north", findings: 1 },
   { area: "south", findings: 0 },

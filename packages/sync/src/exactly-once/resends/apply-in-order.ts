@@ -1,4 +1,4 @@
-import type { Operation } from "@concordat/client/protocol";
+import type { Operation, ValueChange } from "@concordat/client/protocol";
 import type { PartnerStatus, Transaction } from "@concordat/replica";
 import {
   describeUnorderedWrites,
@@ -93,8 +93,12 @@ const changedSetsOf = ({ held, operations }: ResendPlan): Counter[] =>
   operations
     .filter((one) => one.op === "modify" && !held.has(one))
     .flatMap(({ changes, uuid }) =>
-      Object.entries(changes).flatMap(([attribute, { merge }]) => (merge === "set" ? { uuid, attribute } : [])),
+      Object.entries(changes).flatMap(([attribute, change]) => (changesElements(change) ? { uuid, attribute } : [])),
     );
+
+/** A form that leaves a set unchanged can send a change without elements, which cannot undo a later write. */
+const changesElements = (change: ValueChange): boolean =>
+  change.merge === "set" && change.add.length + change.remove.length > 0;
 
 /** Returns the fields that an unsynced partner may have changed since. A site has only the entries of its areas. */
 const keepContested = async (context: OrderContext, fields: readonly Counter[]): Promise<Counter[]> => {
