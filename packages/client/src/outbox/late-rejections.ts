@@ -1,6 +1,7 @@
 import type { EntryKinds } from "@concordat/replica/portable";
 import type { IndexedEntries } from "@concordat/replica/portable/internal";
 import { withDependents } from "./dependencies.js";
+import type { Outbox } from "./outbox.js";
 import type { LocalTransaction, QueuedTransaction, Rejection, Upload } from "./rows.js";
 import { isPlaceholder } from "./states.js";
 import type { Transitions } from "./transitions.js";
@@ -30,10 +31,8 @@ export const applyLateRejections = (
   const predicted = view.entries.predicted();
   const transactions = predicted.filter((one) => "number" in one);
   // Another tab may have discarded the rejection already, but the placeholder remains.
-  const wasRejected = (one: QueuedTransaction): boolean => {
-    const row = outbox.queued(one.number);
-    return listed.has(one.nonce) || (row?.nonce === one.nonce && isPlaceholder(row));
-  };
+  const replaced = findReplaced(outbox, transactions);
+  const wasRejected = ({ nonce }: QueuedTransaction): boolean => listed.has(nonce) || replaced.has(nonce);
   const bases = new Set<LocalTransaction>(transactions.filter((one) => !isPlaceholder(one) && wasRejected(one)));
   const uploads = predicted.filter((one) => !("number" in one) && listed.has(one.nonce));
   const order = new UploadOrder(outbox, view.entries, kinds);
@@ -47,4 +46,18 @@ export const applyLateRejections = (
   const [cause] = [...bases, ...uploads].flatMap(({ nonce }) => listed.get(nonce) ?? []);
   const includes = ({ nonce }: LocalTransaction): boolean => dependents.some((one) => one.nonce === nonce);
   update.reject([], { code: cause?.code ?? "version_mismatch" }, { includes, waitedFor });
+};
+
+/**
+ * Returns the nonces of the given transactions whose rows are now placeholders. The search starts at the newest row,
+ * and ignores the given numbers, because a new client ID renumbers the outbox.
+ */
+const findReplaced = (outbox: Outbox, transactions: readonly QueuedTransaction[]): Set<number> => {
+  const [missing, replaced] = [new Set(transactions.map(({ nonce }) => nonce)), new Set<number>()];
+  for (let number = outbox.progress.next - 1; missing.size > 0; number -= 1) {
+    const row = outbox.queued(number);
+    if (row === undefined) break;
+    if (missing.delete(row.nonce) && isPlaceholder(row)) replaced.add(row.nonce);
+  }
+  return replaced;
 };

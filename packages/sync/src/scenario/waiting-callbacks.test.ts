@@ -170,3 +170,31 @@ test("a retry follows the writes that another tab stores first", async () => {
   await retryAll(db);
   expect((await onServer())?.status).toBe("retried");
 });
+
+test("a count is rejected with a discarded increment, although the outbox is renumbered meanwhile", async () => {
+  const { db: former, device, id, onServer, task, world } = await strictServer();
+  await task.modify(id, { title: "Tea" });
+  await former.sync();
+  // The client needs a new ID after the rejection of an increment that may have been applied.
+  world.grant("ann", ["north"], { allows: ({ after }) => Object(after?.attributes).votes === 50 });
+  await task.modify(id, { votes: { increment: 1 } });
+  device.failNextWrite("lose-request");
+  await former.sync().catch(() => undefined);
+  await former.sync();
+  // The erasure removes the confirmed transactions, so the numbers decrease under the new ID.
+  await former.close({ erase: true });
+  const [db, tab] = [await device.openTab(), await device.openTab()];
+  await db.sync();
+  await db.discard(db.status().rejected[0]?.id ?? "");
+
+  await db.kinds.task.modify(id, { votes: { increment: -2 } });
+  await db.transact(async (tx) => {
+    await tab.sync();
+    await tab.discard(tab.status().rejected[0]?.id ?? "");
+    await tx.kinds.task.modify(id, { votes: 50 });
+  });
+  world.grant("ann", ["north"]);
+  await db.sync();
+  expect(new Set(device.sent.map((body) => JSON.parse(body).client)).size).toBe(2);
+  expect([db.status().rejected.length, (await onServer())?.votes]).toEqual([1, 40]);
+});
