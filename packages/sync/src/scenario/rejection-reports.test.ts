@@ -35,6 +35,19 @@ test("a dependent is reported, however often a recovering node has held its requ
   expect(world.rejections.map(({ writes }) => writes[0]?.uuid)).toEqual([task, uuid]);
 });
 
+test.for([false, true])("an erasure keeps an unsent report, unless discardUnsent is set: %s", async (discardUnsent) => {
+  const { world, device, db } = await oneDevice(0);
+  const task = await db.kinds.task.create({ area: "west", title: "Sale" });
+  const comment = await db.kinds.comment.create({ task, text: "Line" });
+  device.faultOf = ({ writes }) => (writes.some(({ withdrawn }) => withdrawn) ? "lose-request" : undefined);
+  await db.sync().catch(() => undefined);
+  await db.discard(db.status().rejected[0]?.id ?? "");
+  await db.close({ erase: true, discardUnsent });
+  device.faultOf = () => undefined;
+  await (await device.openTab()).sync();
+  expect(world.rejections.map(({ writes }) => writes[0]?.uuid)).toEqual(discardUnsent ? [task] : [task, comment]);
+});
+
 test("a rejected upload is reported with its reason, and a failed download is not", async () => {
   const { comment, db, id, node, world } = await photoWorld();
   world.grant("ann", ["north"], { allows: () => ({ reason: "No photos." }) });
