@@ -25,7 +25,7 @@ afterAll(() => server?.stop());
 
 const SHOPS = ["north", "east", "south", "west"];
 const MEMBER_COUNT = 3_000;
-/** Longer than twice the default `changelogMaxAgeMs`, after which a purge normally waits for no partner. */
+/** Longer than twice the default `changelogMaxAgeMs`, so the hub purges the removal meanwhile. */
 const OUTAGE_MS = 15 * 86_400_000;
 
 const area = { type: "string", required: true, index: true, fixed: true } as const;
@@ -197,7 +197,7 @@ it.for(["before", "after"])(
     const drawerOf = (area: string): Uuid => drawers.get(area) as Uuid;
     await converge(nodes);
 
-    // The hub removes a member whose addition has not arrived yet. Only the waiting purge keeps that removal.
+    // The hub removes a member whose addition has not arrived yet. The purge keeps a trace of that removal.
     await cluster.disconnectSecond();
     await second.kinds.group.modify(group, { members: { add: [dismissed] } });
     cluster.time.aheadMs += 1_000;
@@ -277,16 +277,12 @@ it.for(["before", "after"])(
     expect(held).toEqual([[], [group], [drawerOf("north")], [newSale]]);
     expect(await listUuids(phone, "view")).toEqual(await listUuids(hub, "view"));
 
-    // The earlier purges have waited for the second node, whose writes have now arrived.
-    if (moment === "after") await expect.poll(() => hub.purge()).toMatchObject({ entries: 1 });
-    expect(await readMembers(hub)).toEqual(expected.members);
     for (const device of [till, phone]) reports.push(...device.status().rejected);
-    for (const node of nodes)
-      reports.push(
-        ...(await node.conflicts()).conflicts,
-        ...(node.status().losses ?? []),
-        ...(await node.verify()).problems,
-      );
+    for (const node of nodes) {
+      // The late addition matches the trace of its removal, so it is withheld and listed.
+      expect((await node.conflicts()).conflicts).toMatchObject([{ uuid: group, losers: [{ value: dismissed }] }]);
+      reports.push(...(node.status().losses ?? []), ...(await node.verify()).problems);
+    }
     expect(reports).toEqual([]);
   },
 );
