@@ -1,6 +1,6 @@
 """The stored state of a client, and the steps of the sync loop. This module does no I/O.
 
-The step numbers refer to docs/reference/client-protocol.md.
+The step numbers refer to spec/client-protocol.md.
 """
 
 import json

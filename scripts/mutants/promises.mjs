@@ -1,5 +1,5 @@
 /**
- * The mutants: deliberate bugs for each guarantee in `docs/internals/guarantees.md` and for each guard of the retention
+ * The mutants: deliberate bugs for each guarantee in `docs/guarantees.md` and for each guard of the retention
  * job, with the test that must detect each. The `find` text must occur exactly once in `file`, and `suite` must contain
  * the name in `test`.
  */

@@ -4,7 +4,7 @@ import { Refused } from "./message-pack.js";
 import { error, hello, MINOR, REPLY_BYTES_MAX, REQUEST_BYTES_MAX, readMessage, TYPE } from "./messages.js";
 import { isWrong } from "./wrong.js";
 
-/* Transport and frames: docs/internals/protocol.md, sections 1 and 2. */
+/* Transport and frames: spec/protocol.md, sections 1 and 2. */
 
 const ALPN = "concordat/1";
 

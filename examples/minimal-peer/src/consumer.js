@@ -6,7 +6,7 @@ import { readRecord } from "./record.js";
 import { clockMicros, vectorDigest } from "./replica.js";
 import { isWrong } from "./wrong.js";
 
-/* Pulling from a supplier: docs/internals/protocol.md, sections 7.2, 7.4 and 7.5. */
+/* Pulling from a supplier: spec/protocol.md, sections 7.2, 7.4 and 7.5. */
 
 const CLOCK_SKEW_MICROS_MAX = 300 * 1_000_000;
 

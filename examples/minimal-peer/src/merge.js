@@ -3,7 +3,7 @@ import { bytesOf, hexOf, integer, Refused, text } from "./message-pack.js";
 import { isWrong } from "./wrong.js";
 
 /*
- * Merging: docs/internals/protocol.md, section 8. Server UUIDs are hex strings, which sort in the same order as their
+ * Merging: spec/protocol.md, section 8. Server UUIDs are hex strings, which sort in the same order as their
  * bytes.
  */
 

@@ -1,4 +1,4 @@
-/* MessagePack as the protocol restricts it: docs/internals/protocol.md, sections 3 and 4. */
+/* MessagePack as the protocol restricts it: spec/protocol.md, sections 3 and 4. */
 
 /** The error thrown when received bytes violate the protocol. `code` is the protocol's error code. */
 export class Refused extends Error {

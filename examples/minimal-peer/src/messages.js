@@ -2,7 +2,7 @@ import { array, binary, boolean, bytesOf, integer, nil, Reader, Refused, text, u
 import { clockMicros, rowBytes, saidRows } from "./replica.js";
 import { isWrong } from "./wrong.js";
 
-/* Messages: docs/internals/protocol.md, section 6. */
+/* Messages: spec/protocol.md, section 6. */
 
 export const TYPE = {
   hello: 0,

@@ -1,7 +1,7 @@
 import { changesInState, compareChanges } from "./merge.js";
 import { decodeValue } from "./message-pack.js";
 
-/* Visible values: docs/internals/protocol.md, section 8.3. */
+/* Visible values: spec/protocol.md, section 8.3. */
 
 /** Returns the visible attributes of an entry, or `null` for a tombstone. */
 export const readAttributes = ({ deletion, attributes }) => {

@@ -2,7 +2,7 @@ import { compareChanges, knows } from "./merge.js";
 import { array, boolean, bytesOf, hexOf, integer, map, nil, Reader, Refused, text, uuid } from "./message-pack.js";
 
 /*
- * Entry records: docs/internals/protocol.md, section 5.
+ * Entry records: spec/protocol.md, section 5.
  *
  * Servers are represented by their UUID in hex, and values and set elements by their encoding in hex. A register is a
  * list of versions, newest first.

@@ -6,7 +6,7 @@ import { serversIn, writeRecord } from "./record.js";
 import { vectorDigest } from "./replica.js";
 import { isWrong } from "./wrong.js";
 
-/* Answering a consumer: docs/internals/protocol.md, sections 7.1 to 7.3 and 7.5. */
+/* Answering a consumer: spec/protocol.md, sections 7.1 to 7.3 and 7.5. */
 
 const CHUNK_RECORDS = 100;
 const CHUNK_BYTES = 256 * 1024;

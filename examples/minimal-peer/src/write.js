@@ -2,7 +2,7 @@ import { changesIn, contextOver } from "./merge.js";
 import { hexOf, jsonValue } from "./message-pack.js";
 import { isWrong } from "./wrong.js";
 
-/* Local writes: docs/internals/protocol.md, section 8.2. */
+/* Local writes: spec/protocol.md, section 8.2. */
 
 const REMOVAL_STAMP = "x.concordat/removed";
 

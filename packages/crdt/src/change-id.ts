@@ -2,7 +2,7 @@ import type { ServerUuid } from "./uuid.js";
 
 /**
  * A change ID (CID), which identifies a write transaction by its timestamp and server. `ts` is in microseconds since
- * the Unix epoch, and is exact until the year 2255. See docs/internals/time.md.
+ * the Unix epoch, and is exact until the year 2255. See packages/replica/src/lineage/README.md.
  */
 export interface ChangeId {
   readonly ts: number;

@@ -10,7 +10,7 @@ import { isUnseen, type Seen } from "./ruv.js";
  * `undefined` if there are none. The result is a tombstone only if one of those changes is a deletion.
  *
  * Unlike `unseenPart`, this function never includes states that the other replica may have purged, because purged
- * states must not reappear on that replica. See docs/internals/recovery.md.
+ * states must not reappear on that replica. See packages/replica/src/replacement/README.md.
  *
  * @internal
  */
@@ -24,7 +24,7 @@ export const changesBeyond = (entry: EntryState, seenThere: Seen): EntryState | 
 
 /**
  * Returns `entry` without the changes that a replica with the version vector `seen` has withdrawn and reissued under
- * another server UUID. Returns `undefined` if nothing remains. See docs/internals/recovery.md.
+ * another server UUID. Returns `undefined` if nothing remains. See packages/replica/src/replacement/README.md.
  *
  * @internal
  */

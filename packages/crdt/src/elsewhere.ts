@@ -6,7 +6,7 @@ import type { ServerUuid } from "./uuid.js";
 /**
  * The placeholder server UUID for local deletions. A site (a partial replica) uses such a deletion to hide an entry
  * that has moved out of its areas. No real server has this UUID, and these deletions are never replicated. See
- * docs/internals/sites.md.
+ * packages/replica/src/replication/site/README.md.
  *
  * @internal
  */

@@ -6,7 +6,7 @@ import type { Uuid } from "./uuid.js";
 
 /**
  * A conflict caused by a change that lost during a merge. The conflict is reported until a later write resolves it. See
- * docs/internals/merging.md.
+ * packages/crdt/src/README.md.
  */
 export type EntryConflict = CreationConflict | DeletionConflict | OverwriteConflict;
 

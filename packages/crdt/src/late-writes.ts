@@ -10,7 +10,7 @@ import type { ServerUuid } from "./uuid.js";
 /*
  * A write is late if the merge never meets the removal that should win over it, because that removal has been purged or
  * is stored in another creation. A node withholds such a write: it removes the value, and lists it as a conflict. See
- * docs/internals/purge.md.
+ * packages/replica/src/purge/README.md.
  */
 
 /**

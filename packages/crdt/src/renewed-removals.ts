@@ -18,7 +18,7 @@ import type { ServerUuid } from "./uuid.js";
  *
  * An element tombstone is left unchanged if it won over a concurrent write or its attribute has several merge types,
  * because such a tombstone is not purged. Element tombstones in a deleted entry are left unchanged too, because the
- * deletion covers them. See docs/internals/recovery.md.
+ * deletion covers them. See packages/replica/src/replacement/README.md.
  *
  * @internal
  */
@@ -65,7 +65,7 @@ const renewedTombstones = (
 
 /**
  * Recreates the removals that a replica has purged, as new changes by `changeId.server`. Returns `undefined` if nothing
- * was removed. See docs/internals/recovery.md.
+ * was removed. See packages/replica/src/replacement/README.md.
  *
  * If the replica has seen a value in `theirs` but the value is missing from `ours`, it must have been removed. If
  * `ours` is missing, the whole entry was deleted. Changes that the replica had not seen survive or become lost updates.
@@ -104,7 +104,7 @@ export const deletedAgain = (entry: EntryState, seen: Seen, changeId: ChangeId):
 /**
  * Deletes `entry` with the change ID `changeId`. The new deletion covers the same changes as the deletion in the
  * tombstone `before`. That tombstone is the old state of the same entry, from before a fork repair reissued the entry
- * under a new server UUID. See docs/internals/recovery.md.
+ * under a new server UUID. See packages/replica/src/replacement/README.md.
  *
  * @internal
  */
@@ -117,7 +117,7 @@ export const deletedAsBefore = (entry: EntryState, before: Tombstone, changeId: 
 /**
  * Copies the removals from `before` to `entry`. `before` is the old state of the same entry, created under a server
  * UUID that has since been withdrawn. Readers see both states as one entry, but a removal hides values only in the
- * state that contains it. Returns `entry` itself if nothing is removed. See docs/internals/recovery.md.
+ * state that contains it. Returns `entry` itself if nothing is removed. See packages/replica/src/replacement/README.md.
  *
  * @internal
  */

@@ -4,7 +4,7 @@ import type { ServerUuid } from "./uuid.js";
 
 /**
  * One row of a version vector. It records which of one server's changes a replica has received and purged. See
- * docs/internals/pulls.md.
+ * packages/replica/src/replication/README.md.
  */
 export interface RuvRow {
   /**

@@ -7,7 +7,7 @@ import { isUnseen, type Seen } from "./ruv.js";
 
 /**
  * Returns the part of `entry` that the consumer's version vector `seen` does not cover, or `undefined` if there is
- * none. The result contains every state with an unseen change. See docs/internals/pulls.md.
+ * none. The result contains every state with an unseen change. See packages/replica/src/replication/README.md.
  *
  * An entry is returned in full if the consumer has not seen its creation. A tombstone is returned in full if it has a
  * lost update, or if the consumer has seen one of its deletions, because the consumer may have purged the rest.

@@ -24,7 +24,7 @@ const SIGNATURE_BYTES = 64;
 
 /**
  * Signs the successor's certificate with the key of `identity`, so that partners can trust it. The result is
- * deterministic. See docs/internals/protocol-extensions.md, 13.1.
+ * deterministic. See spec/protocol-extensions.md, 13.1.
  */
 export const announceSuccessor = (identity: Identity, successor: Pick<Certificate, "der">): SuccessorAnnouncement => ({
   certificate: successor.der,

@@ -140,7 +140,7 @@ const KINDS_SHARE = 0.65;
 
 /**
  * Runs many replicas on simulated networks, disks and clocks, injects the faults that `seed` determines, ends all
- * faults, and checks every guarantee of the data model (docs/internals/guarantees.md).
+ * faults, and checks every guarantee of the data model (docs/guarantees.md).
  *
  * Two runs with the same options behave identically. A violation is returned as the outcome, and never causes a
  * rejection. Concurrent runs must not share state through `workload` or `check`.

@@ -1,4 +1,4 @@
-/** The name of the check that failed. docs/internals/guarantees.md lists the invariants behind these checks. */
+/** The name of the check that failed. docs/guarantees.md lists the invariants behind these checks. */
 export type Checker =
   | "convergence"
   | "nothing-lost"

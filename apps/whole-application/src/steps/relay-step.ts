@@ -122,7 +122,7 @@ const trade = async ({ run }: World, till: Tablet, hub: TestNode): Promise<strin
 const checkWaiting = async ({ hubs, run }: World, tills: readonly Tablet[], saved: Rows, lost: Rows): Promise<void> => {
   const conflicts = (await Promise.all(hubs.map((hub) => hub.reviewConflicts()))).flat();
   // A site may change any entry that has moved. Unless the area is fixed, a new parent writes the area again, which
-  // counts as a move. See docs/internals/security.md.
+  // counts as a move. See docs/security.md.
   const hasMoved = ({ uuid }: Row): boolean =>
     new Set(run.ledger.areasOf(uuid)).size > 1 || (!run.has("fixed") && run.ledger.entry(uuid).reparentedOn.size > 0);
   const isForbidden = (row: Row): boolean =>

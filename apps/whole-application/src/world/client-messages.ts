@@ -1,4 +1,4 @@
-// Reads the requests of the client protocol, as docs/reference/client-protocol.md describes them.
+// Reads the requests of the client protocol, as spec/client-protocol.md describes them.
 import type { RejectedWrite } from "@concordat/client";
 import type { Operation, SyncRequest } from "@concordat/client/protocol";
 import type { KindName, Scalar } from "../model/row.js";

@@ -77,7 +77,7 @@ const logStopRequest = (logger: Logger): ExitCode => {
 
 /**
  * Logs that the storage has failed, and returns the exit code. The supervisor then restarts the node, while other nodes
- * serve the same data (docs/internals/write-ahead-log.md).
+ * serve the same data (packages/storage-lmdb/src/README.md).
  */
 const logStorageLost = (logger: Logger, { code, message }: StorageError): ExitCode => {
   logger.fatal(

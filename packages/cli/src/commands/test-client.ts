@@ -34,7 +34,7 @@ export const addTestClient = (program: Command): void => {
     .option("--json", "Print one line of JSON for each history.")
     .addHelpText(
       "after",
-      "\nThe commands are specified in docs/reference/client-protocol.md.\n\n" +
+      "\nThe commands are specified in spec/client-protocol.md.\n\n" +
         "Exits with 0 if all histories pass, and with 1 at the first mistake.",
     )
     .addHelpText("after", exampleHelp("concordat test-client -- python3 driver.py"))

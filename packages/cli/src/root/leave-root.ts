@@ -1,5 +1,5 @@
 // Root must not work in a directory that another user controls, because that user can put a link in place of any file.
-// Node.js has no `openat`, so checking each path would leave a race. See docs/internals/security.md.
+// Node.js has no `openat`, so checking each path would leave a race. See docs/security.md.
 import { statSync } from "node:fs";
 import { dirname } from "node:path";
 import type { BindAddress, Config } from "@concordat/config";

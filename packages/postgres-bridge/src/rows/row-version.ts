@@ -1,4 +1,4 @@
-// Decides whether an entry may be older than its row. See docs/internals/postgres-bridge.md.
+// Decides whether an entry may be older than its row. See packages/postgres-bridge/src/README.md.
 import { type ChangeId, compareChangeIds } from "@concordat/crdt";
 import type { EntryWrites, FoundEntry, LastWrite } from "@concordat/replica/internal";
 import {

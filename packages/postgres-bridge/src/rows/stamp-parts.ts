@@ -1,5 +1,5 @@
 // A resend has a new change ID, and a later write to a counter, a set or a map does not replace the whole value. Only
-// the parts of such a value can show that the lost writes have returned. See docs/internals/postgres-bridge.md.
+// the parts of such a value can show that the lost writes have returned. See packages/postgres-bridge/src/README.md.
 import { createHash } from "node:crypto";
 import type { ChangeId } from "@concordat/crdt";
 import type { LastWrite } from "@concordat/replica/internal";

@@ -6,7 +6,7 @@ import type { WireReader } from "./wire-reader.js";
 
 /**
  * The bytes that represent a JSON null, chosen so that nodes without null support accept the value. They are the first
- * 8 bytes of the SHA-256 hash of `null`. See `docs/internals/protocol.md`, "Values".
+ * 8 bytes of the SHA-256 hash of `null`. See `spec/protocol.md`, "Values".
  */
 export const NULL_BYTES = Uint8Array.of(0x74, 0x23, 0x4e, 0x98, 0xaf, 0xe7, 0x49, 0x8f);
 

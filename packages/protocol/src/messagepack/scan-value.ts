@@ -23,7 +23,7 @@ const float = /* @__PURE__ */ new DataView(/* @__PURE__ */ new ArrayBuffer(8));
 
 /**
  * Checks that one value is valid and canonically encoded, without decoding, allocation or recursion. Throws `Malformed`
- * otherwise. See `docs/internals/protocol.md`, "Values".
+ * otherwise. See `spec/protocol.md`, "Values".
  */
 export const scanValue = (reader: WireReader, depthMax: number): void => {
   const token = reader.peek();

@@ -8,7 +8,7 @@ import { compareUtf8, decodeText } from "./utf8.js";
 import { WireReader } from "./wire-reader.js";
 
 /**
- * Encodes `value` canonically, so that equal values have equal bytes. See `docs/internals/protocol.md`, "Values".
+ * Encodes `value` canonically, so that equal values have equal bytes. See `spec/protocol.md`, "Values".
  *
  * A bigint in the safe integer range is encoded as a number. Null is encoded as a reserved byte sequence. Object
  * properties that are `undefined` are omitted, as in JSON.

@@ -19,7 +19,7 @@ const OPENING = writtenBytes((writer) => {
 /**
  * Reads the next attribute of a validated record if it is the removal stamp, and returns the stamp's changes, newest
  * first. Otherwise returns `undefined` without advancing. The stamp holds the same removals twice, as a register and as
- * a hidden note. See docs/internals/merging.md.
+ * a hidden note. See packages/crdt/src/README.md.
  */
 export const takeRemovalStamp = (reader: WireReader): readonly IndexedChange[] | undefined => {
   const start = reader.at;

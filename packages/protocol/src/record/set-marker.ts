@@ -18,7 +18,7 @@ const INTEGER_64 = 0xcf;
 
 /**
  * Skips the next row of a set in a validated record if it is the marker that the purge leaves, and returns whether it
- * is. A marker with an unusual encoding is not skipped. See docs/internals/purge.md.
+ * is. A marker with an unusual encoding is not skipped. See packages/replica/src/purge/README.md.
  */
 export const skipSetMarker = (reader: WireReader, servers: ServerList): boolean => {
   const { at, bytes } = reader;

@@ -18,7 +18,7 @@ export type PullOutcome =
 
 /**
  * Evidence that this replica's history has forked, so that one server UUID has two histories. See
- * docs/internals/recovery.md.
+ * packages/replica/src/replacement/README.md.
  */
 export interface ForkEvidence {
   /**

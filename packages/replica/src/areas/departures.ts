@@ -20,7 +20,7 @@ import { fixedAttributeFor } from "./fixed-areas.js";
 /*
  * A site keeps an entry that has left its areas as it keeps a deleted entry: hidden, with its values, until the purge.
  * The site can therefore return the entry to a hub that has been restored, or that lags behind the former hub. See
- * docs/internals/sites.md.
+ * packages/replica/src/replication/site/README.md.
  */
 
 type TimesByServer = Iterable<readonly [ServerUuid, number]>;

@@ -13,7 +13,7 @@ export const NO_MASK: Mask = new Map();
 
 /**
  * Computes the hidden values of each state, which are its references without a target.
- * This takes one read in total, or none if the schema hides nothing. See docs/internals/merging.md.
+ * This takes one read in total, or none if the schema hides nothing. See packages/crdt/src/README.md.
  */
 export const masksOf = async (
   database: Database,

@@ -14,7 +14,7 @@ import { isInRanges, type UuidRanges } from "./uuid-ranges.js";
 
 /**
  * The ranges of UUIDs in which disk damage has destroyed entries. The version vector is true for every stored entry, and
- * for every UUID outside these ranges. See `docs/internals/repair.md`.
+ * for every UUID outside these ranges. See `packages/replica/src/maintenance/salvage/README.md`.
  */
 export interface Holes {
   /** The ID that `acknowledgeLoss` accepts. Further damage changes it. */

@@ -86,7 +86,7 @@ export const largePartsFit = (
   return isFit;
 };
 
-/** Recognizes the usual set elements without decoding them. See "Values" in docs/internals/protocol.md. */
+/** Recognizes the usual set elements without decoding them. See "Values" in spec/protocol.md. */
 const USUAL_ELEMENT_KEYS: Partial<Record<ValueTypeName, RegExp>> = {
   string: /^[\xa0-\xbf\xd9-\xdb]/,
   uuid: /^\xd9\x24[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}$/,

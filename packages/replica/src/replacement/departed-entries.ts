@@ -24,7 +24,7 @@ import { EVERY_ENTRY, localOnly } from "./lost-changes.js";
 
 /**
  * Carries the entries that have left a site over into the site's new copy, and finds the changes that neither the site
- * nor the full node still has. See docs/internals/sites.md.
+ * nor the full node still has. See packages/replica/src/replication/site/README.md.
  */
 export class DepartedEntries {
   readonly #uuids = new Set<Uuid>();

@@ -15,7 +15,7 @@ import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
 
 /**
  * Preserves this node's ownership of the local changes that a refresh has merged into the copy. It copies their commit
- * records, and returns the operation for the copy's last commit. See docs/internals/time.md.
+ * records, and returns the operation for the copy's last commit. See packages/replica/src/lineage/README.md.
  *
  * @param theirs the version vector of the node that supplied the copy.
  */

@@ -1,7 +1,7 @@
 /*
  * Disconnected nodes write the same attribute, or one node deletes an entry that another modifies. After they sync,
  * every node has the same winning value and lists the same losing values, until a later write that has seen both sides
- * resolves the conflict. Sequential writes never conflict. See docs/internals/merging.md.
+ * resolves the conflict. Sequential writes never conflict. See packages/crdt/src/README.md.
  */
 
 import type { Uuid } from "@concordat/crdt";

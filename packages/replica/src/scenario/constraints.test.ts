@@ -1,7 +1,7 @@
 /*
  * These tests cover entries that violate a required attribute or a validator. A local write that causes such a
  * violation is rejected. If a merge or a node with another schema causes the violation, the entry stays visible and is
- * listed as a conflict, and replication continues. See docs/internals/merging.md.
+ * listed as a conflict, and replication continues. See packages/crdt/src/README.md.
  */
 
 import type { Uuid } from "@concordat/crdt";

@@ -5,7 +5,7 @@
  *
  * When A connects to a partner that has the other history, A finds the fork point, and moves its later changes to a new
  * server UUID. The tests differ in which changes each node has pulled or purged by then. In the end, all nodes must be
- * equal. See docs/internals/recovery.md.
+ * equal. See packages/replica/src/replacement/README.md.
  */
 
 import type { ServerUuid, Uuid } from "@concordat/crdt";
@@ -140,7 +140,7 @@ describe("a disk that was rolled back", () => {
     await refreshFrom(c, a, { discardLocalChanges: true });
   });
 
-  test("fork recovery updates version vectors as shown in the timeline in docs/internals/recovery.md", async () => {
+  test("fork recovery updates version vectors as shown in the timeline in packages/replica/src/replacement/README.md", async () => {
     const seen = ({ replica }: TestNode, server: ServerUuid) => replica.status().ruv.get(server)?.seen ?? 0;
     const forkPoint = seen(a, former);
     await forgetAfter(() => a.replica.create({ title: "b" }));
@@ -478,7 +478,7 @@ describe("a disk that was rolled back", () => {
   test("a rolled-back node with a slow clock does not reuse the IDs of lost changes", async () => {
     const leaping = (fraction: number) => ({ random: { ...seededRandom(nextSeed()), fraction: () => fraction } });
     // Use the smaller clock jump first, because new change IDs that are lower than the lost IDs are a known limitation
-    // (see docs/internals/limitations.md).
+    // (see docs/limitations.md).
     await restart(a, leaping(0.1));
     pass(-60_000);
     const forgotten = await createEntries(a, 3, "forgotten");

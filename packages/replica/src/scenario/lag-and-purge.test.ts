@@ -2,7 +2,7 @@
  * These tests cover which tombstones a node may purge. Three nodes delete entries and values, a week passes, and some
  * of them purge. A purge waits for a partner to confirm the clock, for changes that an interrupted pull has left
  * uncovered, and for open conflicts. A node that has missed purged deletions pulls a full copy, and other nodes
- * continue normally. Nothing that was deleted may come back. See docs/internals/purge.md.
+ * continue normally. Nothing that was deleted may come back. See packages/replica/src/purge/README.md.
  */
 
 import type { Uuid } from "@concordat/crdt";

@@ -1,7 +1,7 @@
 /*
  * A new version of an application turns a register into a set, a map or a counter, while a node with the old schema
  * keeps writing. The previous value is carried over to the new merge type exactly once, and values that the new type
- * cannot represent are listed as conflicts. See docs/internals/merging.md.
+ * cannot represent are listed as conflicts. See packages/crdt/src/README.md.
  */
 
 import type { Uuid, Value } from "@concordat/crdt";

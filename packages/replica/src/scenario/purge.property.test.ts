@@ -1,7 +1,7 @@
 /*
  * In these random histories, nodes write, delete, pull, disconnect and purge within milliseconds, so they often fall
  * behind. No node may purge early, return an entry whose deletion it has seen, or lose a write that its version vector
- * covers. See docs/internals/purge.md.
+ * covers. See packages/replica/src/purge/README.md.
  */
 
 import type { ChangeId, Ruv, Uuid } from "@concordat/crdt";

@@ -1,7 +1,7 @@
 /*
  * These tests cover a node that pulls from an outdated partner in the middle of a rejoin. The outdated partner has
  * missed the same purged deletions, so it still has data that the rejoin's supplier has removed. See
- * docs/internals/recovery.md.
+ * packages/replica/src/replacement/README.md.
  */
 
 import type { Uuid } from "@concordat/crdt";

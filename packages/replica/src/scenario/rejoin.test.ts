@@ -2,7 +2,7 @@
  * These tests cover a node that reconnects after a long time offline. While C is disconnected and accepts writes, A and
  * B delete entries and values, and purge those deletions. C then merges a full copy into its database. C removes the
  * data that the other nodes have deleted, and keeps its own unreplicated writes. Later tests interrupt the copy, or
- * move entries while it runs. See docs/internals/recovery.md.
+ * move entries while it runs. See packages/replica/src/replacement/README.md.
  */
 
 import type { Uuid } from "@concordat/crdt";

@@ -2,7 +2,7 @@
  * A node writes while its clock is a year ahead, so no partner accepts its changes. Once the clock is correct and a
  * partner confirms that, the node restamps those changes with the current time under a new server UUID. The node must
  * not restamp if another node already has the changes, or if its clock is wrong now rather than earlier. See
- * docs/internals/time.md.
+ * packages/replica/src/lineage/README.md.
  */
 
 import type { Uuid } from "@concordat/crdt";

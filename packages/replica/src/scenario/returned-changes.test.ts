@@ -1,6 +1,6 @@
 /*
  * The only hub is restored from a backup that lacks a price list, and every site returns the lost prices. See
- * docs/internals/sites.md.
+ * packages/replica/src/replication/site/README.md.
  */
 
 import type { Uuid } from "@concordat/crdt";

@@ -1,7 +1,7 @@
 /*
  * Two disconnected nodes create the same UUID. Both creations are stored, and every read method returns one combined
  * entry. Writes and deletions apply to both creations, so nothing is counted twice or reappears. See
- * docs/internals/merging.md.
+ * packages/crdt/src/README.md.
  */
 
 import { conflictUuid, type Uuid } from "@concordat/crdt";

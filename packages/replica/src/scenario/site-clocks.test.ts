@@ -1,4 +1,4 @@
-/* A hub does not restamp the changes that a site may have. See docs/internals/time.md. */
+/* A hub does not restamp the changes that a site may have. See packages/replica/src/lineage/README.md. */
 
 import { expect, onTestFinished, test } from "vitest";
 import { admit, follow, give } from "../testing/sites.js";

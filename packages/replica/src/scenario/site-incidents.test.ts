@@ -1,6 +1,6 @@
 /*
  * Two full nodes and a site replicate over their links while disks fill up, clocks are set incorrectly and a full node
- * is rebuilt. No operator intervenes at the site. See docs/internals/sites.md.
+ * is rebuilt. No operator intervenes at the site. See packages/replica/src/replication/site/README.md.
  */
 
 import type { Uuid } from "@concordat/crdt";

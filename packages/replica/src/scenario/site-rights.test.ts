@@ -1,5 +1,5 @@
 // These tests cover what a site may write, which writes are held for an operator's decision (waiting writes), and which
-// backups a node accepts. See docs/internals/sites.md.
+// backups a node accepts. See packages/replica/src/replication/site/README.md.
 import type { Uuid } from "@concordat/crdt";
 import { describe, expect, test } from "vitest";
 import { defineKinds, defineMergeKind, type KindTransaction, type SiteOptions } from "../index.js";

@@ -1,6 +1,6 @@
 /*
  * Two nodes create the same entry. One node then changes it, while a third node, which has only the first creation,
- * deletes it. See docs/internals/merging.md.
+ * deletes it. See packages/crdt/src/README.md.
  */
 
 import type { Uuid } from "@concordat/crdt";

@@ -1,7 +1,7 @@
 /*
  * Disconnected nodes assign the same unique value to two entries. After they sync, the entry that claimed the value
  * first owns it on every node. The other entry keeps the value too, and is listed as a conflict until a write resolves
- * the conflict. On a single node, the second claim is rejected immediately. See docs/internals/merging.md.
+ * the conflict. On a single node, the second claim is rejected immediately. See packages/crdt/src/README.md.
  */
 
 import type { Uuid } from "@concordat/crdt";

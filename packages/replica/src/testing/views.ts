@@ -13,7 +13,7 @@ export const viewsOf = async ({ replica }: TestNode): Promise<readonly Entry[]> 
 export const conflictsOf = async ({ replica }: TestNode): Promise<readonly Conflict[]> =>
   (await replica.conflicts({ limit: 1_000 })).conflicts;
 
-/** Expects equal entries, hidden values and conflicts on all nodes (docs/internals/guarantees.md, guarantee 7). */
+/** Expects equal entries, hidden values and conflicts on all nodes (docs/guarantees.md, guarantee 7). */
 export const expectSameViews = async (nodes: readonly TestNode[]): Promise<void> => {
   const [first, ...others] = nodes as [TestNode, ...TestNode[]];
   const [views, conflicts] = [await viewsOf(first), await conflictsOf(first)];

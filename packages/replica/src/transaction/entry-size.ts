@@ -7,7 +7,7 @@ import type { WriteBatch } from "../batch/write-batch.js";
 
 /**
  * Checks a record that exceeds the entry size limit. Returns why the write must be rejected, or `undefined` if it is
- * allowed. See docs/internals/merging.md.
+ * allowed. See packages/crdt/src/README.md.
  *
  * Removed values count only towards a second, higher limit. Deletions are always allowed. So are writes that make an
  * entry smaller, unless a single value is too large to replicate. An entry that has become too large through merging

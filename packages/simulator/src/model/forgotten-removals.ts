@@ -15,7 +15,7 @@ export interface HealedFork {
 /**
  * Returns the removals that fork recovery may undo. The partner that revealed the fork has purged these removals
  * together with the removed data, so the forked node cannot distinguish that data from its own unreplicated changes
- * (docs/internals/limitations.md).
+ * (docs/limitations.md).
  */
 export const forgottenRemovals = (history: History, { server, knownMicros, witness }: HealedFork): RecordedChange[] => {
   const unconfirmed = history.changes.filter(

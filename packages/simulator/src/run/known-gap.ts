@@ -6,7 +6,7 @@ export const isHiddenByFork = (world: World, uuid: string): boolean =>
   world.history.forkedEntries.has(uuid) && isForkHidden(world) && world.exempt("fork-hidden", uuid);
 
 /**
- * Returns whether the run may have a fork that cannot be detected. This gap is known (docs/internals/limitations.md):
+ * Returns whether the run may have a fork that cannot be detected. This gap is known (docs/limitations.md):
  * the nodes may then differ, or lack changes that their version vectors cover.
  *
  * A fork goes undetected if no partner can reveal it. Either no other node has changes from the lost history, or the
@@ -14,7 +14,7 @@ export const isHiddenByFork = (world: World, uuid: string): boolean =>
  *
  * A fork also goes undetected if, before it is found, the forked node is refreshed or corrects timestamps from a wrong
  * clock. The same gap applies if that node reuses timestamps from the lost history, or accepts writes after reporting
- * the fork (docs/internals/recovery.md).
+ * the fork (packages/replica/src/replacement/README.md).
  */
 export const isForkHidden = (world: World): boolean => {
   const { nodes, history, counts, forkedAtMs = 0, rightSinceMs, time } = world;

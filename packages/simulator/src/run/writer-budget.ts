@@ -6,7 +6,7 @@ import type { World } from "./world.js";
 /**
  * Returns the writer UUID that a machine may reuse if it starts on `disk` without a marker, or `undefined` if the disk
  * has not reached its limit on writer UUIDs (`writerBudget`). The drawback of that limit is that a writer UUID is
- * reused (docs/internals/guarantees.md). A rollback or a copy of such a disk can fork its history, exactly as a memory
+ * reused (docs/guarantees.md). A rollback or a copy of such a disk can fork its history, exactly as a memory
  * snapshot does. Such a disk is therefore rolled back or copied only in runs with memory snapshots, where the checks
  * allow for forks.
  */

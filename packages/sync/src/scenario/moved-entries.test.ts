@@ -1,5 +1,5 @@
 // A task leaves the site of `north`. The site keeps the task hidden until the purge, so that the task survives the
-// restore of its hub and a switch of hubs. See docs/internals/sites.md.
+// restore of its hub and a switch of hubs. See packages/replica/src/replication/site/README.md.
 import type { Uuid } from "@concordat/replica";
 import { describe, expect, test } from "vitest";
 import { KINDS } from "../testing/board-kinds.js";

@@ -8,7 +8,7 @@ import { SyncWorld } from "../testing/sync-world.js";
 
 const readText = (path: string): string => readFileSync(new URL(path, import.meta.url), "utf8");
 
-const PAGE = readText("../../../../docs/reference/client-protocol.md");
+const PAGE = readText("../../../../spec/client-protocol.md");
 
 const setUp = async () => {
   const world = new SyncWorld();

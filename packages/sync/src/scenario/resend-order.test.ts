@@ -281,7 +281,7 @@ describe.for(["open", "paid"])("a later write of %s that returns from a partner"
 
   test.for(["ann, partner, bob", "bob, ann, partner"])("loses a conflict to the resend: %s", async (order) => {
     const { id, read, conflicts } = await reconnect(order);
-    // A set has no conflicts, so nothing names the element that has returned. See docs/internals/limitations.md.
+    // A set has no conflicts, so nothing names the element that has returned. See docs/limitations.md.
     expect(await read()).toEqual(["done", ["done"], { done: true }, 11]);
     expect(conflicts).toMatchObject([
       { kind: "overwrite", uuid: id, attribute: "notes", key: "done" },

@@ -70,7 +70,7 @@ interface Member {
 
 /**
  * Applies the streams of several sites in one commit, with the same result as applying them one after another. The
- * caller holds the write lock. See docs/internals/pulls.md.
+ * caller holds the write lock. See packages/replica/src/replication/README.md.
  *
  * Each stream is merged into its own draft, which sees only committed data. The commit adopts the draft unless the
  * draft has read something that an earlier stream in the commit changes. An omitted stream leaves no trace, and causes

@@ -20,7 +20,7 @@ export class FutureChange extends ProtocolError {
 
 /**
  * Rejects a stream whose version vector is too far in the future. If this node adopted that vector, this node's
- * partners would reject the vector in turn. See docs/internals/time.md.
+ * partners would reject the vector in turn. See packages/replica/src/lineage/README.md.
  *
  * @param partnerMicros the partner's clock, for the error message.
  * @throws ProtocolError `clock_skew`.

@@ -19,7 +19,7 @@ const LAGS_MAX = 100_000;
 
 /**
  * Chooses the reply to an `Incremental` request. Returns `undefined` if the reply should be a stream. See
- * docs/internals/pulls.md.
+ * packages/replica/src/replication/README.md.
  *
  * @param isOwedStream whether the consumer must get this node's version vector even if there are no changes.
  * @param held for a site, a version vector up to which the site has every change in its areas. Purging those

@@ -8,7 +8,7 @@ type Shown = Awaited<ReturnType<typeof shownAt>>;
 
 /**
  * Runs a sequence of steps, reconnects all nodes, accepts all waiting writes, and checks the guarantees in
- * docs/internals/sites.md.
+ * packages/replica/src/replication/site/README.md.
  *
  * @param history steps of `SiteWorld`, separated by semicolons.
  * @param gives the areas to which the sites may move entries.

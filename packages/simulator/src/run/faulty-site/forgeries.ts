@@ -131,7 +131,7 @@ const sendToAll = async (
 };
 
 /**
- * The forgeries that a hub cannot distinguish from honest streams. See "A stolen site" in docs/internals/security.md.
+ * The forgeries that a hub cannot distinguish from honest streams. See "A stolen site" in docs/security.md.
  */
 export const UNDETECTABLE: Readonly<Record<string, Forgery>> = {
   "forged-absent-author": (scene) => impersonate(scene, false),

@@ -2,7 +2,7 @@ import { type ChangeId, isWriterOf } from "@concordat/replica";
 import type { FieldWrite, FirstCommit, TokenRow } from "@concordat/replica/internal";
 import type { FoundValue } from "../../write/attribute-change.js";
 
-/* Decides whether a write that a client sends again may replace a stored write. See docs/internals/client-sync.md. */
+/* Decides whether a write that a client sends again may replace a stored write. See packages/sync/src/README.md. */
 
 /** A write that a node has committed before. */
 export interface Confirmed {
