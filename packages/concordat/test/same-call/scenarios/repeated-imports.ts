@@ -1,4 +1,4 @@
-// Imports two editions of a file with a key, as in "Import a monthly list" in docs/guides/import-and-export.md.
+// Imports two editions of a file with a key, as in "Import a price list" in docs/guides/import-and-export.md.
 import type { Uuid } from "@concordat/replica";
 import { expectEntries } from "../comparison.js";
 import { expectAccepted, expectSame } from "../difference.js";
