@@ -22,7 +22,7 @@ const UNPUBLISHED_REMARK = wrappable(/not (?:yet )?(?:\w+ )?(?:on|to) npm|on npm
 const UNPUBLISHED_COMMAND = wrappable(/npm run pack\b|tarballs\/|concordat-[\d.]+\.tgz/g);
 
 /** These pages describe the repository or its past, so they may name the commands that pack a clone. */
-const CONTRIBUTORS_PAGE = /^(?:ARCHITECTURE\.md|docs\/internals\/)|CHANGELOG\.md$/;
+const CONTRIBUTORS_PAGE = /^(?:ARCHITECTURE|docs\/testing)\.md$|CHANGELOG\.md$/;
 
 /**
  * Returns a page as it reads once the packages are published. Rewriting the result again changes nothing.

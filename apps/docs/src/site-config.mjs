@@ -13,7 +13,7 @@ const API_PAGES = [
 ];
 
 const sidebar = () =>
-  [...new Set(SITE_PAGES.map(({ group }) => group))].flatMap((group) => {
+  [...new Set(SITE_PAGES.flatMap(({ group }) => group ?? []))].flatMap((group) => {
     const pages = SITE_PAGES.filter((page) => page.group === group);
     const items = pages.map(({ title, route }) => ({ text: title, link: `/${route.replace(/(?:index)?\.md$/, "")}` }));
     const section = { text: group, collapsed: !OPEN_GROUPS.includes(group), items };

@@ -54,6 +54,11 @@ it("the front page shows the README's example", () => {
   expect(read("index.html")).toMatch(/class="language-js.*openReplica/s);
 });
 
+it("the navigation lists the specifications, the design notes and the starter's operating guide", () => {
+  for (const page of ["spec/protocol.html", "packages/replica/src/purge/", "examples/starter/deploy/"])
+    expect(read("contents.html")).toMatch(new RegExp(`<a class="VPLink[^>]* href="/${page}"`));
+});
+
 it("diagrams are rendered", () => {
   for (const page of ["ARCHITECTURE.html", "getting-started/concepts.html"])
     expect(read(page)).toMatch(/<div class="diagram"><svg/);
@@ -90,7 +95,7 @@ describe("the search", () => {
 
   const TASKS = [
     ["undo an import", "import-and-export"],
-    ["restore a backup", "backup-and-recovery"],
+    ["restore a backup", "backups"],
     ["renew a certificate", "administration"],
     ["add a node behind NAT", "deployment"],
     ["sum by month", "queries"],

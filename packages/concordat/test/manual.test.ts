@@ -62,14 +62,19 @@ it("the installed package has only its own changelog", () => {
   expect(installedFiles().filter((name) => name.endsWith("CHANGELOG.md"))).toEqual(["CHANGELOG.md"]);
 });
 
+/** A design note may link to the code and the tests that it describes, which only the repository has. */
+const isLinkToSource = (page: string, link: string): boolean =>
+  /^packages\/[^/]+\/src\//.test(page) && !/^(docs|spec|packages\/[^/]+\/src)\/.*\.md$/.test(join(dirname(page), link));
+
 it("every link in the installed package leads to an installed file", () => {
   const pages = installedFiles().filter((name) => name.endsWith(".md"));
   const broken = pages.flatMap((page) =>
     [...readFileSync(installed(page), "utf8").matchAll(/\]\((?!https?:)([^)#\s]+)/g)]
-      .filter(([, link = ""]) => !existsSync(installed(dirname(page), link)))
+      .filter(([, link = ""]) => !existsSync(installed(dirname(page), link)) && !isLinkToSource(page, link))
       .map(([, link]) => `${page}: ${link}`),
   );
-  expect(pages).toContain("docs/errors/README.md");
+  for (const page of ["docs/errors/README.md", "spec/protocol.md", "packages/replica/src/purge/README.md"])
+    expect(pages).toContain(page);
   expect(broken).toEqual([]);
 });
 

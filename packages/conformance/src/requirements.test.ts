@@ -6,8 +6,7 @@ import { siteRequirements } from "./site/site-requirements.js";
 const requirements = [...usual, ...siteRequirements];
 const ids = requirements.map(({ id }) => id);
 
-const readPage = (name: string): string =>
-  readFileSync(new URL(`../../../docs/internals/${name}.md`, import.meta.url), "utf8");
+const readPage = (name: string): string => readFileSync(new URL(`../../../spec/${name}.md`, import.meta.url), "utf8");
 const core = readPage("protocol");
 
 /** Matches the brackets that name the checks of a rule. */

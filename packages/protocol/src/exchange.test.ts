@@ -16,9 +16,9 @@ import {
 } from "./index.js";
 import { bytesOf, hexOf } from "./testing/vector-file.js";
 
-/** Returns the annotated frames in spec/protocol-notes.md, each with its sender. */
+/** Returns the annotated frames in spec/README.md, each with its sender. */
 const frames = (): { readonly side: "C" | "S"; readonly bytes: Uint8Array }[] => {
-  const page = readFileSync(new URL("../../../spec/protocol-notes.md", import.meta.url), "utf8");
+  const page = readFileSync(new URL("../../../spec/README.md", import.meta.url), "utf8");
   const [, block = ""] = /```exchange\n([\s\S]*?)```/.exec(page) ?? [];
   return block
     .trimEnd()
@@ -36,7 +36,7 @@ const frames = (): { readonly side: "C" | "S"; readonly bytes: Uint8Array }[] =>
 
 const sha256 = (bytes: Uint8Array): Uint8Array => createHash("sha256").update(bytes).digest();
 
-test("matches the example exchange in spec/protocol-notes.md byte for byte", () => {
+test("matches the example exchange in spec/README.md byte for byte", () => {
   const sent = frames().map(({ side, bytes }) => {
     const reader = new FrameReader({ frameBytesMax: DEFAULT_LIMITS.requestFrameBytesMax });
     reader.push(bytes);

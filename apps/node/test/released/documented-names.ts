@@ -91,7 +91,7 @@ const isAbout = ({ path, text }: Page, entryPoint: string): boolean => {
   const folder = /^@concordat\/([^/]+)/.exec(entryPoint)?.[1];
   if (folder === undefined) return !path.startsWith("packages/");
   const namesPackage = new RegExp(`@concordat/${folder}(?![\\w-])`).test(text);
-  return path === `packages/${folder}/README.md` || (path.startsWith("docs/") && namesPackage);
+  return path === `packages/${folder}/README.md` || (/^(docs|spec)\//.test(path) && namesPackage);
 };
 
 const readText = (root: string, path: string): string => readFileSync(join(root, path), "utf8");
@@ -107,13 +107,15 @@ const findInPackages = (root: string, name: string): string[] =>
     .map((folder) => `packages/${folder}/${name}`)
     .filter((path) => existsSync(join(root, path)));
 
-/** The pages that describe the implementation, earlier versions or the benchmarks. */
+/** The pages that describe the implementation, earlier versions or the benchmarks, in any release. */
 const OTHER_PAGES = /\/(internals\/|upgrading-|performance\.md)/;
 
 const readManual = (root: string): Page[] =>
   [
     "README.md",
     ...listFiles(root, "docs").filter((path) => path.endsWith(".md") && !OTHER_PAGES.test(path)),
+    // The client protocol is part of the manual. Version 1.5.0 has it in docs/.
+    ...["spec/client-protocol.md"].filter((path) => existsSync(join(root, path))),
     ...findInPackages(root, "README.md"),
   ].map((path) => ({ path, text: readText(root, path) }));
 

@@ -1,6 +1,5 @@
 import { existsSync, readFileSync } from "node:fs";
 import { access, readFile } from "node:fs/promises";
-import { posix } from "node:path";
 import { brotliDecompressSync } from "node:zlib";
 import { allCommands, commandTree, createProgram, ERRORS_WITH_PAGE, FINDINGS } from "@concordat/cli/testing";
 import { knownKeys } from "@concordat/config";
@@ -11,12 +10,12 @@ import { REPOSITORY_FILES, textOfFile } from "../testing/repository-files.js";
 const docs = new URL("../../../../docs/", import.meta.url);
 const files = REPOSITORY_FILES.filter((file) => /^docs\/.*\.md$/.test(file)).map((file) => file.slice("docs/".length));
 /** The pages outside docs/, with paths relative to docs/. */
-const readmes = [
+const otherPages = [
   ...["README.md", "ARCHITECTURE.md", "CHANGELOG.md", "CONTRIBUTING.md", "SECURITY.md"],
-  ...REPOSITORY_FILES.filter((file) => file.endsWith("/README.md") && !file.startsWith("docs/")),
+  ...REPOSITORY_FILES.filter((file) => /^spec\/.*\.md$|\/README\.md$/.test(file) && !file.startsWith("docs/")),
 ].map((file) => `../${file}`);
 const pages = await Promise.all(
-  [...files, ...readmes].map(async (name) => ({ name, text: await readFile(new URL(name, docs), "utf8") })),
+  [...files, ...otherPages].map(async (name) => ({ name, text: await readFile(new URL(name, docs), "utf8") })),
 );
 const textOf = (name: string): string => pages.find((page) => page.name === name)?.text ?? "";
 
@@ -32,11 +31,12 @@ const anchorsIn = (text: string): string[] =>
 
 // generated-files.test.ts checks the generated parts: commands, routes, problems, codes and metrics.
 
-it("the tables of contents list every page", () => {
-  const isListed = (name: string): boolean =>
-    textOf("README.md").includes(`](${name})`) ||
-    textOf("internals/README.md").includes(`](${posix.relative("internals", name)})`);
-  expect(files.filter((name) => name !== "README.md" && !isListed(name))).toEqual([]);
+it.each(["docs/", "spec/"])("the table of contents of %s lists every page", (folder) => {
+  const contents = textOfFile(`${folder}README.md`);
+  const names = REPOSITORY_FILES.filter((file) => file.startsWith(folder) && file.endsWith(".md")).map((file) =>
+    file.slice(folder.length),
+  );
+  expect(names.filter((name) => name !== "README.md" && !contents.includes(`](${name})`))).toEqual([]);
 });
 
 it("the index of the examples lists every example", () => {
@@ -152,7 +152,7 @@ describe.each(pages)("$name", ({ name, text }) => {
 
   it("mentions only files that exist", () => {
     const root = new URL("../", docs);
-    const paths = [...text.matchAll(/`((?:packages|apps|docs|examples|packaging|scripts)\/[\w./-]+)`/g)].map(
+    const paths = [...text.matchAll(/`((?:packages|apps|docs|examples|packaging|scripts|spec)\/[\w./-]+)`/g)].map(
       ([, path = ""]) => path,
     );
     expect(paths.filter((path) => !existsSync(new URL(path, root)))).toEqual([]);

@@ -21,7 +21,7 @@ const UNITS: Readonly<Record<string, number>> = {
  */
 const STATED_FIGURE = /(\d[\d,]*)(?:\s(\w+))?<!-- = (\S+ \w+) -->/g;
 
-const pages = REPOSITORY_FILES.filter((file) => /^docs\/.*\.md$/.test(file) && textOfFile(file).includes("<!-- = "));
+const pages = REPOSITORY_FILES.filter((file) => file.endsWith(".md") && textOfFile(file).includes("<!-- = "));
 
 const sources = REPOSITORY_FILES.filter((file) => /^packages\/[^/]+\/src\/(?!.*(\.test\.|testing\/))/.test(file)).map(
   (file) => ({ file, text: textOfFile(file) }),

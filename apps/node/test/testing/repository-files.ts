@@ -7,9 +7,9 @@ const filesBelow = (folder: string): string[] =>
     .filter(({ name }) => !["node_modules", "dist"].includes(name) && !name.startsWith("."))
     .flatMap((entry) => (entry.isDirectory() ? filesBelow(`${folder}${entry.name}/`) : [`${folder}${entry.name}`]));
 
+const FOLDERS = ["apps/", "docs/", "examples/", "packages/", "scripts/", "spec/"];
+
 /** All source files, relative to the repository root. Installed and built files are excluded. */
-export const REPOSITORY_FILES: readonly string[] = ["apps/", "docs/", "examples/", "packages/", "scripts/"].flatMap(
-  filesBelow,
-);
+export const REPOSITORY_FILES: readonly string[] = FOLDERS.flatMap(filesBelow);
 
 export const textOfFile = (path: string): string => readFileSync(new URL(path, ROOT), "utf8");
