@@ -1,4 +1,4 @@
-// Builds a technician's page from the recipes in the guides on subscriptions and on files, and runs it against the
+// Builds a technician's page from the recipes in the guides on sharing and on files, and runs it against the
 // guide's server. The tests check that work in progress survives when nothing but a view selects its job.
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
@@ -22,9 +22,9 @@ const recipesOf = (guide: string, start: RegExp): string => {
   return blocks.filter((code) => start.test(code)).join("\n");
 };
 
-const KINDS = recipesOf("subscriptions.md", /^\/\/ subscriptions\.mjs/);
-const SERVER = recipesOf("subscriptions.md", /^\/\/ On the server/);
-const VIEWS = recipesOf("subscriptions.md", /^\/\/ In the page/);
+const KINDS = recipesOf("sharing.md", /^\/\/ subscriptions\.mjs/);
+const SERVER = recipesOf("sharing.md", /^\/\/ On the server/);
+const VIEWS = recipesOf("sharing.md", /^\/\/ In the page/);
 const PHOTOS = recipesOf("files.md", /^const (attachPhoto|resized|prefetchPhotos) =/);
 
 const PAGE = `<!doctype html>

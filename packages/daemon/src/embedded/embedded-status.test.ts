@@ -6,7 +6,7 @@ import { expect, it, onTestFinished } from "vitest";
 import { type NodeDescription, nodeStatus } from "../admin/node-status.js";
 import { describeListeners } from "./embedded-status.js";
 
-const GUIDE = new URL("../../../../docs/guides/embedded-nodes.md", import.meta.url);
+const GUIDE = new URL("../../../../docs/guides/replication.md", import.meta.url);
 const DAY_MS = 86_400_000;
 
 /** Describes a daemon in which every listener has every problem. Its certificates and tokens end after `days`. */

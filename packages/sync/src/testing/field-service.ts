@@ -13,8 +13,10 @@ import type { SyncWorld } from "./sync-world.js";
 
 const GUIDE = readFileSync(new URL("../../../../docs/guides/sharing.md", import.meta.url), "utf8");
 
-/** The guide's program without its imports, and without the blocks that tell its story and print something. */
-const PROGRAM = [...GUIDE.matchAll(/```js\n(.*?)```\n\n(```text output)?/gs)]
+const [AUDIENCES = ""] = GUIDE.split("\n## Subscriptions\n");
+
+/** The guide's first program without its imports, and without the blocks that tell its story and print something. */
+const PROGRAM = [...AUDIENCES.matchAll(/```js\n(.*?)```\n\n(```text output)?/gs)]
   .map(([, code, output]) => (output ? "" : code))
   .join("\n")
   .replaceAll("Date.now()", "nowMs()")

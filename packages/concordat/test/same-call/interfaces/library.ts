@@ -19,7 +19,7 @@ export const openTransactions = async (world: World): Promise<Interface> => {
   };
 };
 
-/** Makes each `modify` with `seen`, and delivers it twice. See "Queue writes" in docs/guides/http-api.md. */
+/** Makes each `modify` with `seen`, and delivers it twice. See "Queued writes" in docs/reference/http-api.md. */
 export const openLateWrites = async (world: World): Promise<Interface> => {
   const node = await world.openNode();
   return {
