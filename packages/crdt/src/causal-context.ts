@@ -7,8 +7,7 @@ import type { ServerUuid } from "./uuid.js";
  * timestamp per server, in microseconds. The writer's own server is omitted, because a server has always seen its own
  * earlier changes.
  *
- * See packages/crdt/src/README.md, and the paper on dotted version vectors by Preguiça, Baquero, Almeida and others
- * (2010).
+ * See ./README.md, and the paper on dotted version vectors by Preguiça, Baquero, Almeida and others (2010).
  */
 export type CausalContext = ReadonlyMap<ServerUuid, number>;
 

@@ -6,7 +6,7 @@ import type { Uuid } from "./uuid.js";
 
 /**
  * A conflict caused by a change that lost during a merge. The conflict is reported until a later write resolves it. See
- * packages/crdt/src/README.md.
+ * ./README.md.
  */
 export type EntryConflict = CreationConflict | DeletionConflict | OverwriteConflict;
 

@@ -10,7 +10,7 @@ import { isUnseen, type Seen } from "./ruv.js";
 /**
  * Returns the attributes with lost updates: values, elements or increments that were concurrent with all of the entry's
  * deletions. Returns `undefined` if there are none, or if a site has hidden the entry. Removals are never treated as
- * lost updates. See packages/crdt/src/README.md.
+ * lost updates. See ./README.md.
  *
  * @internal
  */

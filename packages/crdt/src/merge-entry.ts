@@ -17,7 +17,7 @@ export const sameCreation = (left: Pick<EntryState, "createdAt">, right: Pick<En
  * which preserves updates that were concurrent with the deletion.
  *
  * The merge is commutative, associative and idempotent. Unless `local` changes, it takes time proportional to the size
- * of `incoming`. See packages/crdt/src/README.md.
+ * of `incoming`. See ./README.md.
  *
  * @throws DuplicateChangeError if one change ID has two values.
  *

@@ -22,7 +22,7 @@ export const isNamedKind = (text: string): text is NamedKind => text.length <= K
 
 /**
  * The states of custom merge types. Each is merged like a register, so all concurrent versions are kept. The values are
- * combined only by an application that implements the type. See packages/crdt/src/README.md.
+ * combined only by an application that implements the type. See ./README.md.
  */
 export type NamedStates = ReadonlyMap<NamedKind, RegisterState>;
 

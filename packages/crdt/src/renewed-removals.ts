@@ -104,7 +104,7 @@ export const deletedAgain = (entry: EntryState, seen: Seen, changeId: ChangeId):
 /**
  * Deletes `entry` with the change ID `changeId`. The new deletion covers the same changes as the deletion in the
  * tombstone `before`. That tombstone is the old state of the same entry, from before a fork repair reissued the entry
- * under a new server UUID. See packages/replica/src/replacement/README.md.
+ * under a new server UUID. See packages/replica/src/lineage/README.md.
  *
  * @internal
  */

@@ -26,7 +26,7 @@ export interface SettledClaims {
 
 /**
  * Decides which entry keeps a unique value that several entries claim. The result does not depend on the order of the
- * claims, so all nodes reach the same decision. See packages/crdt/src/README.md.
+ * claims, so all nodes reach the same decision. See ./README.md.
  *
  * @internal
  */

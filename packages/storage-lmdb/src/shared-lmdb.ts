@@ -1,9 +1,8 @@
 /*
  * lmdb is pinned to 2.9.4, the last release with LMDB's original code for free pages. The code that replaced it in 3.x
- * crashes in some commits after a restart, and can list a page as free while it is in use.
- * `packages/storage-lmdb/src/README.md` describes the faults. Lift the pin only for a release that passes
- * `free-list.test.ts`, and in which all three faults of that report are fixed. `isOriginalFreeList` must then accept
- * the lists of that release.
+ * crashes in some commits after a restart, and can list a page as free while it is in use. `./README.md` describes the
+ * faults. Lift the pin only for a release that passes `free-list.test.ts`, and in which all three faults of that report
+ * are fixed. `isOriginalFreeList` must then accept the lists of that release.
  */
 import { StorageError } from "@concordat/storage";
 import { processWide } from "@concordat/storage/internal";

@@ -13,7 +13,8 @@ import { placementOf } from "../database/area.js";
 /*
  * The tombstone of a set element or a map key names the removed value. A site that first receives an entry through a
  * move has never had the values that were removed before that move, so it needs no tombstones for them, and must not
- * learn them. The note `ARRIVALS` tells a full node which sites and tombstones those are. See packages/replica/src/replication/site/README.md.
+ * learn them. The note `ARRIVALS` tells a full node which sites and tombstones those are. See
+ * packages/replica/src/replication/site/README.md.
  */
 
 /** An area, and the time of each server's newest removal when the entry first arrived there. */

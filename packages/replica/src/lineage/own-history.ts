@@ -123,7 +123,7 @@ const hashAt = async ({ store, table }: Database, server: ServerUuid, ts: number
 
 /**
  * Returns the rows of a partner's version vector that cover changes which this replica has withdrawn. Such a partner
- * may lack the other history of that server. See packages/replica/src/replacement/README.md.
+ * may lack the other history of that server. See ./README.md.
  */
 export const withdrawnClaims = async (database: Database, vector: Ruv): Promise<ReadonlyMap<ServerUuid, RuvRow>> => {
   const withdrawn = new Map<ServerUuid, RuvRow>();

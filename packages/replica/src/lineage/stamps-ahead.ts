@@ -40,7 +40,7 @@ export type StampsAhead =
   | { readonly kind: "shared"; readonly untilMicros: number; readonly sites?: readonly string[] };
 
 /**
- * Classifies the future timestamps of a node. See packages/replica/src/lineage/README.md.
+ * Classifies the future timestamps of a node. See ./README.md.
  *
  * One partner with a matching clock confirms this node's clock, unless another partner is ahead. A partner whose clock
  * is behind, for example because of a dead battery, is ignored. A partner whose clock is ahead is not ignored, because

@@ -8,7 +8,7 @@ import { writersAfter } from "./own-history.js";
 
 /*
  * Every writer adds a permanent row to the version vector of every node. The budget keeps one node in a restart loop
- * from using up the rows of the whole cluster. See packages/replica/src/replacement/README.md.
+ * from using up the rows of the whole cluster. See ./README.md.
  */
 
 /**

@@ -2,7 +2,8 @@ import type { ServerUuid } from "@concordat/crdt";
 import type { CreationKey } from "../database/creation-key.js";
 
 /*
- * The counter of a restored entry has additional rows in its `COUNTED` note. See packages/replica/src/history/README.md.
+ * The counter of a restored entry has additional rows in its `COUNTED` note. See
+ * packages/replica/src/restored/README.md.
  *
  *     =MEMBER SERVER   the total of a server in an earlier creation, with the time of its last change as the step
  *     =                the effect of the newest plain number, with the time of that number as the step

@@ -13,7 +13,7 @@ import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
 /**
  * Removes old bookkeeping rows whose only purpose is to let partners resume. A partner that reconnects later is served
  * by a full scan, which is always correct. Each page is a separate commit, so other writers can run in between. See
- * packages/replica/src/purge/README.md.
+ * ./README.md.
  */
 export const forgetRows = async (context: ReplicaContext, scope: ForgetScope): Promise<void> => {
   // Store the agreements now. An idle node makes no other commit that would store them, and they are needed if its disk

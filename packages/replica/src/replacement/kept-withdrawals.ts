@@ -10,7 +10,7 @@ const COMMITS_KEPT_MAX = 10_000;
 /**
  * Returns the operations that carry withdrawn histories over into a refreshed database. Without those histories, the
  * replica could pull withdrawn changes again from its next partner, and would need to be refreshed repeatedly. See
- * packages/replica/src/replacement/README.md.
+ * packages/replica/src/lineage/README.md.
  *
  * @param claimed the version vector of the copy.
  */

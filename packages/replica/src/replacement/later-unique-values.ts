@@ -20,7 +20,7 @@ import type { Database } from "../database/database.js";
 /**
  * Makes sure that the entries in `into` keep their unique values when another domain is merged into it. The earliest
  * claim wins, so the contested values in `states` are rewritten at `changeId`, or just after their entry's newest
- * change. See packages/replica/src/replacement/README.md.
+ * change. See ./README.md.
  */
 export const withLaterUniqueValues = async (
   states: readonly EntryState[],

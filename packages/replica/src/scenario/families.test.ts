@@ -1,5 +1,5 @@
 // These tests cover child entries that move with their parent (`belongs`), and initial values (`initial`). See
-// packages/replica/src/replication/site/README.md.
+// packages/replica/src/areas/README.md.
 import type { Uuid } from "@concordat/crdt";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { defineKinds, type Kinds, type KindTransaction } from "../index.js";

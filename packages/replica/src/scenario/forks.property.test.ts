@@ -85,15 +85,15 @@ class History {
 
   /**
    * Returns whether `node` was rolled back and has not yet contacted a node that could reveal the rollback. A refresh
-   * would now erase the evidence. See packages/replica/src/replacement/README.md.
+   * would now erase the evidence. See packages/replica/src/lineage/README.md.
    */
   isNotFoundOut({ replica }: TestNode): boolean {
     return this.#openForks.some(({ server }) => server === replica.serverUuid);
   }
 
   /**
-   * Returns whether this pull is outside the guarantees in packages/replica/src/replacement/README.md. That is the case if two
-   * other nodes have different histories of a server whose fork is undetected. It is also the case if the consumer
+   * Returns whether this pull is outside the guarantees in packages/replica/src/lineage/README.md. That is the case if
+   * two other nodes have different histories of a server whose fork is undetected. It is also the case if the consumer
    * would detect the fork, but the forked server cannot ask the consumer for the fork point.
    */
   isBeyondPromise(consumer: TestNode, supplier: TestNode): boolean {
@@ -222,7 +222,7 @@ const play = async (history: History, item: Step, value: number): Promise<void> 
       const photograph = history.photographs[item.at];
       if (photograph === undefined || !history.mayGoBackTo(photograph)) return;
       // Advance the clock, because partners would never request new changes whose IDs are lower than the lost IDs. The
-      // data model guarantees nothing in that case (see packages/replica/src/replacement/README.md).
+      // data model guarantees nothing in that case (see packages/replica/src/lineage/README.md).
       for (const { clock } of history.nodes) clock.advance(LEAP_MS);
       history.nodes[item.at] = await goBack(history.at(item.at), photograph.disk);
       history.noteFork(item.at);

@@ -5,7 +5,7 @@
  *
  * When A connects to a partner that has the other history, A finds the fork point, and moves its later changes to a new
  * server UUID. The tests differ in which changes each node has pulled or purged by then. In the end, all nodes must be
- * equal. See packages/replica/src/replacement/README.md.
+ * equal. See packages/replica/src/lineage/README.md.
  */
 
 import type { ServerUuid, Uuid } from "@concordat/crdt";
@@ -140,7 +140,7 @@ describe("a disk that was rolled back", () => {
     await refreshFrom(c, a, { discardLocalChanges: true });
   });
 
-  test("fork recovery updates version vectors as shown in the timeline in packages/replica/src/replacement/README.md", async () => {
+  test("fork recovery updates version vectors as shown in the timeline in lineage/README.md", async () => {
     const seen = ({ replica }: TestNode, server: ServerUuid) => replica.status().ruv.get(server)?.seen ?? 0;
     const forkPoint = seen(a, former);
     await forgetAfter(() => a.replica.create({ title: "b" }));

@@ -1,5 +1,5 @@
 // Random writes and reverts on three full nodes and a site. After each round, all nodes must match a simple model that
-// replays the transactions that have not been reverted. See packages/replica/src/history/README.md.
+// replays the transactions that have not been reverted. See packages/replica/src/history/revert/README.md.
 import type { Uuid } from "@concordat/crdt";
 import fc from "fast-check";
 import { expect, test } from "vitest";

@@ -1,6 +1,6 @@
 // These tests run random histories on two full nodes and three sites, and check the result against a log of every
-// write. See packages/replica/src/replication/site/README.md. A failure prints the shortest history that reproduces it. Add that history
-// to the last test to replay it.
+// write. See packages/replica/src/replication/site/README.md. A failure prints the shortest history that reproduces it.
+// Add that history to the last test to replay it.
 import fc from "fast-check";
 import { test } from "vitest";
 import { checkHistory } from "../testing/site-history/check-history.js";

@@ -1,6 +1,7 @@
 /*
  * A site with two hubs is switched off, and starts again while its own hub does not answer. Only the time for which the
- * site runs counts towards `switchAfterMs`, until the hub has missed whole runs. See packages/replica/src/replication/site/README.md.
+ * site runs counts towards `switchAfterMs`, until the hub has missed whole runs. See
+ * packages/replica/src/replication/site/README.md.
  */
 
 import type { Channel } from "@concordat/protocol";

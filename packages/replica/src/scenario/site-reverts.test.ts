@@ -1,4 +1,5 @@
-// These tests cover the history on sites, and reverting the writes that sites have made. See packages/replica/src/history/README.md.
+// These tests cover the history on sites, and reverting the writes that sites have made. See
+// packages/replica/src/history/README.md.
 
 import type { Uuid } from "@concordat/crdt";
 import { encodeValue } from "@concordat/protocol";

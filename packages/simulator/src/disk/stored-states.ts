@@ -4,7 +4,9 @@ import { isWriterOf } from "@concordat/replica";
 import type { OrderedTree } from "@concordat/storage";
 import type { Disk } from "./disk.js";
 
-/** The prefix bytes of database keys. Backups use the same prefixes (packages/replica/src/maintenance/backup/README.md). */
+/**
+ * The prefix bytes of database keys. Backups use the same prefixes (packages/replica/src/maintenance/backup/README.md).
+ */
 const ENTRY = "e".charCodeAt(0);
 const AGREED = "a".charCodeAt(0);
 const VECTOR_ROW = "r".charCodeAt(0);

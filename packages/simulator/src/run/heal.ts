@@ -226,7 +226,7 @@ const linkBothWays = (world: World, node: SimulatedNode, origin: string): void =
 /**
  * Refreshes all nodes while every other link is down. If several nodes hold changes that were since moved to a new
  * server UUID, a node that is refreshed alone would pull those changes again from another node
- * (packages/replica/src/replacement/README.md).
+ * (packages/replica/src/lineage/README.md).
  */
 const refreshTogether = async (world: World): Promise<void> => {
   const [asked] = world.nodes.flatMap(({ replica }) => replica?.status().partners ?? []).filter(needsRefresh);

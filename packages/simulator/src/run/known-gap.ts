@@ -14,7 +14,7 @@ export const isHiddenByFork = (world: World, uuid: string): boolean =>
  *
  * A fork also goes undetected if, before it is found, the forked node is refreshed or corrects timestamps from a wrong
  * clock. The same gap applies if that node reuses timestamps from the lost history, or accepts writes after reporting
- * the fork (packages/replica/src/replacement/README.md).
+ * the fork (packages/replica/src/lineage/README.md).
  */
 export const isForkHidden = (world: World): boolean => {
   const { nodes, history, counts, forkedAtMs = 0, rightSinceMs, time } = world;

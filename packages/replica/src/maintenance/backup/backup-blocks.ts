@@ -4,7 +4,7 @@ import { ReplicaError } from "../../api/replica-error.js";
 import { numberBytes } from "../../database/key-space.js";
 
 /**
- * A backup is a signature line followed by blocks (packages/replica/src/maintenance/backup/README.md):
+ * A backup is a signature line followed by blocks (./README.md):
  *
  *     block     u32 length of the payload | payload | checksum, 32 bytes
  *     payload   one letter, then

@@ -15,7 +15,7 @@ export interface WithdrawnFilter {
 /**
  * Returns the filter for a supplier whose version vector `ruv` covers changes that this node has withdrawn, and
  * `undefined` for any other supplier. This node already has those changes under a new server UUID, so applying them
- * again would count them twice. See packages/replica/src/replacement/README.md.
+ * again would count them twice. See packages/replica/src/lineage/README.md.
  */
 export const withdrawnFilter = async (database: Database, ruv: Ruv): Promise<WithdrawnFilter | undefined> => {
   const isWithdrawn = await withdrawnChanges(database, ruv);

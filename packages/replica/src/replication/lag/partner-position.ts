@@ -64,7 +64,7 @@ export class PartnerPosition {
   /**
    * Records that the partner had no new changes at a time when this node had `server`'s changes up to `micros`. A
    * partner that had only some of those changes would have replied with its version vector. So if the partner is known
-   * to have any of them, it must have all of them. See packages/replica/src/replacement/README.md.
+   * to have any of them, it must have all of them. See packages/replica/src/lineage/README.md.
    */
   observeNoNews(server: ServerUuid, micros: number): void {
     if ((this.#lastReceived?.get(server)?.seen ?? 0) > 0) this.#shownToHave = { server, micros };
