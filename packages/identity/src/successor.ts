@@ -25,6 +25,10 @@ const SIGNATURE_BYTES = 64;
 /**
  * Signs the successor's certificate with the key of `identity`, so that partners can trust it. The result is
  * deterministic. See spec/protocol-extensions.md, 13.1.
+ *
+ * The alternatives are worse. Anyone with the key of a certificate authority could become a partner. Reusing the key
+ * would make a stolen key valid forever. Naming the next key's hash in each certificate would lock out a node that
+ * has lost that key in the years before its first use.
  */
 export const announceSuccessor = (identity: Identity, successor: Pick<Certificate, "der">): SuccessorAnnouncement => ({
   certificate: successor.der,

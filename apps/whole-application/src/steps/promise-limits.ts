@@ -1,4 +1,4 @@
-// Keeps a run within the limits of the promise, which docs/guides/client-guarantees.md lists.
+// Keeps a run within the limits of the promise, which docs/guarantees.md lists.
 import { pull } from "../world/replication.js";
 import { RESEND_MS, START_MS } from "../world/run-context.js";
 import { DAY_MS, HOUR_MS } from "../world/test-clock.js";

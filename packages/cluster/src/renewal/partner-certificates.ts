@@ -50,6 +50,9 @@ const LEARNED_MAX = 64;
 /**
  * Tracks the certificates that each partner may present: those pinned in server.toml, and those that the partner
  * announced with a valid signature.
+ *
+ * The latest announcement wins, because keeping the first would lock out a node that has lost its successor's file. The
+ * whole chain is kept, because server.toml may still pin the first certificate.
  */
 export class PartnerCertificates {
   readonly #context: PartnerCertificatesContext;

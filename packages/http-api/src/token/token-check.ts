@@ -1,6 +1,9 @@
 import { isExpired, isTokenOf, type TokenRecord, tokenName, tokenSha256, tokenUseKey } from "./access-token.js";
 
-/** The storage in which `TokenCheck` looks up tokens. */
+/**
+ * The storage in which `TokenCheck` looks up tokens. It is not the database, because one node's token must not be valid
+ * on all nodes, and a refresh must not lock clients out.
+ */
 export interface TokenStore {
   find(name: string): Promise<TokenRecord | undefined>;
   /** Returns the cluster token with this hash. The result is not cached, so a revocation takes effect at once. */

@@ -19,6 +19,9 @@ interface ClusterTokensParts {
 /**
  * Manages the API tokens that every full node accepts. Only their hashes are stored and sent.
  *
+ * A token is a signed setting. As an entry, it would appear in exports, and any `write` token could create another. The
+ * schema cannot hold it either, because the schema is unsigned and sites receive it.
+ *
  * @internal
  */
 export class ClusterTokens {
