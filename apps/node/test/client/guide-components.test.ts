@@ -12,7 +12,7 @@ import { compileScript, parse } from "vue/compiler-sfc";
 import { hasChromium, launchChromium } from "../testing/chromium.js";
 import { SyncSite, Tab } from "./sync-site.js";
 
-const GUIDE = new URL("../../../../docs/guides/client-components.md", import.meta.url);
+const GUIDE = new URL("../../../../docs/guides/client.md", import.meta.url);
 const resolveDir = fileURLToPath(new URL(".", import.meta.url));
 
 /** Each application keeps the client in its framework's deeply reactive state. */

@@ -4,7 +4,7 @@ import { defineKinds, type KindReplica } from "@concordat/replica";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { DAY_MS, Device, SyncWorld } from "../testing/sync-world.js";
 
-const GUIDE = readFileSync(new URL("../../../../docs/guides/browser-client.md", import.meta.url), "utf8");
+const GUIDE = readFileSync(new URL("../../../../docs/guides/client.md", import.meta.url), "utf8");
 
 /** Runs the guide's code block that contains `text`, and returns the value of the expression `result`. */
 const runExample = (text: string, result: string) => {

@@ -40,7 +40,7 @@ const removesCounter = ({ before, call: { method, values = {} } }: Step): boolea
 
 /**
  * Makes a call with 0 in place of each counter that it removes, because removing an imported counter may leave no
- * value. See "Update" in docs/guides/reading-and-writing.md.
+ * value. See "Update" in docs/guides/writing.md.
  */
 const resetCounters = async (node: Node, { after, before, call }: Step): Promise<void> => {
   const { kind, method, values, where } = call;

@@ -1,4 +1,4 @@
-// The JSON forms of values and conditions, from docs/reference/http-api.md and docs/reference/filters.md.
+// The JSON forms of values and conditions, from docs/reference/http-api.md and docs/reference/queries.md.
 import type { Condition, Where } from "../model/calls.js";
 import { isPlainObject, isSame, leavesOf, mapValues, memberOf, type Values } from "../model/values.js";
 

@@ -1,4 +1,4 @@
-// The rules of "Update" in docs/guides/reading-and-writing.md, and of validators in docs/guides/schema.md.
+// The rules of "Update" in docs/guides/writing.md, and of validators in docs/guides/schema.md.
 import { reject } from "./rejection.js";
 import type { Attribute } from "./schema.js";
 import { asSet, filterValues, isPlainObject, isSame, mapValues, type Values } from "./values.js";

@@ -1,4 +1,4 @@
-// Makes one of the calls in docs/reference/rejected-calls.md. It must fail, and change nothing.
+// Makes one of the "Rejected calls" in docs/reference/typescript-api.md. It must fail, and change nothing.
 import type { Kinds, Uuid } from "@concordat/replica";
 import { expectSame, rejectionOf } from "../difference.js";
 import { httpClientOf } from "../interfaces/http-client.js";
