@@ -13,7 +13,7 @@ import { TestNode } from "../testing/node.js";
 
 /** The header that browsers and many HTTP libraries send. */
 const COMPRESSED = { "accept-encoding": "gzip" };
-const PAGE = new URL("../../../../docs/guides/remote-clients.md", import.meta.url);
+const PAGE = new URL("../../../../docs/guides/deployment.md", import.meta.url);
 
 interface Proxy {
   readonly name: string;

@@ -225,7 +225,7 @@ describe("the data API over TLS", () => {
       }
       return certificate;
     };
-    const page = await readFile(new URL("../../../../docs/guides/remote-clients.md", import.meta.url), "utf8");
+    const page = await readFile(new URL("../../../../docs/guides/deployment.md", import.meta.url), "utf8");
     const [, block = ""] = /```sh\n(cat > \/etc\/letsencrypt[\s\S]*?)\n```/.exec(page) ?? [];
     const script = block
       .replaceAll("/etc/letsencrypt", certbot)

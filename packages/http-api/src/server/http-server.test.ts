@@ -72,7 +72,7 @@ it("serves an HTTP/1.0 request without a Host header, as sent by load balancers"
   expect((await answerTo("GET /readyz HTTP/1.0\r\n\r\n")).status).toBe(200);
 });
 
-it("uses a longer idle timeout than the proxies listed in docs/guides/remote-clients.md", async () => {
+it("uses a longer idle timeout than the proxies listed in docs/guides/deployment.md", async () => {
   const { head } = await answerTo("GET / HTTP/1.1\r\nHost: localhost\r\n\r\nGET / HTTP/1.0\r\n\r\n");
   expect(Number(/^keep-alive: timeout=(\d+)/im.exec(head)?.[1])).toBeGreaterThan(600);
 });
