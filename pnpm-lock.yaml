@@ -304,6 +304,9 @@ importers:
       '@concordat/sync':
         specifier: workspace:*
         version: link:../../packages/sync
+      '@concordat/system':
+        specifier: workspace:*
+        version: link:../../packages/system
       '@concordat/ui':
         specifier: workspace:*
         version: link:../ui

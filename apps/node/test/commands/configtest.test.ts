@@ -62,9 +62,10 @@ describe("configtest rejects configurations that the server would reject", () =>
   it("rejects curly quotes and shows the correct quoting", async () => {
     const node = await createNode();
     await node.editConfig((text) => text.replace(/"\.\/data"/, "“./data”"));
-    // Run the bundled command, to check that its non-ASCII patterns survive the build.
+    // Run the bundled command, to check that it prints non-ASCII characters correctly.
     const { stderr } = await startCommand(["configtest"], node.directory).exited;
-    expect(stderr).toContain('put the string in straight quotes: "./data"');
+    expect(stderr).toContain('unexpected "“" (U+201C)');
+    expect(stderr).toContain('put strings in straight quotes, and Windows paths in single quotes: key = "value"');
   });
 
   it("rejects a missing TLS certificate for the data API", async () => {

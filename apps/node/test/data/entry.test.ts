@@ -108,7 +108,9 @@ describe("concordat entry", () => {
     expect(await sizes("--sort", "size")).toEqual([1, 9, 10, 100]);
     expect(await sizes("--sort=-size", "--filter", "size lt 100", "--limit", "2")).toEqual([10, 9]);
     for (const name of ["b", "a"]) await node.put({ name, size: name.charCodeAt(0) });
-    expect(await sizes("--sort", "name"), "an attribute without an index").toEqual([97, 98]);
+    // The attribute "name" has no index. The entries without a name come last, in the order of their creation.
+    expect(await sizes("--sort", "name")).toEqual([97, 98, 10, 9, 100, 1]);
+    expect(await sizes("--sort", "name", "--missing", "omit")).toEqual([97, 98]);
   });
 
   it("exits with 2 if the attributes are not a JSON object", async () => {

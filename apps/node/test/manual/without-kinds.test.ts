@@ -62,18 +62,6 @@ const SITUATIONS: Record<string, (open: Open) => Promise<string>> = {
   "Declaring `format`": declaring({ type: "string", format: "day" }),
   "Declaring `indexWith`": declaring({ type: "string", indexWith: ["other"] }),
   "Declaring `reference: true`": declaring({ reference: true }),
-  "A duplicate of a unique value, after a merge": async (open) => {
-    const a = await open({ title: { unique: true } });
-    const b = await open({ title: { unique: true } });
-    await a.calls.create({ title: "First" });
-    const link = connect(a.db, b.db);
-    await b.db.waitFor(a.db.token());
-    link.disconnect();
-    const uuids = [await a.calls.create(where), await b.calls.create(where)];
-    connect(a.db, b.db);
-    expect(await a.db.waitFor(b.db.token())).toMatchObject({ kind: "seen" });
-    return (await a.calls.getMany(uuids)).every((entry) => entry?.attributes.title) ? "visible" : "hidden";
-  },
   "A reference to a deleted entry": async (open) => {
     const { calls } = await open({ title: {}, parent: referenceFor(open) });
     const parent = await calls.create({ title: "Parent" });
@@ -110,4 +98,20 @@ describe("the table of differences", () => {
 it("a query on the replica cannot use the index of a kind", async () => {
   const { db } = await withKind({ title: { index: true } });
   await expect(db.query({ where })).rejects.toMatchObject({ code: "not_indexed" });
+});
+
+it.each([
+  ["with a kind", withKind],
+  ["without kinds", withoutKinds],
+])("a duplicate of a unique value is visible after a merge, %s", async (_, open) => {
+  const a = await open({ title: { unique: true } });
+  const b = await open({ title: { unique: true } });
+  await a.calls.create({ title: "First" });
+  const link = connect(a.db, b.db);
+  await b.db.waitFor(a.db.token());
+  link.disconnect();
+  const uuids = [await a.calls.create(where), await b.calls.create(where)];
+  connect(a.db, b.db);
+  expect(await a.db.waitFor(b.db.token())).toMatchObject({ kind: "seen" });
+  expect((await a.calls.getMany(uuids)).map((entry) => entry?.attributes.title)).toEqual(["Hello", "Hello"]);
 });

@@ -31,6 +31,7 @@ export interface Query {
   readonly search?: string;
   readonly orderBy?: Name;
   readonly reverse?: boolean;
+  readonly missing?: "omit" | "last";
   readonly limit?: number;
 }
 
@@ -119,6 +120,7 @@ export const queries: fc.Arbitrary<Query> = fc.record(
     orderBy: fc.constantFrom<Name>(...NAMES, "at", "at", "cents"),
     reverse: fc.boolean(),
     limit: fc.constantFrom(1, 7, 300),
+    missing: fc.constantFrom("omit", "last"),
   },
   { requiredKeys: ["where"] },
 );
@@ -202,9 +204,8 @@ export const expectedOrder = (model: Model, query: Query, isOrdered: (name: stri
   const withValue = placed
     .filter(({ place }) => place !== undefined)
     .sort((left, right) => compare(left.place, right.place) * direction);
-  // Entries that lack a required sort key come last in either direction. Entries that lack an optional sort key are
-  // omitted.
-  const withoutValue = by === "cents" ? placed.filter(({ place }) => place === undefined) : [];
+  // Entries that lack the sort key come last in either direction.
+  const withoutValue = query.missing === "omit" ? [] : placed.filter(({ place }) => place === undefined);
   return [...withValue, ...withoutValue].map(({ uuid }) => uuid);
 };
 
