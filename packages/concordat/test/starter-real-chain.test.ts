@@ -14,17 +14,16 @@ import { ChainComputer } from "./testing/chain-computer.js";
 import { editFile, PATIENCE, StarterProject, TIME_ZONE } from "./testing/starter-project.js";
 import { cashUp, openDevice, openTill, review, see, sell, signIn, tap } from "./testing/starter-screens.js";
 
-const readPage = (path: string) => readFile(new URL(`../../../docs/${path}`, import.meta.url), "utf8");
-const PAGES = (await readPage("getting-started/real-chain.md")) + (await readPage("guides/operating-a-chain.md"));
+const PAGE = await readFile(new URL("../../../examples/starter/deploy/README.md", import.meta.url), "utf8");
 const [TILL_URL, OWNER_URL] = ["https://till.north.internal/", "https://hq.example.com/"];
 const SLOW_POLL = { ...PATIENCE, interval: 3_000 };
 
 const PROGRAMS = ["age-keygen", "caddy", "certutil", "git", "openssl", "systemd-analyze"];
 const hasPrograms = hasChromium && PROGRAMS.every((name) => spawnSync("which", [name]).status === 0);
 
-/** Returns a code block of the two pages, by its section and its position there. */
+/** Returns a code block of the page, by its section and its position there. */
 const block = (heading: string, index = 0): string => {
-  const section = PAGES.split(/^##+ /m).find((text) => text.startsWith(`${heading}\n`)) ?? "";
+  const section = PAGE.split(/^##+ /m).find((text) => text.startsWith(`${heading}\n`)) ?? "";
   const code = [...section.matchAll(/```\w+\n([^`]*)```/g)][index]?.[1];
   return code?.replace(/^ {3}/gm, "") ?? expect.unreachable(`"${heading}" has no block ${index}.`);
 };

@@ -12,7 +12,7 @@ import { reviewResentSets } from "./resent-sets.js";
 
 const REPLACEMENT = new ManualSection("guides/disaster-recovery.md", "Replace a lost node");
 const REBUILD = new ManualSection("guides/disaster-recovery.md", "Rebuild headquarters");
-const CHAIN_REBUILD = new ManualSection("guides/operating-a-chain.md", "Replace headquarters");
+const CHAIN_REBUILD = new ManualSection("../examples/starter/deploy/README.md", "Replace headquarters");
 const RESTORE = new ManualSection("guides/backup-and-recovery.md", "Restore a node");
 
 /** Returns the storage of a headquarters on PostgreSQL. */
