@@ -9,7 +9,7 @@ import { converge, type TestNode } from "../testing/node.js";
 import { createNode, createNodes } from "../testing/nodes.js";
 import { textOfFile } from "../testing/repository-files.js";
 
-const GUIDES = ["guides/monitoring", "guides/backup-and-recovery", "guides/administration"];
+const GUIDES = ["guides/monitoring", "guides/backups", "guides/administration"];
 
 /** The commands in these guides, except those in shell sessions, which the package tests run. */
 const shown = GUIDES.flatMap((guide) => {

@@ -1,5 +1,5 @@
-// Follows docs/guides/stolen-site.md on two daemons. The thief first writes through the unmodified shop, and then
-// sends streams that no hub can recognize as false.
+// Follows "Recover from a stolen site" in docs/guides/disaster-recovery.md on two daemons.
+// The thief first writes through the unmodified shop, and then sends streams that no hub can recognize as false.
 
 import { createHash } from "node:crypto";
 import { readFile, writeFile } from "node:fs/promises";
@@ -31,12 +31,13 @@ import { converge, type TestNode } from "../testing/node.js";
 import { createCaller } from "../testing/nodes.js";
 import { startHeadquarters } from "../testing/sites.js";
 
-const GUIDE = new URL("../../../../docs/guides/stolen-site.md", import.meta.url);
+const GUIDE = new URL("../../../../docs/guides/disaster-recovery.md", import.meta.url);
 const RIGHTS = { reads: ["all", "shared"], writes: ["shared"] };
 
 /** Runs the commands of one of the guide's steps in the node's directory, and returns their exit codes. */
 const followStep = async (step: number, node: TestNode, reference = node): Promise<unknown[]> => {
-  const section = (await readFile(GUIDE, "utf8")).split("\n## ")[step] ?? "";
+  const [, procedure = ""] = (await readFile(GUIDE, "utf8")).split("\n## Recover from a stolen site\n");
+  const section = procedure.split(/\n###? /)[step] ?? "";
   const exitCodes: unknown[] = [];
   for (const [, line = ""] of section.matchAll(/^concordat (.*)$/gm)) {
     const [command = "", file] = line.replace("repl://a.example:8444", reference.origin).split(" > ");

@@ -13,7 +13,7 @@ import { reviewResentSets } from "./resent-sets.js";
 const REPLACEMENT = new ManualSection("guides/disaster-recovery.md", "Replace a lost node");
 const REBUILD = new ManualSection("guides/disaster-recovery.md", "Rebuild headquarters");
 const CHAIN_REBUILD = new ManualSection("../examples/starter/deploy/README.md", "Replace headquarters");
-const RESTORE = new ManualSection("guides/backup-and-recovery.md", "Restore a node");
+const RESTORE = new ManualSection("guides/backups.md", "Restore a node");
 
 /** Returns the storage of a headquarters on PostgreSQL. */
 export const headquartersUrlOf = ({ postgres }: Chain): string => `${postgres.url}?schema=headquarters`;

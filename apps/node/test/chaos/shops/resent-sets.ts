@@ -3,7 +3,7 @@ import { type Chain, LMDB_HUB } from "./chain.js";
 import type { ChainNode } from "./chain-node.js";
 import { ManualSection } from "./manual-section.js";
 
-const LOSSES = new ManualSection("guides/damaged-disks.md", "Acknowledge lost writes");
+const LOSSES = new ManualSection("guides/backups.md", "Acknowledge lost writes");
 
 export const acknowledgeLoss = (hub: ChainNode, id: string): Promise<string> =>
   hub.runPatiently(...LOSSES.command("acknowledge-loss").slice(0, -1), id);

@@ -6,8 +6,8 @@ import { confirmUnsentSales, sellAt, sellOnTablets } from "./operator-steps.js";
 import { acknowledgeLoss } from "./resent-sets.js";
 import type { Tablet } from "./tablet.js";
 
-const BACKUP = new ManualSection("guides/backup-and-recovery.md", "Make a backup by hand");
-const RESTORE = new ManualSection("guides/backup-and-recovery.md", "Restore a node");
+const BACKUP = new ManualSection("guides/backups.md", "Make a backup by hand");
+const RESTORE = new ManualSection("guides/backups.md", "Restore a node");
 
 const BACKUP_FILE = "running.concordat";
 const BUSY_PAUSE_MS = 250;
