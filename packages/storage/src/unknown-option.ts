@@ -1,6 +1,9 @@
 import { misspelt } from "./misspelt.js";
 
-/** Lists every option of a call. The compiler rejects a list that omits an option. */
+/**
+ * Lists every option of a call. The compiler rejects a list that omits an option. An option with the value `"internal"`
+ * is accepted, but no message suggests it.
+ */
 export type KnownOptions<T> = Readonly<Record<keyof T, unknown>>;
 
 /** An option that a call does not have. */
@@ -33,7 +36,7 @@ export const expectKnownOptions = <T extends object>(options: T | undefined, kno
 };
 
 const remedyFor = (name: string, known: object): string => {
-  const names = Object.keys(known);
+  const names = Object.keys(known).filter((option) => known[option as keyof object] !== "internal");
   const meant = misspelt(name, names);
   if (meant !== undefined) return `Did you mean ${JSON.stringify(meant)}?`;
   return names.length > 0 ? `Valid options are: ${names.join(", ")}.` : "This call takes no options.";

@@ -262,6 +262,15 @@ test("rejects invalid option values instead of misinterpreting them", async () =
   for (const [call, message] of calls) await expect(call()).rejects.toThrow(message);
 });
 
+test("the error for an unknown option of modify names only the public options", async () => {
+  const replica = await openReplica({ storage: memoryStorage() });
+  const uuid = await replica.create({ name: "Tea" });
+  await expect(replica.modify(uuid, { name: "Coffee" }, { always: true } as object)).rejects.toThrow(
+    'Unknown option "always". Valid options are: ifVersion, seen.',
+  );
+  await replica.close();
+});
+
 test("openReplica rejects every unknown option, also in a partner", async () => {
   const open = (options: object) => openReplica({ storage: memoryStorage(), ...options });
   await expect(open({ httpPort: 8080 })).rejects.toThrow('Unknown option "httpPort". Valid options are');
