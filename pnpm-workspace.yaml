@@ -2,7 +2,6 @@ packages:
   - packages/*
   - apps/*
   - scripts/duckdb
-  - scripts/node-versions
   - examples/*
   # These examples install the packed library, and download their large dependencies only when they are used.
   - "!examples/nextjs"

@@ -15,7 +15,7 @@ const entry = Object.values(exports).flatMap((target) =>
 export default defineConfig({
   entry,
   format: "esm",
-  target: "node20",
+  target: "node26",
   sourcemap: true,
   clean: true,
   // The protocol's vectors become part of `packages/conformance`.

@@ -1,12 +1,6 @@
 import { sourceAliases } from "./scripts/bundle/workspace-sources.mjs";
 
 /**
- * Most code in a test runs only a few times. This option makes V8 compile code later than usual, which saves a seventh
- * of the CPU time of the `packages/replica` tests. Later versions of Node.js do not support the option.
- */
-const LATE_COMPILATION = process.versions.node.startsWith("20.") ? ["--interrupt-budget=1000000"] : [];
-
-/**
  * Many tests damage disks, clocks and links on purpose, and a replica without a `log` prints a warning for each fault.
  * A test of such a warning passes a `log`, or watches `process.emitWarning`.
  */
@@ -31,7 +25,7 @@ export const TEST_DEFAULTS = {
   // Sibling packages are imported from source, so a change can be tested without a build. The slower suites build every
   // package anyway. They import those builds, which run faster and are what users install.
   alias: process.env.CONCORDAT_TEST_BUILT === "true" ? [] : sourceAliases,
-  execArgv: [...LATE_COMPILATION, ...QUIET_REPLICAS],
+  execArgv: QUIET_REPLICAS,
   testTimeout: HANG_TIMEOUT_MS,
   hookTimeout: HANG_TIMEOUT_MS,
   expect: { poll: { timeout: 100_000 } },

@@ -3,7 +3,6 @@ import { spawnSync } from "node:child_process";
 import { CAMPAIGNS } from "./campaigns/campaign-table.mjs";
 import { planCampaign } from "./campaigns/plan-campaign.mjs";
 import { buildAll, buildPackages, install } from "./lib/build.mjs";
-import { newestNode } from "./lib/newest-node.mjs";
 import { pnpm } from "./lib/pnpm.mjs";
 import { exitWithUsage } from "./lib/usage.mjs";
 
@@ -35,7 +34,7 @@ else if (builds.length > 0) buildPackages(builds);
 Object.assign(process.env, env);
 
 if (script) {
-  const { status } = spawnSync(newestNode(), script, { cwd: new URL("..", import.meta.url), stdio: "inherit" });
+  const { status } = spawnSync(process.execPath, script, { cwd: new URL("..", import.meta.url), stdio: "inherit" });
   process.exitCode = status ?? 1;
 } else {
   const [filter, ...args] = tests;

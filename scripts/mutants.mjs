@@ -21,9 +21,6 @@ const path = (relative) => fileURLToPath(new URL(relative, root));
 const packageOf = (file) => file.split("/").slice(0, 2).join("/");
 const say = (line) => process.stdout.write(`${line}\n`);
 
-// Node.js 20 would parse these certificates in every process that a test starts.
-delete process.env.NODE_EXTRA_CA_CERTS;
-
 const mutants = [];
 for (const list of readdirSync(path("scripts/mutants")).filter((name) => name.endsWith(".mjs")))
   mutants.push(...(await import(`./mutants/${list}`)).mutants);

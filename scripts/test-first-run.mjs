@@ -2,7 +2,7 @@
 // It needs Linux, git, zsh and `script`.
 //
 //     node scripts/test-first-run.mjs                     runs every step in every environment
-//     node scripts/test-first-run.mjs mac node-20         runs in the named environments
+//     node scripts/test-first-run.mjs mac linux           runs in the named environments
 //     node scripts/test-first-run.mjs --step start        runs only this step, and may be repeated
 //     node scripts/test-first-run.mjs --commit 861bdbacd  tests another commit
 import { mkdirSync, writeFileSync } from "node:fs";

@@ -2,29 +2,21 @@
 //
 //     npm run test:release                      runs every part
 //     npm run test:release -- import mutants    runs the named parts
-//     npm run test:release -- --node 24         runs on Node.js 22 or 24, which the repository downloads
 //     npm run test:release -- --list            prints the names of the parts as JSON
-import { delimiter, dirname, join } from "node:path";
+import { join } from "node:path";
 import { install } from "./lib/build.mjs";
-import { installedNode } from "./lib/newest-node.mjs";
-import { exitWithUsage, parseNames } from "./lib/usage.mjs";
+import { parseNames } from "./lib/usage.mjs";
 import { RELEASE_PARTS } from "./suites/release-parts.mjs";
 import { runParts } from "./suites/run-parts.mjs";
 
 const all = Object.keys(RELEASE_PARTS);
-const { values, names } = parseNames("part", all, { list: { type: "boolean" }, node: { type: "string" } });
+const { values, names } = parseNames("part", all, { list: { type: "boolean" } });
 if (values.list) {
   process.stdout.write(`${JSON.stringify(all)}\n`);
   process.exit(0);
 }
 
 install([]);
-if (values.node !== undefined) {
-  const binary =
-    installedNode(values.node) ??
-    exitWithUsage(`Node.js "${values.node}" is not available. Use a version from scripts/node-versions/package.json.`);
-  process.env.PATH = dirname(binary) + delimiter + process.env.PATH;
-}
 // A missing program must fail its part instead of skipping tests.
 process.env.CI = "true";
 

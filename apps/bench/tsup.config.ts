@@ -3,7 +3,7 @@ import { defineConfig } from "tsup";
 export default defineConfig({
   entry: { cli: "src/cli.ts", subject: "src/subject/subject-process.ts" },
   format: "esm",
-  target: "node20",
+  target: "node26",
   sourcemap: true,
   clean: true,
 });

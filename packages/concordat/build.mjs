@@ -29,7 +29,7 @@ const bundle = async () => {
     splitting: true,
     format: "esm",
     platform: "node",
-    target: "node20",
+    target: "node26",
     // Every chunk imports the check, so that an application's bundle contains it only once.
     banner: { js: 'import "./node-check.js";' },
     logLevel: "warning",

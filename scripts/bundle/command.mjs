@@ -20,7 +20,7 @@ const QUICK = [
 const COMMON = {
   bundle: true,
   platform: "node",
-  target: "node20",
+  target: "node26",
   logLevel: "warning",
   // Code from the V8 cache cannot use `import()`, so LMDB is loaded with `require`.
   supported: { "dynamic-import": false },

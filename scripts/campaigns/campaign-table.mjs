@@ -267,9 +267,4 @@ export const CAMPAIGNS = {
     tests: endToEnd("remedies/site-remedies"),
     env: () => ({ CONCORDAT_SITE_CONDITIONS: "all" }),
   },
-  "node-versions": {
-    about: "The installed packages on every supported version of Node.js",
-    tests: ["@concordat/concordat"],
-    env: () => ({ CONCORDAT_NODE_VERSIONS: "all" }),
-  },
 };

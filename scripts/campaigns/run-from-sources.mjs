@@ -5,7 +5,6 @@ import { join } from "node:path";
 import { build } from "esbuild";
 import { importedBuiltins } from "../bundle/imported-builtins.mjs";
 import { root, workspaceSources } from "../bundle/workspace-sources.mjs";
-import { newestNode } from "../lib/newest-node.mjs";
 
 const [entryPoint, ...args] = process.argv.slice(2);
 // `released-bundle.ts` finds the fixtures only from a folder of this depth.
@@ -16,9 +15,9 @@ await build({
   bundle: true,
   format: "esm",
   platform: "node",
-  target: "node20",
+  target: "node26",
   logLevel: "warning",
   plugins: [importedBuiltins, workspaceSources],
 });
-const { status } = spawnSync(newestNode(), [outfile, ...args], { stdio: "inherit" });
+const { status } = spawnSync(process.execPath, [outfile, ...args], { stdio: "inherit" });
 process.exitCode = status ?? 1;

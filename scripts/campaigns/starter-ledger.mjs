@@ -5,7 +5,6 @@ import { join } from "node:path";
 import { build } from "esbuild";
 import { importedBuiltins } from "../bundle/imported-builtins.mjs";
 import { root, workspaceSources } from "../bundle/workspace-sources.mjs";
-import { newestNode } from "../lib/newest-node.mjs";
 
 /** A seed allocates much, and keeps little. */
 const V8_OPTIONS = ["--max-semi-space-size=64", "--single-threaded-gc"];
@@ -30,9 +29,11 @@ await build({
   bundle: true,
   format: "esm",
   platform: "node",
-  target: "node20",
+  target: "node26",
   logLevel: "warning",
   plugins: [library, importedBuiltins, workspaceSources],
 });
-const { status } = spawnSync(newestNode(), [...V8_OPTIONS, outfile, ...process.argv.slice(2)], { stdio: "inherit" });
+const { status } = spawnSync(process.execPath, [...V8_OPTIONS, outfile, ...process.argv.slice(2)], {
+  stdio: "inherit",
+});
 process.exitCode = status ?? 1;

@@ -9,14 +9,12 @@ import { Terminal } from "./terminal.mjs";
 
 /**
  * The major versions of each environment. The registry's newest release of each is used, so these do not age like
- * pins. Each environment costs one run of the quick tests, so npm 12 and the Mac have no environment of their own.
+ * pins. Each environment costs one run of the quick tests, so the Mac also covers npm 12.
  *
  * @type {Record<string, Environment>}
  */
 export const ENVIRONMENTS = {
-  "node-20": { node: 20, npm: 10 },
-  "node-22": { node: 22, npm: 12 },
-  "node-24": { node: 24, npm: 11 },
+  linux: { node: 26, npm: 11 },
   mac: { node: 26, npm: 12, isMac: true },
 };
 

@@ -141,7 +141,7 @@ const testReleasedTree = async (clone, follow) => {
     follow(clone, "npx", "--yes", packageManager, "--filter", name, "exec", "vitest", "run", ...files);
   await test("@concordat/node", "repository/documentation", "repository/pasted-commands", "repository/published-pages");
   await test("@concordat/concordat", "test/manual.test.ts", "test/package-readmes.test.ts");
-  await follow(clone, "node", "scripts/test-first-run.mjs", "node-24");
+  await follow(clone, "node", "scripts/test-first-run.mjs", "linux");
 };
 
 /**

@@ -5,7 +5,7 @@ import { pnpm } from "./pnpm.mjs";
 const root = new URL("../..", import.meta.url);
 
 /** These packages have large dependencies, which only the slower suites and the campaigns need. */
-const OPTIONAL_PACKAGES = ["@concordat/example-web-till", "@concordat/duckdb", "@concordat/node-versions"];
+const OPTIONAL_PACKAGES = ["@concordat/example-web-till", "@concordat/duckdb"];
 
 /**
  * Installs the dependencies of the packages that match the pnpm `filters`. By default, it omits the optional packages.

@@ -1,15 +1,11 @@
 import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { newestNode } from "../lib/newest-node.mjs";
 
 const root = fileURLToPath(new URL("../..", import.meta.url));
 
 /** The slowest packages start first, so that the faster ones fill the remaining time. */
 const SLOWEST = ["apps/node", "packages/replica", "packages/concordat", "packages/simulator", "packages/storage-lmdb"];
-
-/** The slow tests of these packages are simulations in memory, which the newest Node.js runs fastest. */
-const SIMULATING = ["packages/crdt", "packages/replica", "packages/simulator", "packages/sync"];
 
 /**
  * These packages import the sources of `replica`, which each Vitest process needs about ten seconds to transform. Their
@@ -35,17 +31,6 @@ const SHARING = [
 /** @type {(file: string) => string} */
 const folderOf = (file) => file.split("/", 2).join("/");
 
-/** @type {(folder: string) => string} */
-const selectNode = (folder) =>
-  process.env.CONCORDAT_TEST_SIMULATIONS === "newest" && SIMULATING.includes(folder) ? newestNode() : process.execPath;
-
-/**
- * Returns the environment of a package's tests. Node.js 20 parses `NODE_EXTRA_CA_CERTS` at every start, which can take
- * longer than the command under test. Only the tests that install from a registry need those certificates.
- */
-const environmentOf = (folder) =>
-  folder === "packages/concordat" ? process.env : { ...process.env, NODE_EXTRA_CA_CERTS: undefined };
-
 /**
  * Returns a Vitest command that runs in `folder`, with the path of the report that the command will write. Removes the
  * report of an earlier run.
@@ -61,7 +46,7 @@ const prepareRun = (name, folder, options, files) => {
     `--reporter=${join(root, "scripts/suites/progress-reporter.mjs")}`,
     ...["--reporter=json", `--outputFile.json=${report}`, ...files],
   ];
-  return { name, command: [selectNode(folder), args, { cwd, env: environmentOf(folder) }], report };
+  return { name, command: [process.execPath, args, { cwd }], report };
 };
 
 /**

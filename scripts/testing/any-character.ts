@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 /**
  * Generates any Unicode character. `unit: "binary"` generates the same characters, but first builds a table of them,

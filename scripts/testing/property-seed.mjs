@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 /**
  * Property tests always generate the same cases, so that a new failure is caused by the latest change. `FC_SEED=random`
@@ -15,8 +15,8 @@ fc.configureGlobal({
   ...seed,
   ...(FC_PATH && { path: FC_PATH }),
   numRuns: Number(CONCORDAT_PROPERTY_RUNS),
-  // Include the counterexample in the message, because reports omit the cause of an error.
-  includeErrorInReport: true,
   // A mutant only has to make the test fail, so skip shrinking the counterexample.
   endOnFailure: CONCORDAT_FIRST_FAILURE !== undefined,
 });
+// Include the failed assertion in the message, because reports omit the cause of an error.
+fc.installGlobalPlugin(fc.defaultReporter({ includeErrorInReport: true }));

@@ -1,10 +1,15 @@
-import { generateKeyPairSync, type KeyPairKeyObjectResult, sign } from "node:crypto";
+import { generateKeyPairSync, type KeyObject, sign } from "node:crypto";
 import { once } from "node:events";
 import { createServer, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { onTestFinished } from "vitest";
 
-export interface SigningKey extends KeyPairKeyObjectResult {
+interface KeyPair {
+  readonly publicKey: KeyObject;
+  readonly privateKey: KeyObject;
+}
+
+export interface SigningKey extends KeyPair {
   readonly kid: string | undefined;
   readonly alg: string;
 }
@@ -12,7 +17,7 @@ export interface SigningKey extends KeyPairKeyObjectResult {
 export const signingKey = (
   kid: string | undefined,
   alg = "ES256",
-  pair = generateKeyPairSync("ec", { namedCurve: "P-256" }),
+  pair: KeyPair = generateKeyPairSync("ec", { namedCurve: "P-256" }),
 ): SigningKey => ({ kid, alg, ...pair });
 
 /** An issuer on loopback that signs any token and fails on request. It shares no code with the verifier. */

@@ -53,7 +53,7 @@ const ownMs = () => {
 };
 const writtenBytes = () => Number(/wchar: (\d+)/.exec(fs.readFileSync("/proc/self/io", "utf8"))[1]);
 const idle = async () => {
-  for (let quiet = 0; quiet < 2; ) {
+  for (let quiet = 0; quiet < 2;) {
     const before = ownMs();
     await sleep(200);
     quiet = ownMs() - before < 4 ? quiet + 1 : 0;
@@ -293,7 +293,7 @@ if (["first", "small", "import", "read", "copy", "undo"].some(wanted)) {
       "HTTP: all titles, in pages of 100",
       async () => {
         let count = 0;
-        for (let next = ""; next !== undefined; ) {
+        for (let next = ""; next !== undefined;) {
           const page = await call(socket, `/v1/entries?kind=title${next && `&cursor=${next}`}`);
           count += page.entries.length;
           next = page.next;
@@ -302,7 +302,7 @@ if (["first", "small", "import", "read", "copy", "undo"].some(wanted)) {
       },
       async () => {
         let count = 0;
-        for (let last = 0; last !== undefined; ) {
+        for (let last = 0; last !== undefined;) {
           const page = await select(`select * from title where id > ${last} order by id limit 100`);
           count += page.length;
           last = page.at(-1)?.id;

@@ -97,7 +97,7 @@ const stream = async (session, kind, cursor, vector) => {
   const table = array(...servers.map(uuid));
   await connection.send(message(TYPE.begin, text(kind), uuid(domain), table, rowsOf(rows), integer(head), estimate));
   const bytesMax = Math.min(CHUNK_BYTES, replyBytesMax - 1_024);
-  for (let start = 0; start < records.length; ) {
+  for (let start = 0; start < records.length;) {
     let end = start + 1;
     let size = records[start].length;
     while (end < records.length && end - start < CHUNK_RECORDS && size + records[end].length <= bytesMax) {

@@ -7,7 +7,6 @@ import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { freePort } from "../../../apps/node/test/testing/free-port.js";
 import { installInto } from "./testing/install.js";
-import { NODE_VERSIONS } from "./testing/node-versions.js";
 import { outputPattern, PAGES_WITH_EXAMPLES, programsOf, shellSessionOf } from "./testing/page.js";
 import { ShellSession } from "./testing/shell-session.js";
 
@@ -78,11 +77,11 @@ it("every link in the installed package leads to an installed file", () => {
   expect(broken).toEqual([]);
 });
 
-describe.each(NODE_VERSIONS)("on $name", ({ directory }) => {
+describe("the examples", () => {
   it.each(programs)("$name in $page prints the documented output", async ({ name, code, output }) => {
     const cwd = await mkdtemp(join(project, "program-"));
     await writeFile(join(cwd, name), (await freePorts())(code));
-    const { stdout, stderr } = await run(join(directory, "node"), [name], { cwd, timeout: 300_000 });
+    const { stdout, stderr } = await run(process.execPath, [name], { cwd, timeout: 300_000 });
     expect(stderr).toBe("");
     if (output !== undefined) expect(stdout).toMatch(outputPattern(output));
   });
@@ -90,7 +89,7 @@ describe.each(NODE_VERSIONS)("on $name", ({ directory }) => {
   it.each(sessions)("the commands in $page succeed when run in order", async ({ blocks }) => {
     const withFreePorts = await freePorts();
     const cwd = await mkdtemp(join(project, "session-"));
-    const shell = new ShellSession(cwd, `${directory}:${join(project, "node_modules/.bin")}`);
+    const shell = new ShellSession(cwd, `${dirname(process.execPath)}:${join(project, "node_modules/.bin")}`);
     try {
       for (const { code, eventually, output } of blocks) {
         const stdout = output === undefined ? expect.any(String) : expect.stringMatching(outputPattern(output));

@@ -7,8 +7,7 @@ const BITS: Readonly<Record<string, number>> = { kbit: 1e3, Mbit: 1e6, Gbit: 1e9
 const BITS_PER_SECOND_MIN = 256e3;
 
 export type BandwidthResult =
-  | { readonly ok: true; readonly bytesPerSecond: number }
-  | { readonly ok: false; readonly reason: string };
+  { readonly ok: true; readonly bytesPerSecond: number } | { readonly ok: false; readonly reason: string };
 
 /**
  * Parses a bandwidth such as `"10 Mbit/s"` into bytes per second. The unit is kbit/s, Mbit/s or Gbit/s.

@@ -7,8 +7,7 @@ import { type HostPort, parseHostPort } from "./host-port.js";
 export type BindAddress = HostPort;
 
 export type BindAddressResult =
-  | { readonly ok: true; readonly address: BindAddress }
-  | { readonly ok: false; readonly reason: string };
+  { readonly ok: true; readonly address: BindAddress } | { readonly ok: false; readonly reason: string };
 
 /**
  * Parses a bind address such as `127.0.0.1:8443`, `[::1]:8443` or `localhost:8443`.

@@ -1,9 +1,9 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { formatDuration, parseDuration } from "./duration.js";
 
-test("round-trips any duration through formatDuration and parseDuration", () => {
-  fc.assert(
+test("round-trips any duration through formatDuration and parseDuration", async () => {
+  await fc.assert(
     fc.property(
       fc.integer({ min: 1, max: 36_500 }),
       fc.constantFrom(1, 1_000, 60_000, 3_600_000, 86_400_000),

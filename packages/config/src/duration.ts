@@ -13,8 +13,7 @@ const durationMsMax = 36_500 * 86_400_000;
 
 /** The result of `parseDuration`: the duration in milliseconds, or the reason why it is invalid. */
 export type DurationResult =
-  | { readonly ok: true; readonly ms: number }
-  | { readonly ok: false; readonly reason: string };
+  { readonly ok: true; readonly ms: number } | { readonly ok: false; readonly reason: string };
 
 /**
  * Formats an integer number of milliseconds in the largest unit (up to days) that gives a whole number, for example

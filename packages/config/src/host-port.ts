@@ -5,8 +5,7 @@ export interface HostPort {
 }
 
 export type HostPortResult =
-  | { readonly ok: true; readonly value: HostPort }
-  | { readonly ok: false; readonly reason: string };
+  { readonly ok: true; readonly value: HostPort } | { readonly ok: false; readonly reason: string };
 
 /** Parses `name:port`, `1.2.3.4:port` or `[IPv6]:port`. Names may contain "_", as container names do. */
 export const parseHostPort = (text: string): HostPortResult => {

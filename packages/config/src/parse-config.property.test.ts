@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { anyCharacter } from "../../../scripts/testing/any-character.js";
 import { certificateA } from "../test/certificates.js";
@@ -94,8 +94,8 @@ const expectValidResult = (text: string, environment: Record<string, string>): v
   expect(Object.keys(Object.prototype)).toEqual([]);
 };
 
-test("returns either a configuration or errors with valid positions for any input", () => {
-  fc.assert(
+test("returns either a configuration or errors with valid positions for any input", async () => {
+  await fc.assert(
     fc.property(
       anyText,
       fc.dictionary(fc.constantFrom("CONCORDAT_LOG_LEVEL", "CONCORDAT_DB_PATH"), fc.string()),

@@ -1,5 +1,5 @@
 import { gzipSync } from "node:zlib";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { parseConfig } from "./parse-config.js";
 
@@ -42,11 +42,11 @@ const EDITS: Readonly<Record<string, (line: string) => string>> = {
 
 const expected = parse(Buffer.from(LINES.join("\n")));
 
-it("parses server.toml identically regardless of encoding, line endings and spacing", () => {
+it("parses server.toml identically regardless of encoding, line endings and spacing", async () => {
   expect(expected).toMatchObject({ ok: true });
   const edits = fc.array(fc.constantFrom(...Object.keys(EDITS)), { minLength: LINES.length, maxLength: LINES.length });
   const encoding = fc.constantFrom(...Object.keys(ENCODINGS));
-  fc.assert(
+  await fc.assert(
     fc.property(edits, encoding, fc.constantFrom("\n", "\r\n", "\r"), fc.boolean(), (names, saved, lineEnd, ends) => {
       const lines = LINES.map((line, index) => EDITS[names[index] ?? "nothing"]?.(line) ?? line);
       const text = `${lines.join("\n")}${ends ? "\n" : ""}`.replaceAll("\n", lineEnd);
@@ -80,9 +80,9 @@ const ACCIDENTS: Readonly<Record<string, (lines: readonly string[], at: number) 
 
 const codePoints = (text: string): number[] => [...text].map((letter) => letter.codePointAt(0) ?? 0);
 
-it.each(Object.entries(ACCIDENTS))("reports one error with a remedy for a server.toml %s", (_, accident) => {
+it.each(Object.entries(ACCIDENTS))("reports one error with a remedy for a server.toml %s", async (_, accident) => {
   const places = LINES.flatMap((line, index) => (line.includes(" = ") ? [index] : []));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom(...places), (at) => {
       const written = accident(LINES, at);
       const result = parse(typeof written === "string" ? Buffer.from(written) : written);

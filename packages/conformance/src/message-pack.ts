@@ -7,15 +7,7 @@ import { must, violation } from "./violation.js";
 
 /** A MessagePack item. Integers outside the safe range are bigints. A number that is not a safe integer is a float. */
 export type Item =
-  | null
-  | boolean
-  | number
-  | bigint
-  | string
-  | Uint8Array
-  | Encoded
-  | readonly Item[]
-  | ReadonlyMap<string, Item>;
+  null | boolean | number | bigint | string | Uint8Array | Encoded | readonly Item[] | ReadonlyMap<string, Item>;
 
 /** An item that is already encoded, and is sent verbatim. */
 export class Encoded {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import {
   type ChangeId,
@@ -45,9 +45,9 @@ const pairs = toyHistory.map((steps) => {
 });
 
 describe("changes beyond a version vector", () => {
-  test("returns exactly the changes that the other replica needs to reach the merged state", () => {
+  test("returns exactly the changes that the other replica needs to reach the merged state", async () => {
     let beyondCount = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(pairs, (all) => {
         for (const { into, ours, theirs } of all) {
           const seen = seenIn(into.ruv);
@@ -74,8 +74,8 @@ describe("renewed removals", () => {
     return left && text(left);
   };
 
-  test("rewriting removals with a new change ID preserves visible values, and prevents the removals from being purged", () => {
-    fc.assert(
+  test("rewriting removals with a new change ID preserves visible values, and prevents the removals from being purged", async () => {
+    await fc.assert(
       fc.property(pairs, (all) => {
         for (const { ours } of all) {
           const renewed = renewedRemovals(ours, () => true, later);
@@ -89,8 +89,8 @@ describe("renewed removals", () => {
     );
   });
 
-  test("removals that were rewritten with a new change ID replace the original removals in a merge", () => {
-    fc.assert(
+  test("removals that were rewritten with a new change ID replace the original removals in a merge", async () => {
+    await fc.assert(
       fc.property(pairs, (all) => {
         for (const { ours } of all) {
           const renewed = renewedRemovals(ours, () => true, later);
@@ -102,9 +102,9 @@ describe("renewed removals", () => {
     );
   });
 
-  test("removals that are recreated after a purge have the same effect on another replica as the original removals", () => {
+  test("removals that are recreated after a purge have the same effect on another replica as the original removals", async () => {
     let removed = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(pairs, (all) => {
         for (const { from, ours, theirs } of all) {
           const seen = seenIn(from.ruv);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { AttributeState, ChangeId, CounterState, EntryState, NamedKind, Uuid } from "./index.js";
 import { compareChangeIds, counterValue, mergeEntry, sameCreation, visibleKind } from "./index.js";
@@ -18,8 +18,8 @@ const statesOfOneCreation = toyHistory
   .filter((states) => states.length > 0);
 
 describe("mergeEntry as a semilattice join", () => {
-  test("merges commutatively, associatively and idempotently for all reachable states", () => {
-    fc.assert(
+  test("merges commutatively, associatively and idempotently for all reachable states", async () => {
+    await fc.assert(
       fc.property(statesOfOneCreation, fc.nat(), fc.nat(), fc.nat(), (states, i, j, k) => {
         const [a, b, c] = [i, j, k].map((index) => states[index % states.length] as EntryState) as [
           EntryState,
@@ -34,8 +34,8 @@ describe("mergeEntry as a semilattice join", () => {
     );
   });
 
-  test("returns the same local object if the incoming state contains nothing new", () => {
-    fc.assert(
+  test("returns the same local object if the incoming state contains nothing new", async () => {
+    await fc.assert(
       fc.property(statesOfOneCreation, (states) => {
         const all = states.reduce(mergeEntry);
         for (const state of states) expect(mergeEntry(all, state)).toBe(all);
@@ -45,8 +45,8 @@ describe("mergeEntry as a semilattice join", () => {
 });
 
 describe("replicas with arbitrary clocks that relay changes in any order", () => {
-  test("replicas become identical once all of them have pulled from each other", () => {
-    fc.assert(
+  test("replicas become identical once all of them have pulled from each other", async () => {
+    await fc.assert(
       fc.property(toyHistory, (steps) => {
         const replicas = play(steps);
         heal(replicas);
@@ -57,9 +57,9 @@ describe("replicas with arbitrary clocks that relay changes in any order", () =>
     );
   });
 
-  test("replicas converge on the same visible values, even if a removal was purged before a late value arrived", () => {
+  test("replicas converge on the same visible values, even if a removal was purged before a late value arrived", async () => {
     let late = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(purgedHistory, (steps) => {
         const replicas = play(steps);
         heal(replicas);
@@ -72,8 +72,8 @@ describe("replicas with arbitrary clocks that relay changes in any order", () =>
     expect(late).toBeGreaterThan(1_000);
   });
 
-  test("a replica holds every change that its version vector covers, or a later change to the same location", () => {
-    fc.assert(
+  test("a replica holds every change that its version vector covers, or a later change to the same location", async () => {
+    await fc.assert(
       fc.property(toyHistory, (steps) => {
         const replicas = play(steps);
         for (const holder of replicas) for (const claimer of replicas) expectClaimsHeld(claimer, holder);
@@ -82,8 +82,8 @@ describe("replicas with arbitrary clocks that relay changes in any order", () =>
     );
   });
 
-  test("replication never resurrects a deleted entry", () => {
-    fc.assert(
+  test("replication never resurrects a deleted entry", async () => {
+    await fc.assert(
       fc.property(toyHistory, (steps) => {
         const replicas = play(steps);
         const dead = replicas.flatMap(({ entries }) =>
@@ -96,8 +96,8 @@ describe("replicas with arbitrary clocks that relay changes in any order", () =>
     );
   });
 
-  test("all replicas derive the same UUID for the loser of a UUID conflict, and keep its change IDs", () => {
-    fc.assert(
+  test("all replicas derive the same UUID for the loser of a UUID conflict, and keep its change IDs", async () => {
+    await fc.assert(
       fc.property(toyHistory, (steps) => {
         const before = play(steps);
         const creations = new Set(before.flatMap(({ entries }) => [...entries.values()].map(identityText)));
@@ -190,9 +190,9 @@ const expectDead = (entries: ReadonlyMap<Uuid, EntryState>, tombstone: EntryStat
 const stateOfCreation = (entries: ReadonlyMap<Uuid, EntryState>, wanted: EntryState): EntryState | undefined =>
   [...entries.values()].find((state) => identityText(state) === identityText(wanted));
 
-test("the generated histories cover deletions, conflicts and every merge type", () => {
+test("the generated histories cover deletions, conflicts and every merge type", async () => {
   const seen = new Set<string>();
-  fc.assert(
+  await fc.assert(
     fc.property(toyHistory, (steps) => {
       const replicas = play(steps);
       heal(replicas);

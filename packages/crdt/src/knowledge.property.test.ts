@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import {
   type ChangeId,
@@ -107,9 +107,9 @@ const unknownToOthers = (allWrites: readonly RecordedWrite[]): Map<string, strin
   return left;
 };
 
-test("every replica keeps exactly the writes that no other writer had seen, for any relay order and clocks", () => {
+test("every replica keeps exactly the writes that no other writer had seen, for any relay order and clocks", async () => {
   let siblings = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(histories, (steps) => {
       const { replicas, allWrites } = playAndRecord(steps);
       heal(replicas);
@@ -127,9 +127,9 @@ test("every replica keeps exactly the writes that no other writer had seen, for 
   expect(siblings).toBeGreaterThan(100);
 });
 
-test("an update is reported as lost if and only if it was not seen by any deletion of the entry", () => {
+test("an update is reported as lost if and only if it was not seen by any deletion of the entry", async () => {
   let lost = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(histories, (steps) => {
       const { replicas, allWrites } = playAndRecord(steps);
       heal(replicas);
@@ -179,10 +179,10 @@ const onlyRegister = (state: EntryState, name: string): boolean => {
   return !set && !map && !counter && !named;
 };
 
-test("purging preserves exactly the values that no other writer had seen, and never resurrects a deleted entry", () => {
+test("purging preserves exactly the values that no other writer had seen, and never resurrects a deleted entry", async () => {
   let rejoined = 0;
   let exact = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(purgedHistory, (steps) => {
       const { replicas, allWrites } = playAndRecord(steps);
       rejoined += replicas.filter(({ server }, index) => server !== toyReplicas()[index]?.server).length;
@@ -225,9 +225,9 @@ test("purging preserves exactly the values that no other writer had seen, and ne
   expect(exact).toBeGreaterThan(1_000);
 });
 
-test("every replica lists the same conflicts", () => {
+test("every replica lists the same conflicts", async () => {
   const kinds = new Set<string>();
-  fc.assert(
+  await fc.assert(
     fc.property(histories, (steps) => {
       const { replicas } = playAndRecord(steps);
       heal(replicas);

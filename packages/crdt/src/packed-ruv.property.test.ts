@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import {
   alignedRuv,
@@ -100,7 +100,7 @@ const familyOf = (plan: typeof steps extends fc.Arbitrary<infer T> ? T : never, 
 };
 
 /** Runs `check` on sets of related vectors, using both a large fixed server table and a small growing one. */
-const forFamilies = (check: (family: readonly Pair[], over: ServerTable) => void): void =>
+const forFamilies = (check: (family: readonly Pair[], over: ServerTable) => void): Promise<void> =>
   fc.assert(
     fc.property(steps, fc.boolean(), (plan, isLarge) => {
       const over = isLarge ? table : new ServerTable([0, 1, 2].map(serverOf));
@@ -113,8 +113,8 @@ const textOf = (one: RuvRow | undefined): string =>
   one ? [one.seen, one.purged, one.lineage.at, one.lineage.hash].join() : "";
 
 describe("a packed version vector", () => {
-  test("has the same rows as a plain map, even after other vectors are derived from it", () => {
-    forFamilies((family, over) => {
+  test("has the same rows as a plain map, even after other vectors are derived from it", async () => {
+    await forFamilies((family, over) => {
       for (const { map, ruv } of family) {
         expect([ruv.size, sorted(ruv)]).toEqual([map.size, sorted(map)]);
         const servers = [...(family.at(-1) as Pair).map.keys(), ...map.keys()];
@@ -130,8 +130,8 @@ describe("a packed version vector", () => {
     });
   });
 
-  test("finds the same differing rows between two vectors as between the equivalent plain maps", () => {
-    forFamilies((family) => {
+  test("finds the same differing rows between two vectors as between the equivalent plain maps", async () => {
+    await forFamilies((family) => {
       for (const one of family) {
         for (const other of family) {
           const expected = [...one.map].filter(([server, mine]) => textOf(mine) !== textOf(other.map.get(server)));
@@ -144,8 +144,8 @@ describe("a packed version vector", () => {
     });
   });
 
-  test("lookups by time and by node return the same results as scanning a plain map", () => {
-    forFamilies((family) => {
+  test("lookups by time and by node return the same results as scanning a plain map", async () => {
+    await forFamilies((family) => {
       const { map, ruv } = family.at(-1) as Pair;
       const times = [...map.values()]
         .map(({ seen }) => seen)
@@ -179,8 +179,8 @@ describe("a packed version vector", () => {
     });
   });
 
-  test("round-trips through the storage encoding, and rejects a duplicate row for a server", () => {
-    forFamilies((family) => {
+  test("round-trips through the storage encoding, and rejects a duplicate row for a server", async () => {
+    await forFamilies((family) => {
       const { map, ruv } = family.at(-1) as Pair;
       const [loader, bytes, read] = [new RuvLoader(), new Uint8Array(49), newPackedRow()];
       for (const packed of packedRowsOf(ruv)) {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import {
   claimedRows,
@@ -27,8 +27,8 @@ const rows = fc.array(fc.tuple(server, row), { maxLength: 12 });
 const sorted = (ruv: Ruv): unknown => [...ruv].sort(([one], [other]) => (one < other ? -1 : 1));
 
 describe("PartedRuv", () => {
-  test("a PartedRuv holds the same rows as a Map, and is immutable", () => {
-    fc.assert(
+  test("a PartedRuv holds the same rows as a Map, and is immutable", async () => {
+    await fc.assert(
       fc.property(rows, rows, (first, then) => {
         const before = PartedRuv.EMPTY.with(first);
         const after = before.with(then);
@@ -40,8 +40,8 @@ describe("PartedRuv", () => {
     );
   });
 
-  test("rowsAhead skips the rows that differ but are not ahead", () => {
-    fc.assert(
+  test("rowsAhead skips the rows that differ but are not ahead", async () => {
+    await fc.assert(
       fc.property(rows, rows, fc.constantFrom("seen", "purged"), (ours, theirs, time) => {
         const table = new ServerTable();
         for (const [of] of [...ours, ...theirs]) table.indexOf(of);
@@ -53,8 +53,8 @@ describe("PartedRuv", () => {
     );
   });
 
-  test("diffing PartedRuvs matches diffing Maps, regardless of which parts they share", () => {
-    fc.assert(
+  test("diffing PartedRuvs matches diffing Maps, regardless of which parts they share", async () => {
+    await fc.assert(
       fc.property(rows, rows, rows, (shared, ours, theirs) => {
         const common = PartedRuv.EMPTY.with(shared);
         const [one, other] = [common.with(ours), common.with(theirs)];

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { compareChangeIds, randomUuid, type ServerUuid, settleUnique, type UniqueClaim, type Uuid } from "./index.js";
 
@@ -18,16 +18,16 @@ const shuffled = claims.chain((some) =>
 
 const policy = fc.constantFrom("earliest", "all");
 
-test("resolves claims to a unique value identically in any order", () => {
-  fc.assert(
+test("resolves claims to a unique value identically in any order", async () => {
+  await fc.assert(
     fc.property(shuffled, policy, ([some, others], chosen) => {
       expect(settleUnique(others, chosen)).toEqual(settleUnique(some, chosen));
     }),
   );
 });
 
-test("reports each claim to a unique value exactly once, as the holder or as masked, and modifies no input", () => {
-  fc.assert(
+test("reports each claim to a unique value exactly once, as the holder or as masked, and modifies no input", async () => {
+  await fc.assert(
     fc.property(claims, policy, (some, chosen) => {
       const before = [...some];
       const { holder, masked } = settleUnique(some, chosen);
@@ -39,8 +39,8 @@ test("reports each claim to a unique value exactly once, as the holder or as mas
   );
 });
 
-test("with the 'earliest' policy, only the oldest claim keeps the unique value", () => {
-  fc.assert(
+test("with the 'earliest' policy, only the oldest claim keeps the unique value", async () => {
+  await fc.assert(
     fc.property(claims, (some) => {
       const { holder, masked } = settleUnique(some, "earliest");
       expect(holder === undefined).toBe(some.length === 0);
@@ -50,8 +50,8 @@ test("with the 'earliest' policy, only the oldest claim keeps the unique value",
   );
 });
 
-test("with the 'all' policy, a claim keeps the unique value only if it is uncontested", () => {
-  fc.assert(
+test("with the 'all' policy, a claim keeps the unique value only if it is uncontested", async () => {
+  await fc.assert(
     fc.property(claims, (some) => {
       const { holder, masked } = settleUnique(some, "all");
       expect(holder).toEqual(some.length === 1 ? some[0] : undefined);
@@ -60,8 +60,8 @@ test("with the 'all' policy, a claim keeps the unique value only if it is uncont
   );
 });
 
-test("lists masked claims newest first", () => {
-  fc.assert(
+test("lists masked claims newest first", async () => {
+  await fc.assert(
     fc.property(claims, policy, (some, chosen) => {
       const { masked } = settleUnique(some, chosen);
       for (const [index, claim] of masked.slice(1).entries()) {

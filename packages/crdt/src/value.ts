@@ -3,13 +3,7 @@
  * finite. An attribute without a value is absent.
  */
 export type Value =
-  | string
-  | number
-  | bigint
-  | boolean
-  | Uint8Array
-  | readonly Value[]
-  | { readonly [key: string]: Value };
+  string | number | bigint | boolean | Uint8Array | readonly Value[] | { readonly [key: string]: Value };
 
 /**
  * A canonically encoded value. Merging only compares values for equality, so a replica can relay them without decoding.

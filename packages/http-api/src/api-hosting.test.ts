@@ -1,6 +1,7 @@
 import { openReplica } from "@concordat/replica";
 import { memoryStorage } from "@concordat/storage";
 import { Hono } from "hono";
+import { Hono as Hono4 } from "hono-4";
 import { expect, it, onTestFinished } from "vitest";
 import { createApi } from "./api.js";
 
@@ -20,6 +21,16 @@ it.each(["", "/data"])("opens its replica on demand when it is mounted at %j", a
   replica = await open();
   expect(await readNew()).toBe(200);
   expect((await app.request(`${prefix}/v1/entries/none`)).status).toBe(400);
+});
+
+it.each(["/data", "/v1/:tenant"])("serves its routes below %s in an application's own Hono", async (prefix) => {
+  const replica = await open();
+  const api = createApi({ access: "unchecked", replica: async () => replica, version: "1" });
+  const app = new Hono4().route(prefix, api as unknown as Hono4);
+  const statusOf = async (path: string) => (await app.request(prefix.replace(":tenant", "north") + path)).status;
+  expect(await statusOf(`/v1/entries/${await replica.create({ a: 1 })}`)).toBe(200);
+  expect(await statusOf("/v1/entries/a%2Fb")).toBe(400);
+  expect(await statusOf("")).toBe(404);
 });
 
 it.each(["/v1/changes", "/v1/history/feed"])("ends %s, and is not ready, once the process stops", async (path) => {

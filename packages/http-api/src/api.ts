@@ -71,12 +71,14 @@ const OPTIONS = {
 
 /** Creates the routes with the first request, and again if the replica has been reopened. */
 const createLazyApi = (source: ReplicaSource<Replica>, { access, ...options }: Omit<ApiOptions, "replica">): Hono => {
-  const mounted = new Map<string, { readonly replica: Replica; readonly app: Hono }>();
+  let opened: { readonly replica: Replica; readonly app: Hono } | undefined;
+  const paths = new WeakMap<Request, string>();
+  const getPath = (request: Request): string => paths.get(request) ?? "/";
   const log = options.log ?? createDefaultLog();
   const outer = new Hono().onError(respondWithProblem(log));
   // A request that is not admitted must not open the replica.
   if (access !== "unchecked") outer.use(checkAccess(access));
-  return outer.all("*", async ({ env, req }) => {
+  return outer.on("ALL", ["/:rest{.+}", "*"], async ({ env, req }) => {
     let replica: Replica;
     try {
       replica = await source();
@@ -85,19 +87,25 @@ const createLazyApi = (source: ReplicaSource<Replica>, { access, ...options }: O
       log.error("http_request_failed", `${req.method} ${req.path} could not open the replica.`, fields);
       return problemResponse(new Problem("shutting_down", "The database is not available. Try again later."));
     }
-    // The application may have mounted the API below a path.
-    const prefix = req.routePath.replace(/\/?\*$/, "");
-    const known = mounted.get(prefix);
-    const app =
-      known?.replica === replica
-        ? known.app
-        : new Hono().route(prefix, createRoutes({ replica, access: "unchecked", ...options }, source.stopping));
-    mounted.set(prefix, { replica, app });
-    const response = await app.fetch(req.raw, env);
+    if (opened?.replica !== replica) {
+      const routes = createRoutes({ replica, access: "unchecked", ...options }, source.stopping);
+      opened = { replica, app: new Hono({ getPath }).route("/", routes) };
+    }
+    paths.set(req.raw, pathBelowMount(req.path, req.param("rest") ?? ""));
+    const response = await opened.app.fetch(req.raw, env);
     // A connection that is kept alive would delay the shutdown of the HTTP server.
     if (source.stopping?.aborted) response.headers.set("connection", "close");
     return response;
   });
+};
+
+/**
+ * Returns the end of `path` that the parameter `rest` has matched, without decoding it. An application may mount the
+ * API below a path in its own copy of Hono, on whose requests the helpers in `hono/route` do not work.
+ */
+const pathBelowMount = (path: string, rest: string): string => {
+  const segments = rest.split("/").length - (path.match(/%2f/gi)?.length ?? 0);
+  return rest === "" ? "/" : `/${path.split("/").slice(-segments).join("/")}`;
 };
 
 const createRoutes = ({ access, ...options }: ApiOptions, stopping?: AbortSignal): Hono => {

@@ -1,5 +1,5 @@
 import { X509Certificate } from "node:crypto";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { anyCharacter } from "../../../scripts/testing/any-character.js";
 import { codeOf, identityOf } from "../test/fixture.js";
@@ -32,8 +32,8 @@ test("rejects a certificate with a flipped bit in any byte", () => {
   }
 });
 
-test("rejects a certificate with randomly modified bytes", () => {
-  fc.assert(
+test("rejects a certificate with randomly modified bytes", async () => {
+  await fc.assert(
     fc.property(fc.array(mutation, { minLength: 1, maxLength: 3 }), (mutations) => {
       const changed = mutations.reduce(mutate, der);
       fc.pre(changed.length > 0 && Buffer.compare(changed, der) !== 0);
@@ -42,8 +42,8 @@ test("rejects a certificate with randomly modified bytes", () => {
   );
 });
 
-test("rejects random bytes and strings as certificates with an IdentityError", () => {
-  fc.assert(
+test("rejects random bytes and strings as certificates with an IdentityError", async () => {
+  await fc.assert(
     fc.property(fc.oneof(fc.uint8Array(), fc.string({ unit: anyCharacter }), fc.base64String()), (input) => {
       expect(codeOf(() => readCertificate(input))).toMatch(/^certificate_/);
     }),
@@ -59,12 +59,12 @@ const sequence = (...parts: readonly Uint8Array[]): Uint8Array => {
   return Uint8Array.of(0x30, 0x82, length >> 8, length & 0xff, ...parts.flatMap((part) => [...part]));
 };
 
-test("accepts a maliciously signed certificate only if OpenSSL accepts it and reads the same fields", () => {
+test("accepts a maliciously signed certificate only if OpenSSL accepts it and reads the same fields", async () => {
   const contentBytes = der.length - 4 - 7 - 67;
   const content = der.subarray(4, 4 + contentBytes);
   expect(signed(content)).toEqual(der);
   let accepted = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(mutation, (change) => {
       const input = signed(mutate(content, change));
       const read: { certificate?: Certificate } = {};

@@ -46,7 +46,7 @@ const longLength = (digits: Uint8Array, count: number): number => {
 /** Returns the child elements of `parent`. Throws unless `parent` has the tag `tag`. */
 export const elementsOf = (parent: DerElement | undefined, tag: number): readonly DerElement[] => {
   const elements: DerElement[] = [];
-  for (let rest = contentOf(parent, tag); rest.length > 0; ) {
+  for (let rest = contentOf(parent, tag); rest.length > 0;) {
     const element = readElement(rest);
     elements.push(element);
     rest = rest.subarray(element.bytes.length);

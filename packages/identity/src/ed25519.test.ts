@@ -1,6 +1,6 @@
 import { createPrivateKey, sign } from "node:crypto";
 import * as noble from "@noble/ed25519";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { ed25519PublicKey, ed25519Verify, PKCS8_PREFIX } from "./ed25519.js";
 import { createPublicKey as createKey, ed25519Sign, verifyNewSignature } from "./noble-ed25519.js";
@@ -24,9 +24,9 @@ test("produces the keys and signatures of the RFC 8032 test vector", () => {
   }
 });
 
-test("produces the same keys, signatures and verification results with OpenSSL and noble", () => {
+test("produces the same keys, signatures and verification results with OpenSSL and noble", async () => {
   const anySeed = fc.uint8Array({ minLength: 32, maxLength: 32 });
-  fc.assert(
+  await fc.assert(
     fc.property(anySeed, fc.uint8Array(), fc.nat(63), fc.nat(7), (seed, message, at, bit) => {
       const publicKey = createKey(seed);
       const signature = ed25519Sign(message, seed);

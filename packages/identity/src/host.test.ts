@@ -1,5 +1,5 @@
 import { isIPv6 } from "node:net";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { anyCharacter } from "../../../scripts/testing/any-character.js";
 import { codeOf } from "../test/fixture.js";
@@ -56,12 +56,12 @@ test.each([
   expect(() => parseHost(origin)).toThrow(/repl:\/\/host:port/);
 });
 
-test("round-trips IPv4 and IPv6 addresses through formatAddress and parseHost", () => {
+test("round-trips IPv4 and IPv6 addresses through formatAddress and parseHost", async () => {
   const octets = fc.oneof(
     fc.uint8Array({ minLength: 4, maxLength: 4 }),
     fc.uint8Array({ minLength: 16, maxLength: 16 }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(octets, (address) => {
       const text = formatAddress(address) ?? "";
       expect(isIPv6(text)).toBe(address.length === 16);
@@ -71,8 +71,8 @@ test("round-trips IPv4 and IPv6 addresses through formatAddress and parseHost", 
   expect(formatAddress(new Uint8Array(5))).toBeUndefined();
 });
 
-test("either returns a host or throws origin_invalid for any string", () => {
-  fc.assert(
+test("either returns a host or throws origin_invalid for any string", async () => {
+  await fc.assert(
     fc.property(fc.oneof(fc.string({ unit: anyCharacter }), fc.webAuthority(), fc.ipV6(), fc.domain()), (text) => {
       expect([undefined, "origin_invalid"]).toContain(codeOf(() => parseHost(`repl://${text}:1`)));
       expect([undefined, "origin_invalid"]).toContain(codeOf(() => parseHost(text)));

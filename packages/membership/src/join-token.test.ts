@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { encodeJoinToken, type JoinToken, readJoinToken } from "./join-token.js";
 import { MembershipError } from "./membership-error.js";
@@ -36,9 +36,9 @@ describe("join tokens", () => {
     }
   });
 
-  it("rejects a join token with a missing or changed character", () => {
+  it("rejects a join token with a missing or changed character", async () => {
     const place = fc.integer({ min: 4, max: text.length - 2 });
-    fc.assert(
+    await fc.assert(
       fc.property(place, fc.constantFrom("A", "B", "7", "_", ""), (at, character) => {
         fc.pre(text[at] !== character);
         const changed = text.slice(0, at) + character + text.slice(at + 1);

@@ -44,7 +44,7 @@ export const shrinkSchedule = async (
   while (best.actions.length > 0 && runs < runsMax) {
     const size = Math.ceil(best.actions.length / parts);
     let isShorter = false;
-    for (let start = 0; start < best.actions.length && runs < runsMax; ) {
+    for (let start = 0; start < best.actions.length && runs < runsMax;) {
       const rest = best.actions.toSpliced(start, size);
       // If the shorter schedule fails, `start` stays the same, because the next group of actions has moved to this
       // index.

@@ -1,11 +1,11 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { formatCurrent, parseCurrent } from "./current-file.js";
 
 const NAME = "db-0123456789ab";
 const whole = Buffer.from(formatCurrent(NAME, "converted"));
 
-it("never mistakes a corrupt or truncated CURRENT file for an older format", () => {
+it("never mistakes a corrupt or truncated CURRENT file for an older format", async () => {
   const damage = fc.oneof(
     fc.tuple(fc.nat(whole.length - 1), fc.nat(7)).map(([at, bit]) => {
       const bytes = Buffer.from(whole);
@@ -19,7 +19,7 @@ it("never mistakes a corrupt or truncated CURRENT file for an older format", () 
       .filter((bytes) => bytes > NAME.length + 1)
       .map((bytes) => whole.subarray(0, bytes)),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(damage, (bytes) => {
       const found = parseCurrent(bytes.toString());
       if (found.kind === "database" && found.name === NAME) expect(found.format).toBe("converted");

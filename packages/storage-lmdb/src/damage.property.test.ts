@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { DAMAGED, keyOf, linesOf, rowOf, rowsOf, SampleDatabase, scan } from "./testing/sample-database.js";
 import { isWithin } from "./tree-walk.js";
@@ -26,7 +26,7 @@ it(
     );
 
     await fc.assert(
-      fc.asyncProperty(fc.noBias(offset), damage, async (at, bitOrBytes) => {
+      fc.property(fc.noBias(offset), damage, async (at, bitOrBytes) => {
         const database = template.copy();
         if (typeof bitOrBytes === "number")
           database.overwrite(at, Uint8Array.of(original.readUInt8(at) ^ (1 << bitOrBytes)));
@@ -68,7 +68,7 @@ it(
       valueBytes: fc.constantFrom(undefined, undefined, 0, 300, 1_900, 5_000),
     });
     await fc.assert(
-      fc.asyncProperty(fc.array(change, { maxLength: 4 }), fc.boolean(), async (changes, endsEmpty) => {
+      fc.property(fc.array(change, { maxLength: 4 }), fc.boolean(), async (changes, endsEmpty) => {
         // Large commits to a database that is not current go directly to LMDB.
         const store = await database.storage.openStore("copy");
         const emptying = {

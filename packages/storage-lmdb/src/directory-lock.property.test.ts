@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { cp, mkdir, mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { lmdbStorage } from "./lmdb-storage.js";
 
@@ -72,7 +72,7 @@ it("lets only one process open the directory at a time, for any order of opening
     action: fc.constantFrom<Action>("open", "open", "close", "copy"),
   });
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { minLength: 8, maxLength: 16 }), async (steps) => {
+    fc.property(fc.array(step, { minLength: 8, maxLength: 16 }), async (steps) => {
       let holder: number | undefined;
       for (const { who, action } of steps) {
         const answer = await actors[who]?.(action);

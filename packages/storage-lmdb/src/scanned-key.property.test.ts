@@ -1,18 +1,18 @@
 import zlib from "node:zlib";
 import { compareKeys } from "@concordat/storage";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { seedOf } from "./row-checksum.js";
 import { ScannedKey } from "./scanned-key.js";
 
-it("compares and checksums each key correctly, wherever it differs from the previous key", () => {
+it("compares and checksums each key correctly, wherever it differs from the previous key", async () => {
   const step = fc.record({
     at: fc.nat(22),
     byte: fc.nat(255),
     length: fc.constantFrom(23, 23, 23, 20, 3),
     skips: fc.boolean(),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { minLength: 20 }), (steps) => {
       const [scanned, bytes] = [new ScannedKey(23), new Uint8Array(23)];
       let previous = new Uint8Array(0);

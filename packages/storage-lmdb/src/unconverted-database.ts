@@ -70,7 +70,7 @@ export class UnconvertedDatabase {
     try {
       const writer = new TransactionWriter(environment, target);
       const batch = new BatchBuffer();
-      for (let from: Uint8Array | undefined = EMPTY; from !== undefined; ) {
+      for (let from: Uint8Array | undefined = EMPTY; from !== undefined;) {
         beforeStep();
         batch.clear();
         const last: Uint8Array | undefined = await this.#snapshot.visit({ from }, TRANSACTION_LIMITS, (key, value) => {

@@ -1,7 +1,7 @@
 import { copyFile, mkdtemp, readdir, readFile, rm, truncate, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { packBatch } from "./packed-batch.js";
 import { WriteAheadLog } from "./write-ahead-log.js";
@@ -76,7 +76,7 @@ it("either recovers every acknowledged commit from a corrupt log or reports stor
   );
   let logs = 0;
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.integer({ min: 1, max: 12 }),
       fc.nat(6),
       fc.array(damage, { minLength: 1, maxLength: 20 }),

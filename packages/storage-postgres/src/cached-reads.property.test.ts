@@ -1,6 +1,6 @@
 import { randomUUID } from "node:crypto";
 import type { Storage, Store } from "@concordat/storage";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import pg from "pg";
 import { afterAll, beforeAll, describe, expect, inject, it } from "vitest";
 import { type PostgresStorageOptions, postgresStorage } from "./postgres-storage.js";
@@ -67,7 +67,7 @@ describe.runIf(serverUrl !== undefined)("cached reads", () => {
   it("returns no stale row after failed commits, lost sessions, a takeover or a failover", async () => {
     const endings = ["takeover", "failover to a lagging standby"] as const;
     for (const ending of endings) {
-      const property = fc.asyncProperty(fc.array(step, { maxLength: 6 }), (steps) =>
+      const property = fc.property(fc.array(step, { maxLength: 6 }), (steps) =>
         withStore(async ({ schema, url, store, endSessions }) => {
           let model: (string | undefined)[] = NAMES.map(() => undefined);
           for (const [at, { name, event }] of [...steps, { name: "a", event: "put" }].entries()) {

@@ -1,12 +1,12 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { jsonbText } from "./entry-projection.js";
 
 const fitsJsonb = (text: string): boolean => !text.includes("\0") && !/\p{Surrogate}/u.test(text);
 
-it("replaces only the characters that jsonb cannot store", () => {
+it("replaces only the characters that jsonb cannot store", async () => {
   const text = fc.string({ unit: fc.constantFrom("a", "\\", "\0", "u0000", "\ud800", "\udc00", "\u00e9", '"', "\n") });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.dictionary(text, text), (value) => {
       const before = JSON.stringify(value);
       const after = jsonbText(before);

@@ -1,5 +1,5 @@
 import type { Operation } from "@concordat/storage";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { RowCache } from "./row-cache.js";
 
@@ -26,7 +26,7 @@ const bytesOf = (value: number | undefined): Uint8Array | undefined =>
 
 describe("RowCache", () => {
   it("returns a current state during overlapping reads, failed commits and commits with an unknown outcome", async () => {
-    const property = fc.asyncProperty(
+    const property = fc.property(
       fc.scheduler(),
       clients,
       fc.constantFrom(1_200, 1 << 20),

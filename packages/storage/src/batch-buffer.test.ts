@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { BatchBuffer } from "./batch-buffer.js";
 import type { Operation } from "./store.js";
@@ -9,9 +9,9 @@ const operation = fc.record({ key: bytes(40), value: fc.option(bytes(3_000), { n
 const plain = (operations: readonly Operation[]) =>
   operations.map(({ key, value }) => ({ key: [...key], value: value && [...value] }));
 
-it("returns the operations added to a BatchBuffer since the last clear, in order", () => {
+it("returns the operations added to a BatchBuffer since the last clear, in order", async () => {
   const buffer = new BatchBuffer();
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(operation), (operations) => {
       buffer.clear();
       buffer.add(operations);

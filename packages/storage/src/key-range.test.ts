@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { compareKeys, keySuccessor, prefixRange } from "./key-range.js";
 
@@ -11,8 +11,8 @@ const prefix = fc.tuple(fc.uint8Array({ maxLength: 3 }), fc.nat({ max: 3 })).map
 });
 
 describe("compareKeys", () => {
-  it("orders keys like Buffer.compare", () => {
-    fc.assert(
+  it("orders keys like Buffer.compare", async () => {
+    await fc.assert(
       fc.property(key, key, (a, b) => {
         expect(Math.sign(compareKeys(a, b))).toBe(Buffer.compare(a, b));
       }),
@@ -21,8 +21,8 @@ describe("compareKeys", () => {
 });
 
 describe("keySuccessor", () => {
-  it("returns the smallest key that sorts after the given key", () => {
-    fc.assert(
+  it("returns the smallest key that sorts after the given key", async () => {
+    await fc.assert(
       fc.property(key, key, (a, b) => {
         expect(compareKeys(keySuccessor(a), a)).toBeGreaterThan(0);
         expect(compareKeys(b, a) > 0 && compareKeys(b, keySuccessor(a)) < 0).toBe(false);
@@ -32,8 +32,8 @@ describe("keySuccessor", () => {
 });
 
 describe("prefixRange", () => {
-  it("returns a range with exactly the keys that begin with the prefix", () => {
-    fc.assert(
+  it("returns a range with exactly the keys that begin with the prefix", async () => {
+    await fc.assert(
       fc.property(prefix, fc.oneof(key, prefix), fc.boolean(), (start, rest, extend) => {
         const tested = extend ? Uint8Array.from([...start, ...rest]) : rest;
         const { from, to } = prefixRange(start);

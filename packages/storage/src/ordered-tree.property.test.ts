@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { OrderedTree } from "./ordered-tree.js";
 import type { Operation } from "./store.js";
@@ -28,8 +28,8 @@ const content = (tree: OrderedTree, reverse: boolean): string[] => {
   return rows;
 };
 
-it("returns the correct rows after every batch, and leaves earlier trees unchanged", () => {
-  fc.assert(
+it("returns the correct rows after every batch, and leaves earlier trees unchanged", async () => {
+  await fc.assert(
     fc.property(fc.array(fc.oneof(batch, stretch), { minLength: 2, maxLength: 8 }), (batches) => {
       let tree = OrderedTree.empty;
       const expected = new Map<string, string>();

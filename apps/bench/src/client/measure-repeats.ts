@@ -104,7 +104,7 @@ const measureShape = async ({ before, measured }: Shape): Promise<string[]> => {
     isOpen = false;
   });
   const salesMs: number[] = [];
-  for (let position: Position = { last: 0 }; isOpen; ) {
+  for (let position: Position = { last: 0 }; isOpen;) {
     const saleStartMs = readCpuMs();
     // A real request arrives through the event loop.
     await setImmediate();

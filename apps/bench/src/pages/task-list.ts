@@ -48,7 +48,7 @@ export const coldSearch = async (): Promise<QueryCost> => {
 /** Returns the cursor of the sorted page that starts after `skipped` entries. */
 export const cursorAfter = async (skipped: number): Promise<string | undefined> => {
   let after: string | undefined;
-  for (let left = skipped; left > 0; ) {
+  for (let left = skipped; left > 0;) {
     const { entries, next } = await db.kinds.task.query({ ...PAGE, limit: Math.min(left, BATCH_SIZE), after });
     left = next === undefined ? 0 : left - entries.length;
     after = next;

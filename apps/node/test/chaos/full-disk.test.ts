@@ -42,7 +42,7 @@ const get = ({ socketPath }: TestNode, uuid: string): Promise<HttpAnswer> =>
  */
 const fill = async (node: TestNode) => {
   const stored: string[] = [];
-  for (let wasRejected = false; ; ) {
+  for (let wasRejected = false; ;) {
     const uuid = randomUUID();
     const answer = await put(node, uuid);
     if (answer.status === 201) stored.push(uuid);

@@ -55,7 +55,7 @@ const before = await usedMebibytes();
 
 /** The tags after each page of the heavy user's download. */
 const pageTags = [[]];
-for (let isComplete = false; !isComplete; ) {
+for (let isComplete = false; !isComplete;) {
   const { more, parts } = await (await sync(requestOf({ tags: pageTags.at(-1), pageBytes: 16_000_000 }))).json();
   const tags = [...pageTags.at(-1), ...parts.map(({ area, kind, tag }) => [area, kind, tag])];
   pageTags.push([...new Map(tags.map((tag) => [tag[0], tag])).values()]);

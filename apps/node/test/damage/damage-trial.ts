@@ -18,13 +18,7 @@ import { type Content, Crash } from "./node-process.js";
 export const FAILURES = ["spread", "wrong backup", "wrong read", "silent loss", "crash loop", "unrepaired"] as const;
 
 export type Outcome =
-  | (typeof FAILURES)[number]
-  | "crashed"
-  | "holes"
-  | "reported"
-  | "repaired"
-  | "reported loss"
-  | "converged";
+  (typeof FAILURES)[number] | "crashed" | "holes" | "reported" | "repaired" | "reported loss" | "converged";
 
 export interface TrialPlan {
   readonly cluster: PreparedCluster;

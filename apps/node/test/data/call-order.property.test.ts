@@ -6,7 +6,7 @@ import { memoryClientStorage, openClient } from "@concordat/client";
 import { type KindTransaction, openReplica, type Uuid } from "@concordat/replica";
 import { memoryStorage } from "@concordat/storage";
 import { lmdbStorage } from "@concordat/storage-lmdb";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, onTestFinished, test } from "vitest";
 
 const kinds = {
@@ -113,7 +113,7 @@ const outcomesOf = async (
 
 const expectSameOutcomes = (open: () => Promise<unknown>, table: Record<string, Call>) =>
   fc.assert(
-    fc.asyncProperty(callsAmong(table), async (calls) => {
+    fc.property(callsAmong(table), async (calls) => {
       const db = (await open()) as Database;
       expect(await outcomesOf(db, table, calls, true)).toEqual(await outcomesOf(db, table, calls, false));
     }),

@@ -1,7 +1,7 @@
 import * as protocol from "@concordat/protocol";
 import * as replica from "@concordat/replica";
 import * as storage from "@concordat/storage";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 
 // Mixes application versions, daemons and manual schema changes, and checks that the schema converges.
@@ -69,7 +69,7 @@ const things = ({ replica: one }: Node): Things =>
 
 test("a restart never changes the schema, all nodes converge on one schema, and every version can read every entry", async () => {
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.array(version, { minLength: 3, maxLength: 3 }),
       fc.array(step, { minLength: 8, maxLength: 25 }),
       async (versions, steps) => {

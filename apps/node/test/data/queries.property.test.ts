@@ -7,7 +7,7 @@ import { memoryStorage, type Storage } from "@concordat/storage";
 import { lmdbStorage } from "@concordat/storage-lmdb";
 import { postgresStorage } from "@concordat/storage-postgres";
 import { startPostgres } from "@concordat/storage-postgres/testing";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
 import {
   expectedOrder,
@@ -76,7 +76,7 @@ const openWith = async (storage: Storage, indexes: readonly Rules[], count: numb
   const peer: Replica = await openReplica({ storage: memoryStorage(), attributes: { tags: { merge: "set" } } });
   const model = new Map<Uuid, ModelEntry>();
   await peer.transact(async (tx) => {
-    for (const [at, entry] of fc.sample(orders(true), { numRuns: count, seed: count }).entries()) {
+    for (const [at, entry] of (await fc.sample(orders(true), { numRuns: count, seed: count })).entries()) {
       const uuid = await tx.create({ ...entry, kind: at % 10 === 0 ? "other" : "order" });
       if (at % 10 !== 0) model.set(uuid, entry);
     }
@@ -171,7 +171,7 @@ describe.each(CASES)("in %s, with %s and %i entries,", (store, indexes, count, n
   test("queries and totals return the same results as a full scan", () =>
     using((opened) =>
       fc.assert(
-        fc.asyncProperty(queries, totalsQueries, async (query, totals) => {
+        fc.property(queries, totalsQueries, async (query, totals) => {
           await checkQuery(ordersOf(opened.replica), opened, query);
           await checkTotals(ordersOf(opened.replica), opened, totals);
         }),
@@ -182,7 +182,7 @@ describe.each(CASES)("in %s, with %s and %i entries,", (store, indexes, count, n
   test("new writes are visible to queries inside the transaction and to live queries", () =>
     using((opened) =>
       fc.assert(
-        fc.asyncProperty(queries, totalsQueries, writes, async (query, totals, written) => {
+        fc.property(queries, totalsQueries, writes, async (query, totals, written) => {
           const { replica, model, isOrdered } = opened;
           const entries = follow(ordersOf(replica).live(query), (result) => result.entries.map(({ uuid }) => uuid));
           const rows = follow(ordersOf(replica).liveTotals(totals), (result) => result);

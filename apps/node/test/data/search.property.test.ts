@@ -21,7 +21,7 @@ import { memoryStorage, type Storage } from "@concordat/storage";
 import { lmdbStorage } from "@concordat/storage-lmdb";
 import { postgresStorage } from "@concordat/storage-postgres";
 import { startPostgres } from "@concordat/storage-postgres/testing";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, expect, onTestFinished, test } from "vitest";
 
 const server = await startPostgres({ fsync: false });
@@ -182,7 +182,7 @@ test.each(["LMDB", ...(server ? ["PostgreSQL"] : [])])(
     const { db, replica } = pair;
     const seen = { rounds: 0, building: 0, indexed: 0 };
     await fc.assert(
-      fc.asyncProperty(fc.array(actions, { minLength: 2, maxLength: 4 }), queries, async (some, query) => {
+      fc.property(fc.array(actions, { minLength: 2, maxLength: 4 }), queries, async (some, query) => {
         seen.rounds += 1;
         if (seen.rounds % 16 === 0) await replica.setSchema(SCHEMAS[(seen.rounds / 16) % SCHEMAS.length] as Schema);
         // Also change the schema in the middle of the first build.

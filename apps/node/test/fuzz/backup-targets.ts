@@ -36,7 +36,7 @@ const readBackup = async (bytes: Uint8Array, random: Random): Promise<boolean> =
 };
 
 async function* piecesOf(bytes: Uint8Array, random: Random): AsyncGenerator<Uint8Array> {
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const end = at + 1 + random.below(400);
     yield bytes.slice(at, end);
     at = end;
@@ -51,7 +51,7 @@ const collected = async (pieces: AsyncIterable<Uint8Array>): Promise<Uint8Array[
 
 const payloadsOf = (file: Buffer): Uint8Array[] => {
   const payloads: Uint8Array[] = [];
-  for (let at = MAGIC.length; at < file.length; ) {
+  for (let at = MAGIC.length; at < file.length;) {
     const end = at + 4 + file.readUInt32BE(at);
     payloads.push(file.subarray(at + 4, end));
     at = end + CHECKSUM_BYTES;

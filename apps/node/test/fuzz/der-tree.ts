@@ -10,7 +10,7 @@ const parse = (bytes: Uint8Array): Tree => {
 
 const valuesIn = (bytes: Uint8Array): Tree[] => {
   const values: Tree[] = [];
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const tag = bytes[at] ?? 0;
     const { length, bodyAt } = lengthAt(bytes, at + 1);
     const end = bodyAt + length;

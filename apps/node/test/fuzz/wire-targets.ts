@@ -124,7 +124,7 @@ const readMessage = (input: Uint8Array, direction: Direction): boolean => {
 const readFrames = (input: Uint8Array, random: Random): boolean => {
   const reader = new FrameReader({ frameBytesMax: 4_096 });
   let taken = 0;
-  for (let at = 0; at < input.length; ) {
+  for (let at = 0; at < input.length;) {
     const piece = input.slice(at, at + 1 + random.below(64));
     reader.push(piece);
     at += piece.length;

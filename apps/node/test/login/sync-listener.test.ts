@@ -31,7 +31,7 @@ it("a site serves its tablets once the kinds arrive, and after a restart during 
   await node.start();
   expect(await outcomeOf()).toBe("server_busy");
   await applyKinds(hub, { product: { area: {} }, sale: { area: {} } });
-  await expect.poll(outcomeOf).toBe("ok");
+  await expect.poll(() => outcomeOf()).toBe("ok");
   expect(await outcomeOf(issuer.token({ scope: "shop_7 shop_8" }))).toBe("wrong_site");
 
   issuer.disconnect();
@@ -47,7 +47,7 @@ it("a site serves its tablets once the kinds arrive, and after a restart during 
 
 it("a tablet uploads and replaces a file, which another tablet fetches, and other origins may do the same", async () => {
   const { openTablet, outcomeOf, port } = await serving();
-  await expect.poll(outcomeOf).toBe("ok");
+  await expect.poll(() => outcomeOf()).toBe("ok");
   const [first, second, bytes] = [await openTablet(), await openTablet(), randomBytes(4_000_000)];
   const sale = await first.kinds.sale.create({ area: "shop-7" });
   for (const content of ["draft", bytes]) {
@@ -73,7 +73,7 @@ it("refusals are counted by reason, and no part of a token is logged", async () 
     expired: issuer.token({ exp: 1 }),
     audience: issuer.token({ aud: "wiki" }),
   };
-  await expect.poll(outcomeOf).toBe("ok");
+  await expect.poll(() => outcomeOf()).toBe("ok");
   for (const [reason, token] of Object.entries(tokens)) {
     expect(await outcomeOf(token)).toBe("unauthorized");
     expect(await metrics()).toContain(`concordat_sync_refusals_total{reason="${reason}"} 1`);
@@ -85,7 +85,7 @@ it("refusals are counted by reason, and no part of a token is logged", async () 
 it("a rejected write is logged without its values, and deleted_references keeps a sale", async () => {
   const { metrics, node, openTablet, outcomeOf } = await serving();
   const product = (await node.put({ kind: "product", area: "all" })) as Uuid;
-  await expect.poll(outcomeOf).toBe("ok");
+  await expect.poll(() => outcomeOf()).toBe("ok");
   const tablet = await openTablet();
   await tablet.kinds.sale.create({ area: "shop-7", title: "a private value", product });
   await node.remove(product);
@@ -133,7 +133,7 @@ it("a reload applies all of [sync] except the address, or nothing", async () => 
   await node.put({ kind: "product", area: "all" });
   await node.editConfig((text) => text.replace('read_only_kinds = ["product"]', ""));
   await node.reload();
-  await expect.poll(outcomeOf).toBe("ok");
+  await expect.poll(() => outcomeOf()).toBe("ok");
   await node.editConfig(
     (text) =>
       `${text.replace('"till"', '"shop"').replace('"www"', '"."').replace(`:${port}"`, ':0"')}read_only_kinds = ["product"]\n`,

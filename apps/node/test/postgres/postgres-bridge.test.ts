@@ -7,7 +7,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, describe, expect, it, onTestFinished } from "vitest";
 import { freePort } from "../testing/free-port.js";
 import { ROOT } from "../testing/repository-files.js";
@@ -61,7 +61,7 @@ describe.skipIf(!server)("the PostgreSQL bridge", () => {
     "agrees with the ledger after rejections, kills, partitions, restores and migrations: seed %i",
     async (seed) => {
       const world = await BridgeWorld.start(server);
-      for (const step of fc.sample(fc.noBias(anyStep), { seed, numRuns: 100 })) await world[step.name](step);
+      for (const step of await fc.sample(fc.noBias(anyStep), { seed, numRuns: 100 })) await world[step.name](step);
       await world.passSchedule();
       await world.applyRemedies();
       const decision = seed % 2 === 0 ? "keep-winner" : "keep-loser";

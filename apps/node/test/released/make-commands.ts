@@ -55,7 +55,7 @@ export const stopServer = async (server: ChildProcess): Promise<void> => {
 };
 
 export const until = async <T>(what: string, read: () => Promise<T | undefined>): Promise<T> => {
-  for (const deadline = performance.now() + 60_000; performance.now() < deadline; ) {
+  for (const deadline = performance.now() + 60_000; performance.now() < deadline;) {
     const value = await read();
     if (value !== undefined) return value;
     await new Promise((resolve) => setTimeout(resolve, 50));

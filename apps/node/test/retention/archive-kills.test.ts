@@ -93,7 +93,7 @@ const archiveUntil = (kinds: Kinds, steps: number): boolean => {
 beforeAll(async () => {
   mkdirSync(archive);
   const fraction = seededFraction(FIRST_SEED);
-  for (let kills = 0; kills < KILLS; ) {
+  for (let kills = 0; kills < KILLS;) {
     const kinds = kills < KILLS / 2 ? BEFORE : AFTER;
     await write(kinds);
     if (archiveUntil(kinds, Math.floor(fraction() * 44))) kills += 1;

@@ -33,7 +33,7 @@ export const findOtherMemberCounts = async (nodes: readonly TestNode[], count: n
 /** Returns the UUID of the entry of each unresolved conflict. */
 export const listConflicts = async (node: TestNode): Promise<string[]> => {
   const uuids: string[] = [];
-  for (let cursor: string | undefined = ""; cursor !== undefined; ) {
+  for (let cursor: string | undefined = ""; cursor !== undefined;) {
     const query: string = cursor && `&after=${encodeURIComponent(cursor)}`;
     const page = await node.ask<ConflictPage>("GET", `/v1/conflicts?limit=1000${query}`);
     uuids.push(...page.conflicts.map(({ uuid }) => uuid));

@@ -53,7 +53,7 @@ export class SimulatedTime {
     findProblems: () => Promise<readonly string[]> | readonly string[],
     withinMs = 5 * MINUTE_MS,
   ): Promise<void> {
-    for (const startMs = this.#elapsedMs; ; ) {
+    for (const startMs = this.#elapsedMs; ;) {
       const problems = await findProblems();
       if (problems.length === 0) return;
       const waitedMs = this.#elapsedMs - startMs;

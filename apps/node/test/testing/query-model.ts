@@ -1,5 +1,5 @@
 import type { Uuid } from "@concordat/replica";
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 /**
  * Generates random orders and queries. A reference model computes the results that the manual specifies, without using

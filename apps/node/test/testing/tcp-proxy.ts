@@ -133,7 +133,7 @@ export class TcpProxy {
 
   async #write(side: Side, to: Socket, bytes: Buffer): Promise<void> {
     if (this.fault.kind === "slow") await sleep(this.fault.delayMs);
-    for (let at = 0; at < bytes.length && !to.destroyed; ) {
+    for (let at = 0; at < bytes.length && !to.destroyed;) {
       const { bytesPerSecond } = this.fault.kind === "slow" ? this.fault : this;
       const packet = bytes.subarray(at, Number.isFinite(bytesPerSecond) ? at + PACKET_BYTES : undefined);
       const nowMs = performance.now();

@@ -132,7 +132,7 @@ export class Connections {
     const activity = (): number =>
       [...this.#online].reduce((sum, { disk, network }) => sum + disk.revision + network.activity, 0) +
       this.node.disk.revision;
-    for (let quietTurns = 0; quietTurns < REST_TURNS && !isOver(); ) {
+    for (let quietTurns = 0; quietTurns < REST_TURNS && !isOver();) {
       const before = activity();
       await this.restart;
       await (this.node.disk.isBusy ? this.node.disk.idle() : turns(1));

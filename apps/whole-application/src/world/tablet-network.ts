@@ -7,13 +7,7 @@ import { LONG_POLL_MS, type TestNode, USER_HEADER } from "./test-node.js";
 
 /** What can happen to a request. A delayed request fails for the client, and reaches its node in a later step. */
 export type NetworkFault =
-  | "lose-request"
-  | "lose-response"
-  | "delay"
-  | "sign-out"
-  | "other-user"
-  | "proxy-busy"
-  | "damage-upload";
+  "lose-request" | "lose-response" | "delay" | "sign-out" | "other-user" | "proxy-busy" | "damage-upload";
 
 export interface Reply {
   readonly status: number;

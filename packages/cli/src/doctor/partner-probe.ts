@@ -7,8 +7,7 @@ import { type LinkReport, reportOfError } from "@concordat/replica";
 
 /** The partner's `Hello` message, or the reason why none was received. */
 export type ProbedPartner =
-  | { readonly kind: "met"; readonly hello: Hello }
-  | { readonly kind: "failed"; readonly report: LinkReport };
+  { readonly kind: "met"; readonly hello: Hello } | { readonly kind: "failed"; readonly report: LinkReport };
 
 const PROBE_TIMEOUT_MS = 5_000;
 

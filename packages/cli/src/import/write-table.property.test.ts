@@ -2,7 +2,7 @@ import type { Uuid, Value } from "@concordat/crdt";
 import type { DecimalSign } from "@concordat/import";
 import { tableOf, writeCell } from "@concordat/import";
 import { parse } from "csv-parse/sync";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { nodeUnderTest } from "./testing/node-under-test.js";
 
@@ -88,7 +88,7 @@ const throughSpreadsheet = (table: string, decimal: DecimalSign): string => {
 
 it("a CSV export round-trips through import, even after a spreadsheet has saved it", async () => {
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.array(entry, { minLength: 1, maxLength: 4 }),
       fc.constantFrom("point", "comma"),
       fc.boolean(),
@@ -127,7 +127,7 @@ it("no exported cell or header becomes a formula at another separator, and the e
   );
   const known = { "a;=1+1;x": "a;=1+1;", list: ["a", "=1+1,", -2], lines: "a\n@b" };
   await fc.assert(
-    fc.asyncProperty(attributes, fc.constantFrom("point", "comma"), async (given, decimal) => {
+    fc.property(attributes, fc.constantFrom("point", "comma"), async (given, decimal) => {
       const { replica, import: importTable, exported } = await nodeUnderTest({});
       await replica.create(given);
       const before = await exported();

@@ -1,12 +1,12 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { shownOnTerminal } from "./printable.js";
 
-test("escapes all terminal control characters without changing the meaning of JSON", () => {
+test("escapes all terminal control characters without changing the meaning of JSON", async () => {
   const text = fc.string({
     unit: fc.oneof(fc.constantFrom("\u001b", "\u009b", "\u202e", "\u200d", "\u{e0001}"), fc.string({ maxLength: 3 })),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(text, (value) => {
       const shown = shownOnTerminal(JSON.stringify({ value }, null, 2));
       expect(shown).not.toMatch(/(?!\n)[\p{Cc}\p{Cf}]/u);

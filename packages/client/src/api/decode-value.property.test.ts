@@ -1,6 +1,6 @@
 import { valueFromJson, valueToJson } from "@concordat/json/portable";
 import type { Value } from "@concordat/replica/portable";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { decodeValue } from "./decode-value.js";
 
@@ -16,8 +16,8 @@ const { value: values } = fc.letrec((tie) => ({
   ),
 }));
 
-it("decodes every encoded value as the validating decoder does", () => {
-  fc.assert(
+it("decodes every encoded value as the validating decoder does", async () => {
+  await fc.assert(
     fc.property(fc.array(values), (value) => {
       const json = JSON.parse(JSON.stringify(valueToJson(value as Value)));
       expect(decodeValue(json)).toStrictEqual(valueFromJson(json, ""));

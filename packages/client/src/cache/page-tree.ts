@@ -38,7 +38,7 @@ export const lookUp = async (
   const found: (string | undefined)[] = sought.map(() => undefined);
   // Neighbouring keys mostly descend into the same child.
   let last: readonly [line: string, child: PageRef] | undefined;
-  for (let open = sought.map(([ref, key], at) => ({ ref, key, at })); open.length > 0; ) {
+  for (let open = sought.map(([ref, key], at) => ({ ref, key, at })); open.length > 0;) {
     const refs = open.map(({ ref }) => ref);
     const loaded = await pages.load(refs, isScan && refs.every((ref) => ref[2] === 0));
     open = open.filter((one, index) => {
@@ -71,7 +71,7 @@ export const countIn = async (pages: Pages, ref: PageRef, range: KeyRange): Prom
 export async function* linesIn(pages: Pages, root: PageRef, range: KeyRange): AsyncGenerator<readonly string[]> {
   // The pages are parsed only when their turn comes, because most callers stop after the first leaf.
   const pending = [[`\t${JSON.stringify(root)}`]];
-  for (let ahead = 1; pending.length > 0; ) {
+  for (let ahead = 1; pending.length > 0;) {
     const siblings = pending.at(-1) as string[];
     const height = root[2] + 1 - pending.length;
     const refs = siblings.splice(0, height === 0 ? ahead : 1).map(childIn);

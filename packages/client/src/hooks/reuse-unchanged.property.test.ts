@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { reuseUnchanged } from "./reuse-unchanged.js";
 
@@ -14,8 +14,8 @@ const values = fc.anything({
   maxKeys: 3,
 });
 
-test("the result equals the next value, and is the former value if nothing has changed", () => {
-  fc.assert(
+test("the result equals the next value, and is the former value if nothing has changed", async () => {
+  await fc.assert(
     fc.property(values, values, (former, next) => {
       const before = fc.stringify([former, next]);
       expect(fc.stringify(reuseUnchanged(former, next))).toBe(fc.stringify(next));
@@ -29,8 +29,8 @@ test("the result equals the next value, and is the former value if nothing has c
 const objectsIn = (value: unknown): object[] =>
   typeof value === "object" && value !== null ? [value, ...Object.values(value).flatMap(objectsIn)] : [];
 
-test("an object keeps its identity only if it has the content with which it was returned", () => {
-  fc.assert(
+test("an object keeps its identity only if it has the content with which it was returned", async () => {
+  await fc.assert(
     fc.property(values, fc.nat(), fc.boolean(), (value, at, isSaved) => {
       const stored = { edited: [value], other: { a: [1] } };
       const former = reuseUnchanged(undefined, structuredClone(stored));

@@ -1,5 +1,5 @@
 import type { Uuid } from "@concordat/replica/portable";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { Operation, ValueChange } from "../api/messages.js";
 import { groupIntoItems, regroup } from "./dependencies.js";
@@ -22,9 +22,9 @@ const operation = fc
 const rejectionsOf = (transactions: readonly Operation[][]): LocalTransaction[] =>
   transactions.map((operations, at) => ({ operations, nonce: at, madeMicros: at }));
 
-test("regrouping after any removal gives the same items as grouping from scratch", () => {
+test("regrouping after any removal gives the same items as grouping from scratch", async () => {
   const transactions = fc.array(fc.array(operation, { minLength: 1, maxLength: 2 }), { minLength: 1, maxLength: 6 });
-  fc.assert(
+  await fc.assert(
     fc.property(transactions, fc.nat(), fc.boolean(), (operations, at, isWhole) => {
       const rejections = rejectionsOf(operations);
       const items = groupIntoItems(rejections);

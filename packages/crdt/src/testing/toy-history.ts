@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type NamedKind, randomUuid, type ServerUuid, type Uuid } from "../index.js";
 import { ToyReplica, type ToyWrite } from "./toy-replica.js";
 

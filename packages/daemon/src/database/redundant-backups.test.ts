@@ -1,5 +1,5 @@
 import type { ServerUuid } from "@concordat/replica";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { confirmedRedundantBackups, type FoundBackup, redundantBackups } from "./redundant-backups.js";
 import { isBackupDue } from "./scheduled-backups.js";
@@ -51,9 +51,9 @@ test("keeps an old backup if the new backup lacks one of its changes, or if only
   expect(gone([backup(1, { [A]: 1 }), backup(2, { [A]: 2 }, 0)], backup(3, { [A]: 3 }, 0), 1)).toEqual(["day 2"]);
 });
 
-test("retention always keeps a non-empty backup, and never loses a change", () => {
+test("retention always keeps a non-empty backup, and never loses a change", async () => {
   const found = fc.record({ day: fc.nat(20), a: fc.nat(9), b: fc.nat(9), entries: fc.nat(1) });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(found, { maxLength: 9 }), found, fc.integer({ min: 1, max: 5 }), (all, last, keep) => {
       const [made = backup(0, {}), ...former] = [last, ...all].map(({ day, a, b, entries }, at) => ({
         ...backup(day, { [A]: a, [B]: b }, entries),

@@ -102,7 +102,7 @@ class PlainModel {
     for (const { at, values } of made)
       if (values.size > 0 || hasLostAttribute(at)) this.whole.add(at);
       else this.whole.delete(at);
-    for (let size = -1; size !== this.whole.size; ) {
+    for (let size = -1; size !== this.whole.size;) {
       size = this.whole.size;
       for (const { at, uuid } of made) {
         const refers = ([from, values]: [Uuid, Values]) =>

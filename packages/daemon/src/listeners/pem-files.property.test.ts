@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, describe, expect, it } from "vitest";
 import { PemFileError, readCertificateWithKey } from "./pem-files.js";
 
@@ -55,7 +55,7 @@ const AROUND: readonly string[] = [
   openssl("x509", "-in", "leaf.pem", "-noout", "-text").toString(),
 ];
 
-it("reads the same certificate and key regardless of how the files are formatted", () => {
+it("reads the same certificate and key regardless of how the files are formatted", async () => {
   const expected = read(LEAF + MIDDLE, KEY);
   expect(expected.cert).toBe(LEAF + MIDDLE);
   const saved = fc.record({
@@ -68,7 +68,7 @@ it("reads the same certificate and key regardless of how the files are formatted
     { encode, layOut, above }: { encode: (text: string) => Buffer; layOut: (text: string) => string; above: string },
     text: string,
   ) => encode(layOut(above + text));
-  fc.assert(
+  await fc.assert(
     fc.property(blocks, saved, saved, fc.boolean(), (all, certificateWay, keyWay, isOneFile) => {
       const ownKeyFirst = all.filter((block) => block !== file("root.key")).join("");
       const certificates = all.filter((block) => block.includes("CERTIFICATE")).join("");
@@ -79,7 +79,7 @@ it("reads the same certificate and key regardless of how the files are formatted
   );
 });
 
-it("rejects corrupt PEM files with a PemFileError", () => {
+it("rejects corrupt PEM files with a PemFileError", async () => {
   const parts = [
     LEAF,
     KEY,
@@ -90,7 +90,7 @@ it("rejects corrupt PEM files with a PemFileError", () => {
     "A".repeat(99),
   ];
   const text = fc.array(fc.oneof(fc.constantFrom(...parts), fc.string()), { maxLength: 40 }).map((all) => all.join(""));
-  fc.assert(
+  await fc.assert(
     fc.property(text, text, (certificate, key) => {
       try {
         read(certificate, key);

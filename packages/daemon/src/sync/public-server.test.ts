@@ -20,7 +20,7 @@ const send = async (request: string): Promise<string> => {
   });
   const socket = connect(Number(server.address.split(":").at(-1)), "127.0.0.1");
   const chunks: Buffer[] = [];
-  socket.on("data", (chunk) => chunks.push(chunk)).write(request);
+  socket.on("data", (chunk: Buffer) => chunks.push(chunk)).write(request);
   await once(socket, "close");
   return Buffer.concat(chunks).toString();
 };

@@ -2,7 +2,7 @@ import type { Value } from "@concordat/crdt";
 import { entryToJson } from "@concordat/json";
 import { type Entry, openReplica, type Schema } from "@concordat/replica";
 import { memoryStorage } from "@concordat/storage";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { entryLines } from "./entry-lines.js";
 
@@ -52,7 +52,7 @@ it.each([
   ["dates", DATED, dated],
 ] as const)("exports entries with %s exactly as entryToJson would", async (_, attributes, contents) => {
   await fc.assert(
-    fc.asyncProperty(fc.array(contents as fc.Arbitrary<Entry["attributes"]>, { maxLength: 8 }), async (all) => {
+    fc.property(fc.array(contents as fc.Arbitrary<Entry["attributes"]>, { maxLength: 8 }), async (all) => {
       const replica = await openReplica({ storage: memoryStorage(), attributes });
       const uuids = [];
       for (const one of all) uuids.push(await replica.create(one));

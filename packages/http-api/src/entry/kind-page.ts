@@ -51,7 +51,7 @@ const sumOf = (kinds: KindPageJson["kinds"]): number => kinds.reduce((sum, { ent
 const indexedKinds = async (replica: Replica): Promise<KindPageJson | undefined> => {
   const kinds: KindPageJson["kinds"][number][] = [];
   const total = replica.status().totals.liveEntries;
-  for (let where: object = { gte: "" }; ; ) {
+  for (let where: object = { gte: "" }; ;) {
     const { entries } = await replica.query({ where: { [KIND]: where }, orderBy: KIND, limit: 1 });
     const kind = entries[0]?.attributes[KIND];
     if (typeof kind !== "string") break;

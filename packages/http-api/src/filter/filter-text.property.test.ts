@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { Comparison, Filter, FilterOperand } from "./filter.js";
 import { FilterError } from "./filter-error.js";
@@ -85,16 +85,16 @@ const nearlyFilter = fc
   .chain((parts) => fc.constantFrom(parts.join(" "), parts.join("")));
 
 describe("a filter as text", () => {
-  it("a formatted filter parses back to the same filter", () => {
-    fc.assert(
+  it("a formatted filter parses back to the same filter", async () => {
+    await fc.assert(
       fc.property(filters, (filter) => {
         expect(parseFilter(filterText(filter))).toEqual(filter);
       }),
     );
   });
 
-  it("any filter text is either accepted or rejected with an error position", () => {
-    fc.assert(
+  it("any filter text is either accepted or rejected with an error position", async () => {
+    await fc.assert(
       fc.property(nearlyFilter, (text) => {
         try {
           expect(parseFilter(filterText(parseFilter(text)))).toEqual(parseFilter(text));

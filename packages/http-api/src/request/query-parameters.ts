@@ -22,17 +22,17 @@ export const queryWithList = <const Name extends string>(
 };
 
 const singleValues = <Name extends string>(
-  queries: readonly (readonly [string, readonly string[]])[],
+  queries: readonly (readonly [string, readonly string[] | undefined])[],
   known: readonly Name[],
 ): { readonly [N in Name]?: string } => {
-  for (const [name, values] of queries) {
+  for (const [name, values = []] of queries) {
     if (!(known as readonly string[]).includes(name))
       throw invalidParameter(
         `Unknown parameter ${JSON.stringify(name)}. The supported parameters are ${known.join(", ")}.`,
       );
     if (values.length > 1) throw invalidParameter(`The parameter ${name} can be given only once.`);
   }
-  return Object.fromEntries(queries.map(([name, [value]]) => [name, value])) as { readonly [N in Name]?: string };
+  return Object.fromEntries(queries.map(([name, values]) => [name, values?.[0]])) as { readonly [N in Name]?: string };
 };
 
 /** Parses the `limit` parameter, which is the size of a page. */

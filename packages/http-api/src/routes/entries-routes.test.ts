@@ -186,7 +186,7 @@ it.each([
   for (const [at, rank] of ranks.entries()) await api.create({ kind: "task", title: `t${at}`, rank });
   for (const limit of [1, 2, 3, 100]) {
     const titles: unknown[] = [];
-    for (let next: string | undefined = ""; next !== undefined; ) {
+    for (let next: string | undefined = ""; next !== undefined;) {
       const path = `/v1/entries?${kind}sort=-rank&missing=last&filter=title%20ne%20%22t5%22&limit=${limit}`;
       const response = await api.send("GET", `${path}${next && `&cursor=${next}`}`);
       const page = (await response.json()) as { entries: { attributes: { title: string } }[]; next?: string };

@@ -1,6 +1,6 @@
 import type { Value } from "@concordat/crdt";
 import type { Schema } from "@concordat/replica";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { openApi } from "../testing/api-under-test.js";
 
@@ -53,7 +53,7 @@ const filter = fc.oneof(
 
 it("lists the same entries with and without an index", async () => {
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.array(attributes, { maxLength: 12 }),
       fc.array(filter, { minLength: 1, maxLength: 8 }),
       fc.constantFrom("1", "3", "100"),

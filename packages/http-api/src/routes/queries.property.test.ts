@@ -14,7 +14,7 @@ import {
   type Where,
 } from "@concordat/replica";
 import { memoryStorage } from "@concordat/storage";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { type ApiUnderTest, openApi } from "../testing/api-under-test.js";
 import {
@@ -267,7 +267,7 @@ it("the library and HTTP agree with a reference model, and HTTP uses an index wh
   });
   const queries = fc.array(query, { minLength: 1, maxLength: 6 });
   await fc.assert(
-    fc.asyncProperty(schema, entries, queries, async (declared, given, all) => {
+    fc.property(schema, entries, queries, async (declared, given, all) => {
       const writer = await openReplica({ storage: memoryStorage(), attributes: { tags: { merge: "set" } } });
       for (const [at, town] of given.towns.entries())
         await writer.create({ kind: "customer", town }, { uuid: uuidOf(at) });

@@ -140,7 +140,7 @@ describe("kinds that an application declares", () => {
     });
     const list = async (query: string): Promise<unknown[]> => {
       const found: unknown[] = [];
-      for (let next: string | undefined = ""; next !== undefined; ) {
+      for (let next: string | undefined = ""; next !== undefined;) {
         const page: { entries: EntryJson[]; next?: string } = await json(
           api,
           `/v1/entries?limit=7&${query}${next && `&cursor=${next}`}`,

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { type DecimalSign, localNumber } from "./local-number.js";
 
@@ -32,9 +32,9 @@ it.each([
 it.each([
   ["comma", "de-DE"],
   ["point", "en-US"],
-] as const)("reads the numbers that a spreadsheet writes with a decimal %s", (decimal, locale) => {
+] as const)("reads the numbers that a spreadsheet writes with a decimal %s", async (decimal, locale) => {
   const format = new Intl.NumberFormat(locale, { maximumFractionDigits: 4 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer({ min: -(10 ** 12), max: 10 ** 12 }), fc.nat(4), (integer, digits) => {
       const value = integer / 10 ** digits;
       expect(Number(localNumber(format.format(value), decimal))).toBe(value);

@@ -2,7 +2,7 @@
 // the import must store every value unchanged.
 import type { JsonObject } from "@concordat/json";
 import type { Kinds } from "@concordat/replica";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { textOf } from "../write/print.js";
 import type { FileImportOptions } from "./import-file.js";
@@ -55,7 +55,7 @@ it.for(Object.entries(DECLARATIONS))(
   async ([name, declared]) => {
     const { rules, column = "code", key = ["id"], store = (code: string) => ({ code }) } = declared;
     const kinds = { item: { id: { type: "integer" }, price: { type: "number" }, code: rules } } as Kinds;
-    const property = fc.asyncProperty(anyTable, async ({ codes: all, separator, sign, hasKindColumn, quotesAll }) => {
+    const property = fc.property(anyTable, async ({ codes: all, separator, sign, hasKindColumn, quotesAll }) => {
       // In a set, these characters introduce or separate several elements.
       const codes = all.filter((code) => name !== "a set" || !/[,[{]/.test(code));
       const cell = (text: string): string =>

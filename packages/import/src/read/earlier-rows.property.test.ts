@@ -2,7 +2,7 @@
 // without writing, or leave one entry for each row, with the values of the latest reading.
 import { type AttributeSchema, notesIn, type Replica } from "@concordat/replica";
 import { memoryStorage } from "@concordat/storage";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { forgetImports } from "../write/import-runs.js";
 import { undoImport } from "../write/undo-import.js";
@@ -104,7 +104,7 @@ const expectOneEntryPerRow = async (steps: readonly (readonly [readonly Setting[
 };
 
 it.for(SETTINGS)("adding or removing %j never doubles a row", async (setting) => {
-  const rows = fc.sample(anyRow, { seed: 1, numRuns: 12 });
+  const rows = await fc.sample(anyRow, { seed: 1, numRuns: 12 });
   for (const order of [
     [[], [setting], []],
     [[setting], [], [setting]],
@@ -114,7 +114,7 @@ it.for(SETTINGS)("adding or removing %j never doubles a row", async (setting) =>
 
 it("no sequence of declarations and flags doubles a row of a growing file", async () => {
   const anyStep = fc.tuple(fc.subarray([...SETTINGS], { maxLength: 3 }), fc.array(anyRow, { minLength: 1 }));
-  await fc.assert(fc.asyncProperty(fc.array(anyStep, { minLength: 2, maxLength: 4 }), expectOneEntryPerRow));
+  await fc.assert(fc.property(fc.array(anyStep, { minLength: 2, maxLength: 4 }), expectOneEntryPerRow));
 });
 
 it("rows that are identical in only some readings are neither doubled nor lost", async () => {
@@ -122,7 +122,7 @@ it("rows that are identical in only some readings are neither doubled nor lost",
     .tuple(fc.constantFrom("N/A", ""), fc.constantFrom("0", ""))
     .map(([item, code]) => `${item};$4;1;${code};;;t;;`);
   const anyStep = fc.tuple(fc.subarray([...FLAGS.null, PRICE]), fc.array(similarRow, { maxLength: 3 }));
-  await fc.assert(fc.asyncProperty(fc.array(anyStep, { minLength: 2, maxLength: 4 }), expectOneEntryPerRow));
+  await fc.assert(fc.property(fc.array(anyStep, { minLength: 2, maxLength: 4 }), expectOneEntryPerRow));
 });
 
 const LINES = "receipt,item,price\n1,Tea,$4.80\n1,Cake,$3.50\n2,Tea,$4.80\n2,Cake,$3.50\n";

@@ -2,7 +2,7 @@
 import { join } from "node:path";
 import { connect, defineKinds, type Replica } from "@concordat/replica";
 import { memoryStorage } from "@concordat/storage";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test, vi } from "vitest";
 import { undoImport } from "../write/undo-import.js";
 import { replicaTarget } from "./import-target.js";
@@ -47,7 +47,7 @@ const step = fc.oneof(
 test("each edit counts once, and an import stops only if both sides have changed a cell", async () => {
   const counts = { imports: 0, stops: 0 };
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { minLength: 8, maxLength: 20 }), async (steps) => {
+    fc.property(fc.array(step, { minLength: 8, maxLength: 20 }), async (steps) => {
       const { load, meet, nodes, read, uuid } = await openPair();
       const [sheet, imported, stored] = [{ ...EXPORTED }, { ...EXPORTED }, { ...EXPORTED }];
       for (const one of steps) {

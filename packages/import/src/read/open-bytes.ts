@@ -85,7 +85,7 @@ export const copyOf = async (
     });
   }
   async function* read(): AsyncGenerator<Uint8Array> {
-    for (let position = 0; ; ) {
+    for (let position = 0; ;) {
       const { buffer, bytesRead } = await file.read({ buffer: Buffer.allocUnsafe(64 * 1024), position });
       if (bytesRead === 0) return;
       position += bytesRead;

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { type BackupSummary, checkBackup, openReplica } from "@concordat/replica";
 import { memoryStorage } from "@concordat/storage";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { backupSource } from "./backup-source.js";
 
@@ -49,7 +49,7 @@ const WAYS: Readonly<Record<string, (bytes: Buffer) => Buffer>> = {
 
 it("reads an intact backup regardless of how it was copied, and leaves no temporary file", async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(fc.constantFrom(...Object.keys(WAYS)), { maxLength: 4 }), async (names) => {
+    fc.property(fc.array(fc.constantFrom(...Object.keys(WAYS)), { maxLength: 4 }), async (names) => {
       // Trailing data after a gzip stream is ignored only if it consists of zeros.
       const ways = names.filter(
         (name, index) => name !== "with a new line behind" || !names.slice(0, index).includes("packed by gzip"),

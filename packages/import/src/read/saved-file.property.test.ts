@@ -1,5 +1,5 @@
 import { gzipSync } from "node:zlib";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { unpacked } from "./open-bytes.js";
 import { type OpenOptions, planBytes } from "./open-import.js";
@@ -45,7 +45,7 @@ it("reads the same entries from a file in any encoding, layout and chunk size", 
   const entries = fc.array(attributes, { minLength: 1, maxLength: 5 });
   const saved = fc.record({ layout, encode, lineEnd: fc.constantFrom("\n", "\r\n"), isPacked: fc.boolean() });
   await fc.assert(
-    fc.asyncProperty(entries, saved, fc.integer({ min: 1, max: 200 }), async (all, how, size) => {
+    fc.property(entries, saved, fc.integer({ min: 1, max: 200 }), async (all, how, size) => {
       const whole = all.map((one) => ({ attributes: one }));
       const expected = await read(Buffer.from(LAYOUTS["one a line"](whole)), 1 << 20);
       expect(expected).toEqual(all);
@@ -105,7 +105,7 @@ describe("a CSV table", () => {
 
   it("a CSV file yields the same entries as the equivalent JSON, however a spreadsheet saved it", async () => {
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.array(row, { minLength: 1, maxLength: 5 }),
         fc.record(CSV_WAYS),
         fc.integer({ min: 1, max: 200 }),

@@ -16,7 +16,7 @@ export const forEachNote = async (
   work: (notes: ImportNotes, uuid: Uuid, note: EntryNote) => void | Promise<void>,
   onRefused?: (uuid: Uuid) => void,
 ): Promise<void> => {
-  for (const rest = [...uuids]; rest.length > 0; ) {
+  for (const rest = [...uuids]; rest.length > 0;) {
     const some = rest.splice(-STEP_ENTRIES);
     let current: Uuid | undefined;
     await withNotes(replica, async (notes) => {

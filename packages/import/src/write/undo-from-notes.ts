@@ -33,7 +33,7 @@ export const undoFromNotes = async (
 ): Promise<Readonly<Record<"removed" | "restored" | "left", ReadonlySet<Uuid>>>> => {
   const undo = await withNotes(replica, (notes) => new Undo((run) => run === id || notes.isUndone(run), written));
   const referrers = await referrersOf(replica, [...written]);
-  for (let known = -1; known < undo.meant.size; ) {
+  for (let known = -1; known < undo.meant.size;) {
     known = undo.meant.size;
     await forEachNote(replica, referrers, (...entry) => undo.findMeant(...entry));
   }

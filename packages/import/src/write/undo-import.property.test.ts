@@ -2,7 +2,7 @@
 // The data must always equal a model in which each import is either in effect or not.
 
 import { connect, systemClock, type Uuid } from "@concordat/replica";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { importActor } from "./import-actor.js";
 import { listImports } from "./import-runs.js";
@@ -183,5 +183,5 @@ test.for([
   "each import is either in effect or not, while the history %s",
   { timeout: 600_000 },
   ([, isOn, switches]) =>
-    fc.assert(fc.asyncProperty(isOn, fc.array(stepWith(switches), { maxLength: 12, size: "max" }), run)),
+    fc.assert(fc.property(isOn, fc.array(stepWith(switches), { maxLength: 12, size: "max" }), run)),
 );

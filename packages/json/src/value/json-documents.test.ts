@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { jsonDocuments } from "./json-documents.js";
 
@@ -15,15 +15,10 @@ const documentsOf = async (text: string, size: number) => {
 
 it("finds every element of an array regardless of line breaks and chunk boundaries", async () => {
   await fc.assert(
-    fc.asyncProperty(
-      fc.array(fc.jsonValue()),
-      fc.nat(4),
-      fc.integer({ min: 1, max: 9 }),
-      async (values, indent, size) => {
-        const found = await documentsOf(JSON.stringify(values, null, indent), size);
-        expect(found.map(({ text }) => JSON.parse(text))).toEqual(JSON.parse(JSON.stringify(values)));
-      },
-    ),
+    fc.property(fc.array(fc.jsonValue()), fc.nat(4), fc.integer({ min: 1, max: 9 }), async (values, indent, size) => {
+      const found = await documentsOf(JSON.stringify(values, null, indent), size);
+      expect(found.map(({ text }) => JSON.parse(text))).toEqual(JSON.parse(JSON.stringify(values)));
+    }),
   );
 });
 

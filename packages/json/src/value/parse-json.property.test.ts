@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { Json } from "./json.js";
 import { JsonError } from "./json-error.js";
@@ -26,8 +26,8 @@ const nearlyJson = fc
   );
 
 describe("parseJson against JSON.parse", () => {
-  it("accepts only input that JSON.parse accepts, and rejects the rest with a reason", () => {
-    fc.assert(
+  it("accepts only input that JSON.parse accepts, and rejects the rest with a reason", async () => {
+    await fc.assert(
       fc.property(nearlyJson, (text) => {
         const expected = native(text);
         try {
@@ -75,9 +75,9 @@ describe.each([
     }
   };
 
-  it("gives the same result with and without the JSON.parse fast path", () => {
+  it("gives the same result with and without the JSON.parse fast path", async () => {
     let read = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(ambiguousJson, (text) => {
         // The trailing escape sequence forces the use of the slow parser, which checks each character.
         const expected = outcome(`[${text}, "\\u0061"]`);

@@ -4,9 +4,14 @@ import { isJsonObject, type Json, type JsonObject } from "./json.js";
 // Each response is declared once. TypeScript infers its type from the declaration, Valibot validates it, and the
 // OpenAPI document is generated from it.
 
+type ReadonlyShape<Schema extends v.GenericSchema> = v.SchemaWithPipe<
+  readonly [Schema, v.ReadonlyAction<v.InferOutput<Schema>>]
+>;
+
 /** Declares an object with exactly these properties. */
-export const shape = <const Entries extends v.ObjectEntries>(entries: Entries) =>
-  v.pipe(v.strictObject(entries), v.readonly());
+export const shape = <const Entries extends v.ObjectEntries>(
+  entries: Entries,
+): ReadonlyShape<v.StrictObjectSchema<Entries, undefined>> => v.pipe(v.strictObject(entries), v.readonly());
 
 /**
  * Declares a read-only array.

@@ -1,5 +1,5 @@
 import type { Value } from "@concordat/crdt";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { parseJson } from "./parse-json.js";
 import { InvalidValue, valueFromJson, valueToJson } from "./value-json.js";
@@ -24,16 +24,16 @@ const { value: values } = fc.letrec<{ value: Value }>((tie) => ({
 }));
 
 describe("a value as JSON", () => {
-  it("a value is unchanged after a round trip through JSON text", () => {
-    fc.assert(
+  it("a value is unchanged after a round trip through JSON text", async () => {
+    await fc.assert(
       fc.property(values, (value) => {
         expect(valueFromJson(parseJson(JSON.stringify(valueToJson(value))), "")).toEqual(value);
       }),
     );
   });
 
-  it("any JSON is either converted to a value or rejected with a JSON pointer", () => {
-    fc.assert(
+  it("any JSON is either converted to a value or rejected with a JSON pointer", async () => {
+    await fc.assert(
       fc.property(fc.jsonValue(), (json) => {
         try {
           valueFromJson(json as never, "/at");

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { ProtocolError } from "../protocol-error.js";
 import { FrameReader, frameHeader } from "./frame.js";
@@ -23,13 +23,13 @@ const codeOf = (run: () => void): string => {
 };
 
 describe("FrameReader", () => {
-  test("returns the same frames regardless of how the byte stream is split", () => {
+  test("returns the same frames regardless of how the byte stream is split", async () => {
     const payload = fc.oneof(
       fc.uint8Array({ minLength: 1, maxLength: 30 }),
       fc.uint8Array({ minLength: 1000, maxLength: 3000 }),
     );
     const cuts = fc.array(fc.oneof(fc.constant(1), fc.integer({ min: 1, max: 2500 })), { minLength: 1, maxLength: 20 });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(payload, { maxLength: 12 }), cuts, fc.boolean(), (payloads, sizes, eager) => {
         const stream = framed(payloads);
         const reader = new FrameReader({ frameBytesMax: 3000 });

@@ -48,7 +48,7 @@ export class FrameReader {
    */
   push(bytes: Uint8Array): void {
     this.#pendingBytes += bytes.length;
-    for (let at = 0; at < bytes.length && this.#failure === undefined; ) {
+    for (let at = 0; at < bytes.length && this.#failure === undefined;) {
       at += this.#headerBytes < FRAME_HEADER_BYTES ? this.#readHeader(bytes[at] as number) : this.#fill(bytes, at);
     }
     if (this.#payloads.length === 0) this.#assertFramed();

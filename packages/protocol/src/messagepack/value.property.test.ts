@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import { sameBytes, type Value } from "@concordat/crdt";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { Unpackr } from "msgpackr";
 import { describe, expect, test } from "vitest";
 import { ProtocolError } from "../protocol-error.js";
@@ -26,20 +26,20 @@ const shuffled = (value: Value): Value => {
 };
 
 describe("a value", () => {
-  test("round-trips any value through encodeValue and decodeValue", () => {
-    fc.assert(
+  test("round-trips any value through encodeValue and decodeValue", async () => {
+    await fc.assert(
       fc.property(arbitraryValue, (value) => isDeepStrictEqual(decodeValue(encodeValue(value)), normalized(value))),
     );
   });
 
-  test("readValue, which skips validation, returns the same value as decodeValue", () => {
-    fc.assert(
+  test("readValue, which skips validation, returns the same value as decodeValue", async () => {
+    await fc.assert(
       fc.property(arbitraryValue, (value) => isDeepStrictEqual(readValue(encodeValue(value)), normalized(value))),
     );
   });
 
-  test("encodes a value identically regardless of key order and integer type", () => {
-    fc.assert(
+  test("encodes a value identically regardless of key order and integer type", async () => {
+    await fc.assert(
       fc.property(arbitraryValue, (value) => {
         const bytes = encodeValue(value);
         return sameBytes(encodeValue(shuffled(value)), bytes) && sameBytes(encodeValue(normalized(value)), bytes);
@@ -47,18 +47,18 @@ describe("a value", () => {
     );
   });
 
-  test("produces bytes that an independent MessagePack decoder can read", () => {
+  test("produces bytes that an independent MessagePack decoder can read", async () => {
     const other = new Unpackr({ useRecords: false, mapsAsObjects: false, copyBuffers: true });
-    fc.assert(
+    await fc.assert(
       fc.property(arbitraryValue, (value) =>
         isDeepStrictEqual(plain(other.unpack(encodeValue(value))), normalized(value)),
       ),
     );
   });
 
-  test("accepts a corrupted value only if its bytes are still a canonical encoding", () => {
+  test("accepts a corrupted value only if its bytes are still a canonical encoding", async () => {
     let accepted = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(arbitraryValue, fc.integer(), (value, seed) => {
         const random = seededRandom(seed);
         const bytes = encodeValue(value).subarray(0, 300);
@@ -68,8 +68,8 @@ describe("a value", () => {
     expect(accepted).toBeGreaterThan(1_000);
   });
 
-  test("accepts random bytes only if they are the canonical encoding of a value", () => {
-    fc.assert(
+  test("accepts random bytes only if they are the canonical encoding of a value", async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 12 }), (bytes) => {
         checkBytes(bytes);
       }),
@@ -97,12 +97,12 @@ const plain = (value: unknown): unknown => {
   return value instanceof Map ? Object.fromEntries([...value].map(([key, inner]) => [key, plain(inner)])) : value;
 };
 
-test("compareUtf8 sorts strings by their UTF-8 bytes", () => {
+test("compareUtf8 sorts strings by their UTF-8 bytes", async () => {
   const text = fc.string({
     unit: fc.constantFrom("a", "b", "é", "\uD7FF", "\uE000", "\uFFFF", "𐀀", "\u{10FFFF}"),
     maxLength: 5,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(text, text, (left, right) => {
       const expected = Buffer.compare(Buffer.from(left), Buffer.from(right));
       expect(Math.sign(compareUtf8(left, right))).toBe(expected);

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { DEFAULT_LIMITS } from "../limits.js";
 import { ProtocolError } from "../protocol-error.js";
@@ -22,8 +22,8 @@ const arbitraryMessage: fc.Arbitrary<{ message: Message; direction: Direction }>
 );
 
 describe("a message", () => {
-  test("round-trips any message through encodeMessage and decodeMessage", () => {
-    fc.assert(
+  test("round-trips any message through encodeMessage and decodeMessage", async () => {
+    await fc.assert(
       fc.property(arbitraryMessage, ({ message, direction }) => {
         const back = decodeMessage(payloadOf(message), direction, DEFAULT_LIMITS);
         return isDeepStrictEqual(unwrapped(back), unwrapped(message));
@@ -31,12 +31,12 @@ describe("a message", () => {
     );
   });
 
-  test("rejects a request where a reply is expected, and vice versa", () => {
+  test("rejects a request where a reply is expected, and vice versa", async () => {
     const either = fc.oneof(
       arbitraryRequest.map((message) => ({ message, direction: "reply" as const })),
       arbitraryReply.map((message) => ({ message, direction: "request" as const })),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(either, ({ message, direction }) => {
         expect(() => decodeMessage(payloadOf(message), direction, DEFAULT_LIMITS)).toThrow(
           expect.objectContaining({ code: "unexpected_message" }),
@@ -45,9 +45,9 @@ describe("a message", () => {
     );
   });
 
-  test("either decodes a corrupted message and its entries or throws a ProtocolError", () => {
+  test("either decodes a corrupted message and its entries or throws a ProtocolError", async () => {
     let accepted = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(arbitraryMessage, fc.integer(), ({ message, direction }, seed) => {
         const random = seededRandom(seed);
         const payload = payloadOf(message);
@@ -57,12 +57,12 @@ describe("a message", () => {
     expect(accepted).toBeGreaterThan(300);
   });
 
-  test("either decodes random bytes as a message or throws a ProtocolError", () => {
+  test("either decodes random bytes as a message or throws a ProtocolError", async () => {
     const bytes = fc.uint8Array({ minLength: 1, maxLength: 40 });
     const opened = fc
       .tuple(fc.nat(31), bytes)
       .map(([type, rest]) => Uint8Array.of(0x90 | (rest.length % 9), type, ...rest));
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.oneof(bytes, opened),
         fc.constantFrom("request" as const, "reply" as const),

@@ -1,14 +1,14 @@
 import { type EntryState, isPlainEntry, type LiveEntry, mergeEntry, type ServerUuid, sameBytes } from "@concordat/crdt";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { DEFAULT_LIMITS, decodeEntry, encodeEntry, readEntry, readPlainPart } from "../index.js";
 import { arbitraryEntry, indexOfServer, SERVERS } from "../testing/arbitrary-entry.js";
 
 const decoded = (record: Uint8Array) => readEntry(record, SERVERS as readonly ServerUuid[]);
 
-test("encodes the same bytes with and without a base record", () => {
+test("encodes the same bytes with and without a base record", async () => {
   let shared = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(arbitraryEntry, arbitraryEntry, (one, other) => {
       const record = encodeEntry(one, indexOfServer);
       const state = decoded(record);
@@ -42,7 +42,7 @@ const registers = ({ uuid, createdAt, attributes }: EntryState, hasEmptied: bool
 const only = (attributes: EntryState["attributes"], isWanted: (name: string) => boolean) =>
   new Map([...attributes].filter(([name]) => isWanted(name)));
 
-test("encoding a partly decoded state against its base record produces the same bytes as encoding the full state", () => {
+test("encoding a partly decoded state against its base record produces the same bytes as encoding the full state", async () => {
   const counts = { whole: 0, part: 0, added: 0, changed: 0 };
   const expectSameRecord = (record: Uint8Array, other: EntryState, more: number): void => {
     const whole = decoded(record);
@@ -60,7 +60,7 @@ test("encoding a partly decoded state against its base record produces the same 
     const bytes = encodeEntry(grown(part), indexOfServer, { state: part, record });
     expect(sameBytes(bytes, encodeEntry(grown(whole), indexOfServer))).toBe(true);
   };
-  fc.assert(
+  await fc.assert(
     fc.property(arbitraryEntry, fc.array(arbitraryEntry, { minLength: 5, maxLength: 5 }), (entry, others) => {
       for (const [index, other] of others.entries())
         for (const state of [entry, registers(entry, false), registers(entry, true)])
@@ -71,8 +71,8 @@ test("encoding a partly decoded state against its base record produces the same 
   expect(Math.min(...Object.values(counts)), JSON.stringify(counts)).toBeGreaterThan(20);
 });
 
-test("re-encoding an unchanged state reproduces the original record", () => {
-  fc.assert(
+test("re-encoding an unchanged state reproduces the original record", async () => {
+  await fc.assert(
     fc.property(arbitraryEntry, (entry) => {
       const record = encodeEntry(entry, indexOfServer);
       const state = decodeEntry(record, SERVERS, DEFAULT_LIMITS);

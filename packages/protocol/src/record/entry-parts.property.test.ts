@@ -1,5 +1,5 @@
 import { type EntryState, mergeEntry, type ServerUuid, sameBytes, type Uuid } from "@concordat/crdt";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { DEFAULT_LIMITS } from "../limits.js";
 import { arbitraryEntry, indexOfServer, SERVERS } from "../testing/arbitrary-entry.js";
@@ -26,8 +26,8 @@ const memberCount = ({ attributes }: EntryState): number =>
     0,
   );
 
-test("splits an entry into valid records that can be merged in any order to reproduce the entry", () => {
-  fc.assert(
+test("splits an entry into valid records that can be merged in any order to reproduce the entry", async () => {
+  await fc.assert(
     fc.property(arbitraryEntry, arbitraryBytesMax, fc.boolean(), (state, bytesMax, isReversed) => {
       const parts = [...entryParts(state, bytesMax)];
       for (const part of parts) validateEntry(recordOf(part), SERVERS, DEFAULT_LIMITS);
@@ -38,9 +38,9 @@ test("splits an entry into valid records that can be merged in any order to repr
   );
 });
 
-test("a part of a split entry exceeds the size limit only if it holds a single element", () => {
+test("a part of a split entry exceeds the size limit only if it holds a single element", async () => {
   let split = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(arbitraryEntry, arbitraryBytesMax, (state, bytesMax) => {
       const parts = entryParts(state, bytesMax);
       if (parts.length > 1) split += 1;
@@ -69,8 +69,8 @@ test("splits the versions of a map key if the key and its versions do not fit in
   expect(entryParts(state, whole)).toHaveLength(2);
 });
 
-test("does not split a small entry", () => {
-  fc.assert(
+test("does not split a small entry", async () => {
+  await fc.assert(
     fc.property(arbitraryEntry, (state) => {
       expect(entryParts(state, 1 << 20)).toHaveLength(1);
     }),

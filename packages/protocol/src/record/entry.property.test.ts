@@ -7,7 +7,7 @@ import {
   sameBytes,
   uuidFromBytes,
 } from "@concordat/crdt";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { DEFAULT_LIMITS } from "../limits.js";
 import { ProtocolError } from "../protocol-error.js";
@@ -29,8 +29,8 @@ const comparable = (state: EntryState): unknown =>
   );
 
 describe("an entry record", () => {
-  test("round-trips any entry state, and can read the header fields without decoding the record", () => {
-    fc.assert(
+  test("round-trips any entry state, and can read the header fields without decoding the record", async () => {
+    await fc.assert(
       fc.property(arbitraryEntry, (state) => {
         const record = encodeEntry(state, indexOfServer);
         expect(isDeepStrictEqual(comparable(decodeEntry(record, SERVERS, DEFAULT_LIMITS)), comparable(state))).toBe(
@@ -43,8 +43,8 @@ describe("an entry record", () => {
     );
   });
 
-  test("encodes the same record regardless of the insertion order of the state's maps", () => {
-    fc.assert(
+  test("encodes the same record regardless of the insertion order of the state's maps", async () => {
+    await fc.assert(
       fc.property(arbitraryEntry, (state) => {
         const record = encodeEntry(state, indexOfServer);
         expect(sameBytes(encodeEntry(rebuilt(state), indexOfServer), record)).toBe(true);
@@ -52,9 +52,9 @@ describe("an entry record", () => {
     );
   });
 
-  test("yields the same record after conversion to another node's server table and back", () => {
+  test("yields the same record after conversion to another node's server table and back", async () => {
     const theirs = [...SERVERS].reverse().concat(uuidFromBytes<ServerUuid>(new Uint8Array(16)));
-    fc.assert(
+    await fc.assert(
       fc.property(arbitraryEntry, (state) => {
         const record = encodeEntry(state, indexOfServer);
         const received = decodeEntry(
@@ -67,10 +67,10 @@ describe("an entry record", () => {
     );
   });
 
-  test("validateEntry and decodeEntry both accept only canonical records", () => {
+  test("validateEntry and decodeEntry both accept only canonical records", async () => {
     let accepted = 0;
     let refused = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(arbitraryEntry, fc.integer(), (state, seed) => {
         const random = seededRandom(seed);
         const record = encodeEntry(state, indexOfServer);

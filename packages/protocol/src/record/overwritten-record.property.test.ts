@@ -1,5 +1,5 @@
 import { type AttributeState, type EntryState, mergeEntry, sameBytes, writtenRegister } from "@concordat/crdt";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { encodeEntry, encodeValue, overwrittenRecord, readEntry } from "../index.js";
 import { arbitraryEntry, indexOfServer, SERVERS } from "../testing/arbitrary-entry.js";
@@ -54,7 +54,7 @@ const merged = (local: EntryState, incoming: EntryState): EntryState | undefined
   }
 };
 
-test("overwrittenRecord returns the same record as mergeEntry, even if the server tables differ", () => {
+test("overwrittenRecord returns the same record as mergeEntry, even if the server tables differ", async () => {
   const counts = { overwritten: 0, added: 0, withContext: 0, told: 0, untold: 0 };
   const expectAsMerged = (entry: EntryState, incoming: EntryState, isOther: boolean): void => {
     const record = encodeEntry(entry, indexOfServer);
@@ -71,7 +71,7 @@ test("overwrittenRecord returns the same record as mergeEntry, even if the serve
       expect(overwrittenRecord(record, writes, new Set([name]))).toBeUndefined();
     }
   };
-  fc.assert(
+  await fc.assert(
     fc.property(
       arbitraryEntry,
       fc.array(fc.array(arbitraryWrite, { maxLength: 3 }), { minLength: 8 }),
@@ -93,7 +93,7 @@ test("overwrittenRecord returns the same record as mergeEntry, even if the serve
   expect(Math.min(...Object.values(counts)), JSON.stringify(counts)).toBeGreaterThan(100);
 });
 
-test("overwrittenRecord merges later totals of counters as mergeEntry does", () => {
+test("overwrittenRecord merges later totals of counters as mergeEntry does", async () => {
   const total = fc.record({ ts: fc.nat(3), increments: fc.nat(100_000), decrements: fc.nat(300) });
   const totals = fc.array(fc.tuple(fc.constantFrom(...SERVERS), total), { minLength: 1, maxLength: 6 });
   const raises = fc.array(fc.record({ at: fc.nat(), laterBy: fc.constantFrom(-1, 0, 1, 2, 2 ** 40), total }), {
@@ -102,7 +102,7 @@ test("overwrittenRecord merges later totals of counters as mergeEntry does", () 
   });
   const counters = fc.dictionary(fc.constantFrom("a", "mail", "zz"), fc.tuple(totals, raises), { minKeys: 1 });
   let raised = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(arbitraryEntry, counters, fc.array(arbitraryWrite, { maxLength: 1 }), (entry, counters, others) => {
       const stored = new Map(entry.attributes);
       const received = new Map(writesTo(entry, others).attributes);

@@ -7,7 +7,7 @@ import {
   type Value,
   writtenRegister,
 } from "@concordat/crdt";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { encodeValue } from "../messagepack/value.js";
 import { arbitraryText, arbitraryValue } from "../testing/arbitrary-value.js";
@@ -51,10 +51,10 @@ const jsonOf = (value: Value): string =>
 
 const textOf = (json: PlainJson): string => new TextDecoder().decode(json.take());
 
-test("JSON written directly from a plain record equals the JSON of its decoded values", () => {
+test("JSON written directly from a plain record equals the JSON of its decoded values", async () => {
   const json = new PlainJson(jsonOf);
   let written = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(entry, fc.nat(50), (state, start) => {
       const record = encodeEntry(state, (server) => SERVERS.indexOf(server));
       const bytes = new Uint8Array(start + record.length + 5).fill(0x81);

@@ -8,7 +8,7 @@ import {
   unseenPart,
   writtenRegister,
 } from "@concordat/crdt";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { encodeEntry, readEntry, unseenRecord } from "../index.js";
 import { arbitraryEntry, indexOfServer, SERVERS } from "../testing/arbitrary-entry.js";
@@ -65,9 +65,9 @@ const expectAsUnseenPart = (state: EntryState, micros: readonly number[]): strin
   return found === "nothing" ? found : "a part";
 };
 
-test("unseenRecord returns the encoded result of unseenPart, unless the entry is deleted or has a UUID conflict", () => {
+test("unseenRecord returns the encoded result of unseenPart, unless the entry is deleted or has a UUID conflict", async () => {
   const counts = new Map<string, number>();
-  fc.assert(
+  await fc.assert(
     fc.property(arbitraryEntry, fc.array(seenMicros, { minLength: 10, maxLength: 10 }), (entry, seen) => {
       const noted = [COUNTED, JOINT, "a.b/c" as const].map((note) => withSeenNotes(entry, note));
       for (const state of [entry, { ...entry, conflictOf: undefined }, plain(entry), unmixed(entry), ...noted]) {

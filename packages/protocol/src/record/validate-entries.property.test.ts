@@ -1,5 +1,5 @@
 import { type EntryState, type ServerUuid, uuidFromBytes, writtenRegister } from "@concordat/crdt";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { DEFAULT_LIMITS } from "../limits.js";
 import { encodeValue } from "../messagepack/value.js";
@@ -47,9 +47,9 @@ const outcomeOf = <T>(run: () => T): T | string => {
 };
 
 describe("validateEntries", () => {
-  test("returns the same results as validateEntry, and throws for the first invalid record", () => {
+  test("returns the same results as validateEntry, and throws for the first invalid record", async () => {
     const record = fc.oneof(arbitraryPlainEntry, arbitraryEntry).map(recordOf);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(record, { maxLength: 6 }), fc.integer(), (records, seed) => {
         const random = seededRandom(seed);
         const some = records.map((one) => (random(20) === 0 ? mutated(one, random) : one));
@@ -59,7 +59,7 @@ describe("validateEntries", () => {
     );
   });
 
-  test("agrees with validateEntry on a record that differs only slightly from the previous one", () => {
+  test("agrees with validateEntry on a record that differs only slightly from the previous one", async () => {
     const counts = { accepted: 0, refused: 0 };
     const expectAlike = (record: Uint8Array, next: Uint8Array): void => {
       const alone = outcomeOf(() => validateEntry(next, SERVERS, LIMITS));
@@ -67,7 +67,7 @@ describe("validateEntries", () => {
       expect(found, Buffer.from(next).toString("hex")).toEqual(alone);
       counts[typeof alone === "string" ? "refused" : "accepted"] += 1;
     };
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(arbitraryPlainEntry, arbitraryEntry), fc.integer(), (state, seed) => {
         const random = seededRandom(seed);
         const record = recordOf(state);
@@ -75,7 +75,7 @@ describe("validateEntries", () => {
         for (let round = 0; round < 50; round += 1) expectAlike(record, mutated(record, random));
       }),
     );
-    const [seed] = fc.sample(fc.integer(), 1) as [number];
+    const [seed] = (await fc.sample(fc.integer(), { numRuns: 1 })) as [number];
     const random = seededRandom(seed);
     let valid = recordOf(entryWith("text"));
     for (let round = 0; round < 5_000; round += 1) {

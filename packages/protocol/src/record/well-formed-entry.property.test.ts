@@ -6,7 +6,7 @@ import {
   type Version,
   wellFormedEntry,
 } from "@concordat/crdt";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { DEFAULT_LIMITS, encodeEntry, encodeValue, validateEntry } from "../index.js";
 
@@ -38,8 +38,8 @@ const isAccepted = (state: EntryState): boolean => {
   }
 };
 
-test("wellFormedEntry makes any versions acceptable to the validator, and changes only rejected states", () => {
-  fc.assert(
+test("wellFormedEntry makes any versions acceptable to the validator, and changes only rejected states", async () => {
+  await fc.assert(
     fc.property(entry, (state) => {
       const formed = wellFormedEntry(state);
       expect(isAccepted(formed)).toBe(true);

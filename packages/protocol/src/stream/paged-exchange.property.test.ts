@@ -8,7 +8,7 @@ import {
   ServerTable,
   type ServerUuid,
 } from "@concordat/crdt";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { openConversation } from "../channel/conversation.js";
 import { channelPair } from "../channel/memory-channel.js";
@@ -74,7 +74,7 @@ test("each side reconstructs the other's version vector, regardless of how the v
   const rows = fc.array(fc.tuple(fc.nat(300).map(serverOf), row), { maxLength: 120, size: "max" });
   const steps = fc.array(fc.tuple(rows, rows, fc.boolean()), { maxLength: 2 });
   await fc.assert(
-    fc.asyncProperty(rows, rows, rows, steps, fc.boolean(), async (shared, ofConsumer, ofSupplier, moves, compares) => {
+    fc.property(rows, rows, rows, steps, fc.boolean(), async (shared, ofConsumer, ofSupplier, moves, compares) => {
       let [ours, theirs] = [storedRuv([...shared, ...ofConsumer]), storedRuv([...ofSupplier, ...shared.slice(3)])];
       const { answering, asking, compare, send } = connection({ pageRowsMax: 7 });
       const first = compares ? await compare(ours, theirs) : (await send(ours, theirs)).ruv;

@@ -16,7 +16,7 @@ import {
   uuidFromBytes,
   writtenRegister,
 } from "@concordat/crdt";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { anyCharacter } from "../../../../scripts/testing/any-character.js";
 import { encodeValue } from "../messagepack/value.js";
 import { arbitraryScalar, arbitraryValue } from "./arbitrary-value.js";

@@ -1,5 +1,5 @@
 import { type DomainUuid, type ServerLag, type ServerUuid, type Uuid, uuidFromBytes } from "@concordat/crdt";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { anyCharacter } from "../../../../scripts/testing/any-character.js";
 import { type Cursor, type Message, RANGE_VERDICTS, UNWILLING_REASONS, type WireRuvRow } from "../messages/message.js";
 import { encodeEntry } from "../record/encode-entry.js";

@@ -1,5 +1,5 @@
 import type { Value } from "@concordat/crdt";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { anyCharacter } from "../../../../scripts/testing/any-character.js";
 
 /** Generates strings that cover all UTF-8 widths, the boundaries of each length encoding, and a byte order mark. */

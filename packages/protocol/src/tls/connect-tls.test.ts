@@ -43,7 +43,7 @@ const fakeSupplier = async (identity: MadeCertificate, options: TlsOptions = {})
     },
     (socket) => {
       socket.on("error", () => {});
-      socket.on("data", (bytes) => received.push(bytes));
+      socket.on("data", (bytes: Buffer) => received.push(bytes));
       socket.write("\0\0\0\x01x");
     },
   );

@@ -1,4 +1,4 @@
-import { isIP, type TcpSocketConnectOpts } from "node:net";
+import { isIP, type TcpNetConnectOpts } from "node:net";
 import { type ConnectionOptions, connect } from "node:tls";
 import { expectKnownOptions } from "@concordat/storage/internal";
 import type { Channel } from "../channel/channel.js";
@@ -137,7 +137,7 @@ const connectPeer = async <C>(options: PeerOptions, kind: ConnectionKind<C>): Pr
   if (signal?.aborted) throw attemptCancelled(signal);
   const peer = hostPort(host, port);
   const received = new ReceivedBytes();
-  const how: ConnectionOptions & Pick<TcpSocketConnectOpts, "autoSelectFamilyAttemptTimeout" | "onread"> = {
+  const how: ConnectionOptions & Pick<TcpNetConnectOpts, "autoSelectFamilyAttemptTimeout" | "onread"> = {
     secureContext,
     host,
     port,

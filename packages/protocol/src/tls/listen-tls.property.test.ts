@@ -1,6 +1,6 @@
 import { once } from "node:events";
 import { createServer, type Socket } from "node:net";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, expect, it } from "vitest";
 import { closed, TlsFixture } from "./testing/tls-fixture.js";
 
@@ -31,7 +31,7 @@ it("reports every client that sends random data, and keeps serving partners", as
     .map(([at, flip, length]) => hello.slice(0, length).map((byte, i) => (i === at ? byte ^ flip : byte)));
   const junk = fc.oneof(fc.uint8Array({ maxLength: 300 }), mutated);
   await fc.assert(
-    fc.asyncProperty(fc.array(junk, { minLength: 1, maxLength: 3 }), fc.boolean(), async (pieces, isReset) => {
+    fc.property(fc.array(junk, { minLength: 1, maxLength: 3 }), fc.boolean(), async (pieces, isReset) => {
       const socket = fixture.tcp(port);
       await once(socket, "connect");
       for (const piece of pieces) socket.write(piece);

@@ -23,7 +23,7 @@ const connectAs = async (served: Served, options: ConnectionOptions | MadeCertif
   const tls = "der" in options ? { cert: options.certificatePem, key: options.privateKeyPem } : options;
   const socket = fixture.stranger(portOf(served), tls);
   const received: Buffer[] = [];
-  socket.on("data", (bytes) => received.push(bytes));
+  socket.on("data", (bytes: Buffer) => received.push(bytes));
   await closed(socket);
   return Buffer.concat(received);
 };

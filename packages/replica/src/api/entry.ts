@@ -79,13 +79,7 @@ export type Lookup<A = Attributes> =
 
 /** A change to one attribute. A plain value replaces the current value, and `undefined` removes it. */
 export type AttributeChange =
-  | Value
-  | GivenValue
-  | undefined
-  | ElementsChange
-  | KeysChange
-  | CounterChange
-  | ClientCount;
+  Value | GivenValue | undefined | ElementsChange | KeysChange | CounterChange | ClientCount;
 
 /** Adds and removes elements of a set. Removals are applied before additions. */
 export interface ElementsChange {

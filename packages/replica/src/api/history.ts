@@ -206,8 +206,7 @@ export interface PastEntry<A = Attributes> {
  * deletion has no history record, the entry is `absent` at any time, and `isComplete` is false.
  */
 export type PastLookup<A = Attributes> =
-  | { readonly kind: "live"; readonly entry: PastEntry<A> }
-  | { readonly kind: "absent"; readonly isComplete: boolean };
+  { readonly kind: "live"; readonly entry: PastEntry<A> } | { readonly kind: "absent"; readonly isComplete: boolean };
 
 /** Options for `Replica.deletedEntries`. The filter applies to the transaction that deleted the entry. */
 export interface DeletedEntriesOptions extends HistoryFilter, Pick<HistoryOptions, "after" | "bytesMax"> {

@@ -12,7 +12,7 @@ import {
   writtenRegister,
 } from "@concordat/crdt";
 import { encodeValue } from "@concordat/protocol";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { isDeparted } from "../database/departed-entry.js";
 import { asDeparted, mergeAtSite } from "./departures.js";
@@ -36,7 +36,7 @@ const deletions = fc.array(
   { maxLength: 3 },
 );
 
-test("the marker of a departed entry stays its oldest deletion, and hides none of the others", () => {
+test("the marker of a departed entry stays its oldest deletion, and hides none of the others", async () => {
   const property = fc.property(deletions, fc.boolean(), micros, deletions, (earlier, wasHidden, nowMicros, later) => {
     let real = earlier.reduce((state, one) => mergeEntry(state, one), ENTRY);
     let kept = asDeparted(wasHidden ? asElsewhere(real) : real, nowMicros);
@@ -46,5 +46,5 @@ test("the marker of a departed entry stays its oldest deletion, and hides none o
       expect(purgeableSince(kept)).toBeLessThanOrEqual(real.kind === "live" ? nowMicros : deletedAtOf(real).ts);
     }
   });
-  fc.assert(property);
+  await fc.assert(property);
 });

@@ -40,7 +40,7 @@ export class DeferredFollowers {
   /** Loads the `uuids` that fit into this commit, and returns them in order. The others are passed to `defer`. */
   async admit(batch: BatchEntries, uuids: readonly Uuid[], defer: (uuid: Uuid) => void): Promise<Uuid[]> {
     const admitted: Uuid[] = [];
-    for (let start = 0, count: number = READ_COUNT.first; start < uuids.length; ) {
+    for (let start = 0, count: number = READ_COUNT.first; start < uuids.length;) {
       const some = uuids.slice(start, start + count);
       const before = batch.loadedBytes;
       if (this.#admittedBytes < REPLICA_LIMITS.followerBytesMax) await batch.load(some);

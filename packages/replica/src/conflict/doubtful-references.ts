@@ -106,7 +106,7 @@ async function* scanReferences(
   observeRows?: (rows: number) => void,
 ): AsyncGenerator<readonly Uint8Array[]> {
   let rest = range;
-  for (let rowsMax: number = REPLICA_LIMITS.pageRowsMax; ; ) {
+  for (let rowsMax: number = REPLICA_LIMITS.pageRowsMax; ;) {
     const { rows, more } = await pageOf(snapshot, rest, rowsMax);
     const keys = rows.map(({ key }) => key);
     const [first, last] = [keys[0], keys.at(-1)];

@@ -90,7 +90,7 @@ async function* mergedLists(
   const readers = lists.map((list): ListReader => ({ rest: areaFeedFrom(list, after + 1), reached: after }));
   // The map drops the second row of a moved entry.
   const waiting = new Map<number, Uint8Array>();
-  for (let through = after; through < Number.POSITIVE_INFINITY; ) {
+  for (let through = after; through < Number.POSITIVE_INFINITY;) {
     for (const reader of readers) {
       if (reader.rest === undefined || reader.reached > through) continue;
       const { rows, more } = await pageOf(snapshot, reader.rest);

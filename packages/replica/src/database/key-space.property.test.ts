@@ -1,6 +1,6 @@
 import { parseUuid, type Uuid } from "@concordat/crdt";
 import { compareKeys } from "@concordat/storage";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import {
   commitKey,
@@ -23,8 +23,8 @@ const uuid = fc.uuid().map((text) => parseUuid(text) as Uuid);
 const sign = (value: number): number => Math.sign(value);
 
 describe("numbers", () => {
-  test("numbers round-trip at any offset of any view", () => {
-    fc.assert(
+  test("numbers round-trip at any offset of any view", async () => {
+    await fc.assert(
       fc.property(number, fc.nat(9), (value, offset) => {
         const bytes = new Uint8Array(new ArrayBuffer(64), 5, 40);
         writeNumber(value, bytes, offset);
@@ -34,8 +34,8 @@ describe("numbers", () => {
   });
 
   for (const key of [commitKey, feedKey, ruvKey]) {
-    test("numeric keys sort in numeric order, and decode to the original numbers", () => {
-      fc.assert(
+    test("numeric keys sort in numeric order, and decode to the original numbers", async () => {
+      await fc.assert(
         fc.property(number, number, (left, right) => {
           expect(sign(compareKeys(key(left), key(right)))).toBe(sign(left - right));
           expect(numberOfKey(key(left))).toBe(left);
@@ -47,8 +47,8 @@ describe("numbers", () => {
 
 describe("UUIDs", () => {
   for (const key of [entryKey, cursorKey as (uuid: Uuid) => Uint8Array]) {
-    test("keys sort in the same order as their UUID strings", () => {
-      fc.assert(
+    test("keys sort in the same order as their UUID strings", async () => {
+      await fc.assert(
         fc.property(uuid, uuid, (left, right) => {
           const order = left < right ? -1 : left > right ? 1 : 0;
           expect(sign(compareKeys(key(left), key(right)))).toBe(order);
@@ -57,8 +57,8 @@ describe("UUIDs", () => {
     });
   }
 
-  test("the binary and string forms of a UUID produce the same entry key", () => {
-    fc.assert(
+  test("the binary and string forms of a UUID produce the same entry key", async () => {
+    await fc.assert(
       fc.property(uuid, (value) => {
         expect(entryKeyOfBytes(entryKey(value).subarray(1))).toEqual(entryKey(value));
       }),
@@ -75,8 +75,8 @@ test("the key spaces do not overlap", () => {
 const isIn = (key: Uint8Array, { from, to }: { from: Uint8Array; to?: Uint8Array | undefined }): boolean =>
   compareKeys(from, key) <= 0 && (to === undefined || compareKeys(key, to) < 0);
 
-test("consecutive ranges of the feed have no gap and no overlap", () => {
-  fc.assert(
+test("consecutive ranges of the feed have no gap and no overlap", async () => {
+  await fc.assert(
     fc.property(fc.nat(50), fc.nat(50), fc.nat(50), uuid, uuid, (after, through, sequence, left, right) => {
       expect(isIn(feedKey(sequence), feedBetween(after, through))).toBe(sequence > after && sequence <= through);
       expect(isIn(entryKey(right), entriesAfter(left))).toBe(right > left);

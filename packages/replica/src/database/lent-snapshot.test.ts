@@ -1,6 +1,6 @@
 import { setImmediate as turn } from "node:timers/promises";
 import { memoryStorage } from "@concordat/storage";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it, test } from "vitest";
 import { openReplica } from "../index.js";
 import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
@@ -33,7 +33,7 @@ test("a snapshot stays open for a slow reader, but expires with an error for an 
   await pass(clock, IDLE_MS);
   const pauses = fc.array(fc.constantFrom(0, 0.5, 0.9, 2.5), { minLength: ENTRIES, maxLength: ENTRIES });
   await fc.assert(
-    fc.asyncProperty(pauses, async (lengths) => {
+    fc.property(pauses, async (lengths) => {
       const asleepBefore = clock.sleepsMs.length;
       const read = async (): Promise<number> => {
         let count = 0;

@@ -1,5 +1,5 @@
 import { parseUuid, type ServerUuid } from "@concordat/crdt";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { numberBytes } from "./key-space.js";
 import { cursorBytes, cursorOf, ruvRowBytes, ruvRowOf, storedEntryOf } from "./rows.js";
@@ -15,29 +15,29 @@ const moved = (value: Uint8Array): Uint8Array => {
   return buffer.subarray(7, 7 + value.length);
 };
 
-test("entry rows round-trip", () => {
-  fc.assert(
+test("entry rows round-trip", async () => {
+  await fc.assert(
     fc.property(number, fc.uint8Array({ minLength: 1 }), (sequence, record) => {
       expect(storedEntryOf(moved(Buffer.concat([numberBytes(sequence), record])))).toEqual({ sequence, record });
     }),
   );
 });
 
-test("version vector rows round-trip", () => {
+test("version vector rows round-trip", async () => {
   const row = fc.record({
     seen: number,
     purged: number,
     lineage: fc.record({ at: number, hash: fc.bigInt({ min: 0n, max: 2n ** 64n - 1n }) }),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(server, row, (uuid, value) => {
       expect(ruvRowOf(moved(ruvRowBytes(uuid, value)))).toEqual({ server: uuid, row: value });
     }),
   );
 });
 
-test("cursors round-trip, and keep no reference to the row's buffer", () => {
-  fc.assert(
+test("cursors round-trip, and keep no reference to the row's buffer", async () => {
+  await fc.assert(
     fc.property(server, number, bytes(8), (uuid, sequence, commit) => {
       const cursor = { server: uuid, sequence, commit };
       const row = moved(cursorBytes(cursor));

@@ -24,7 +24,7 @@ export const pageOf = (
 ): Promise<Page> => snapshot.scan(range, { rowsMax, bytesMax: REPLICA_LIMITS.pageBytesMax });
 
 export async function* pagesOf(snapshot: Pick<Snapshot, "scan">, range: KeyRange, rowsMax?: number): Pages {
-  for (let rest = range; ; ) {
+  for (let rest = range; ;) {
     const { rows, more } = await pageOf(snapshot, rest, rowsMax);
     if (rows.length > 0) yield rows;
     if (!more || rows.length === 0) return;
@@ -150,7 +150,7 @@ export async function* withEntries<T>(
   const { entriesReadFirst, entriesReadMax, pageBytesMax } = REPLICA_LIMITS;
   let atOnce: number = entriesReadFirst;
   for await (const items of pages) {
-    for (let start = 0; start < items.length; ) {
+    for (let start = 0; start < items.length;) {
       const some = items.slice(start, start + atOnce);
       start += some.length;
       const entries = await snapshot.getMany(some.map(keyOf));

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { prefixesOf, spellingsOf } from "./unicode-spellings.js";
 
@@ -9,8 +9,8 @@ const CHARACTERS = [
 
 const text = fc.array(fc.constantFrom(...CHARACTERS), { maxLength: 4 }).map((characters) => characters.join(""));
 
-test("the Unicode spellings of a normalized string are all equivalent, and include the original string", () => {
-  fc.assert(
+test("the Unicode spellings of a normalized string are all equivalent, and include the original string", async () => {
+  await fc.assert(
     fc.property(text, (written) => {
       const spellings = spellingsOf(written.normalize(), 10_000);
       fc.pre(spellings !== undefined);
@@ -21,8 +21,8 @@ test("the Unicode spellings of a normalized string are all equivalent, and inclu
   );
 });
 
-test("a string always starts with one of the Unicode spellings of each prefix of its normalized form", () => {
-  fc.assert(
+test("a string always starts with one of the Unicode spellings of each prefix of its normalized form", async () => {
+  await fc.assert(
     fc.property(text, fc.nat(3), (written, length) => {
       const prefixes = prefixesOf([...written.normalize()].slice(0, length + 1).join(""), 10_000);
       fc.pre(prefixes !== undefined);

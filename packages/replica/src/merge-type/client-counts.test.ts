@@ -1,5 +1,5 @@
 import { type AttributeState, COUNTED, counterValue, type ServerUuid } from "@concordat/crdt";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { clientRowOf, countedIn, countedRowsOf, encodeRows, sumOfRows } from "./client-counts.js";
 import { withCounted, writeClientTotal, writeCounts, writeNamed } from "./merge-type-writes.js";
@@ -50,7 +50,7 @@ describe.for([false, true])("a counter with many provisional increments (compact
     expect(largeCount).toBeLessThan(10);
   });
 
-  test("has the value and the totals that its stored rows say, after any writes", () => {
+  test("has the value and the totals that its stored rows say, after any writes", async () => {
     const write = fc.record({
       by: fc.constantFrom("ann", "ann", "bob", "eve"),
       server: fc.constantFrom(1, 1, 1, 2),
@@ -71,6 +71,6 @@ describe.for([false, true])("a counter with many provisional increments (compact
           expect(clientRowOf(state, one)).toEqual(rows.get(`+${one}`) ?? [-1, 0]);
       }
     });
-    fc.assert(check, { numRuns: 8 });
+    await fc.assert(check, { numRuns: 8 });
   });
 });

@@ -62,7 +62,7 @@ const forgetFormerHistory = async (
   database: Database,
   { throughMicros }: ForgetScope,
 ): Promise<readonly Operation[]> => {
-  for (let from = 0; ; ) {
+  for (let from = 0; ;) {
     const [row] = await firstRows(database, historiesFrom(from), 1);
     if (row === undefined) return [];
     const index = numberOfKey(row.key);

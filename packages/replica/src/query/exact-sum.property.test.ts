@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { GroupTotals } from "./group-totals.js";
 
@@ -16,24 +16,24 @@ const term = fc.oneof(
   cents.map((count) => count / 7),
 );
 
-test("a sum does not depend on the order or the grouping of its terms", () => {
-  fc.assert(
+test("a sum does not depend on the order or the grouping of its terms", async () => {
+  await fc.assert(
     fc.property(fc.array(term), fc.array(term), (some, others) => {
       expect(sumOf([others, some.toReversed()])).toBe(sumOf([...some, ...others]));
     }),
   );
 });
 
-test("terms that cancel out leave no trace", () => {
-  fc.assert(
+test("terms that cancel out leave no trace", async () => {
+  await fc.assert(
     fc.property(fc.array(term), term, (terms, rest) => {
       expect(sumOf([...terms, rest, ...terms.map((one) => -one)])).toBe(rest + 0);
     }),
   );
 });
 
-test("prices add up like their cents", () => {
-  fc.assert(
+test("prices add up like their cents", async () => {
+  await fc.assert(
     fc.property(fc.array(cents, { size: "medium" }), (counts) => {
       expect(sumOf(counts.map((count) => count / 100))).toBe(sumOf(counts) / 100);
     }),

@@ -1,5 +1,5 @@
 import type { Uuid } from "@concordat/crdt";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test, vi } from "vitest";
 import type { Entry, LiveResult, QueryOptions, Schema } from "../index.js";
 import { closeAll, testNode } from "../testing/test-topology.js";
@@ -33,7 +33,7 @@ const contentOf = (entries: readonly Entry[]) =>
 
 test("a live query has the entries and cursors of the equivalent query, and its incremental changes add up to the same result", async () => {
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       query,
       fc.constantFrom("first", "later", "earlier"),
       fc.array(attributes, { maxLength: 8 }),

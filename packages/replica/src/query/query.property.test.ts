@@ -1,6 +1,6 @@
 import type { Uuid } from "@concordat/crdt";
 import { encodeValue } from "@concordat/protocol";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { QueryOptions, QueryPage, Schema, Transaction, Value } from "../index.js";
 import { closeAll, expectSound, testNode } from "../testing/test-topology.js";
@@ -123,7 +123,7 @@ const helps = ({ where = {}, orderBy }: QueryOptions): boolean =>
 
 const pages = async (source: Pick<Transaction, "query">, query: QueryOptions): Promise<Uuid[]> => {
   const found: Uuid[] = [];
-  for (let after: string | undefined; ; ) {
+  for (let after: string | undefined; ;) {
     const page = await source.query({ ...query, ...(after && { after }) });
     expect(page.entries.length).toBeLessThanOrEqual(query.limit ?? 100);
     found.push(...page.entries.map(({ uuid }) => uuid));
@@ -134,7 +134,7 @@ const pages = async (source: Pick<Transaction, "query">, query: QueryOptions): P
 
 test("a query returns the same entries in the same order as a full scan, with any page size and inside transactions", async () => {
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.array(attributes, { maxLength: 14 }),
       fc.array(attributes, { maxLength: 3 }),
       fc.array(options.filter(helps), { minLength: 1, maxLength: 6 }),

@@ -41,7 +41,7 @@ export async function* candidatePages(
   snapshot: Snapshot,
   rowsMax: number,
 ): AsyncGenerator<readonly Candidate[]> {
-  for (let after: OrderPosition | undefined; ; ) {
+  for (let after: OrderPosition | undefined; ;) {
     const { candidates, more } = await source(snapshot, after, false, rowsMax);
     const last = candidates.at(-1);
     if (last === undefined) return;

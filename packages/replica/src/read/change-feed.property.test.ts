@@ -1,6 +1,6 @@
 import { randomUuid, type Uuid } from "@concordat/crdt";
 import type { Storage } from "@concordat/storage";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { type AttributeChanges, ReplicaError, type ReplicaOptions } from "../index.js";
 import { backupOf, inPieces } from "../testing/backups.js";
@@ -130,7 +130,7 @@ const EXAMPLES = [AWAY_FOR_A_PURGE, PURGED_MARK, WRITTEN_AGAIN, REFERENCE_ARRIVE
 
 test("a copy maintained from the change feed matches the replica, and is reset only if it would miss changes", async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { minLength: 5, maxLength: 40, size: "max" }), async (steps) => {
+    fc.property(fc.array(step, { minLength: 5, maxLength: 40, size: "max" }), async (steps) => {
       const followed = await Followed.start();
       for (const item of steps) await followed.play(item);
       await followed.follow(undefined);

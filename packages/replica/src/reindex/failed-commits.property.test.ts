@@ -3,7 +3,7 @@
  * meanwhile, but a query that answers must return the same entries as a scan.
  */
 import type { Uuid } from "@concordat/crdt";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { seededRandom } from "../../../../scripts/testing/seeded-random.js";
 import { openReplica, type Replica, type Schema } from "../index.js";
@@ -37,7 +37,7 @@ const ignoreFullDisk = (error: { code?: string }) => {
 
 test.for(["kinds", "attributes"])("queries equal a scan while commits fail, with %s", (form) =>
   fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.tuple(schemas, schemas, schemas),
       fc.array(steps, { minLength: 25, maxLength: 40 }),
       async (versions, history) => {

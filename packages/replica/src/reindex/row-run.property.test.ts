@@ -1,6 +1,6 @@
 import { type Uuid, uuidToBytes } from "@concordat/crdt";
 import { memoryStorage, type Row, type Store } from "@concordat/storage";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { CLAIM_BYTES } from "../constraint/unique-index.js";
 import { indexKey, uniqueKey } from "../database/key-space.js";
@@ -41,7 +41,7 @@ test("indexing in several batches produces the same rows as a single batch, even
   // The entries with the first value overflow a single index row. The entries with any other value fit into one row.
   const value = fc.nat({ max: 9 }).map((number) => Math.max(0, number - 6));
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.array(value, { minLength: 60, maxLength: 90 }),
       fc.uniqueArray(fc.nat({ max: 90 }), { minLength: 1, maxLength: 4 }),
       async (values, cuts) => {

@@ -29,7 +29,7 @@ export class ReadAhead {
   async keepReading(): Promise<void> {
     const pauseMs = this.clock.monotonicMs() - this.#readAtMs;
     if (pauseMs < PAUSE_MS_MAX) return;
-    for (let bytes = 0; bytes < pauseMs * BYTES_PER_MS; ) {
+    for (let bytes = 0; bytes < pauseMs * BYTES_PER_MS;) {
       const { done, value } = await this.source.next();
       if (done) break;
       this.#steps.push(value);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { retryDelayMs } from "./retry-delay.js";
 
@@ -11,9 +11,9 @@ test("the retry delay doubles from the base delay up to the poll interval", () =
   expect(delays).toEqual([250, 500, 1_000, 2_000, 4_000, 8_000, 15_000, 15_000, 15_000]);
 });
 
-test("jitter varies the retry delay between 50% and 100% of the maximum", () => {
+test("jitter varies the retry delay between 50% and 100% of the maximum", async () => {
   const fraction = fc.double({ min: 0, max: 1, maxExcluded: true, noNaN: true });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: 10_000 }), fraction, (failures, jitter) => {
       const ceiling = Math.min(15_000, 250 * 2 ** (failures - 1));
       const delay = delayMs(failures, jitter);

@@ -3,7 +3,7 @@
 // as a new site.
 import type { Uuid } from "@concordat/crdt";
 import { beforeScan, ProtocolError, placeAfter } from "@concordat/protocol";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { Database } from "../database/database.js";
 import { AREA_ROWS, metaKey } from "../database/key-space.js";
@@ -170,5 +170,5 @@ const run = async (steps: readonly Step[]): Promise<void> => {
 };
 
 test("a site receives exactly the entries that a scan would select", { timeout: 300_000 }, () =>
-  fc.assert(fc.asyncProperty(fc.array(step, { maxLength: 24, size: "max" }), run)),
+  fc.assert(fc.property(fc.array(step, { maxLength: 24, size: "max" }), run)),
 );

@@ -1,6 +1,6 @@
 // Runs the same `modifyAll` or `deleteAll` with and without `batchSize` on equal databases, and compares the results.
 import { memoryStorage } from "@concordat/storage";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, onTestFinished, test } from "vitest";
 import { openReplica, type Uuid } from "../index.js";
 import { countingStorage, readsOf } from "../testing/counted-reads.js";
@@ -64,7 +64,7 @@ const job = fc.record({
 
 test("a batched write has the same result as a single transaction", () =>
   fc.assert(
-    fc.asyncProperty(job, async ({ indexes, products, where, changes, batchSize }) => {
+    fc.property(job, async ({ indexes, products, where, changes, batchSize }) => {
       const run = async (options: { readonly batchSize?: number }): Promise<unknown> => {
         const db = await open(indexes);
         await db.transact(async ({ kinds }) => {

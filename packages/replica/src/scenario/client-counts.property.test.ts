@@ -1,6 +1,6 @@
 import { parseUuid, type Uuid } from "@concordat/crdt";
 import { memoryStorage } from "@concordat/storage";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { type ClientCount, connect, openReplica, type Replica, type Schema } from "../index.js";
 
@@ -43,7 +43,7 @@ test.each([1, 3])(
   "a client's total is counted once, even if it is delivered repeatedly or to several nodes (%i creations)",
   async (creations) => {
     await fc.assert(
-      fc.asyncProperty(steps, async (all) => {
+      fc.property(steps, async (all) => {
         const nodes = await Promise.all([0, 1, 2].map(() => openReplica({ storage: memoryStorage(), attributes })));
         const [first, ...others] = nodes as [Replica, ...Replica[]];
         for (const other of others) await meet(first, other);

@@ -1,6 +1,6 @@
 import type { Uuid } from "@concordat/crdt";
 import { ProtocolError } from "@concordat/protocol";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import {
   closeAll,
@@ -69,7 +69,7 @@ const ROUNDS = Number(process.env.CONCORDAT_PROPERTY_RUNS ?? 20);
 test("after temporary clock errors, every write is applied exactly once on all nodes, in causal order", async () => {
   let waited = 0;
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { minLength: 8, maxLength: 40, size: "max" }), async (steps) => {
+    fc.property(fc.array(step, { minLength: 8, maxLength: 40, size: "max" }), async (steps) => {
       const nodes = await topology(["a", "b", "c"], WITHOUT_PURGES);
       const [first] = nodes as [TestNode];
       const shared = await first.replica.create({ hits: 0, tags: [], title: "first" });

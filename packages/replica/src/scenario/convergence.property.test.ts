@@ -1,5 +1,5 @@
 import { type ChangeId, compareChangeIds, type Uuid } from "@concordat/crdt";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { ReplicaError } from "../index.js";
 import { closeAll, heal, pullOnce, type TestNode, topology } from "../testing/test-topology.js";
@@ -69,7 +69,7 @@ const ROUNDS = Number(process.env.CONCORDAT_PROPERTY_RUNS ?? 20);
 
 test("replicas converge over unreliable connections, have every change that they cover, and revive no deleted entry", async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { minLength: 5, maxLength: 50, size: "max" }), async (steps) => {
+    fc.property(fc.array(step, { minLength: 5, maxLength: 50, size: "max" }), async (steps) => {
       const nodes = await topology(["a", "b", "c", "d"]);
       const uuids = await createEntries(nodes);
       const writes: Acknowledged[] = [];

@@ -1,5 +1,5 @@
 import type { Uuid } from "@concordat/crdt";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { Schema } from "../index.js";
 import { words, wordsIn } from "../testing/custom-merge-types.js";
@@ -84,7 +84,7 @@ test("all nodes store identical values for a custom merge type, and nodes that i
   let apart = 0;
   let removals = 0;
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.array(fc.boolean(), { minLength: NODES, maxLength: NODES }),
       fc.array(step, { minLength: 5, maxLength: 50, size: "max" }),
       async (knowing, steps) => {

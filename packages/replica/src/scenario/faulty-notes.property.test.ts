@@ -10,7 +10,7 @@ import {
   writtenRegister,
 } from "@concordat/crdt";
 import { encodeValue } from "@concordat/protocol";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { AFTER_GAP, RECEIPT } from "../database/receipt.js";
 import { transactionIdOf } from "../database/record-uuid.js";
@@ -44,7 +44,7 @@ const forgery = fc.record({
 
 test("the hubs open and replicate whatever hidden notes a site has sent", () =>
   fc.assert(
-    fc.asyncProperty(forgery, async ({ target, isDeleted, notes }) => {
+    fc.property(forgery, async ({ target, isDeleted, notes }) => {
       const { hq, hq2, liar, south, uuid, delta, now, pass, send, sync } = await openFaultySite();
       const id = now();
       const attributes = new Map<string, AttributeState>([

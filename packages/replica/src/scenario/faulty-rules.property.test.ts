@@ -1,6 +1,6 @@
 import type { Value } from "@concordat/crdt";
 import { encodeValue } from "@concordat/protocol";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { HISTORY_RULE, LOSSES_RULE, nameOfRule } from "../database/rule-list.js";
 import { dialLiar, LIAR } from "../testing/lying-partner.js";
@@ -35,7 +35,7 @@ test.each([
   { kinds: { item: { a: {}, b: { index: true } } }, attributes: {}, history: true },
 ] as const)("a node opens whatever schema a partner has sent: %j", (options) =>
   fc.assert(
-    fc.asyncProperty(ruleList, async (list) => {
+    fc.property(ruleList, async (list) => {
       const node = await testNode("victim", options);
       await node.replica.create({ kind: "item", a: 1, b: "text" });
       const hello = { domainRules: encodeValue(list) };

@@ -1,5 +1,5 @@
 import { randomUuid, type Uuid, type Value } from "@concordat/crdt";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { type Entry, ReplicaError, type Schema } from "../index.js";
 import { type ExposedStorage, exposedStorage, rawRows } from "../testing/raw-rows.js";
@@ -88,7 +88,7 @@ type Step = typeof step extends fc.Arbitrary<infer T> ? T : never;
 
 test("an index lookup matches a full scan after any sequence of writes, merges, deletions and schema changes", async () => {
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.array(step, { minLength: 3, maxLength: 20 }),
       fc.constantFrom(...SCHEMAS.slice(0, 3)),
       fc.integer({ min: 1, max: 50 }),

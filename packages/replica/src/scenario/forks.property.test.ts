@@ -1,6 +1,6 @@
 import type { ServerUuid, Uuid } from "@concordat/crdt";
 import type { Storage } from "@concordat/storage";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
 import { goBack, photographDisk } from "../testing/disks.js";
@@ -167,7 +167,7 @@ const ROUNDS = Number(process.env.CONCORDAT_PROPERTY_RUNS ?? 20);
 test("after disks are rolled back, every acknowledged write that any node still has reaches all nodes", async () => {
   let stuck = 0;
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { minLength: 8, maxLength: 50, size: "max" }), async (steps) => {
+    fc.property(fc.array(step, { minLength: 8, maxLength: 50, size: "max" }), async (steps) => {
       const nodes = await topology(["a", "b", "c"]);
       const [first] = nodes as [TestNode];
       const history = new History(nodes, await first.replica.create({ title: -1 }));

@@ -42,7 +42,7 @@ describe("bytesMax", () => {
     expect(await a.replica.history({ bytesMax: BYTES_MAX })).toMatchObject({ transactions: [{ by: "app" }] });
 
     const lists = [];
-    for (let entriesFrom: number | undefined = 0; entriesFrom !== undefined; ) {
+    for (let entriesFrom: number | undefined = 0; entriesFrom !== undefined;) {
       const page: HistoryPage = await a.replica.history({ transactions: [id], bytesMax: BYTES_MAX, entriesFrom });
       lists.push(page.transactions[0]?.entries ?? []);
       entriesFrom = page.transactions[0]?.entriesNext;

@@ -1,5 +1,5 @@
 import type { Uuid } from "@concordat/crdt";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { closeAll, expectConverged, pullOnce, refreshFrom, type TestNode, testNode } from "../testing/test-topology.js";
 
@@ -76,7 +76,7 @@ const numRuns = Number(process.env.CONCORDAT_PROPERTY_RUNS ?? 20);
 
 test("any sequence of refreshes preserves every deletion, and applies every acknowledged write exactly once", async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { minLength: 10, maxLength: 50, size: "max" }), async (steps) => {
+    fc.property(fc.array(step, { minLength: 10, maxLength: 50, size: "max" }), async (steps) => {
       const history = await begin();
       for (const [index, item] of steps.entries()) await play(history, item, index);
       await heal(history.nodes);

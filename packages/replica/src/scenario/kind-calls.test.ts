@@ -1,5 +1,5 @@
 import { memoryStorage } from "@concordat/storage";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { connect, defineKinds, type KindReplica, type KindTransaction, openReplica, type Uuid } from "../index.js";
 
@@ -79,7 +79,7 @@ test("aggregates match manually computed results, with and without grouping, and
     { maxLength: 12 },
   );
   await fc.assert(
-    fc.asyncProperty(orders, orders, async (stored, written) => {
+    fc.property(orders, orders, async (stored, written) => {
       const replica = await open();
       for (const one of stored) await replica.kinds.order.create(one);
       const expectTotals = async (

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { KindAttribute, Uuid, Value } from "../index.js";
 import { closeAll, expectConverged, heal, refreshFrom, type TestNode, testNode } from "../testing/test-topology.js";
@@ -56,7 +56,7 @@ const openVersion = (name: string, own: Version): Promise<TestNode> => {
 
 test("every application version can read every entry, and never removes values that it cannot read", async () => {
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.tuple(version, version, version),
       fc.array(step, { minLength: 4, maxLength: 14 }),
       async (versions, steps) => {

@@ -1,5 +1,5 @@
 import type { EntryState } from "@concordat/crdt";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, expectTypeOf, test } from "vitest";
 import type { CheckedEntry } from "../constraint/checked-entry.js";
 import { compareHistory } from "../testing/large-sets/compare-history.js";
@@ -10,7 +10,7 @@ test("changes to large sets and maps have the same outcomes and store the same r
   timeout: 60_000 + RUNS * 10_000,
 }, async () => {
   await fc.assert(
-    fc.asyncProperty(fc.noShrink(fc.noBias(fc.integer())), async (seed) => {
+    fc.property(fc.noShrink(fc.noBias(fc.integer())), async (seed) => {
       expect(await compareHistory(seed)).toBeUndefined();
     }),
   );

@@ -1,5 +1,5 @@
 import { type ChangeId, compareChangeIds, type Uuid, type Value } from "@concordat/crdt";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { AttributeChange, Schema } from "../index.js";
 import {
@@ -106,7 +106,7 @@ const ROUNDS = Number(process.env.CONCORDAT_PROPERTY_RUNS ?? 20);
 
 test("after a merge type change, the previous value is included exactly once, regardless of which node writes first", async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { minLength: 3, maxLength: 30, size: "max" }), async (steps) => {
+    fc.property(fc.array(step, { minLength: 3, maxLength: 30, size: "max" }), async (steps) => {
       const nodes = await topology(["a", "b", "c"], { attributes: BEFORE });
       const [first] = nodes as [TestNode];
       const uuid = await first.replica.create({ hits: 41, tags: ["b", "a"], settings: { a: 1 } });

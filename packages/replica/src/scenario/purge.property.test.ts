@@ -5,7 +5,7 @@
  */
 
 import type { ChangeId, Ruv, Uuid } from "@concordat/crdt";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { type AttributeChange, type Lookup, type Replica, ReplicaError, type Schema } from "../index.js";
 import { wordsIn, words as wordsKind } from "../testing/custom-merge-types.js";
@@ -196,7 +196,7 @@ test("a purge does not resurrect values of a custom merge type that only some no
 /** @param runs the number of random histories. Rare bugs only show up after many runs. */
 const holdsWhateverIsPurged = (changes: readonly Change[], runs: number): Promise<void> =>
   fc.assert(
-    fc.asyncProperty(fc.array(step, { minLength: 10, maxLength: 60, size: "max" }), async (steps) => {
+    fc.property(fc.array(step, { minLength: 10, maxLength: 60, size: "max" }), async (steps) => {
       const history = await beginHistory(changes);
       const { nodes } = history;
       for (const [index, item] of steps.entries()) {

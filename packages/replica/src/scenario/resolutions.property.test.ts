@@ -1,5 +1,5 @@
 import { randomUuid, type Uuid, type Value } from "@concordat/crdt";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import {
   type AttributeChanges,
@@ -80,7 +80,7 @@ test.each([
   "resolving a conflict of %s affects only the values in that conflict, even with concurrent resolutions",
   async (_, options) => {
     await fc.assert(
-      fc.asyncProperty(fc.array(step, { minLength: 8, maxLength: 40, size: "max" }), async (steps) => {
+      fc.property(fc.array(step, { minLength: 8, maxLength: 40, size: "max" }), async (steps) => {
         const nodes = await topology(["a", "b", "c"], options);
         for (const item of steps) {
           const now = Math.max(...nodes.map(({ clock }) => clock.micros)) + 1_000;

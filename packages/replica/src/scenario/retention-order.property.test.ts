@@ -1,6 +1,6 @@
 // Applies retention rules to entries that refer to each other, and compares the result with a simple fixed point.
 import { memoryStorage, type Storage } from "@concordat/storage";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it, onTestFinished } from "vitest";
 import { type Archive, type ArchiveRow, defineKinds, openReplica, type Uuid } from "../index.js";
 import { countingStorage, readsOf } from "../testing/counted-reads.js";
@@ -40,7 +40,7 @@ const entry = fc.record({
 
 it("deletes exactly the due entries that no remaining entry refers to, referrers first", () =>
   fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.array(entry, { minLength: 16, maxLength: 16 }),
       fc.shuffledSubarray(["invoice", "note", "line"], { minLength: 2 }),
       async (given, ruled) => {

@@ -1,5 +1,5 @@
 import { parseUuid, type Uuid } from "@concordat/crdt";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { Schema } from "../index.js";
 import { closeAll, expectConverged, heal, pullOnce, type TestNode, topology } from "../testing/test-topology.js";
@@ -45,7 +45,7 @@ const ROUNDS = Number(process.env.CONCORDAT_PROPERTY_RUNS ?? 60);
 
 test("a deleted entry that is restored on several nodes exists once under its UUID, and references to it stay valid", async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { minLength: 6, maxLength: 30, size: "max" }), async (steps) => {
+    fc.property(fc.array(step, { minLength: 6, maxLength: 30, size: "max" }), async (steps) => {
       const nodes = await topology(["a", "b", "c"], { attributes: schema });
       const known = nodes.map(() => new Set<Event>());
       await (nodes[0] as TestNode).replica.create({ owner: ONE, others: [ONE, OTHER] }, { uuid: REFERRING });

@@ -1,7 +1,7 @@
 // Random writes and reverts on three full nodes and a site. After each round, all nodes must match a simple model that
 // replays the transactions that have not been reverted. See packages/replica/src/history/revert/README.md.
 import type { Uuid } from "@concordat/crdt";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { seededRandom } from "../../../../scripts/testing/seeded-random.js";
 import {
@@ -444,7 +444,7 @@ class World {
 }
 
 test("after random reverts, every node matches a replay of the transactions that were not reverted", async () => {
-  const property = fc.asyncProperty(fc.noShrink(fc.integer()), fc.noShrink(fc.boolean()), async (seed, hasGaps) => {
+  const property = fc.property(fc.noShrink(fc.integer()), fc.noShrink(fc.boolean()), async (seed, hasGaps) => {
     const options = { attributes: {}, kinds, history: true, chunk: undefined };
     const nodes = (await topology(["hub", "b", "c"], options)) as unknown as FullNodes;
     const site = await testNode("shop", options);

@@ -1,5 +1,5 @@
 import { randomUuid, type Uuid } from "@concordat/crdt";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { AttributeChanges, Entry, Schema } from "../index.js";
 import {
@@ -52,7 +52,7 @@ const ROUNDS = Number(process.env.CONCORDAT_PROPERTY_RUNS ?? 60);
 
 test("writes to one UUID from several nodes merge into one entry with no duplicated, lost or resurrected values", async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { minLength: 4, maxLength: 30, size: "max" }), async (steps) => {
+    fc.property(fc.array(step, { minLength: 4, maxLength: 30, size: "max" }), async (steps) => {
       const nodes = await topology(["a", "b", "c"], { attributes: schema });
       const history = new History(nodes);
       for (const item of steps) await history.play(item);

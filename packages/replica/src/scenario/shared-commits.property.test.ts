@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { runDrawnStreams } from "../testing/drawn-streams.js";
 import { withLimits } from "../testing/with-limits.js";
@@ -11,7 +11,7 @@ test("a shared commit gives the result of applying its streams one after another
 }, async () => {
   let savedCommits = 0;
   await fc.assert(
-    fc.asyncProperty(fc.noShrink(fc.noBias(fc.integer())), async (seed) => {
+    fc.property(fc.noShrink(fc.noBias(fc.integer())), async (seed) => {
       const shared = await runDrawnStreams(seed);
       const separate = await withLimits({ sharingStreamEntriesMax: -1 }, () => runDrawnStreams(seed, shared.orders));
       for (const [round, result] of shared.results.entries())

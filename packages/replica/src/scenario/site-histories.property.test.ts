@@ -1,7 +1,7 @@
 // These tests run random histories on two full nodes and three sites, and check the result against a log of every
 // write. See packages/replica/src/replication/site/README.md. A failure prints the shortest history that reproduces it.
 // Add that history to the last test to replay it.
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { test } from "vitest";
 import { checkHistory } from "../testing/site-history/check-history.js";
 import { FULL_NODES, NODES, SITES } from "../testing/site-history/site-world.js";
@@ -78,7 +78,7 @@ test.each<[string, readonly Steps[], string[]?]>([
   const steps = fc.noShrink(fc.noBias(fc.oneof(...EVERYDAY, ...special)));
   const histories = fc.noBias(fc.array(steps, { maxLength: 90, size: "max" })).map((all) => all.join("; "));
   await fc.assert(
-    fc.asyncProperty(histories, (history) => checkHistory(history, gives)),
+    fc.property(histories, (history) => checkHistory(history, gives)),
     { numRuns: RUNS },
   );
 });

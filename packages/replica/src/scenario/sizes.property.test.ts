@@ -1,6 +1,6 @@
 import type { Uuid } from "@concordat/crdt";
 import { DEFAULT_LIMITS, ProtocolError } from "@concordat/protocol";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { type AttributeChanges, ReplicaError } from "../index.js";
 import {
@@ -159,24 +159,20 @@ const ROUNDS = Number(process.env.CONCORDAT_PROPERTY_RUNS ?? 20);
 test("entries that become oversized through merging can be modified, deleted, pulled and copied, even by peers without features", async () => {
   let largest = 0;
   await fc.assert(
-    fc.asyncProperty(
-      fc.array(step, { minLength: 10, maxLength: 60, size: "max" }),
-      fc.boolean(),
-      async (steps, isCore) => {
-        const nodes = await topology(NODES, { limits: LIMITS });
-        const uuids = await createEntries(nodes[0] as TestNode, ENTRIES);
-        const healed = { kind: "pull", isCore, afterFrames: undefined } as const;
-        const heal = async (): Promise<void> => {
-          for (const _ of nodes) for (const at of nodes) for (const from of nodes) await meet(at, from, healed);
-        };
-        await heal();
-        for (const item of steps) await play(nodes, uuids, item);
-        await heal();
-        await expectConverged(nodes);
-        for (const { replica } of nodes) largest = Math.max(largest, replica.status().totals.recordBytes / ENTRIES);
-        await closeAll(nodes);
-      },
-    ),
+    fc.property(fc.array(step, { minLength: 10, maxLength: 60, size: "max" }), fc.boolean(), async (steps, isCore) => {
+      const nodes = await topology(NODES, { limits: LIMITS });
+      const uuids = await createEntries(nodes[0] as TestNode, ENTRIES);
+      const healed = { kind: "pull", isCore, afterFrames: undefined } as const;
+      const heal = async (): Promise<void> => {
+        for (const _ of nodes) for (const at of nodes) for (const from of nodes) await meet(at, from, healed);
+      };
+      await heal();
+      for (const item of steps) await play(nodes, uuids, item);
+      await heal();
+      await expectConverged(nodes);
+      for (const { replica } of nodes) largest = Math.max(largest, replica.status().totals.recordBytes / ENTRIES);
+      await closeAll(nodes);
+    }),
     {
       numRuns: ROUNDS,
       examples: [

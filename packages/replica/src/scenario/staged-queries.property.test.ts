@@ -1,6 +1,6 @@
 // Repeats queries between the writes of one large transaction, which makes it follow them instead of starting again.
 import { memoryStorage } from "@concordat/storage";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { defineKinds, type KindReplica, openReplica, type Uuid } from "../index.js";
 import { WrittenEntries } from "../query/written-entries.js";
@@ -30,7 +30,7 @@ test("counts and pages agree with a plain list after each write", async () => {
   const tasks = fc.array(task, { maxLength: 40, size: "max" });
   const steps = fc.array(step, { minLength: 30, maxLength: 50 });
   await fc.assert(
-    fc.asyncProperty(tasks, steps, async (stored, writes) => {
+    fc.property(tasks, steps, async (stored, writes) => {
       const db = await openReplica({ storage: memoryStorage(), kinds });
       const model = new Map<Uuid, Task>();
       for (const one of stored) model.set(await db.kinds.task.create({ ...one }), one);

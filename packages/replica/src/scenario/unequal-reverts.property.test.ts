@@ -7,7 +7,7 @@
  */
 
 import type { Uuid } from "@concordat/crdt";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import type { TestNode } from "../testing/test-topology.js";
 import { UnequalCluster, type Verdicts } from "../testing/unequal-cluster.js";
@@ -85,7 +85,7 @@ it("each entry matches a replay of the unreverted transactions, or is reported a
   const verdicts: Verdicts = { exact: 0, declined: 0, reverts: 0, restores: 0, completeReads: 0 };
   const history = fc.noBias(fc.array(anyStep, { minLength: 30, maxLength: 80, size: "max" }));
   await fc.assert(
-    fc.asyncProperty(history, async (steps) => {
+    fc.property(history, async (steps) => {
       const cluster = await UnequalCluster.open(verdicts);
       try {
         for (const [at, { action, node, entry, choice }] of steps.entries()) {

@@ -1,5 +1,5 @@
 import { compareChangeIds, randomUuid, type Uuid } from "@concordat/crdt";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { type AttributeChanges, type ConflictResolution, type Entry, ReplicaError, type Schema } from "../index.js";
 import { type ExposedStorage, exposedStorage, rawRows } from "../testing/raw-rows.js";
@@ -113,31 +113,26 @@ const ROUNDS = Number(process.env.CONCORDAT_PROPERTY_RUNS ?? 20);
 
 test("replicas with the same schema return the same entries, and their indexes match those entries", async () => {
   await fc.assert(
-    fc.asyncProperty(
-      fc.array(step, { minLength: 5, maxLength: 40, size: "max" }),
-      policy,
-      async (steps, uniqueConflict) => {
-        const storages = Array.from({ length: NODES }, exposedStorage);
-        const nodes: TestNode[] = [];
-        for (const storage of storages) {
-          const node = await testNode(`n${nodes.length}`, { storage, attributes: schema, uniqueConflict });
-          if (nodes[0]) await refreshFrom(node, nodes[0]);
-          else for (const uuid of UUIDS.slice(0, SHARED)) await node.replica.create({ roles: ["r"] }, { uuid });
-          nodes.push(node);
-        }
-        const free = new Set<TestNode>();
-        for (const item of steps) await play(nodes, item, free);
-        for (const { replica } of nodes) await replica.setSchema(schema);
-        await expectSoundViews(nodes, uniqueConflict);
-        await heal(nodes);
-        await expectConverged(nodes);
-        await expectSameViews(nodes);
-        await expectSoundViews(nodes, uniqueConflict);
-        for (const [index, node] of nodes.entries())
-          await expectIndexAsRebuilt(node, storages[index] as ExposedStorage);
-        await closeAll(nodes);
-      },
-    ),
+    fc.property(fc.array(step, { minLength: 5, maxLength: 40, size: "max" }), policy, async (steps, uniqueConflict) => {
+      const storages = Array.from({ length: NODES }, exposedStorage);
+      const nodes: TestNode[] = [];
+      for (const storage of storages) {
+        const node = await testNode(`n${nodes.length}`, { storage, attributes: schema, uniqueConflict });
+        if (nodes[0]) await refreshFrom(node, nodes[0]);
+        else for (const uuid of UUIDS.slice(0, SHARED)) await node.replica.create({ roles: ["r"] }, { uuid });
+        nodes.push(node);
+      }
+      const free = new Set<TestNode>();
+      for (const item of steps) await play(nodes, item, free);
+      for (const { replica } of nodes) await replica.setSchema(schema);
+      await expectSoundViews(nodes, uniqueConflict);
+      await heal(nodes);
+      await expectConverged(nodes);
+      await expectSameViews(nodes);
+      await expectSoundViews(nodes, uniqueConflict);
+      for (const [index, node] of nodes.entries()) await expectIndexAsRebuilt(node, storages[index] as ExposedStorage);
+      await closeAll(nodes);
+    }),
     { numRuns: ROUNDS, examples: [[KEPT_IN_ITS_KIND, "earliest"]] },
   );
 });

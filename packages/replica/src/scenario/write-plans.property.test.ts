@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterEach, expect, test } from "vitest";
 import { WRITE_PLANS } from "../runtime/write-plans.js";
 import { runRandomWrites } from "../testing/random-writes.js";
@@ -15,7 +15,7 @@ test("writes and pulls have the same outcomes and store the same rows with and w
 }, async () => {
   const codes = new Set<string | undefined>();
   await fc.assert(
-    fc.asyncProperty(fc.noShrink(fc.noBias(fc.integer())), async (seed) => {
+    fc.property(fc.noShrink(fc.noBias(fc.integer())), async (seed) => {
       WRITE_PLANS.areEnabled = true;
       const planned = await runRandomWrites(seed);
       WRITE_PLANS.areEnabled = false;

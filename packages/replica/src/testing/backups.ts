@@ -35,7 +35,7 @@ export const rowsOfBackup = (backup: Uint8Array): Row[] =>
 
 function* blocksOf(backup: Uint8Array): Generator<{ readonly kind: number; readonly content: Uint8Array }> {
   const view = new DataView(backup.buffer, backup.byteOffset);
-  for (let at = BACKUP_MAGIC.length; at < backup.length; ) {
+  for (let at = BACKUP_MAGIC.length; at < backup.length;) {
     const end = at + LENGTH_BYTES + view.getUint32(at);
     yield { kind: backup[at + LENGTH_BYTES] as number, content: backup.subarray(at + LENGTH_BYTES + 1, end) };
     at = end + CHECKSUM_BYTES;

@@ -1,7 +1,7 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { beforeEach } from "vitest";
 import { restartSeeds, restartSeedsOfCase } from "./node-seeds.js";
 
 // Each test, and each case of a property, gets the same random values regardless of what ran before it in this process.
 beforeEach(restartSeeds);
-fc.configureGlobal({ ...fc.readConfigureGlobal(), beforeEach: restartSeedsOfCase });
+fc.installGlobalPlugin(fc.beforeEach(restartSeedsOfCase));

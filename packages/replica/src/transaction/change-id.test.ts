@@ -1,5 +1,5 @@
 import type { ChangeId } from "@concordat/crdt";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import {
   closeAll,
@@ -42,7 +42,7 @@ test("change IDs are never reused, regardless of wall clock changes and restarts
     writes: fc.integer({ min: 0, max: 3 }),
   });
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { maxLength: 12 }), async (steps) => {
+    fc.property(fc.array(step, { maxLength: 12 }), async (steps) => {
       const own = await testNode("own");
       let last = own.replica.ruv().get(own.replica.serverUuid)?.seen ?? 0;
       for (const { jump, restart: restarts, writes } of steps) {

@@ -13,7 +13,7 @@ import {
   type Value,
 } from "@concordat/crdt";
 import { encodeValue, readValue } from "@concordat/protocol";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { changedAttribute, replacedAttribute } from "../batch/write-attribute.js";
 import { constraintsOf } from "../constraint/constraints.js";
@@ -166,8 +166,8 @@ const declared = fc.tuple(...[0, 1, 2].map(() => fc.constantFrom(...KINDS)));
 
 const ROUNDS = 10 * Number(process.env.CONCORDAT_PROPERTY_RUNS ?? 20);
 
-test("nodes with different merge types lose no writes, and nodes with the same merge type agree", () => {
-  fc.assert(
+test("nodes with different merge types lose no writes, and nodes with the same merge type agree", async () => {
+  await fc.assert(
     fc.property(declared, fc.array(step, { minLength: 2, maxLength: 16, size: "max" }), (kinds, steps) => {
       const history = new History(kinds as readonly Kind[]);
       for (const one of steps) {

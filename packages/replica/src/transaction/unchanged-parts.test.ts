@@ -1,5 +1,5 @@
 import { memoryStorage } from "@concordat/storage";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { z } from "zod";
 import { openReplica } from "../index.js";
@@ -180,7 +180,7 @@ describe("an older application", () => {
       const edits = fc.array(fc.record({ line: stored.map(withTotal), quantity: fc.nat(2), rank: fc.nat(5) }));
       let storedCount = 0;
       await fc.assert(
-        fc.asyncProperty(edits, async (all) => {
+        fc.property(edits, async (all) => {
           const first = arrange(all.map(({ line }) => line));
           const kept = all.filter(({ rank }) => rank > 0).sort((one, other) => one.rank - other.rank);
           const edited = kept.map(({ line, quantity }) => ({ ...line, quantity }));

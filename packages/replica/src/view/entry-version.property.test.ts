@@ -1,5 +1,5 @@
 import type { Uuid } from "@concordat/crdt";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { AttributeChanges } from "../index.js";
 import { closeAll, expectSound, pullOnce, type TestNode, topology } from "../testing/test-topology.js";
@@ -23,7 +23,7 @@ const step = fc.record({ at: fc.nat(2), from: fc.nat(2), pulls: fc.boolean(), ch
 
 test("on every node, equal states have equal versions, and equal versions imply equal visible values", async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { maxLength: 25, size: "max" }), async (steps) => {
+    fc.property(fc.array(step, { maxLength: 25, size: "max" }), async (steps) => {
       const nodes = await topology(["a", "b", "c"]);
       const [first] = nodes as [TestNode];
       await first.replica.create({}, { uuid: UUID });

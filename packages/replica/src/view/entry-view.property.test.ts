@@ -14,7 +14,7 @@ import {
   writtenRegister,
 } from "@concordat/crdt";
 import { encodeEntry, encodeValue, readEntry, readPlainEntry } from "@concordat/protocol";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { dateOf } from "../api/date-value.js";
 import { entryKindsOf } from "../api/entry-kinds.js";
@@ -64,11 +64,11 @@ const entry: fc.Arbitrary<LiveEntry> = fc
 const shownByView = (state: LiveEntry): boolean =>
   state.conflictOf === undefined && [...state.attributes.keys()].every((name) => !/[\uD800-\uFFFF]/.test(name));
 
-test("the fast path matches full decoding, unless the entry has a UUID conflict or names that sort differently", () => {
+test("the fast path matches full decoding, unless the entry has a UUID conflict or names that sort differently", async () => {
   // As in a store's buffer, the record is preceded by other bytes, and followed by leftover bytes from a longer record.
   const buffer = new Uint8Array(64 * 1024).fill(0x81);
   let plainOnes = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(entry, fc.nat(50), (state, start) => {
       const record = encodeEntry(state, (server) => SERVERS.indexOf(server));
       buffer.set(record, start);
@@ -90,9 +90,9 @@ test("the fast path matches full decoding, unless the entry has a UUID conflict 
   expect(plainOnes).toBeGreaterThan(20);
 });
 
-test("an entry with a removal stamp stays on the fast path, even after concurrent removals", () => {
+test("an entry with a removal stamp stays on the fast path, even after concurrent removals", async () => {
   const removals = fc.array(fc.record({ server: fc.constantFrom(...SERVERS), knows: fc.boolean() }), { maxLength: 3 });
-  fc.assert(
+  await fc.assert(
     fc.property(entry, changeId, removals, (plain, first, later) => {
       let stamp = removalStamp(undefined, first);
       for (const [at, { knows, server }] of later.entries())
@@ -106,7 +106,7 @@ test("an entry with a removal stamp stays on the fast path, even after concurren
   );
 });
 
-test("the marker that the purge leaves in a set changes nothing on the fast path", () => {
+test("the marker that the purge leaves in a set changes nothing on the fast path", async () => {
   const servers = [...SERVERS, asWithholding(SERVERS[0] as ServerUuid)];
   const state = fc.record({
     changeId: fc.record({ ts: fc.constantFrom(10, 2 ** 41, 2 ** 42), server: fc.constantFrom(...servers) }),
@@ -114,7 +114,7 @@ test("the marker that the purge leaves in a set changes nothing on the fast path
   });
   const values = fc.constantFrom<Value>(TRACES, "a", `${TRACES.slice(0, -1)}t`, 1);
   const element = values.map((one) => elementKey(encodeValue(one)));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.tuple(element, state), { minLength: 1, maxLength: 4 }), (elements) => {
       const attributes = new Map([["tags", { set: { elements: new Map(elements) } }]]);
       const live: LiveEntry = { kind: "live", uuid: UUID, createdAt: CREATED, conflictOf: undefined, attributes };
@@ -136,7 +136,7 @@ test("rejects a record that is truncated or has trailing bytes", () => {
   expect(read(Uint8Array.of(...record, 0))).toThrow("does not end at the expected offset");
 });
 
-test("the fast path for a kind returns the same view as the general path", () => {
+test("the fast path for a kind returns the same view as the general path", async () => {
   const kinds = entryKindsOf(
     {
       order: {
@@ -163,7 +163,7 @@ test("the fast path for a kind returns the same view as the general path", () =>
   const names = fc.constantFrom("kind", "name", "at", "tags", "count", "any", "other", "more");
   const values = fc.dictionary(names, fc.tuple(value, fc.oneof(fc.constant(CREATED), changeId)), { maxKeys: 5 });
   let direct = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(values, merges, fc.constantFrom(...kinds.byName.values()), (given, merges, of) => {
       const registers = Object.entries(given)
         .sort(([one], [other]) => (one < other ? -1 : 1))
@@ -195,8 +195,8 @@ test("the fast path for a kind returns the same view as the general path", () =>
   expect(direct).toBeGreaterThan(100);
 });
 
-test("a stored date is read as JavaScript reads it, and a day that does not exist is rejected", () => {
-  fc.assert(fc.property(storedTime, (date) => dateOf(date.toISOString())?.getTime() === date.getTime()));
+test("a stored date is read as JavaScript reads it, and a day that does not exist is rejected", async () => {
+  await fc.assert(fc.property(storedTime, (date) => dateOf(date.toISOString())?.getTime() === date.getTime()));
   for (const year of ["0000", "0001", "1900", "2000", "2026", "2028"])
     for (let month = 0; month <= 13; month += 1)
       for (const day of ["00", "01", "28", "29", "30", "31", "32"]) {

@@ -19,7 +19,7 @@ import {
   writtenRegister,
 } from "@concordat/crdt";
 import { encodeEntry, encodeValue, readEntry } from "@concordat/protocol";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, onTestFinished, test } from "vitest";
 import { entryKindsOf } from "../api/entry-kinds.js";
 import { constraintsOf } from "../constraint/constraints.js";
@@ -149,10 +149,10 @@ const creations = fc.array(attributes, { minLength: 1, maxLength: 2 }).map((all)
   ),
 );
 
-test("the fast reader equals the general reader for every merge type, conflict and changed type", () => {
+test("the fast reader equals the general reader for every merge type, conflict and changed type", async () => {
   let reads = 0;
   let fastReads = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(creations, { minLength: 10, maxLength: 10 }), (entries) => {
       for (const [entry, merges] of entries.flatMap((entry) => MERGES.map((merges) => [entry, merges] as const))) {
         const record = encodeEntry(visibleEntry(entry, merges) as LiveEntry, (server) => SERVERS.indexOf(server));
@@ -187,11 +187,11 @@ const readEverything = (state: LiveEntry, merges: (typeof MERGES)[number]): unkn
   return [view, converted, hasConflicts(state, merges), [...KINDS.byName.values()].map((kind) => kindView(view, kind))];
 };
 
-test("the short cuts for ordinary attributes change no value and hide no conflict", () => {
+test("the short cuts for ordinary attributes change no value and hide no conflict", async () => {
   onTestFinished(() => {
     WRITE_PLANS.areEnabled = true;
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(creations, { minLength: 20, maxLength: 20 }), (entries) => {
       const readAll = (areEnabled: boolean): unknown[] => {
         WRITE_PLANS.areEnabled = areEnabled;

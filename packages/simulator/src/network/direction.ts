@@ -4,9 +4,7 @@ import type { Way } from "./way.js";
 import { type Endpoint, lost, type Receiver, type Wire } from "./wire.js";
 
 type Parcel =
-  | { readonly kind: "bytes"; readonly bytes: Uint8Array }
-  | { readonly kind: "end" }
-  | { readonly kind: "reset" };
+  { readonly kind: "bytes"; readonly bytes: Uint8Array } | { readonly kind: "end" } | { readonly kind: "reset" };
 
 export class Direction {
   receiver: Receiver | undefined;

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { KeyRange, Operation, PageLimits, Snapshot, Store } from "../store.js";
 import { rowTexts, texts } from "./sample-bytes.js";
@@ -13,7 +13,7 @@ export const describeModel = (subject: Subject): void => {
     }, async () => {
       let run = 0;
       await fc.assert(
-        fc.asyncProperty(fc.array(step, { maxLength: 40 }), async (steps) => {
+        fc.property(fc.array(step, { maxLength: 40 }), async (steps) => {
           const { storage } = subject();
           const name = `model-${run++}`;
           const store = await storage.openStore(name);

@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import type { Entry } from "@concordat/replica";
 import { type EntryKind, entryKindsOf } from "@concordat/replica/portable";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { encodeEntry } from "./encode-entry.js";
 
@@ -23,9 +23,9 @@ const { body } = fc.letrec((tie) => ({
   ),
 }));
 
-test("an entry's version is the hash of its area and its JSON with sorted keys", () => {
+test("an entry's version is the hash of its area and its JSON with sorted keys", async () => {
   const createdAt = { ts: 1, server: "server" };
-  fc.assert(
+  await fc.assert(
     fc.property(body, (value) => {
       const entry = { uuid: "uuid", createdAt, modifiedAt: createdAt, attributes: { body: value } };
       const { hash, json } = encodeEntry(entry as unknown as Entry, "north", kind);

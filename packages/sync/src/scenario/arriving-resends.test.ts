@@ -19,7 +19,7 @@ test.for([
     return { device, db: await device.open() };
   };
   const devices = await Promise.all(Array.from({ length: deviceCount }, openDevice));
-  for (let edit = 1; edit <= EDIT_COUNT; ) {
+  for (let edit = 1; edit <= EDIT_COUNT;) {
     for (const { db } of devices) {
       world.nowMs += 1_000;
       await db.sync();

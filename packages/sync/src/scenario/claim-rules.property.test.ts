@@ -1,6 +1,6 @@
 // Random rules meet random claims. The model tests each pair of area and kind against each rule with a regular
 // expression, and a real client then reads and writes every pair.
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { TestIssuer } from "../../../../scripts/testing/test-issuer.js";
 import { jwtRights } from "../index.js";
@@ -77,63 +77,59 @@ const namesArea = (patterns: readonly string[], capture: string, area: string): 
 
 test("a user reads and writes exactly the pairs of area and kind that some matching rule grants", async () => {
   const issuer = await TestIssuer.start();
-  const property = fc.asyncProperty(
-    fc.array(anyRule, { minLength: 1, maxLength: 4 }),
-    anyClaims,
-    async (rules, claims) => {
-      const matched = rules.flatMap((rule) => capturesOf(rule, claims).map((capture) => ({ ...rule, capture })));
-      const readable = PAIRS.filter(({ area, kind }) =>
-        matched.some(
-          (one) =>
-            [...one.kinds, ...one.readOnlyKinds].includes(kind) &&
-            namesArea([...one.reads, ...one.writes], one.capture, area),
-        ),
-      );
-      const writable = PAIRS.filter(({ area, kind }) =>
-        matched.some((one) => one.kinds.includes(kind) && namesArea(one.writes, one.capture, area)),
-      );
+  const property = fc.property(fc.array(anyRule, { minLength: 1, maxLength: 4 }), anyClaims, async (rules, claims) => {
+    const matched = rules.flatMap((rule) => capturesOf(rule, claims).map((capture) => ({ ...rule, capture })));
+    const readable = PAIRS.filter(({ area, kind }) =>
+      matched.some(
+        (one) =>
+          [...one.kinds, ...one.readOnlyKinds].includes(kind) &&
+          namesArea([...one.reads, ...one.writes], one.capture, area),
+      ),
+    );
+    const writable = PAIRS.filter(({ area, kind }) =>
+      matched.some((one) => one.kinds.includes(kind) && namesArea(one.writes, one.capture, area)),
+    );
 
-      const running = new AbortController();
-      const rights = Object.fromEntries(
-        rules.map(({ match, matchKeys, source, ...rule }, at) => [
-          at,
-          { ...rule, ...(source && { claim: PATHS[source], match, matchKeys }) },
-        ]),
-      );
-      const rightsOf = jwtRights({ issuer: issuer.url, audience: "till", rights, signal: running.signal });
-      const world = new SyncWorld({ sync: { rightsOf } });
-      try {
-        const { db: server } = await world.addNode();
-        for (const { area, kind } of PAIRS) await server.kinds[kind].create({ area });
-        const sent = { ...claims, ...(claims.withheld && { [claims.withheld]: undefined }) };
-        const token = issuer.token({
-          scope: sent.scope,
-          scp: sent.scp,
-          "realm.roles": sent.dotted,
-          realm: { roles: sent.nested },
-          ...(claims.withheld && { _claim_names: { [String([PATHS[claims.withheld]].flat()[0])]: "source" } }),
-        });
-        const client = await new Device(world, "ann").openTab({ accessToken: () => token });
-        for (const { area, kind } of PAIRS) await client.kinds[kind].create({ area });
-        if (matched.length === 0 || rules.some((rule) => valuesOf(rule, claims) === undefined)) {
-          await expect(client.sync()).rejects.toMatchObject({ code: "unauthorized" });
-          expect(client.status()).toMatchObject({ unsent: PAIRS.length, rejected: [] });
-          return;
-        }
-        await client.sync();
-        for (const pair of PAIRS) {
-          const [query, count] = [{ where: { area: pair.area } }, writable.includes(pair) ? 2 : 1];
-          const found = [await server.kinds[pair.kind].query(query), await client.kinds[pair.kind].query(query)];
-          expect(
-            found.map(({ entries }) => entries.length),
-            JSON.stringify(pair),
-          ).toEqual([count, readable.includes(pair) ? count : 0]);
-        }
-      } finally {
-        running.abort();
-        await world.close();
+    const running = new AbortController();
+    const rights = Object.fromEntries(
+      rules.map(({ match, matchKeys, source, ...rule }, at) => [
+        at,
+        { ...rule, ...(source && { claim: PATHS[source], match, matchKeys }) },
+      ]),
+    );
+    const rightsOf = jwtRights({ issuer: issuer.url, audience: "till", rights, signal: running.signal });
+    const world = new SyncWorld({ sync: { rightsOf } });
+    try {
+      const { db: server } = await world.addNode();
+      for (const { area, kind } of PAIRS) await server.kinds[kind].create({ area });
+      const sent = { ...claims, ...(claims.withheld && { [claims.withheld]: undefined }) };
+      const token = issuer.token({
+        scope: sent.scope,
+        scp: sent.scp,
+        "realm.roles": sent.dotted,
+        realm: { roles: sent.nested },
+        ...(claims.withheld && { _claim_names: { [String([PATHS[claims.withheld]].flat()[0])]: "source" } }),
+      });
+      const client = await new Device(world, "ann").openTab({ accessToken: () => token });
+      for (const { area, kind } of PAIRS) await client.kinds[kind].create({ area });
+      if (matched.length === 0 || rules.some((rule) => valuesOf(rule, claims) === undefined)) {
+        await expect(client.sync()).rejects.toMatchObject({ code: "unauthorized" });
+        expect(client.status()).toMatchObject({ unsent: PAIRS.length, rejected: [] });
+        return;
       }
-    },
-  );
+      await client.sync();
+      for (const pair of PAIRS) {
+        const [query, count] = [{ where: { area: pair.area } }, writable.includes(pair) ? 2 : 1];
+        const found = [await server.kinds[pair.kind].query(query), await client.kinds[pair.kind].query(query)];
+        expect(
+          found.map(({ entries }) => entries.length),
+          JSON.stringify(pair),
+        ).toEqual([count, readable.includes(pair) ? count : 0]);
+      }
+    } finally {
+      running.abort();
+      await world.close();
+    }
+  });
   await fc.assert(property);
 });

@@ -13,7 +13,7 @@ import {
   type Where,
 } from "@concordat/replica/portable";
 import { unindexedKindsOf } from "@concordat/replica/portable/internal";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { Device, SyncWorld } from "../testing/sync-world.js";
 import { withTinyPages } from "../testing/tiny-pages.js";
@@ -170,7 +170,7 @@ const history = fc.record({
 });
 
 test("a client gives the same answers with and without its indexes", async () => {
-  const property = fc.asyncProperty(history, async ({ failurePeriod, initial, queries, steps }) => {
+  const property = fc.property(history, async ({ failurePeriod, initial, queries, steps }) => {
     const world = new SyncWorld({ replica: { kinds: { task } } });
     try {
       const server = ((await world.addNode()).db as unknown as KindReplica<Kinds>).kinds.task as unknown as Tasks;

@@ -1,7 +1,7 @@
 // Three devices with two tabs each write to several nodes, while requests and responses are lost and nodes fall behind.
 // Besides its random writes, each transaction creates a marker entry, and changes its device's tally by one, so that the
 // final check can tell how many times the transaction was applied.
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { test } from "vitest";
 import { ClientHistory, type Setup } from "../testing/client-history.js";
 import {
@@ -43,7 +43,7 @@ const PROFILES: Readonly<Record<string, Profile>> = {
 test.for(Object.entries(PROFILES))(
   "with %s, each transaction counts once or is listed as rejected, and each client ends with exactly its data",
   async ([, { percent, steps, ...setup }]) => {
-    const property = fc.asyncProperty(steps, async (all) => {
+    const property = fc.property(steps, async (all) => {
       const history = new ClientHistory(setup);
       try {
         await history.start();

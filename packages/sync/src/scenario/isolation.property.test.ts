@@ -3,7 +3,7 @@
 
 import { bucketSums, partialTag, type SyncResponse } from "@concordat/client/protocol";
 import { defineKinds, type Uuid } from "@concordat/replica";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { KINDS } from "../testing/board-kinds.js";
 import { SyncWorld, type TestNode } from "../testing/sync-world.js";
@@ -118,7 +118,7 @@ const openSide = async () => {
 
 test("a user gets the same responses from two databases that differ only in data that the user cannot access", async () => {
   const responses: SyncResponse[] = [];
-  const property = fc.asyncProperty(steps, async (all) => {
+  const property = fc.property(steps, async (all) => {
     const sides = [await openSide(), await openSide()] as const;
     const tags = new Map<string, readonly string[]>();
     let last = 0;

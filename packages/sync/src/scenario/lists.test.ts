@@ -28,7 +28,7 @@ describe.for(["library", "client"])("in the %s", (side) => {
   test.for([false, true])("each page leads back to the page before it (reverse: %s)", async (reverse) => {
     const { task } = await open();
     const query = { orderBy: "due", missing: "last", reverse, limit: 2 } as const;
-    for (let page = await task.query(query); page.next; ) {
+    for (let page = await task.query(query); page.next;) {
       const following = await task.query({ ...query, after: page.next });
       const back = { ...query, before: following.previous };
       expect([await task.query(back), (await follow(task.live(back)))[0]?.entries]).toEqual([page, page.entries]);

@@ -9,7 +9,7 @@
 // 6. Retry and discard. Every commit has the effect of its actions in their order, and nothing else changes the server.
 // 7. Reports. `onRejection` receives every rejected write, under a stable ID.
 // 8. Progress. The queues empty, and every tablet shows the server's data.
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { test } from "vitest";
 import { campaignTimeoutMs } from "../../../../vitest.defaults.js";
 import { THEMES, type ThemeName } from "../testing/outbox/actions.js";
@@ -22,6 +22,6 @@ const timeoutMs = campaignTimeoutMs(process.env.CONCORDAT_PROPERTY_RUNS);
 test(
   "a rejected write never corrupts the writes after it",
   // The error lists the steps of a history. Shrinking would replay hundreds of histories.
-  () => fc.assert(fc.asyncProperty(histories(themes), checkHistory), { endOnFailure: true }),
+  () => fc.assert(fc.property(histories(themes), checkHistory), { endOnFailure: true }),
   timeoutMs,
 );

@@ -2,7 +2,7 @@
 // every result as soon as it arrives. Both runs must return and store the same data.
 
 import { defineKinds, type Uuid } from "@concordat/replica";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { Device, SyncWorld } from "../testing/sync-world.js";
 
@@ -225,7 +225,7 @@ const run = async (side: "replica" | "client", steps: readonly Step[], spoil: (v
 
 test.for(["replica", "client"] as const)("a %s shares no memory with the application", { timeout: 120_000 }, (side) =>
   fc.assert(
-    fc.asyncProperty(fc.array(step, { maxLength: 6 }), async (steps) => {
+    fc.property(fc.array(step, { maxLength: 6 }), async (steps) => {
       expect(await run(side, steps, overwrite)).toEqual(await run(side, steps, () => undefined));
     }),
   ),

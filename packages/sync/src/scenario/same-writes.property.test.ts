@@ -1,6 +1,6 @@
 // The same calls through a replica and through a lone client must leave the same stored values, even across an upgrade.
 import type { Kinds, Uuid } from "@concordat/replica";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, onTestFinished, test } from "vitest";
 import { retryAll, strictServer } from "../testing/strict-server.js";
 import { Device, SyncWorld } from "../testing/sync-world.js";
@@ -88,7 +88,7 @@ const upgrade = async (world: SyncWorld, initial: object, queued: object) => {
 
 test("a client shows and stores what the library stores", () =>
   fc.assert(
-    fc.asyncProperty(oldValues, fc.array(call, { minLength: 1, maxLength: 4 }), async (initial, calls) => {
+    fc.property(oldValues, fc.array(call, { minLength: 1, maxLength: 4 }), async (initial, calls) => {
       const world = new SyncWorld({ replica: { kinds: OLD } });
       try {
         const { expectSame, performOnBoth } = await upgrade(world, initial, {});

@@ -1,7 +1,7 @@
 // The transactions of one request share commits, unless the user's rights have `allows`. An `allows` that accepts
 // everything therefore selects the general path, with which the shared commits are compared.
 import type { Uuid } from "@concordat/replica";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { oneDevice } from "../testing/one-device.js";
 
@@ -88,8 +88,8 @@ const RUNS = Math.ceil((fc.readConfigureGlobal().numRuns ?? 100) / 5);
 test("shared commits store and reject the same as separate commits", { timeout: RUNS * 10_000 }, async () => {
   const steps = fc.array(fc.tuple(fc.constantFrom(...ACTIONS), fc.nat(20)), { maxLength: 25, size: "max" });
   await fc.assert(
-    fc.asyncProperty(steps, fc.boolean(), async (...given) => {
-      expect(await outcomeOf(...given, undefined)).toEqual(await outcomeOf(...given, () => true));
+    fc.property(steps, fc.boolean(), async (plan, losesResponse) => {
+      expect(await outcomeOf(plan, losesResponse, undefined)).toEqual(await outcomeOf(plan, losesResponse, () => true));
     }),
     { numRuns: RUNS },
   );

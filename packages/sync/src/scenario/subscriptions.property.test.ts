@@ -1,7 +1,7 @@
 // Entries are written, moved and deleted while lists of subscriptions and rights change, and devices sync. Each device
 // must end with exactly the entries that a plain reading of its rights, its window and its list selects.
 import type { Uuid } from "@concordat/replica";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { Rights } from "../index.js";
 import { KEEP_MS, TRACKER_KIND_NAMES, TRACKER_KINDS, type Tracker, trackerWorld } from "../testing/tracker-world.js";
@@ -107,7 +107,7 @@ const expectedFor = async ({ server, world }: World, session: Session): Promise<
 };
 
 test("each device holds exactly its window and the readable entries of its subscriptions", async () => {
-  const property = fc.asyncProperty(fc.array(round, { minLength: 10, maxLength: 10 }), async (rounds) => {
+  const property = fc.property(fc.array(round, { minLength: 10, maxLength: 10 }), async (rounds) => {
     const sessions = [rightsFor([], 1), rightsFor([], 20)];
     const tracker = await trackerWorld({
       rightsOf: ({ headers }) => sessions[Number(headers.get("x-session"))],

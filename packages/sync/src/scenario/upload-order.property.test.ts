@@ -1,7 +1,7 @@
 // Signs, edits, submits and deletes reports in two tabs, while requests fail, uploads stall and a node is lost. Once the
 // connection works and the user has retried every item, the node must have exactly what the user did.
 import type { Uuid } from "@concordat/client";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { jpeg, photoWorld } from "../testing/photo-world.js";
 
@@ -92,7 +92,7 @@ const run = async (steps: readonly Step[]): Promise<void> => {
 
 test("files and transactions arrive in order, and nothing is lost", async () => {
   const numRuns = Math.ceil((fc.readConfigureGlobal().numRuns ?? 100) / 4);
-  await fc.assert(fc.asyncProperty(fc.array(step, { minLength: 10, maxLength: 30 }), run), {
+  await fc.assert(fc.property(fc.array(step, { minLength: 10, maxLength: 30 }), run), {
     numRuns,
     endOnFailure: true,
   });

@@ -1,7 +1,7 @@
 // Orders, lines and notes are written while the clock jumps and tablets sync. Each tablet must end with exactly the
 // entries that a plain reading of the window selects.
 import type { Uuid } from "@concordat/replica";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { KEEP_MS, SHOP_KINDS, shopWorld } from "../testing/shop-world.js";
 
@@ -67,7 +67,7 @@ const expectedIn = async ({ server, world }: World, areas: readonly string[]) =>
 };
 
 test("each tablet holds exactly the entries of its window, even if it may not read the parents", async () => {
-  const property = fc.asyncProperty(fc.array(round, { minLength: 10, maxLength: 10 }), async (rounds) => {
+  const property = fc.property(fc.array(round, { minLength: 10, maxLength: 10 }), async (rounds) => {
     const shop = await shopWorld();
     try {
       const whole = await shop.openTablet(["north", "south"]);

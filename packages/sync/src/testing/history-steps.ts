@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 export const TEAMS = ["north", "south"] as const;
 export const BOOKS = ["debit", "credit"] as const;

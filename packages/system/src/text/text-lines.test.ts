@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { textLines } from "./text-lines.js";
 
@@ -19,7 +19,7 @@ const linesOf = async (text: string, sizes: readonly number[]): Promise<string[]
 it("splits text into the same lines regardless of chunk boundaries", async () => {
   const text = fc.array(fc.string({ unit: "grapheme" }).map((line) => line.replaceAll(/[\r\n]/g, "")));
   await fc.assert(
-    fc.asyncProperty(text, fc.array(fc.nat(7)), async (lines, sizes) => {
+    fc.property(text, fc.array(fc.nat(7)), async (lines, sizes) => {
       expect(await linesOf(lines.map((line) => `${line}\n`).join(""), sizes)).toEqual(lines);
     }),
   );

@@ -1,5 +1,5 @@
 import { mergePatch } from "@concordat/http-api/testing";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { mergePatchBetween } from "./merge-patch.js";
 
@@ -13,8 +13,8 @@ const { value } = fc.letrec((tie) => ({
 }));
 const attributes = fc.dictionary(name, value as fc.Arbitrary<never>, { noNullPrototype: true });
 
-it("a merge patch transforms the old attributes into the new attributes, and is empty if nothing changed", () => {
-  fc.assert(
+it("a merge patch transforms the old attributes into the new attributes, and is empty if nothing changed", async () => {
+  await fc.assert(
     fc.property(attributes, attributes, (before, after) => {
       const patched = Object.fromEntries(
         Object.entries(mergePatch({ attributes: before }, { attributes: mergePatchBetween(before, after) }) as object),

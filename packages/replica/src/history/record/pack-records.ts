@@ -42,7 +42,7 @@ export const packRecords = (
   const states: Tombstone[] = [];
   for (const { area, changes, marks } of areas) {
     let [packedChanges, packedMarks] = [0, 0];
-    for (let isLast = false; !isLast; ) {
+    for (let isLast = false; !isLast;) {
       const candidates = changes.slice(packedChanges, packedChanges + entriesMax);
       const { created, written, details } = packEntries(candidates, states.length < CREATION_RECORDS_MAX, bytesMax);
       packedChanges += created.length + written.length;

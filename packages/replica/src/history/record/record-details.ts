@@ -82,7 +82,7 @@ export const parseItem = (bytes: Uint8Array, limits: EntryLimits): EntryDiff | u
   if (creations === undefined) return undefined;
   const fields: FieldChange[] = [];
   const counts: CountChange[] = [];
-  for (let at = 2; at < cells.length; ) {
+  for (let at = 2; at < cells.length;) {
     const [index, attribute] = [cells[at], cells[at + 1]];
     const type = typeof index === "number" ? TYPES[index] : undefined;
     if (type === undefined || !isName(attribute, limits)) return undefined;

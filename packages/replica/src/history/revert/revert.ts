@@ -127,7 +127,7 @@ class Revert {
     const { entries, gap, hasNewTurns, matched, suggestion } = this.selection;
     let stepEntries: number = REPLICA_LIMITS.recordEntriesMax;
     let done = 0;
-    for (let pending = entries; pending.length > 0 || (hasNewTurns && this.#id === undefined); ) {
+    for (let pending = entries; pending.length > 0 || (hasNewTurns && this.#id === undefined);) {
       const blocked: SkippedEntry[] = [];
       for (let start = 0; start === 0 || start < pending.length; start += stepEntries) {
         signal?.throwIfAborted();

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { checkBackup, readBackupHeader } from "../../index.js";
 import { backupOf, inPieces } from "../../testing/backups.js";
@@ -83,9 +83,9 @@ test("rejects a backup that is truncated, modified or extended at any point", as
   const refused = async (damaged: Uint8Array): Promise<void> => {
     await expect(checkBackup(inPieces(damaged))).rejects.toMatchObject({ name: "ReplicaError" });
   };
-  await fc.assert(fc.asyncProperty(fc.nat(bytes.length - 1), async (length) => refused(bytes.subarray(0, length))));
+  await fc.assert(fc.property(fc.nat(bytes.length - 1), async (length) => refused(bytes.subarray(0, length))));
   await fc.assert(
-    fc.asyncProperty(fc.nat(bytes.length * 8 - 1), async (bit) => {
+    fc.property(fc.nat(bytes.length * 8 - 1), async (bit) => {
       const flipped = bytes.slice();
       flipped[bit >> 3] = (flipped[bit >> 3] as number) ^ (1 << (bit & 7));
       await refused(flipped);

@@ -19,7 +19,7 @@ export class ByteSource {
   /** Returns the next `length` bytes, or fewer at the end of the stream. The caller must not modify them. */
   async take(length: number): Promise<Uint8Array> {
     const parts = [this.#held];
-    for (let bytes = this.#held.length; bytes < length; ) {
+    for (let bytes = this.#held.length; bytes < length;) {
       const next = await this.#pieces.next();
       if (next.done) break;
       parts.push(next.value);

@@ -1,5 +1,5 @@
 import { NO_LINEAGE, type Ruv, type ServerUuid } from "@concordat/crdt";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { type Backlog, NO_BACKLOG, nextBacklog, oldestOf } from "./backlog.js";
 
@@ -32,9 +32,9 @@ describe("a backlog", () => {
     expect(nextBacklog(first, ruv({ a: 50 }), ruv({ a: 50 }))).toBe(NO_BACKLOG);
   });
 
-  test("the backlog's start time stays between the seen and offered times, and never decreases", () => {
+  test("the backlog's start time stays between the seen and offered times, and never decreases", async () => {
     const step = fc.record({ committed: fc.nat({ max: 5 }), came: fc.nat({ max: 5 }) });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 30 }), (steps) => {
         let [has, offered, oldest] = [10, 10, 0];
         let backlog: Backlog = NO_BACKLOG;

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { SILENT_LOG } from "../../api/ports.js";
 import type { LinkState } from "../../api/replica-status.js";
@@ -7,10 +7,10 @@ import { LinkHealth } from "./link-health.js";
 const TROUBLES = ["unreachable", "clock-skew", "protocol-error", "refresh-required"] as const;
 const WELL = { state: "in-sync", message: "all is well", remedy: undefined } as const;
 
-test("each problem is logged as a warning once until the link recovers, even if its message changes", () => {
+test("each problem is logged as a warning once until the link recovers, even if its message changes", async () => {
   const trouble = fc.record({ state: fc.constantFrom<LinkState>(...TROUBLES), seconds: fc.nat(3) });
   const event = fc.oneof({ weight: 5, arbitrary: trouble }, { weight: 1, arbitrary: fc.constant("recovery") });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(event, { maxLength: 40 }), (events) => {
       const logged: string[] = [];
       const log = {

@@ -146,7 +146,7 @@ export class Receipts {
   /** Returns whether `change` has executed one of the client's transactions before the sequence number `end`. */
   async isEarlierChange(transaction: Transaction, change: ChangeId, end: number): Promise<boolean> {
     // A node executes the transactions in order, and purges the oldest receipts first, which allows a binary search.
-    for (let [low, high] = [1, end - 1]; low <= high; ) {
+    for (let [low, high] = [1, end - 1]; low <= high;) {
       const middle = low + Math.floor((high - low) / 2);
       const changes = (await readReceipts(transaction, this.#uuidOf(middle))).map(({ changeId }) => changeId);
       if (changes.some(({ server, ts }) => server === change.server && ts === change.ts)) return true;

@@ -1,5 +1,5 @@
 import { deepStrictEqual } from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describeAction, hasCallback, THEMES, type ThemeName } from "./actions.js";
 import type { Incident } from "./connection.js";
 import { choose, Stage } from "./stage.js";

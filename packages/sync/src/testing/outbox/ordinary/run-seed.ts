@@ -15,7 +15,7 @@ export const shrinkSeed = async (seed: number): Promise<Outcome> => {
   let history = drawHistory(seed);
   let outcome = await play(history);
   const assertion = assertionOf(outcome);
-  for (let count = Number.POSITIVE_INFINITY; assertion !== undefined && history.steps.length < count; ) {
+  for (let count = Number.POSITIVE_INFINITY; assertion !== undefined && history.steps.length < count;) {
     count = history.steps.length;
     for (const step of history.steps.toReversed()) {
       const shorter = { ...history, steps: history.steps.filter((one) => one !== step) };
