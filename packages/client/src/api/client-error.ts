@@ -13,7 +13,12 @@ export type ClientErrorCode =
   | "storage_failed"
   /** The transaction exceeds the size or the number of operations that a server accepts. */
   | "transaction_too_large"
-  /** An earlier sign-out has closed the client, and has kept data that this call can no longer erase. */
+  /** The page declares another type for an attribute than the server, and has read a value that does not fit. */
+  | "schema_mismatch"
+  /**
+   * An earlier sign-out has closed the client, and has kept data that this call can no longer erase. In the status, the
+   * code means that the user has writes in the storage of another URL.
+   */
   | "unsent_writes"
   /** The client was closed, or another tab has erased its storage. */
   | "closed";

@@ -17,20 +17,38 @@ const PREFIX = "concordat ";
 
 export const storeNameOf = (name: string, user: string): string => PREFIX + JSON.stringify([name, user]);
 
+/** Another store of the user that has some of the application's kinds. */
+interface OtherStore {
+  /** Whether the store has unsent or rejected writes. */
+  readonly hasWrites: boolean;
+  readonly message: string;
+}
+
 /**
- * Checks the user's other stores before a client creates a store that is named after its URL. Only the application can
- * know whether the URL has changed, or whether a store with the same kinds belongs to another application.
+ * Checks the user's other stores before a client creates a store that is named after its URL.
  *
  * A store without unsent writes must not keep the user from working. It causes only a warning, which the developer sees
  * in their own browser before a release reaches the users.
  *
  * @throws ReplicaError `invalid_argument` if such a store has unsent or rejected writes.
  */
-export const expectNoStrandedWrites = async (
+export const expectNoStrandedWrites = (others: readonly OtherStore[]): void => {
+  for (const { hasWrites, message } of others) {
+    if (hasWrites) throw new ReplicaError("invalid_argument", message);
+    // biome-ignore lint/suspicious/noConsole: The warning is for the developer, and the client has no log.
+    console.warn(message);
+  }
+};
+
+/**
+ * Lists the stores that a client may have left behind. Only the application can know whether its URL has changed, or
+ * whether a store with the same kinds belongs to another application. The promise never rejects.
+ */
+export const listOtherStores = async (
   storage: ClientStorage,
   { kinds, url, user }: { readonly kinds: object; readonly url: string; readonly user: string },
   clock: ClientPorts["clock"],
-): Promise<void> => {
+): Promise<OtherStore[]> => {
   // The store may belong to an older version of another application, so it must not be converted or repaired.
   const inspect = async (storeName: string): Promise<"writes" | "entries" | undefined> => {
     const store = await openInTime(storage, storeName, clock);
@@ -47,6 +65,7 @@ export const expectNoStrandedWrites = async (
     return stored.length > 0 ? "entries" : undefined;
   };
   const suffix = `,${JSON.stringify(user)}]`;
+  const others: OtherStore[] = [];
   // A store that cannot be read must not keep the user from working in a new one.
   for (const storeName of (await storage.list?.().catch(() => undefined)) ?? []) {
     const isOther =
@@ -57,10 +76,9 @@ export const expectNoStrandedWrites = async (
     const message =
       `This device has ${content === "writes" ? "unsent or rejected writes" : "the user's entries"} in the storage named ${former}, which url ${own} does not open. ` +
       `If the URL has changed, pass name: ${former} to openClient. If this is another application, pass name: ${own}.`;
-    if (content === "writes") throw new ReplicaError("invalid_argument", message);
-    // biome-ignore lint/suspicious/noConsole: The warning is for the developer, and the client has no log.
-    console.warn(message);
+    others.push({ hasWrites: content === "writes", message });
   }
+  return others;
 };
 
 /**

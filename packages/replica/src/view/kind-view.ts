@@ -26,7 +26,7 @@ export const kindView = (entry: Entry, kind: EntryKind): Entry | undefined => {
     setVisible(attributes, attribute, visibleOf(newestMatching?.(attribute), attribute) ?? newest);
   }
   const isWhole = known === Object.keys(values).length;
-  return { ...entry, attributes, unread: isWhole ? entry.unread : withOthers(entry.unread, values, kind) };
+  return { ...entry, attributes, unread: isWhole ? entry.unread : withOthers(entry, values, kind) };
 };
 
 /**
@@ -96,12 +96,13 @@ export const visibleOf = (value: Value | undefined, { visible }: EntryAttribute)
 export const unreadValue = (value: Value): UnreadAttribute => ({ merge: "x.concordat/value", versions: [value] });
 
 /** Returns `unread`, extended with the attributes that the kind does not declare or whose values it rejects. */
-const withOthers = (unread: Entry["unread"], values: Attributes, kind: EntryKind): Entry["unread"] => {
+const withOthers = ({ unread, uuid }: Entry, values: Attributes, kind: EntryKind): Entry["unread"] => {
   const all: Record<string, UnreadAttribute> = { ...unread };
   for (const [name, value] of Object.entries(values)) {
     const attribute = kind.byStored.get(name);
-    if (name !== KIND && !(attribute && visibleOf(value, attribute) !== undefined))
-      setOwn(all, name, unreadValue(value));
+    if (name === KIND || (attribute && visibleOf(value, attribute) !== undefined)) continue;
+    setOwn(all, name, unreadValue(value));
+    if (attribute) kind.onMistyped?.(uuid, attribute);
   }
   return all;
 };

@@ -106,6 +106,25 @@ test.for([{ quantity: 3, note: "more" }, { quantity: 0 }, { weight: 2 }, { heigh
   },
 );
 
+test("a client reports a value that it cannot read, and keeps syncing", async () => {
+  const { client, id, old, stored } = await setUp("client");
+  await old.modify(id, { note: "urgent" });
+  expect(await stored()).toHaveProperty("note", "urgent");
+  expect(client.status().problem).toMatchObject({
+    code: "schema_mismatch",
+    message: expect.stringContaining(`"quantity" of the task ${id}`),
+  });
+});
+
+test("a client reports neither a missing value nor an attribute that it does not declare", async () => {
+  const { id, world } = await setUp("client", { area: "north", height: 0.5 });
+  const { height: _, ...task } = OLD.task;
+  const page = await new Device(world, "ann").openTab({ kinds: defineKinds({ task }) });
+  await page.sync();
+  expect(await page.kinds.task.get(id)).toMatchObject({ attributes: { quantity: 0 }, unread: { height: {} } });
+  expect(page.status().problem).toBeUndefined();
+});
+
 test("a server stores a client's value that equals the server's own placeholder", async () => {
   const { id, node, stored, world } = await setUp("client");
   await node.restart(OLD);

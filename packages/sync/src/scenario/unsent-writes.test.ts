@@ -34,6 +34,20 @@ describe("a new URL", () => {
     expect(warn.mock.calls).toEqual([[expect.stringContaining(`name: "${FORMER}"`)]]);
   });
 
+  test("reports the writes that a tab of the former page has left behind since", async () => {
+    const { db, device } = await oneDevice(0);
+    await (await device.openTab({ url: NEW })).sync();
+    await db.kinds.task.create(TASK);
+    const reloaded = await device.openTab({ url: NEW });
+    await reloaded.sync();
+    await vi.waitFor(() =>
+      expect(reloaded.status().problem).toMatchObject({
+        code: "unsent_writes",
+        message: expect.stringContaining(`name: "${FORMER}"`),
+      }),
+    );
+  });
+
   test("opens for an application with other kinds, although a write is unsent", async () => {
     const { db, device } = await oneDevice(0);
     await db.sync();
