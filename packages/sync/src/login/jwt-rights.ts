@@ -17,7 +17,10 @@ export interface JwtRightsOptions<All> extends LoginSettings {
     | ((
         claims: Readonly<Record<string, unknown>>,
       ) => Omit<Rights<All>, "user"> | undefined | Promise<Omit<Rights<All>, "user"> | undefined>);
-  /** The directory in which the issuer's keys are saved. Without it, a restart during an outage locks everybody out. */
+  /**
+   * The directory in which the issuer's keys are saved between runs. By default, a restarted server answers
+   * `server_busy` until it has reached the issuer, and the devices work offline.
+   */
   readonly directory?: string | undefined;
   /** Receives failures to get or to save the keys. By default, they are printed to the console. */
   readonly onWarning?: ((message: string) => void) | undefined;
