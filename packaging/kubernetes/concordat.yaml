@@ -1,5 +1,5 @@
 # A three-node cluster on Kubernetes, with one volume per node.
-# docs/guides/containers.md#on-kubernetes has the commands.
+# docs/guides/deployment.md#on-kubernetes has the commands.
 apiVersion: v1
 kind: ConfigMap
 metadata:
