@@ -62,6 +62,11 @@ export class Pages {
     return pages;
   }
 
+  /** Keeps pages that are about to be stored, so that their first reader need not load and verify them. */
+  keepWritten(texts: ReadonlyMap<string, string>): void {
+    for (const [key, text] of texts) this.#keep(key, pageOf(text));
+  }
+
   clear(): void {
     this.#kept.clear();
     this.#keptLength = 0;
@@ -83,8 +88,10 @@ export const isIntact = (ref: PageRef, text: string | undefined): text is string
 
 const parsePage = (ref: PageRef, text: string | undefined): Page => {
   if (!isIntact(ref, text)) throw new LostPage();
-  return { lines: text.split("\n"), length: text.length };
+  return pageOf(text);
 };
+
+const pageOf = (text: string): Page => ({ lines: text.split("\n"), length: text.length });
 
 /** Computes the FNV-1a hash of a string's code units. */
 export const checksumOf = (text: string): number => {

@@ -96,6 +96,26 @@ test("indexed queries, counts and repeated searches read few entries", async () 
   expect(await find({ where: { cents: 7 } })).toBeGreaterThanOrEqual(COUNT);
 });
 
+test("a tab does not read back the pages that it has just written", async () => {
+  const [memory, pageKeys] = [memoryClientStorage(), [] as string[]];
+  const { node, open } = await openCatalogue({
+    open: async (name) => {
+      const store = await memory.open(name);
+      const read: ClientStore["read"] = async (...given) => {
+        const rows = await store.read(...given);
+        pageKeys.push(...[...rows.keys()].filter((key) => key.startsWith("~")));
+        return rows;
+      };
+      return { ...store, read };
+    },
+  });
+  const tab = await open();
+  const uuid = await node.kinds.task.create({ area: "north", cents: 1 });
+  await tab.sync();
+  pageKeys.length = 0;
+  expect([(await tab.kinds.task.get(uuid))?.attributes.cents, pageKeys]).toEqual([1, []]);
+});
+
 test("an adapter that follows the manual of version 1.5.0 gives right results", async () => {
   const rows = new Map<string, string>();
   const { node, open } = await openCatalogue({
