@@ -97,17 +97,18 @@ export class MemoryBudget {
     for (const [name, state] of written.attributes) {
       const stored = original?.attributes.get(name);
       if (state === stored && !isDeleted) continue;
-      const count = state.set?.elements.size ?? 1;
-      const storedCount = stored?.set?.elements.size ?? 1;
-      let rows = isDeleted && stored ? storedCount : 0;
       if (state !== stored) {
         bytes += (stored ? 0 : HEAP_BYTES.attribute) + BYTE_COST.held * (state.register?.value?.length ?? 0);
         if (state.set || state.map) bytes += Math.max(0, partBytesOf(state) - (stored ? partBytesOf(stored) : 0));
-        // A removed element stays in its set until the purge, so only additions change the count.
-        rows += stored ? 2 + Math.abs(count - storedCount) : count;
       }
-      if (named.has(name) && (ruling.has(name) || schema[name]?.index || schema[name]?.ordered))
+      if (named.has(name) && (ruling.has(name) || schema[name]?.index || schema[name]?.ordered)) {
+        const count = state.set?.elements.size ?? 1;
+        const storedCount = stored?.set?.elements.size ?? 1;
+        let rows = isDeleted && stored ? storedCount : 0;
+        // A removed element stays in its set until the purge, so only additions change the count.
+        if (state !== stored) rows += stored ? 2 + Math.abs(count - storedCount) : count;
         bytes += HEAP_BYTES.indexRow * rows;
+      }
     }
     return bytes;
   }
