@@ -1,5 +1,6 @@
 import { readdir, readFile } from "node:fs/promises";
-import { extname, join, relative, sep } from "node:path";
+import { join, relative, sep } from "node:path";
+import { getMimeType } from "hono/utils/mime";
 
 export interface UiFile {
   readonly bytes: Uint8Array<ArrayBuffer>;
@@ -15,19 +16,11 @@ export const readUiFiles = async (directory: string): Promise<UiFiles> => {
   return new Map(
     await Promise.all(
       paths.map(async (path): Promise<[string, UiFile]> => {
-        const contentType = CONTENT_TYPES[extname(path)] ?? "application/octet-stream";
+        // Hono has no type for Markdown, which is the format of the third-party notices.
+        const contentType = getMimeType(path) ?? "text/plain; charset=utf-8";
         const name = relative(directory, path).split(sep).join("/");
         return [name, { bytes: new Uint8Array(await readFile(path)), contentType }];
       }),
     ),
   );
-};
-
-const CONTENT_TYPES: Readonly<Record<string, string>> = {
-  ".css": "text/css; charset=utf-8",
-  ".html": "text/html; charset=utf-8",
-  ".js": "text/javascript; charset=utf-8",
-  ".md": "text/markdown; charset=utf-8",
-  ".svg": "image/svg+xml",
-  ".woff2": "font/woff2",
 };
