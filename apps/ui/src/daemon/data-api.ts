@@ -158,10 +158,9 @@ const REVERTED_SHOWN = 20;
 export const fileAddress = (
   format: "csv" | "ndjson",
   { uuids, ...found }: Pick<ListQuery, "search" | "filter"> & { readonly uuids?: readonly string[] },
-  decimal: "comma" | undefined = DECIMAL,
 ): string =>
   format === "csv"
-    ? `api/table${queryOf({ ...found, uuids: uuids?.join(), decimal })}`
+    ? `api/table${queryOf({ ...found, uuids: uuids?.join(), decimal: DECIMAL })}`
     : `api/v1/export${queryOf(found)}`;
 
 /** The decimal separator for CSV exports. In locales that write 1,5, spreadsheets would read 1.5 as a date. */

@@ -3,8 +3,6 @@ import { BACKSLASH, CLOSE_ARRAY, CLOSE_OBJECT, COMMA, NEWLINE, OPEN_ARRAY, OPEN_
 
 /** The bytes of one JSON value in a stream, with its position. */
 export interface JsonDocument {
-  /** The document's position in the input, starting at 1. */
-  readonly ordinal: number;
   /** The line on which the document starts, counting from 1. */
   readonly line: number;
   /** The number of bytes that precede the document on that line. */
@@ -29,7 +27,6 @@ export async function* jsonDocuments(
   let line = 1;
   let lineStart = 0;
   let bytesBefore = 0;
-  let ordinal = 0;
   let arrays = 0;
   let depth = 0;
   let isInside = false;
@@ -43,8 +40,7 @@ export async function* jsonDocuments(
     pending = [];
     pendingBytes = 0;
     isInside = false;
-    ordinal += 1;
-    return { ordinal, ...place, bytes, bytesRead };
+    return { ...place, bytes, bytesRead };
   };
   for await (const chunk of chunks) {
     let from = 0;

@@ -1,5 +1,4 @@
 import { compareUtf8 } from "../messagepack/utf8.js";
-import { WireReader } from "../messagepack/wire-reader.js";
 import { PlainRecord } from "./plain-record.js";
 import type { AttributeName } from "./recurring-attributes.js";
 
@@ -10,8 +9,7 @@ import type { AttributeName } from "./recurring-attributes.js";
 export class PlainValues {
   /** The attribute names, sorted by their UTF-8 bytes. The offset arrays below use the same order. */
   readonly names: readonly string[];
-  /** The offsets of each attribute's change ID, value and value end. `values` holds 0 for a missing attribute. */
-  readonly changeIds: Uint32Array;
+  /** The offsets of each attribute's value and value end. `values` holds 0 for a missing attribute. */
   readonly values: Uint32Array;
   readonly ends: Uint32Array;
   readonly #places: ReadonlyMap<string, number>;
@@ -21,21 +19,8 @@ export class PlainValues {
   constructor(names: Iterable<string>) {
     this.names = [...names].sort(compareUtf8);
     this.#places = new Map(this.names.map((name, place) => [name, place]));
-    this.changeIds = new Uint32Array(this.names.length);
     this.values = new Uint32Array(this.names.length);
     this.ends = new Uint32Array(this.names.length);
-  }
-
-  /** The server index and timestamp (in microseconds) from the most recent call to `readChangeId`. */
-  server = 0;
-  micros = 0;
-
-  /** Reads the change ID at `at`, an offset from `changeIds`, into `server` and `micros`. */
-  readChangeId(bytes: Uint8Array, at: number): void {
-    const reader = new WireReader(bytes, at);
-    reader.array();
-    this.server = reader.integer();
-    this.micros = reader.integer();
   }
 
   /**
@@ -60,7 +45,6 @@ export class PlainValues {
       const valueEnd = entry.value();
       if (place < 0) continue;
       if (!entry.hasValue) return false;
-      this.changeIds[place] = entry.changeIdAt;
       values[place] = at;
       this.ends[place] = valueEnd;
       missing -= 1;

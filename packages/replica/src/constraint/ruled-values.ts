@@ -72,14 +72,13 @@ const prefixOf = remembered((attribute) => {
   return joinedBytes([Uint8Array.of(name.length >> 8, name.length), name]);
 });
 
-/** Returns the unique values of `state`. If `names` is given, only those attributes are considered, and no columns. */
+/** Returns the unique values of `state`. */
 export const uniqueValuesOf = (
   state: CheckedEntry | undefined,
   { constraints, createHash }: RowRules,
-  names?: readonly string[],
 ): Map<ValueKey, UniqueClaim & VisibleValue> => {
   const claims = new Map<ValueKey, UniqueClaim & VisibleValue>();
-  for (const { attribute, bytes, changeId } of ruledValues(state, constraints, "unique", names)) {
+  for (const { attribute, bytes, changeId } of ruledValues(state, constraints, "unique")) {
     const claim = { uuid: (state as CheckedEntry).uuid, attribute, bytes, changeId };
     claims.set(valueKeyOf(claim, createHash), claim);
   }
@@ -91,7 +90,7 @@ const ruledValues = (
   state: CheckedEntry | undefined,
   constraints: Constraints,
   rule: "unique" | "reference",
-  names: readonly string[] | undefined,
+  names?: readonly string[],
 ): VisibleValue[] => {
   const { claimed, merges, referring } = constraints;
   if (state?.kind !== "live" || (rule === "unique" ? claimed : referring).length === 0) return [];

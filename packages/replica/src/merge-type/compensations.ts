@@ -36,9 +36,6 @@ export const countNameOf = (transactionId: Uuid): string => transactionId.slice(
  */
 export const clientCountNameOf = (by: string, step: number): string => `revert ${by} ${step}`;
 
-/** Returns whether a row of a `COUNTED` note holds the total of a real client, as opposed to a compensation. */
-export const isClientRow = (key: string): boolean => key.startsWith("+") && compensationOf(key, 1, 0) === undefined;
-
 export const isSeenRow = (key: string): boolean => key.startsWith(SEEN);
 
 /** Returns the rows that record which changes in `state` a counter assignment has seen. */
