@@ -16,6 +16,8 @@ export interface FileAnswer {
   /** Confirms a write. After a check, the token is absent if the file still has to be sent. */
   readonly token?: string | undefined;
   readonly rejected?: Pick<RejectionReason, "code" | "reason"> | undefined;
+  /** After the rejection of a write, whether the node knows that the entry was deleted in an area of the user. */
+  readonly isDeleted?: boolean | undefined;
   /** After a check of a confirmed upload, whether this node lacks that upload. */
   readonly isLost?: boolean | undefined;
 }

@@ -108,7 +108,21 @@ describe("an upload", () => {
     await comments.modify(id, { task: await node.db.kinds.task.create({ area, title: "Archive", due: new Date(0) }) });
     await db.sync();
     expect([await comment.get(id), await onNode(), world.rejections]).toMatchObject([undefined, stored, reported]);
-    expect(db.status()).toMatchObject({ rejected: [], unsent: 0 });
+    expect(db.status()).toMatchObject({ rejected: reported, unsent: 0 });
+    const photo = db.status().rejected[0]?.writes[0]?.changes.photo as { sha256: string } | undefined;
+    expect(photo ? await (await db.getRejectedFile(photo))?.text() : stored).toBe("tea");
+  });
+
+  test.for([
+    { area: "north", isDeleted: true },
+    { area: "south", isDeleted: undefined },
+  ])("learns of a deletion in $area only if the user may read that area", async ({ area, isDeleted }) => {
+    const { id, node, task } = await photoWorld();
+    await node.db.kinds.task.modify(task, { area });
+    await node.db.kinds.task.delete(task);
+    const init = { method: "DELETE", headers: { "x-session": "ann" } };
+    const response = await node.handle(new Request(`http://localhost/sync?entry=${id}&file=image&deleted`, init));
+    expect(await response.json()).toEqual({ type: "concordat-sync", rejected: { code: "entry_not_found" }, isDeleted });
   });
 
   test("is listed as rejected if the deletion of its entry fails because the entry has left the device", async () => {
