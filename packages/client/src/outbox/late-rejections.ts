@@ -1,5 +1,6 @@
 import type { EntryKinds } from "@concordat/replica/portable";
 import type { IndexedEntries } from "@concordat/replica/portable/internal";
+import { fileChangeOf, writesSameFile } from "../change/file-change.js";
 import { withDependents } from "./dependencies.js";
 import type { Outbox } from "./outbox.js";
 import type { LocalTransaction, QueuedTransaction, Rejection, Upload } from "./rows.js";
@@ -34,7 +35,13 @@ export const applyLateRejections = (
   const replaced = findReplaced(outbox, transactions);
   const wasRejected = ({ nonce }: QueuedTransaction): boolean => listed.has(nonce) || replaced.has(nonce);
   const bases = new Set<LocalTransaction>(transactions.filter((one) => !isPlaceholder(one) && wasRejected(one)));
-  const uploads = predicted.filter((one) => !("number" in one) && listed.has(one.nonce));
+  // A rejected upload leaves no placeholder. Any other upload is kept, unless it was replaced or its entry was deleted.
+  const isDiscarded = (upload: Upload): boolean =>
+    view.entries.get(fileChangeOf(upload).uuid) !== undefined &&
+    ![...outbox.uploads, ...outbox.uploaded].some(
+      (one) => one.madeMicros >= upload.madeMicros && writesSameFile(one, upload),
+    );
+  const uploads = predicted.filter((one) => !("number" in one) && (listed.has(one.nonce) || isDiscarded(one)));
   const order = new UploadOrder(outbox, view.entries, kinds);
   const waitedFor = (one: LocalTransaction): number[] | undefined => {
     const needed = uploads.filter((upload) => order.dependsOn(one, upload));

@@ -198,3 +198,20 @@ test("a count is rejected with a discarded increment, although the outbox is ren
   expect(new Set(device.sent.map((body) => JSON.parse(body).client)).size).toBe(2);
   expect([db.status().rejected.length, (await onServer())?.votes]).toEqual([1, 40]);
 });
+
+test.for([true, false])("a transaction follows an upload that another tab settles (allowed: %s)", async (isAllowed) => {
+  const { comment, db, device, id, node, task, world } = await photoWorld();
+  const tab = await device.open();
+  world.grant("ann", ["north"], { allows: ({ kind }) => isAllowed || kind !== "comment" });
+  await comment.putFile(id, "photo", jpeg("valve"));
+  await db.transact(async (tx) => {
+    // An unrelated rejection must not take the transaction along.
+    await tab.kinds.project.create({ area: "west" });
+    await tab.sync();
+    for (const item of tab.status().rejected) await tab.discard(item.id);
+    if ((await tx.kinds.comment.get(id))?.attributes.photo) await tx.kinds.task.modify(task, { status: "done" });
+  });
+  await db.sync();
+  const isDone = (await node.db.kinds.task.get(task))?.attributes.status === "done";
+  expect([isDone, db.status().rejected.length]).toEqual([isAllowed, isAllowed ? 0 : 1]);
+});
