@@ -1,7 +1,10 @@
+import { mapMembers } from "@concordat/json/portable";
 import type { Uuid } from "@concordat/replica/portable";
-import { isAssignment } from "../api/compare-assignment.js";
-import type { Operation } from "../api/messages.js";
+import { without } from "@concordat/replica/portable/internal";
+import { isAssignment, mayRecordDifference } from "../api/compare-assignment.js";
+import type { Operation, ValueChange } from "../api/messages.js";
 import { writesSameFile } from "../change/file-change.js";
+import { combinedChange, memberOf } from "../change/value-change.js";
 import { groupIntoItems, writesOf } from "./dependencies.js";
 import type { Outbox } from "./outbox.js";
 import type { LocalTransaction, Rejection, Upload } from "./rows.js";
@@ -13,6 +16,35 @@ export const withoutReplacedFile = (rejected: Rejection, { uploaded, uploads }: 
   const replaces = (one: Upload): boolean => one.madeMicros > rejected.madeMicros && writesSameFile(rejected, one);
   return [...uploads, ...uploaded].some(replaces) ? { ...rejected, operations: [] } : rejected;
 };
+
+/**
+ * Removes the changes of set elements that the user has since undone. A transaction that creates an entry or increments
+ * a counter stays whole, because that write may account for the element. The function reads kept transactions.
+ */
+export const withoutUndoneElements = (rejected: Rejection, outbox: Outbox): Rejection => {
+  if (!changesSet(rejected) || mayRecordDifference(rejected.operations)) return rejected;
+  const later: Operation[] = [];
+  let one = outbox.queued(outbox.progress.next - 1);
+  for (; one && one.madeMicros > rejected.madeMicros; one = outbox.queued(one.number - 1))
+    later.unshift(...writesOf(one).filter(({ op }) => op === "modify"));
+  const trim = (uuid: Uuid, change: ValueChange, name: string): ValueChange => {
+    if (change.merge !== "set") return change;
+    const changes = later.flatMap((write) => (write.uuid === uuid && memberOf(write.changes, name)) || []);
+    const last = changes.reduce(combinedChange, { ...change, add: [], remove: [] });
+    if (last.merge !== "set") return change;
+    return { ...change, add: without(change.add, last.remove), remove: without(change.remove, last.add) };
+  };
+  const operations = rejected.operations.map((write) =>
+    write.op === "modify"
+      ? { ...write, changes: mapMembers(write.changes, (change, name) => trim(write.uuid, change, name)) }
+      : write,
+  );
+  return { ...rejected, operations };
+};
+
+/** Returns whether a transaction changes a set of an existing entry. */
+const changesSet = ({ operations }: LocalTransaction): boolean =>
+  operations.some(({ changes, op }) => op === "modify" && Object.values(changes).some(({ merge }) => merge === "set"));
 
 /** Returns whether any of the rejections changes an attribute. */
 export const hasRejectedChange = (rejections: readonly Rejection[], uuid: Uuid, stored: string): boolean =>

@@ -1,6 +1,8 @@
 import { mapMembers } from "@concordat/json/portable";
+import { ReplicaError } from "@concordat/replica/portable";
+import { isAssignment } from "../api/compare-assignment.js";
 import type { Operation, OriginalIncrement, ValueChange, Write } from "../api/messages.js";
-import type { StoredRejection } from "./rows.js";
+import type { LocalTransaction, StoredRejection } from "./rows.js";
 
 /*
  * A transaction that a client lists as rejected may have been applied by another database. Its increments therefore
@@ -43,6 +45,24 @@ export const findOriginals = (operations: readonly Operation[]): OriginalIncreme
       ),
     ),
   );
+
+/**
+ * An assignment is sent as a difference, so it must not start from a value that may include a retry twice.
+ *
+ * @throws ReplicaError `version_mismatch` if an operation assigns a counter in which an earlier write has a repeat.
+ */
+export const expectNoAssignedRepeats = (
+  operations: readonly Operation[],
+  earlier: readonly LocalTransaction[],
+): void => {
+  for (const [, , entry, name] of earlier.flatMap((one) => findOriginals(one.operations)))
+    if (operations.some(({ changes, uuid }) => uuid === entry && isAssignment(changes[name])))
+      throw new ReplicaError(
+        "version_mismatch",
+        `Cannot set the counter "${name}" of the entry ${entry}, because its value may include a retried change twice. Send the retry first, and then set the counter.`,
+        { entry },
+      );
+};
 
 /** Returns the part of an increment that does not repeat an earlier transaction. */
 const newIncrementOf = (change: ValueChange): number =>

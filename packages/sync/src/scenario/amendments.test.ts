@@ -416,3 +416,41 @@ test("a rejected deletion lists the entries that have changed since, and no othe
     [added]: "Cake",
   });
 });
+
+test.for([
+  { when: "before the rejection", isLate: false },
+  { when: "after the rejection", isLate: true },
+])("a retry keeps the set elements that the user has changed back $when", async ({ isLate }) => {
+  const { db, id, onServer, rejectNext, task } = await strictServer();
+  await task.modify(id, { tags: ["old"] });
+  await db.sync();
+  rejectNext();
+  await task.modify(id, { title: "Tea", tags: { add: ["undone", "kept"], remove: ["old"] } });
+  if (isLate) await db.sync();
+  await task.modify(id, { tags: { add: ["old"], remove: ["undone", "kept"] } });
+  await task.modify(id, { tags: { add: ["kept"] } });
+  await db.sync();
+  await retryAll(db);
+  expect([[...((await onServer())?.tags ?? [])].sort(), db.status().rejected]).toEqual([["kept", "old"], []]);
+});
+
+test("a retry adds a set element that the user had removed only before the item", async () => {
+  const { db, id, onServer, rejectNext, task } = await strictServer();
+  await task.modify(id, { tags: { remove: ["urgent"] } });
+  await db.sync();
+  rejectNext();
+  await task.modify(id, { tags: { add: ["urgent"] } });
+  await db.sync();
+  await retryAll(db);
+  expect((await onServer())?.tags).toEqual(["urgent"]);
+});
+
+test("a retry never applies an increment without the set element that it counts", async () => {
+  const { db, id, onServer, rejectNext, task } = await strictServer();
+  rejectNext();
+  await task.modify(id, { tags: { add: ["ann"] }, votes: { increment: 1 } });
+  await db.sync();
+  await task.modify(id, { tags: { remove: ["ann"] } });
+  await retryAll(db);
+  expect(await onServer()).toMatchObject({ tags: ["ann"], votes: 41 });
+});

@@ -455,3 +455,44 @@ test("an ordinary item keeps its order if a value names an entry before that ent
   await sync();
   expect((await node.db.kinds.task.get(id))?.attributes).toMatchObject({ title: uuid, status: "done" });
 });
+
+describe("with more originals than one request can name", () => {
+  /** Rejects a transaction that brings 101 counters to 5, and lets its original return. */
+  const rejectMany = async (votes: number | { increment: number }) => {
+    const { db, node, world } = await oneDevice(1);
+    const createTask = () => node.db.kinds.task.create({ area: "north", title: "Tea", votes: 2 });
+    const ids = await Promise.all(Array.from({ length: 101 }, createTask));
+    await world.addNode();
+    await db.sync();
+    const restore = await node.backUp();
+    await db.transact(({ kinds }) => Promise.all(ids.map((uuid) => kinds.task.modify(uuid, { votes }))));
+    await db.sync();
+    await world.meet();
+    await restore();
+    world.grant("ann", ["north"], { allows: () => false });
+    await syncWithin(db, 3);
+    world.grant("ann", ["north"]);
+    await world.meet();
+    await syncWithin(db, 3);
+    const last = ids[100] as (typeof ids)[number];
+    const settle = () => syncWithin(db, 3).then(() => votesOn(node, last));
+    return { db, item: db.status().rejected[0]?.id ?? "", last, settle };
+  };
+
+  test("a count on top of an unsent retry throws until the retry has been sent", async () => {
+    const { db, item, last, settle } = await rejectMany({ increment: 3 });
+    const count = ({ kinds }: Pick<ClientTransaction<Board>, "kinds">) => kinds.task.modify(last, { votes: 20 });
+    await expect(db.retry(item, count)).rejects.toMatchObject({ code: "version_mismatch", entry: last });
+    await db.retry(item);
+    await expect(count(db)).rejects.toMatchObject({ code: "version_mismatch", entry: last });
+    expect(await settle()).toBe(5);
+    await count(db);
+    expect(await settle()).toBe(20);
+  });
+
+  test("a retried count does not undo its returned original", async () => {
+    const { db, item, settle } = await rejectMany(5);
+    await db.retry(item);
+    expect([await settle(), db.status().rejected]).toEqual([5, []]);
+  });
+});
