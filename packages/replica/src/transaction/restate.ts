@@ -1,4 +1,4 @@
-import type { Uuid } from "@concordat/crdt";
+import { type Uuid, writtenRegister } from "@concordat/crdt";
 import { rulesOf } from "../api/schema.js";
 import type { Transaction } from "../api/transaction.js";
 import { withRemovalStamp } from "../batch/removal-stamp.js";
@@ -41,7 +41,7 @@ export const restate = async (
 /**
  * Records that a register, or the map keys `keys`, were written again by somebody who may not change them. Such a write
  * must not win. A write that has yet to reach this node therefore replaces the values, but lists them as a conflict.
- * Fields without a value are skipped, and so is the area.
+ * The area is skipped. So is an absent map key, because the purge would never erase its name from the note.
  */
 export const restateAsLoser = async (
   transaction: Transaction,
@@ -51,14 +51,16 @@ export const restateAsLoser = async (
 ): Promise<void> => {
   const own = ownTransaction(transaction);
   const entry = await own.stateOf(uuid);
-  const before = entry?.attributes.get(attribute);
-  if (entry?.kind !== "live" || before === undefined || attribute === own.area) return;
-  const visible = storableState(before, keys ? "map" : "register");
+  if (entry?.kind !== "live" || attribute === own.area) return;
+  const before = entry.attributes.get(attribute) ?? {};
+  const { map, register } = storableState(before, keys ? "map" : "register");
   // Each row has the change ID of the visible value, so that it is older than every write that can replace that value.
-  const losers = (keys ?? [undefined]).flatMap((key) => {
-    const field = key === undefined ? visible.register : visible.map?.keys.get(key);
-    return field?.value === undefined ? [] : asKeptLosers([field], key);
-  });
+  const losers = keys
+    ? keys.flatMap((key) => {
+        const field = map?.keys.get(key);
+        return field?.value === undefined ? [] : asKeptLosers([field], key);
+      })
+    : asKeptLosers([register ?? writtenRegister(undefined, entry.createdAt, undefined)], undefined);
   if (losers.length === 0) return;
   const attributes = new Map(entry.attributes).set(attribute, keepLosers(before, losers, own.changeId));
   own.written.set(uuid, { ...entry, attributes });

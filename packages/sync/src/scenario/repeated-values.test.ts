@@ -82,6 +82,7 @@ const KINDS = defineKinds({
   task: {
     area: { type: "string", fixed: false },
     code: { type: "string", unique: true },
+    owner: { type: "string" },
     credit: { type: "integer", required: true },
     limits: { type: "json", default: { daily: 1 } },
   },
@@ -126,6 +127,44 @@ test.each([
   await far.kinds.task.modify(id, earlier);
   await onDevice(repeat);
   expect(await settled()).toEqual({ ...START, ...earlier });
+});
+
+describe.each(["has never had a value", "has lost its value"])("clearing an attribute that %s", (history) => {
+  const setUp = async () => {
+    const nodes = await twoNodes(["north"], true);
+    const { client, far, id, near, world } = nodes;
+    const changes = history === "has lost its value" ? [{ owner: "ann" }, { owner: undefined }] : [];
+    for (const change of changes) await near.kinds.task.modify(id, change);
+    await world.meet();
+    await client.sync();
+    const listed = async () => {
+      await world.meet();
+      for (const node of [near, far]) expect((await node.verify()).problems).toEqual([]);
+      const pages = await Promise.all([near, far].map((node) => node.conflicts()));
+      return pages.map(({ conflicts }) => conflicts.length);
+    };
+    return { ...nodes, listed };
+  };
+
+  test("is listed if it loses to an earlier write", async () => {
+    const { far, id, listed, onDevice, settled } = await setUp();
+    await far.kinds.task.modify(id, { owner: "bob" });
+    await onDevice({ owner: undefined });
+    expect(await settled()).toEqual({ ...START, owner: "bob" });
+    expect(await listed()).toEqual([1, 1]);
+    const [conflict] = (await far.conflicts()).conflicts;
+    await far.resolveConflict(conflict?.id ?? "", { action: "keep-winner" });
+    expect(await listed()).toEqual([0, 0]);
+  });
+
+  test("changes nothing alone, and causes no conflict with a write that has seen it", async () => {
+    const { far, id, listed, onDevice, settled } = await setUp();
+    await onDevice({ owner: undefined });
+    expect(await settled()).toEqual(START);
+    expect(await listed()).toEqual([0, 0]);
+    await far.kinds.task.modify(id, { owner: "bob" });
+    expect(await listed()).toEqual([0, 0]);
+  });
 });
 
 test.each([
