@@ -719,6 +719,9 @@ importers:
       '@concordat/identity':
         specifier: workspace:~
         version: link:../identity
+      '@concordat/storage':
+        specifier: workspace:~
+        version: link:../storage
       '@exodus/bytes':
         specifier: 1.16.0
         version: 1.16.0(@noble/hashes@2.5.1)

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { nearestKey } from "./nearest-key.js";
+import { misspelt } from "./misspelt.js";
 
 const keys = ["type", "url", "origin", "bindaddress", "changelog_max_age"];
 
@@ -15,9 +15,9 @@ test.each([
   ["", undefined],
   ["x".repeat(10_000), undefined],
 ])("given the unknown key %s, suggests the key %s", (typed, expected) => {
-  expect(nearestKey(typed, keys)).toBe(expected);
+  expect(misspelt(typed, keys)).toBe(expected);
 });
 
 test("suggests the more similar of two candidate keys", () => {
-  expect(nearestKey("partner_crt", ["supplier_cert", "partner_cert"])).toBe("partner_cert");
+  expect(misspelt("partner_crt", ["supplier_cert", "partner_cert"])).toBe("partner_cert");
 });
