@@ -4,11 +4,7 @@ import { failedCondition, parseEntityTags, preconditionOf } from "./entity-tag.j
 
 describe("entity tags", () => {
   it("parses a comma-separated list of entity tags", () => {
-    expect(parseEntityTags(' "a" , ,W/"b","c",', "If-Match")).toEqual([
-      { version: "a", weak: false },
-      { version: "b", weak: true },
-      { version: "c", weak: false },
-    ]);
+    expect(parseEntityTags(' "a" , ,W/"b","c",', "If-Match")).toEqual(["a", "b", "c"]);
     expect(parseEntityTags("*", "If-Match")).toBe("any");
   });
 

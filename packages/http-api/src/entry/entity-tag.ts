@@ -3,14 +3,9 @@ import type { Entry } from "@concordat/replica";
 
 /**
  * The parsed value of `If-Match` or `If-None-Match` (RFC 9110, section 13.1), which is either a wildcard or a list of
- * entity tags.
+ * versions.
  */
-export type EntityTags = "any" | readonly EntityTag[];
-
-interface EntityTag {
-  readonly version: string;
-  readonly weak: boolean;
-}
+export type EntityTags = "any" | readonly string[];
 
 export interface Precondition {
   readonly ifMatch?: EntityTags;
@@ -32,13 +27,13 @@ const OF_PROXY = /-(?:gzip|br|zstd|deflate)$/;
  */
 export const parseEntityTags = (text: string, source: string): EntityTags => {
   if (text.trim() === "*") return "any";
-  const tags: EntityTag[] = [];
+  const tags: string[] = [];
   // Ignore empty elements of a list (RFC 9110, section 5.6.1.2).
-  const pattern = /\s*(?:(W\/)?"([\x21\x23-\x7e\x80-\uffff]*)")?\s*(?:,|$)/y;
+  const pattern = /\s*(?:(?:W\/)?"([\x21\x23-\x7e\x80-\uffff]*)")?\s*(?:,|$)/y;
   while (pattern.lastIndex < text.length) {
     const match = pattern.exec(text);
     if (match === null) break;
-    if (match[2] !== undefined) tags.push({ version: match[2].replace(OF_PROXY, ""), weak: match[1] !== undefined });
+    if (match[1] !== undefined) tags.push(match[1].replace(OF_PROXY, ""));
     if (pattern.lastIndex === text.length && tags.length > 0) return tags;
   }
   throw new Problem(
@@ -59,9 +54,7 @@ export const preconditionOf = (
 };
 
 export const versionsIn = ({ ifMatch, ifNoneMatch }: Precondition): string[] =>
-  [ifMatch, ifNoneMatch]
-    .flatMap((tags) => (tags === undefined || tags === "any" ? [] : tags))
-    .map((tag) => tag.version);
+  [ifMatch, ifNoneMatch].flatMap((tags) => (tags === undefined || tags === "any" ? [] : tags));
 
 /**
  * Returns the name of the header whose condition fails for an entry at `version`, or `undefined` if both pass.
@@ -76,7 +69,7 @@ export const failedCondition = (
 ): "If-Match" | "If-None-Match" | undefined => {
   const { ifMatch, ifNoneMatch } = precondition;
   const names = (tags: EntityTags): boolean =>
-    version !== undefined && (tags === "any" || tags.some((tag) => isAt(tag.version)));
+    version !== undefined && (tags === "any" || tags.some((tag) => isAt(tag)));
   if (ifMatch && !names(ifMatch)) return "If-Match";
   return ifNoneMatch && names(ifNoneMatch) ? "If-None-Match" : undefined;
 };
