@@ -4,10 +4,8 @@ import { damageError, toStorageError } from "./medium-error.js";
 /** Remembers the first damage that was found in an open database, after which nothing may read or write the file. */
 export class DamageLatch {
   #error: StorageError | undefined;
-  #resolve: ((error: StorageError) => void) | undefined;
-  readonly damaged = new Promise<StorageError>((resolve) => {
-    this.#resolve = resolve;
-  });
+  readonly #damaged = Promise.withResolvers<StorageError>();
+  readonly damaged: Promise<StorageError> = this.#damaged.promise;
 
   /** @param suspect Makes the next start check the whole file. It runs before a caller can see the error and exit. */
   constructor(
@@ -31,7 +29,7 @@ export class DamageLatch {
     if (this.#error === undefined) {
       this.#error = failure;
       this.suspect();
-      this.#resolve?.(failure);
+      this.#damaged.resolve(failure);
     }
     return this.#error;
   }

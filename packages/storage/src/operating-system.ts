@@ -148,7 +148,7 @@ export const isDiskFull = (error: unknown): boolean => {
   if (DISK_FULL_NAMES.includes(code)) return true;
   if (isWindows()) return WINDOWS_DISK_FULL.includes(code);
   const { ENOSPC, EDQUOT, EFBIG } = constants.errno;
-  // Older versions of Node.js have no name for EDQUOT, and report only its negative number.
+  // Node.js has no name for EDQUOT, and reports only its negative number.
   return [ENOSPC, EDQUOT, EFBIG].some((number) => code === number || errno === -number);
 };
 

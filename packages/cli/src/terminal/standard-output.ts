@@ -13,9 +13,7 @@ export const isTerminal = (name: keyof typeof DESCRIPTORS): boolean =>
 
 const mayBeTerminal = (descriptor: number): boolean => {
   try {
-    // Use `bigint`, because after a plain fstat on a pipe, Node.js 20 stops resolving symbolic links when it loads
-    // modules.
-    return fstatSync(descriptor, { bigint: true }).isCharacterDevice();
+    return fstatSync(descriptor).isCharacterDevice();
   } catch {
     return true;
   }

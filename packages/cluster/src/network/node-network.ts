@@ -48,7 +48,7 @@ export class NodeNetwork {
   readonly refused = new RefusedConnections();
   readonly #options: NodeNetworkOptions;
   readonly #calls: Calls = callsOf(() => this.#listening?.replica);
-  #allowDialling: () => void = () => undefined;
+  readonly #canDial = Promise.withResolvers<void>();
   #listening: { readonly replica: Replica; readonly listener: PartnerListener } | undefined;
   #stopWatchingSleep: (() => void) | undefined;
   #closing: Promise<void> | undefined;
@@ -58,11 +58,8 @@ export class NodeNetwork {
     this.membership = membership;
     this.certificates = certificates;
     const dial = dialWith(certificates, this.#calls, membership.dialling);
-    const canDial = new Promise<void>((resolve) => {
-      this.#allowDialling = resolve;
-    });
     this.partners = new PartnerSet(
-      (partner, signal) => canDial.then(() => dial(partner, signal)),
+      (partner, signal) => this.#canDial.promise.then(() => dial(partner, signal)),
       (origin) => membership.service.formerOriginsOf(origin),
     );
   }
@@ -130,7 +127,7 @@ export class NodeNetwork {
 
   /** Lets the links dial their partners. The links wait until this method is called. */
   startDialling(): void {
-    this.#allowDialling();
+    this.#canDial.resolve();
   }
 
   /** Closes the listener and stops all background work. The replica and its links stay open. */
@@ -141,7 +138,7 @@ export class NodeNetwork {
 
   async #stop(): Promise<void> {
     // A link that is still waiting for permission to dial would prevent the replica from closing.
-    this.#allowDialling();
+    this.#canDial.resolve();
     this.#stopWatchingSleep?.();
     await this.membership.close();
     await this.certificates.close();

@@ -40,16 +40,8 @@ export const isolateRejections = async <Item extends Omit<Rejection, "error">>(
   });
 };
 
-export const groupBy = <Item>(items: readonly Item[], keyOf: (item: Item) => unknown): [Item, ...Item[]][] => {
-  const groups = new Map<unknown, [Item, ...Item[]]>();
-  for (const item of items) {
-    const key = keyOf(item);
-    const group = groups.get(key);
-    if (group) group.push(item);
-    else groups.set(key, [item]);
-  }
-  return [...groups.values()];
-};
+export const groupBy = <Item>(items: readonly Item[], keyOf: (item: Item) => unknown): [Item, ...Item[]][] =>
+  [...Map.groupBy(items, keyOf).values()] as [Item, ...Item[]][];
 
 /**
  * Sets the rejected rows aside, and clears the other rows that were tried. Returns whether any row was accepted.

@@ -58,8 +58,8 @@ export class Calls {
   /**
    * Returns the next connection from `partner`. Waits until one arrives, or until `signal` or `deadline` aborts.
    *
-   * Pass a deadline separately instead of combining the signals with `AbortSignal.any`. On Node.js 20, a timeout signal
-   * that only a combined signal refers to can be garbage-collected, and then never aborts.
+   * Pass a deadline separately instead of combining the signals with `AbortSignal.any`, which leaves a reference in the
+   * long-lived signal for every attempt.
    */
   next(partner: string, signal: AbortSignal, deadline?: AbortSignal): Promise<Channel> {
     const waiting = this.#waiting.get(partner);

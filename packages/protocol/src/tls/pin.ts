@@ -29,8 +29,7 @@ export const PINS_MAX = 8_192;
  * @throws RangeError for more than `PINS_MAX` pins.
  */
 export const parsePins = (partners: ReadonlyMap<string, readonly Uint8Array[]>, known: PinSet = new Map()): PinSet => {
-  const knownByPartner = new Map<string, Pin[]>();
-  for (const pin of known.values()) knownByPartner.set(pin.partner, [...(knownByPartner.get(pin.partner) ?? []), pin]);
+  const knownByPartner = Map.groupBy(known.values(), ({ partner }) => partner);
   const pins = new Map<string, Pin>();
   for (const [partner, certificates] of partners) {
     for (const der of certificates) {

@@ -76,8 +76,7 @@ export async function* doubtfulReferences(
     return;
   }
   const fillsCache = isRemembered && !after;
-  let endScan = (): void => {};
-  const scan = new Promise<void>((resolve) => (endScan = resolve));
+  const { promise: scan, resolve: endScan } = Promise.withResolvers<void>();
   if (fillsCache) SCANS.set(index, scan);
   const found: Uint8Array[] = [];
   let scanRows = 0;

@@ -204,8 +204,7 @@ export const otherHistoryTimes = async (
   micros: number,
 ): Promise<(ts: number) => boolean> => {
   const since = await historySince(database, writer);
-  const commits: OwnCommit[] = [];
-  for await (const commit of commitsAfter(database, writer, micros)) commits.push(commit);
+  const commits = await Array.fromAsync(commitsAfter(database, writer, micros));
   return (ts) => {
     let [low, high] = [0, commits.length];
     while (low < high) {

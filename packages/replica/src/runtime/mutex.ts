@@ -41,8 +41,8 @@ export class Mutex extends PlainMutex {
 export const TRANSACTION_FRAME = "concordat transaction";
 
 /**
- * Inspects the stack trace, which takes a few microseconds. `AsyncLocalStorage` would make every promise in the process
- * three times slower on Node.js 20 and 22.
+ * Inspects the stack trace, which takes a few microseconds. `AsyncLocalStorage` would also match a call from a timer
+ * that the transaction has only started, although such a call causes no deadlock.
  */
 const isCalledInTransaction = (): boolean => {
   const { stackTraceLimit } = Error;
