@@ -14,7 +14,7 @@ import { publishedPackages } from "./testing/published-package.js";
 
 const ROOT = fileURLToPath(new URL("../../..", import.meta.url));
 const { packageManager, version } = JSON.parse(fs.readFileSync(join(ROOT, "package.json"), "utf8"));
-const NPM_VERSIONS = [10, 11, 12] as const;
+const NPM_VERSIONS = [11, 12] as const;
 type NpmVersion = (typeof NPM_VERSIONS)[number];
 
 const [registry, elsewhere] = [new LoopbackRegistry(), new LoopbackRegistry()];
@@ -166,11 +166,11 @@ describe("the first release", { timeout: 600_000 }, () => {
     await git("pull", "--quiet", "--rebase", "origin", "main");
   });
 
-  it("stops when the registry reports a failure (npm 10)", async () => {
-    await expectSuccess(release(10, "--no-publish"));
+  it("stops when the registry reports a failure (npm 11)", async () => {
+    await expectSuccess(release(11, "--no-publish"));
     expect([registry.published.size, await git("tag")]).toEqual([0, `concordat@${version}`]);
     registry.failsAt = 2;
-    const { hasFailed, stderr } = await release(10, "--repository", "owner/repository");
+    const { hasFailed, stderr } = await release(11, "--repository", "owner/repository");
     expect([hasFailed, registry.published.size], stderr).toEqual([true, 2]);
     // The tag has moved to the published commit, which has the rewritten pages.
     for (const ref of ["main", `concordat@${version}^{commit}`])

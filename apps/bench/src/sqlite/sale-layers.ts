@@ -1,5 +1,6 @@
 import { randomUUID } from "node:crypto";
 import { join } from "node:path";
+import { DatabaseSync } from "node:sqlite";
 import { systemClock, systemRandom } from "@concordat/replica";
 import { lmdbStorage } from "@concordat/storage-lmdb";
 import { Nodes, pullAll, refresh } from "../counts/nodes.js";
@@ -7,9 +8,8 @@ import { sampleUuid } from "../sample/sample-entries.js";
 import { fillShop, openRoute, PRODUCTS_OF_SITE, productsOfSale, SHOP_KINDS, writeSale } from "../sample/sample-shop.js";
 import { ScriptedTill } from "../sample/scripted-till.js";
 import { untilIdle } from "../subject/processor-time.js";
-import { installedSqlite } from "./installed-packages.js";
 import { cpuMs } from "./measure-orders.js";
-import { openSqlite, type Sqlite } from "./orders.js";
+import type { Sqlite } from "./orders.js";
 
 /* Measures the same sale at one layer. Each layer needs its own process, so that no layer warms up another. */
 
@@ -35,13 +35,9 @@ const TABLES = `
   create index linesByArea on lines (area); create index linesByOrder on lines (orderId);
   create index linesByProduct on lines (product)`;
 
-/** Uses the SQLite of Node.js if there is one, because better-sqlite3 takes minutes to compile. */
-const openDatabase = (directory: string): Pick<Sqlite, "exec" | "prepare"> => {
-  const builtIn = process.getBuiltinModule("node:sqlite" as string) as
-    | { DatabaseSync: new (file: string) => Sqlite }
-    | undefined;
-  return builtIn ? new builtIn.DatabaseSync(join(directory, "shop.db")) : openSqlite(installedSqlite(), directory);
-};
+/** Uses the SQLite of Node.js, because better-sqlite3 takes minutes to compile. */
+const openDatabase = (directory: string): Pick<Sqlite, "exec" | "prepare"> =>
+  new DatabaseSync(join(directory, "shop.db")) as unknown as Sqlite;
 
 /** Prepares the statements of a sale, and returns a function that runs them. */
 const prepareSale = (database: Pick<Sqlite, "prepare">, area: string): ((number: number) => void) => {
