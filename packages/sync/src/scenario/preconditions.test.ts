@@ -54,6 +54,29 @@ describe("a condition", () => {
     expect([codesOf(db), await a.db.kinds.comment.count()]).toEqual([[], 2]);
   });
 
+  test("is named as the cause of a rejection, before and after a retry", async () => {
+    const { a, id, db } = await setUp();
+    const rejected = [{ message: expect.stringContaining("A retry fails too") }];
+    await db.transact(pay(id));
+    await a.db.transact(pay(id));
+    await db.sync();
+    expect(db.status().rejected).toMatchObject(rejected);
+    await db.retry(firstRejected(db));
+    await db.sync();
+    expect(db.status().rejected).toMatchObject(rejected);
+  });
+
+  test("is not blamed if it holds, and another attribute has changed", async () => {
+    const { a, id, db } = await setUp();
+    await db.transact(async (tx) => {
+      await pay(id)(tx);
+      await tx.kinds.task.modify(id, { title: "Table 5" });
+    });
+    await a.db.kinds.task.modify(id, { title: "Table 6" });
+    await db.sync();
+    expect(db.status().rejected[0]?.message).toBe('Cannot save "title". Somebody else has changed the same value.');
+  });
+
   test.for([
     [{ votes: 0 }, { votes: 1 }],
     [{ tags: [] }, { tags: ["b", "a"] }],
