@@ -100,6 +100,12 @@ it("every input rejects a value of another type", () => {
   expect(lines.filter((line) => !rejected.has(line))).toEqual([]);
 });
 
+it("a draft's conflict has the type of its attribute", () => {
+  const loop = 'for (const { attribute, theirs } of useDraft(client, "task", entry).conflicts)';
+  const [right, wrong] = ["date", "string"].map((name) => `${loop} if (attribute === "${name}") theirs?.getTime()`);
+  expect(failing([right, wrong] as string[])).toEqual([wrong]);
+});
+
 it("a fixture can hold a Date, and a date that was read is still a Value", () => {
   const lines = [
     "const fixture: KindAttributes<typeof kinds.task> = { date: new Date(), dates: [new Date()] }",
