@@ -349,6 +349,27 @@ describe("a disk that was rolled back", () => {
     for (const node of [a, c]) expect(await node.replica.getMany([...forgotten, ...again])).not.toContain(undefined);
   });
 
+  test.each([{}, { discardLocalChanges: true }])(
+    "a refresh with %j is rejected if the partner has the withdrawn changes",
+    async (options) => {
+      let forgotten: Uuid[] = [];
+      await forgetAfter(async () => {
+        forgotten = await createEntries(a, 2, "forgotten");
+      });
+      await a.replica.modify(shared, { hits: { increment: 1 } });
+      await pullOnce(c, a);
+      expect(kindOf(await pullOnce(a, b))).toBe("forked");
+      await pullOnce(a, b);
+      await restart(a, { onDiscard: async () => undefined });
+      const outcome = await refreshFrom(a, c, options);
+      expect(outcome).toMatchObject({ kind: "refused", remedy: expect.stringContaining("Refresh repl://c") });
+      await refreshFrom(c, a, { discardLocalChanges: true });
+      expect(await refreshFrom(a, c, options)).toMatchObject({ kind: "refreshed" });
+      expect(await a.replica.getMany(forgotten)).not.toContain(undefined);
+      expect(await shown(a, shared)).toMatchObject({ hits: 6 });
+    },
+  );
+
   test("a fork is detected even if the partner receives post-rollback writes before histories are compared", async () => {
     let forgotten: Uuid[] = [];
     await forgetAfter(async () => {

@@ -150,6 +150,33 @@ describe.each(RIGHTS)("the removal of $field", ({ grant, granted, revoke, value 
     await expectEverywhere({}, [value]);
   });
 
+  describe.each(["before", "after"])("in another creation, %s the purge,", (when) => {
+    it.each(["granted", "revoked"])("holds after a refresh of the node that has %s the value", async (which) => {
+      await create(c, granted);
+      await create(a, granted);
+      await write(a, revoke);
+      if (when === "after") await purgeAfterMonth(a, b);
+      const [refreshed, supplier] = which === "granted" ? [c, a] : [a, c];
+      expect(await refreshFrom(refreshed, supplier, { localDeletions: "keep" })).toMatchObject({ kind: "refreshed" });
+      expect((await refreshed.replica.get(ANN))?.attributes).toEqual({});
+      await expectEverywhere({}, [value]);
+      await expectConverged(nodes);
+    });
+
+    it("holds once a writable node has pulled both creations from a read-only relay", async () => {
+      await create(c, granted);
+      await create(a, granted);
+      await write(a, revoke);
+      if (when === "after") await purgeAfterMonth(a, b);
+      await pullOnce(b, a);
+      await restart(b, { readOnly: true });
+      await pullOnce(b, c);
+      await pullOnce(c, b);
+      expect((await c.replica.get(ANN))?.attributes).toEqual({});
+      await expectEverywhere({}, [value]);
+    });
+  });
+
   it("holds on a node that has stored both creations, and receives only the purged removal", async () => {
     await create(a, {});
     await create(c, granted);
