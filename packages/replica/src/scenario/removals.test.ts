@@ -3,15 +3,17 @@
 import { expect, test } from "vitest";
 import type { AttributeChanges } from "../index.js";
 import { DAY_MS, elapseAndPurge, historyNodes, writeAs } from "../testing/history-nodes.js";
-import { heal } from "../testing/test-topology.js";
+import { expectSound, heal } from "../testing/test-topology.js";
 
 const GROUP = { name: "admins", note: "temporary", tags: ["u1", "u2"], settings: { size: 1, colour: "red" } };
 
-test.each<[string, AttributeChanges]>([
+const REMOVALS: [string, AttributeChanges][] = [
   ["an attribute", { note: undefined }],
   ["a set element", { tags: { remove: ["u2"] } }],
   ["a map key", { settings: { remove: ["size"] } }],
-])("removing %s advances modifiedAt on all nodes, and a purge changes nothing", async (_, changes) => {
+];
+
+test.each(REMOVALS)("removing %s advances modifiedAt on all nodes, and a purge changes nothing", async (_, changes) => {
   const [a, b] = await historyNodes(2);
   const uuid = await a.replica.create(GROUP);
   const { changeId } = await a.replica.transact((tx) => tx.modify(uuid, changes));
@@ -21,6 +23,23 @@ test.each<[string, AttributeChanges]>([
   await heal([a, b]);
   await elapseAndPurge([a], 30 * DAY_MS);
   for (const { replica } of [a, b]) expect(await replica.get(uuid)).toEqual(entry);
+});
+
+test.each(REMOVALS)("removing %s advances modifiedAt of an entry that was created twice", async (_, changes) => {
+  const [a, b] = await historyNodes(2);
+  const uuid = await a.replica.create(GROUP);
+  await b.replica.create(GROUP, { uuid });
+  await heal([a, b]);
+  for (const { replica } of [a, b]) {
+    await replica.modify(uuid, GROUP);
+    const { changeId } = await replica.transact((tx) => tx.modify(uuid, changes));
+    await heal([a, b]);
+    for (const node of [a, b]) expect((await node.replica.get(uuid))?.modifiedAt).toEqual(changeId);
+  }
+  const entry = await a.replica.get(uuid);
+  await elapseAndPurge([a], 30 * DAY_MS);
+  for (const { replica } of [a, b]) expect(await replica.get(uuid)).toEqual(entry);
+  await expectSound([a, b]);
 });
 
 test("concurrent removals by put and modify advance modifiedAt without a conflict", async () => {

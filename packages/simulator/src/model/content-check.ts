@@ -165,14 +165,13 @@ const concerns = ({ attribute, key, kind, losers }: Conflict, name: string, part
  * Checks that `modifiedAt` is no earlier than any write that the replica must have, even if the write was a removal.
  */
 const whyNotModifiedAt = ({ modifiedAt }: Entry, expected: Expected): string | undefined => {
-  const { claimed, creations, history, uuid } = expected;
+  const { claimed, creations, uuid } = expected;
   const later = creations
     .filter((one) => livenessOf(one, expected) === "live")
     .flatMap(({ attributes }) => [...attributes.values()].flat())
     .filter(({ change }) => change.ts > modifiedAt.ts && claimed.isCertain(change))
     .find(({ change }) => effectiveOperations(change).some(({ creation }) => creation.uuid === uuid));
   if (later === undefined) return undefined;
-  if (creations.length > 1 && history.exemptions.grant("modified-at-combined", uuid)) return undefined;
   return `has the modification time ${modifiedAt.ts}, but was modified at ${later.change.ts}`;
 };
 
