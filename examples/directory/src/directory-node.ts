@@ -26,7 +26,7 @@ export interface DirectoryNode {
   readonly auth: Authentication;
   /** The fetch handler for `/people/NAME`. */
   readonly read: (request: Request) => Promise<Response>;
-  /** The fetch handler for `/livez`, `/readyz` and `/metrics`. A stale node is not ready. */
+  /** The fetch handler for `/livez`, `/readyz` and `/metrics`, for a private port. A stale node is not ready. */
   readonly monitor: (request: Request) => Promise<Response>;
   close(): Promise<void>;
 }
@@ -52,7 +52,7 @@ export const startNode = async (options: DirectoryNodeOptions): Promise<Director
     admin: new Administration(db, partnerWaitMs),
     auth: new Authentication(db, Date.now, partnerWaitMs),
     read: createReaderRoute(db),
-    monitor: createMonitoring(getDb),
+    monitor: createMonitoring(getDb, { access: "unchecked" }),
     close: () => getDb.close(),
   };
 };

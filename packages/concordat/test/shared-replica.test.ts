@@ -172,7 +172,7 @@ it("backups and metrics do not keep a script alive", async () => {
     import { sharedReplica } from "./index.js";
     const [, directory, backups] = process.argv;
     const getDb = sharedReplica({ directory, admin: false, backup: { directory: backups } });
-    const { ok } = await createMonitoring(getDb)(new Request("http://localhost/metrics"));
+    const { ok } = await createMonitoring(getDb, { access: "unchecked" })(new Request("http://localhost/metrics"));
     if (!ok) process.exit(1);
     while (!readdirSync(backups).some((name) => name.endsWith(".backup"))) await setTimeout(50);
   `;

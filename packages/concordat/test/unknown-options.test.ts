@@ -82,6 +82,7 @@ const SUBJECTS: Readonly<Record<string, Subject>> = {
       defineMergeKind: [withUnknown({ name: "example.com/max" })],
       checkMergeKind: [{}, [], UNKNOWN],
       createApi: [withUnknown({ replica: db, access: "unchecked", version: "1" })],
+      createMonitoring: [library.sharedReplica({ directory: join(directory, "monitored") }), UNKNOWN],
       guardApi: [UNKNOWN, new Request("http://127.0.0.1/")],
       createSync: [db, withUnknown({ rightsOf: () => undefined })],
       jwtRights: [UNKNOWN],
@@ -103,7 +104,7 @@ const SUBJECTS: Readonly<Record<string, Subject>> = {
     },
     // `useClient` passes its options to `openClient`.
     withoutOptions: `useClient memoryStorage actingAs connect defineKinds isWriterOf parseUuid recoverDiscarded testClock
-      isLoopbackName problemOfError problemResponse setActor createToken tokenSha256 createMonitoring adoptSuccessor
+      isLoopbackName problemOfError problemResponse setActor createToken tokenSha256 adoptSuccessor
       announceSuccessor certificateValidity loadIdentity readCertificate sameCertificate saveIdentity verifySuccessor
       decodeEntry decodeValue encodeEntry encodeValue exchangeHello readStream rejectedWrites indexedDbStorage
       memoryClientStorage subscribe subscribeDraft useDraft sqliteClientStorage checkClientStorage`,

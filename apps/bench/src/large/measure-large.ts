@@ -57,7 +57,7 @@ export const measureLarge = async (sizes: readonly number[], print: (line: strin
     const db = await getDb();
     await sell(db, Math.ceil((size - db.status().totals.liveEntries) / (1 + LINES_PER_ORDER)));
     const scrapes: Duration[] = [];
-    const count = await durationOf(() => scrapeUntilCounted(createMonitoring(getDb), scrapes));
+    const count = await durationOf(() => scrapeUntilCounted(createMonitoring(getDb, { access: "unchecked" }), scrapes));
     const backingUp = await durationOf(() => pipeline(db.backup(), createWriteStream(backup)));
     await sell(db, DISCARDED_ORDERS);
     const restoring = durationOf(() => restore(db, backup));

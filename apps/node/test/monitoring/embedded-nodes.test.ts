@@ -141,7 +141,8 @@ it.for([
 
 it("serves only the health checks and the metrics, which count commits and rejected writes", async () => {
   const { getDb } = await startApplication(await createNode());
-  const get = (path: string) => createMonitoring(getDb)(new Request(`http://localhost${path}`));
+  const get = (path: string) =>
+    createMonitoring(getDb, { access: "unchecked" })(new Request(`http://localhost${path}`));
   const paths = ["/livez", "/internal/readyz", "/metrics", "/v1/entries", "/v1/admin/members?/metrics"];
   expect((await Promise.all(paths.map(get))).map(({ status }) => status)).toEqual([200, 200, 200, 404, 404]);
   const till = await openTill(
@@ -155,6 +156,16 @@ it("serves only the health checks and the metrics, which count commits and rejec
   const metrics = await (await get("/metrics")).text();
   expect(metrics).toContain('concordat_sync_rejections_total{code="not_allowed"} 1');
   expect(metrics).toMatch(/^concordat_commit_duration_seconds_count [1-9]/m);
+});
+
+it("serves the metrics only to the requests that access admits", async () => {
+  const { getDb } = await startApplication(await createNode());
+  const statusOf = async (path: string, options?: Parameters<typeof createMonitoring>[1]) =>
+    (await createMonitoring(getDb, options)(new Request(`http://localhost${path}`))).status;
+  expect([await statusOf("/readyz"), await statusOf("/metrics")]).toEqual([200, 401]);
+  for (const access of [() => false, () => "yes" as never, () => Promise.reject(new Error("failed"))])
+    expect(await statusOf("/metrics", { access })).toBe(401);
+  expect(await statusOf("/metrics", { access: async ({ method }) => method === "GET" })).toBe(200);
 });
 
 it("is not ready if the replica cannot be opened", async () => {
@@ -196,7 +207,11 @@ it.runIf(prometheus !== undefined)(
   async () => {
     installChainClock();
     const { getDb, members, node: hub } = await startApplication(await createNode());
-    const server = await listenHttp(createMonitoring(getDb), { host: "127.0.0.1", port: await freePort() }, "port");
+    const server = await listenHttp(
+      createMonitoring(getDb, { access: "unchecked" }),
+      { host: "127.0.0.1", port: await freePort() },
+      "port",
+    );
     onTestFinished(() => server.close());
     const listAlerts = await startPrometheus(hub.directory, server.address.replace("http://", ""));
     const silent = await startEmbeddedShop(hub, "shop-2");

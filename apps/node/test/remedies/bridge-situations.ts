@@ -26,7 +26,7 @@ const withFault = (fault: string, metric: string, repair?: string) => async (): 
     await pool.end();
     await server.stop();
   });
-  const monitor = createMonitoring(getDb);
+  const monitor = createMonitoring(getDb, { access: "unchecked" });
   const scrape = async () => (await (await monitor(new Request("http://localhost/metrics"))).text()).split("\n");
   const decide = async ({ words = "" }: { readonly words?: string | undefined }): Promise<void> => {
     await expect.poll(scrape).toEqual(expect.arrayContaining([`concordat_bridge_${metric}`, "concordat_ready 1"]));

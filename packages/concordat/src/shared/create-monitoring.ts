@@ -1,4 +1,6 @@
+import type { ApiOptions } from "@concordat/http-api";
 import { type Replica, ReplicaError, type ReplicaSource } from "@concordat/replica";
+import { expectOnlyOptions } from "@concordat/replica/portable";
 import { hiddenProperty } from "@concordat/storage/internal";
 
 type Route = (request: Request) => Promise<Response>;
@@ -8,10 +10,12 @@ export const NODE_ROUTES = hiddenProperty<object, Route>("nodeRoutes");
 
 /**
  * Creates a fetch handler for the daemon's health checks and Prometheus metrics. It answers the paths that end in
- * `/livez`, `/readyz` and `/metrics`, and never rejects. It does not authenticate requests, and its responses name the
- * cluster's nodes, so keep it off the public internet.
+ * `/livez`, `/readyz` and `/metrics`, and never rejects. The health checks are open to everybody. The metrics name the
+ * cluster's nodes and areas, so they are served only to the requests that `access` admits.
  *
  * @param db The result of `sharedReplica`.
+ * @param options `access` returns `true` for a request that may read the metrics. Pass `"unchecked"` if the port is
+ * private, or if your server guards the route itself.
  * @throws ReplicaError `invalid_argument`.
  *
  * @example
@@ -23,15 +27,20 @@ export const NODE_ROUTES = hiddenProperty<object, Route>("nodeRoutes");
  * const response = await monitor(new Request("http://localhost/readyz"));
  * ```
  */
-export const createMonitoring = (db: ReplicaSource<Replica>): ((request: Request) => Promise<Response>) => {
+export const createMonitoring = (db: ReplicaSource<Replica>, options?: Partial<Pick<ApiOptions, "access">>): Route => {
+  expectOnlyOptions(options, { access: true });
   const routes = NODE_ROUTES.get(Object(db));
   if (routes === undefined)
     throw new ReplicaError("invalid_argument", "createMonitoring() needs the function that sharedReplica() returns.");
-  return async ({ method, url }) => {
+  const access = options?.access;
+  return async (request) => {
+    const { method, url } = request;
     const [path] = /\/(?:livez|readyz|metrics)$/.exec(new URL(url).pathname) ?? [];
     if (path === undefined) return new Response("Use /livez, /readyz or /metrics.", { status: 404 });
     // A process that is waiting for its predecessor's lock must not be restarted.
     if (path === "/livez") return Response.json({ live: true }, { headers: NEVER_STORED });
+    if (path === "/metrics" && !(await isAdmitted(request, access).catch(() => false)))
+      return new Response(NOT_ADMITTED, { status: 401, headers: NEVER_STORED });
     if (db.stopping?.aborted) return unready("The node is shutting down.");
     try {
       return await routes(new Request(`http://localhost${path}`, { method }));
@@ -40,6 +49,11 @@ export const createMonitoring = (db: ReplicaSource<Replica>): ((request: Request
     }
   };
 };
+
+const isAdmitted = async (request: Request, access: ApiOptions["access"] | undefined): Promise<boolean> =>
+  access === "unchecked" || (await access?.(request)) === true;
+
+const NOT_ADMITTED = 'This request may not read the metrics. The option "access" of createMonitoring() must admit it.';
 
 const NEVER_STORED = { "cache-control": "no-store" };
 

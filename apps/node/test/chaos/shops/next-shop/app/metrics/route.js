@@ -1,4 +1,4 @@
 import { createMonitoring } from "concordat/http";
 import { getDb } from "../../shop-node.mjs";
 
-export const GET = createMonitoring(getDb);
+export const GET = createMonitoring(getDb, { access: "unchecked" });
