@@ -1,9 +1,9 @@
 // Checks that the bridge deletes a row only if somebody has deleted its entry, and that it keeps families together.
-import { openReplica, type Uuid } from "@concordat/replica";
+import { connect, openReplica, type Uuid } from "@concordat/replica";
 import { memoryStorage } from "@concordat/storage";
 import { afterAll, describe, expect, it, onTestFinished } from "vitest";
 import { postgresBridge } from "../src/index.js";
-import { KINDS, MAPPING, type Node } from "./databases/company-node.js";
+import { KINDS, MAPPING, type Node, openNode } from "./databases/company-node.js";
 import { intercept, startOrderServer } from "./databases/order-database.js";
 import { sell, startSingleHub } from "./databases/single-hub.js";
 
@@ -37,6 +37,22 @@ describe.skipIf(!server)("a deletion that may be an expiry", () => {
     expect(await copy()).toEqual({ ...(situation === "no row" ? NOTHING : ONE_ORDER), reasons: ["Expired"] });
     await decide(decision);
     expect(await copy()).toEqual(outcome);
+  });
+
+  it("is recognized by its history if the node knows nothing of a partner's rule", async () => {
+    const { bridge, copy, decide } = await startSingleHub(server);
+    const [db, partner] = [await openNode(), await openNode(async () => undefined)];
+    const [cancelled] = [await sell(db), await sell(db, 2, OLD)];
+    onTestFinished(connect(db, partner).disconnect);
+    await partner.waitFor(db.token());
+    await bridge.takeOver(db);
+    await copy(db);
+    await partner.delete(cancelled);
+    await partner.runRetention({ includeRecent: true });
+    await db.waitFor(partner.token());
+    expect(await copy(db)).toEqual({ ...ONE_ORDER, reasons: ["Expired"] });
+    await decide("keep");
+    expect(await copy(db)).toEqual(ONE_ORDER);
   });
 
   it("keeps the rows of a restored dump, and an order's status does not stop retention", async () => {

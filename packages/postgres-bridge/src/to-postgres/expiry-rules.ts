@@ -44,6 +44,8 @@ export const findExpiry = (rules: ExpiryRules, member: Member, nowMs: number): R
   if (wasDue(rules, kind, member, nowMs)) return "own";
   const ancestors = rules.listCascading(kind);
   const hasOwnRule = (name: string): boolean => rules.own.has(name);
+  // The node does not learn the rules of a manually configured partner, and forgets a rule that has been removed.
+  if (entry.isExpired) return [kind, ...ancestors].some(hasOwnRule) ? "own" : "foreign";
   // Only a rule that has moved to this node can tell the other member's expiries from cancellations.
   if (stored?.facts.expiry === "foreign" && ![kind, ...ancestors].some(hasOwnRule)) return "foreign";
   if (ancestors.length === 0 || !mayBeCascade(member)) return undefined;

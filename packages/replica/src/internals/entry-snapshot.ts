@@ -4,6 +4,7 @@ import type { ArchiveRow } from "../api/retention.js";
 import { type Parent, parentOf } from "../areas/parents.js";
 import { type Mask, masksOf } from "../constraint/mask.js";
 import { visibleIn } from "../database/combined-rows.js";
+import { allows } from "../database/damage-state.js";
 import type { Database } from "../database/database.js";
 import {
   canResumeFrom,
@@ -14,11 +15,14 @@ import {
 } from "../database/feed-position.js";
 import { referencesTo, uuidAtEnd } from "../database/key-space.js";
 import { isBookkeeping } from "../database/receipt.js";
+import { transactionIdOf } from "../database/record-uuid.js";
 import { feedPagesBetween, pagesOf, withSnapshot } from "../database/snapshot-reads.js";
 import { readStates, stateOf } from "../database/stored-state.js";
+import { withHistoryLog } from "../history/read/history-log.js";
 import { kindOfEntry } from "../merge-type/visible-value.js";
 import type { Queries } from "../query/queries.js";
 import { undatedRow } from "../retention/archive-row.js";
+import { ACTOR } from "../retention/retention-context.js";
 import { entryView } from "../view/entry-view.js";
 import { type EntryWrites, WriteReader } from "./write-reader.js";
 
@@ -33,6 +37,8 @@ export interface FoundEntry {
   /** The parent, even if the entry or its parent has been deleted. */
   readonly parent?: Parent | undefined;
   readonly writes?: EntryWrites | undefined;
+  /** Whether the history shows that a retention rule on any node has deleted the entry. */
+  readonly isExpired?: boolean;
 }
 
 interface FoundChanges {
@@ -101,8 +107,23 @@ export class EntrySnapshot {
     return referrers;
   }
 
+  async #findExpired(states: readonly (EntryState | undefined)[]): Promise<ReadonlySet<EntryState>> {
+    const { database } = this;
+    const tombstones = states.filter((state) => state?.kind === "tombstone");
+    const expired = new Set<EntryState>();
+    if (tombstones.length === 0 || !database.state.history || !allows(database, "history")) return expired;
+    await withHistoryLog(database, async (log) => {
+      for (const state of tombstones) {
+        const deleting = await log.transaction(transactionIdOf(state.deletion.changeId));
+        if (deleting?.records[0].actor === ACTOR) expired.add(state);
+      }
+    });
+    return expired;
+  }
+
   async #describe(uuids: readonly Uuid[], states: readonly (EntryState | undefined)[]): Promise<FoundEntry[]> {
     const [masks, writes] = [await masksOf(this.database, this.visible, states), await this.writes.read(states)];
+    const expired = await this.#findExpired(states);
     return uuids.map((uuid, at) => {
       const state = states[at];
       if (state === undefined) return { uuid, state: "absent", changedMicros: 0 };
@@ -114,6 +135,7 @@ export class EntrySnapshot {
         row: this.#toRow(content, masks[at]),
         parent: parentOf(this.database, content),
         writes: writes[at],
+        isExpired: expired.has(state),
       };
     });
   }

@@ -121,6 +121,23 @@ describe("a pass", () => {
     expect(await orders()).toBe(0);
   });
 
+  it.for([
+    ["order", "active", 1],
+    ["line", "active", 1],
+    ["order", "standby", 0],
+  ] as const)("leaves a directory to the first member that archives (%s, %s)", async ([kind, state, kept]) => {
+    let owner: string | undefined;
+    const write = async (node: string): Promise<void> => {
+      owner = node;
+    };
+    const marker: ArchiveMarker = { location: "archive", node: undefined, read: async () => owner, write };
+    const { db, orders, sell } = await start({ archive: Object.assign(async () => undefined, { marker }) } as never);
+    await sell(20);
+    internalsOf(db as never).retention.listForeignRules = () => [{ kind, origin: "repl://hq", archives: true, state }];
+    const message = await db.runRetention({ includeRecent: true }).then(() => "", String);
+    expect([message.includes("repl://hq archives"), await orders()]).toEqual([kept > 0, kept]);
+  });
+
   it("keeps the creation time of a restored entry, but counts its age from the restore", async () => {
     const { after, db, orders, sell } = await start({}, { history: true });
     const order = await sell();
