@@ -84,6 +84,27 @@ describe("a known dn with another key", () => {
     expect(await values(key)).toEqual(["E200"]);
   });
 
+  it("stops at a namesake without the key, until the stored entry has lost the key too", async () => {
+    const { first, load, replica, values } = await openWithSmith();
+    const text = record("cn=John Smith,dc=test", { password: "new" }) + smith("E300", "cn=Ann");
+    await expect(load(text, { key })).rejects.toMatchObject({
+      message: expect.stringMatching(new RegExp(`has no employeeNumber, but entry ${first}.*"E100"`)),
+      remedy: expect.stringMatching(/same person.*employeeNumber.*\n.*different person/),
+    });
+    expect(await values("password")).toEqual([]);
+    await replica.modify(first, { employeeNumber: undefined });
+    expect(await load(text, { key })).toMatchObject({ created: 1, updated: 1 });
+  });
+
+  it("updates an entry whose key only the database has", async () => {
+    const { load, replica, uuids, values } = await openDirectory();
+    const text = (password: string) => record("cn=John Smith,dc=test", { password });
+    await load(text("old"), { key: "dn" });
+    await replica.modify((await uuids())[0] as Uuid, { employeeNumber: "E100" });
+    await load(text("new") + smith("E300", "cn=Ann"), { key });
+    expect(await values("password", key)).toEqual(["new E100"]);
+  });
+
   it("stops the import without --key too", async () => {
     const { load } = await openWithSmith();
     await expect(load(smith("E200", "CN=John Smith, DC=test"))).rejects.toThrow("has the same dn");

@@ -44,6 +44,14 @@ const step = fc.oneof(
   fc.record({ writesOn: node, change: fc.oneof(fc.record({ price: small }), fc.record({ sold: small })) }),
 );
 
+/** Returns whether a sheet looks like another person's copy, because it has an edit but none of the imported edits. */
+const isOtherCopy = (sheet: Values, imported: Values): boolean => {
+  const edited = (values: Values) => (["price", "stock"] as const).filter((name) => values[name] !== EXPORTED[name]);
+  const [now, before] = [edited(sheet), edited(imported)];
+  const isDropped = before.some((name) => !now.includes(name));
+  return isDropped && now.length > 0 && now.every((name) => sheet[name] !== imported[name]);
+};
+
 test("each edit counts once, and an import stops only if both sides have changed a cell", async () => {
   const counts = { imports: 0, stops: 0 };
   await fc.assert(
@@ -59,6 +67,8 @@ test("each edit counts once, and an import stops only if both sides have changed
           Object.assign(stored, "price" in change ? change : { stock: stored.stock - change.sold });
         } else {
           const isDisputed = new Set([sheet.price, imported.price, stored.price]).size === 3;
+          // Another test covers the stop at such a sheet.
+          if (isOtherCopy(sheet, imported)) continue;
           counts.imports += 1;
           counts.stops += Number(isDisputed);
           if (isDisputed) await expect(load(one.importsOn, sheet)).rejects.toThrow("cannot tell which value is meant");
@@ -155,6 +165,35 @@ test.for(["file", "upload"])("a %s with the name of another copy never reverts t
   ] as const)
     expect(await send(node, sheet)).toBeUndefined();
   expect(await read()).toMatchObject({ price: 5, stock: 7 });
+});
+
+test("a copy that replaces another copy's file stops before it reverts that copy's edits", async () => {
+  const { load, read } = await openPair();
+  await load(0, { price: 5, stock: 2 });
+  await expect(load(0, { price: 1, stock: 7 })).rejects.toThrow("line 2 would revert an edit");
+  expect(await read()).toMatchObject({ price: 5, stock: 2 });
+  await load(0, { price: 1, stock: 7 }, { applyEdits: true });
+  expect(await read()).toMatchObject({ price: 1, stock: 7 });
+});
+
+test.for(["CSV", "NDJSON"] as const)("a %s export stops at an entry whose deletion was purged", async (format) => {
+  const { exported, load, replica } = await openImporting(kinds, memoryStorage(), { history: false });
+  await replica.create({ kind: "product", price: 1 });
+  const deleted = await replica.create({ kind: "product", price: 2 });
+  const text = await exported(format);
+  const other = await openImporting(kinds, memoryStorage(), { history: false });
+  await other.replica.delete(await other.replica.create({ kind: "product" }));
+  await replica.delete(deleted);
+  for (const db of [replica, other.replica]) {
+    db.adjust({ changelogMaxAgeMs: 1_000 });
+    await expect.poll(() => db.purge().then(() => db.status().totals.tombstones), { timeout: 5_000 }).toBe(0);
+  }
+  await expect(load(text, {}, "export")).rejects.toThrow("may have been deleted");
+  expect(await load(text, { keepChanges: true }, "export")).toMatchObject({ created: 0, skipped: { deleted: 1 } });
+  expect(await load(text, { applyEdits: true }, "export")).toMatchObject({ created: 1 });
+  // Another database has never had the entries, even if an interrupted import has copied the first one.
+  const firstLines = text.split("\n").slice(0, -2).join("\n");
+  for (const part of [firstLines, text]) expect(await other.load(part, {}, "export")).toMatchObject({ created: 1 });
 });
 
 test("a plain repeat on another node does not stop at the edits of another copy", async () => {

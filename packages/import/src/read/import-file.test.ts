@@ -102,8 +102,9 @@ describe("an LDIF import with a key other than dn", () => {
     const bob = person("bob", "b@x");
     await load(person("ann", "a@x") + bob);
     const before = await people();
+    await expect(load(person("ann") + bob)).rejects.toThrow("has no mail");
     for (const [uid, mail] of [["ann"], ["ann", "a@x"], ["anna", "a@x"]]) {
-      expect(await load(person(uid ?? "", mail) + bob)).toMatchObject({ created: 0, updated: 1 });
+      expect(await load(person(uid ?? "", mail) + bob, mail ? "mail" : "dn")).toMatchObject({ created: 0, updated: 1 });
       expect(await people()).toEqual({ [`uid=${uid}`]: [before["uid=ann"][0], mail], "uid=bob": before["uid=bob"] });
     }
   });

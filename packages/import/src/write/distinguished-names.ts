@@ -34,9 +34,10 @@ export const DUPLICATES_MAX = 10;
 export const otherKeyProblem = (key: RowKey, row: ImportRow, entry: Entry): Problem => {
   const dn = textOf(row.attributes[dnColumnOf(row) ?? "dn"]);
   const [own, other] = [row, entry].map((one) => key.listValues(one).flat().map(textOf).join(", "));
+  const ownKey = own ? `the ${key.column} ${own}` : `no ${key.column}`;
   return new Problem(
     "invalid_body",
-    `${dn} has the ${key.column} ${own}, but entry ${entry.uuid} has the same dn and the ${key.column} ${other}.`,
+    `${dn} has ${ownKey}, but entry ${entry.uuid} has the same dn and the ${key.column} ${other}.`,
   );
 };
 
