@@ -57,7 +57,7 @@ export const CORRECTED_FILE = oneWay(doing("edit-configuration", "fix the report
  */
 export const findingOf = (one: Found | Condition | ConditionJson, file: string | undefined): Finding => {
   const { code, about, partner, message } = one;
-  const { meaning, degrades } = FINDINGS[code];
+  const { meaning, degrades } = describeCode(one);
   const remedies = typeof one.remedy === "object" ? one.remedy : "remedies" in one ? (one.remedies ?? []) : [];
   const [first] = remedies[0]?.steps ?? [];
   return {
@@ -75,4 +75,11 @@ export const findingOf = (one: Found | Condition | ConditionJson, file: string |
 
 /** Returns the conditions in a node's status, except transient conditions that clear automatically. */
 export const lastingConditions = ({ conditions = [] }: Pick<NodeStatus, "conditions">): readonly ConditionJson[] =>
-  conditions.filter(({ code, severity }) => severity === "note" || FINDINGS[code].degrades);
+  conditions.filter((one) => one.severity === "note" || describeCode(one).degrades);
+
+/** Returns what a code means. Before an upgrade, the running node can report a code that this version lacks. */
+const describeCode = (one: Found | Condition | ConditionJson): Pick<Finding, "meaning" | "degrades"> =>
+  FINDINGS[one.code] ?? {
+    meaning: "The running node has another version than this command, which does not know this condition.",
+    degrades: !("severity" in one && one.severity === "note"),
+  };
