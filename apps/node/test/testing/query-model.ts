@@ -204,9 +204,9 @@ export const expectedOrder = (model: Model, query: Query, isOrdered: (name: stri
   const withValue = placed
     .filter(({ place }) => place !== undefined)
     .sort((left, right) => compare(left.place, right.place) * direction);
-  // Entries that lack the sort key come last in either direction.
+  // Entries that lack the sort key come last, by ascending UUID, in either direction.
   const withoutValue = query.missing === "omit" ? [] : placed.filter(({ place }) => place === undefined);
-  return [...withValue, ...withoutValue].map(({ uuid }) => uuid);
+  return [...withValue.map(({ uuid }) => uuid), ...withoutValue.map(({ uuid }) => uuid).sort()];
 };
 
 const localDays = new Map<string, string>();
