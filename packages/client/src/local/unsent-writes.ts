@@ -13,6 +13,9 @@ import { HEAD, type Head, identityOf, isBulkKey } from "./stored-rows.js";
 /** A write that is still unsent after this time is no longer on its way. */
 const LASTING_MS = 2_000;
 
+/** A check reads the other store's whole outbox, so it must be rare. */
+const RECHECK_MS = 30_000;
+
 const PREFIX = "concordat ";
 
 export const storeNameOf = (name: string, user: string): string => PREFIX + JSON.stringify([name, user]);
@@ -37,6 +40,21 @@ export const expectNoStrandedWrites = (others: readonly OtherStore[]): void => {
     if (hasWrites) throw new ReplicaError("invalid_argument", message);
     // biome-ignore lint/suspicious/noConsole: The warning is for the developer, and the client has no log.
     console.warn(message);
+  }
+};
+
+/** Reports the writes in the user's other stores. Another tab may still send them, so they are checked until gone. */
+export const watchStrandedWrites = async (
+  list: () => Promise<readonly OtherStore[]>,
+  report: (message: string | undefined) => void,
+  clock: ClientPorts["clock"],
+  closing: AbortSignal,
+): Promise<void> => {
+  while (!closing.aborted) {
+    const stranded = (await list()).find(({ hasWrites }) => hasWrites);
+    report(stranded?.message);
+    if (!stranded) return;
+    await clock.sleep(RECHECK_MS, closing);
   }
 };
 

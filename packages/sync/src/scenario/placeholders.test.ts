@@ -116,6 +116,28 @@ test("a client reports a value that it cannot read, and keeps syncing", async ()
   });
 });
 
+test("a client stops reporting once it can read every value that it has met", async () => {
+  const { client, id, node } = await setUp("client");
+  const { task } = (node.db as unknown as KindReplica<typeof NEW>).kinds;
+  const other = await task.create({ area: "north", height: 0.5 });
+  await client.sync();
+  for (const uuid of [id, other]) await client.kinds.task.get(uuid);
+  await task.delete(id);
+  await task.modify(other, { note: "urgent" });
+  await client.sync();
+  await expect.poll(() => client.status().problem?.message).toContain(`"height" of the task ${other}`);
+  await task.modify(other, { height: 1 });
+  await client.sync();
+  await expect.poll(() => client.status().problem).toBeUndefined();
+});
+
+test("a client does not report a value that its server cannot read either", async () => {
+  const { id, world } = await setUp("replica");
+  const page = await new Device(world, "ann").openTab({ kinds: OLD });
+  await page.sync();
+  expect([(await page.kinds.task.get(id))?.attributes.quantity, page.status().problem]).toEqual([0, undefined]);
+});
+
 test("a client reports neither a missing value nor an attribute that it does not declare", async () => {
   const { id, world } = await setUp("client", { area: "north", height: 0.5 });
   const { height: _, ...task } = OLD.task;

@@ -34,11 +34,12 @@ describe("a new URL", () => {
     expect(warn.mock.calls).toEqual([[expect.stringContaining(`name: "${FORMER}"`)]]);
   });
 
-  test("reports the writes that a tab of the former page has left behind since", async () => {
-    const { db, device } = await oneDevice(0);
+  test("reports the writes that a tab of the former page has left behind, until they are sent", async () => {
+    const { db, device, world } = await oneDevice(0);
     await (await device.openTab({ url: NEW })).sync();
     await db.kinds.task.create(TASK);
-    const reloaded = await device.openTab({ url: NEW });
+    const sleep: typeof world.clock.sleep = (ms, signal) => world.clock.sleep(ms / 30, signal);
+    const reloaded = await device.openTab({ url: NEW, ports: { clock: { ...world.clock, sleep } } });
     await reloaded.sync();
     await vi.waitFor(() =>
       expect(reloaded.status().problem).toMatchObject({
@@ -46,6 +47,8 @@ describe("a new URL", () => {
         message: expect.stringContaining(`name: "${FORMER}"`),
       }),
     );
+    await db.sync();
+    await expect.poll(() => reloaded.status().problem).toBeUndefined();
   });
 
   test("opens for an application with other kinds, although a write is unsent", async () => {
