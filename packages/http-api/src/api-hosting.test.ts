@@ -33,6 +33,30 @@ it.each(["/data", "/v1/:tenant"])("serves its routes below %s in an application'
   expect(await statusOf("")).toBe(404);
 });
 
+it("does not count an encoded slash in the mount path as a segment", async () => {
+  const replica = await open();
+  const api = createApi({ access: "unchecked", replica: async () => replica, version: "1" });
+  const app = new Hono().route("/:tenant", api);
+  expect((await app.request("/a%2Fb/v1/status")).status).toBe(200);
+  expect((await app.request("/a%2Fb/other/v1/status")).status).toBe(404);
+});
+
+it.each([
+  ["a replica", false],
+  ["a function", true],
+])("labels each timing with its route in an application's own Hono, given %s", async (_, isLazy) => {
+  const [replica, timed] = [await open(), [] as string[]];
+  const api = createApi({
+    access: "unchecked",
+    replica: isLazy ? async () => replica : replica,
+    version: "1",
+    metrics: { text: async () => "", observeRequest: ({ route, status }) => timed.push(`${status} ${route}`) },
+  });
+  const app = new Hono4().route("/data", api as unknown as Hono4);
+  for (const path of ["/v1/status", "/v1/entries/none", "/other"]) await app.request(`/data${path}`);
+  expect(timed).toEqual(["200 /v1/status", "400 /v1/entries/:uuid", "404 /*"]);
+});
+
 it.each(["/v1/changes", "/v1/history/feed"])("ends %s, and is not ready, once the process stops", async (path) => {
   const [replica, stopping] = [await open(), new AbortController()];
   const api = createApi({

@@ -3,11 +3,12 @@ import { type Log, type Replica, ReplicaError, type ReplicaSource } from "@conco
 import { createDefaultLog, findInternals } from "@concordat/replica/internal";
 import { expectOnlyOptions } from "@concordat/replica/portable";
 import { type ErrorHandler, Hono } from "hono";
+import { tryDecodeURIComponent } from "hono/utils/url";
 import { checkAccess } from "./guard/check-access.js";
 import { HTTP_LIMITS } from "./request/http-limits.js";
 import { largeBodiesInTurn } from "./request/large-bodies.js";
 import { expectWholeAddress } from "./request/request-address.js";
-import { requestTiming } from "./request/request-timing.js";
+import { withRequestTiming } from "./request/request-timing.js";
 import type { ApiContext, ApiOptions } from "./routes/api-context.js";
 import { registerChangesRoute } from "./routes/changes-route.js";
 import { registerConflictRoutes } from "./routes/conflict-routes.js";
@@ -104,8 +105,9 @@ const createLazyApi = (source: ReplicaSource<Replica>, { access, ...options }: O
  * API below a path in its own copy of Hono, on whose requests the helpers in `hono/route` do not work.
  */
 const pathBelowMount = (path: string, rest: string): string => {
-  const segments = rest.split("/").length - (path.match(/%2f/gi)?.length ?? 0);
-  return rest === "" ? "/" : `/${path.split("/").slice(-segments).join("/")}`;
+  for (const { index } of rest === "" ? [] : path.matchAll(/\//g))
+    if (tryDecodeURIComponent(path.slice(index + 1)) === rest) return path.slice(index);
+  return "/";
 };
 
 const createRoutes = ({ access, ...options }: ApiOptions, stopping?: AbortSignal): Hono => {
@@ -121,7 +123,6 @@ const createRoutes = ({ access, ...options }: ApiOptions, stopping?: AbortSignal
     log: options.log ?? internals?.log ?? createDefaultLog(),
   };
   const app = new Hono();
-  if (context.metrics) app.use(requestTiming(context.metrics.observeRequest));
   if (access !== "unchecked") app.use(checkAccess(access));
   app.use(async ({ req }, next) => {
     expectWholeAddress(req.url);
@@ -147,7 +148,8 @@ const createRoutes = ({ access, ...options }: ApiOptions, stopping?: AbortSignal
   app.all("*", ({ req }) => {
     throw new Problem("route_not_found", `No route matches ${req.path}. GET /openapi.json lists all routes.`);
   });
-  return app.onError(respondWithProblem(context.log));
+  const timed = context.metrics ? withRequestTiming(app, context.metrics.observeRequest) : app;
+  return timed.onError(respondWithProblem(context.log));
 };
 
 const respondWithProblem =
