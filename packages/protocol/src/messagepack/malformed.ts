@@ -19,5 +19,6 @@ export function malformed(problem: string, offset?: number): never {
 export const shapeError = (error: unknown, where: () => string, blame: Blame): unknown => {
   if (!(error instanceof Malformed)) return error;
   const place = error.offset === undefined ? "" : ` (at byte ${error.offset})`;
-  return new ProtocolError("shape", `${where()}: ${error.message}${place}`, { blame });
+  const path = where();
+  return new ProtocolError("shape", `${path && `${path}: `}${error.message}${place}`, { blame });
 };

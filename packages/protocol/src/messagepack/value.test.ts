@@ -106,6 +106,11 @@ describe("encodeValue with invalid input", () => {
     expect(error.message).toContain(message);
   });
 
+  test("names only the path inside a value that has no name", () => {
+    expect(errorOf(() => encodeValue(Number.NaN)).message).toMatch(/^NaN cannot be stored/);
+    expect(errorOf(() => encodeValue({ a: [Number.NaN] })).message).toMatch(/^a\[0\]: NaN cannot be stored/);
+  });
+
   test("rejects a value that contains itself", () => {
     const cycle: Value[] = [];
     cycle.push(cycle);

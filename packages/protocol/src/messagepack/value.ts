@@ -26,12 +26,12 @@ import { WireReader } from "./wire-reader.js";
  * console.log(decodeValue(bytes)); // { tags: [ 'new' ], title: 'Hello' }
  * ```
  */
-export const encodeValue = (value: Value, where = "value", depthMax: number = DEPTH_MAX): ValueBytes => {
+export const encodeValue = (value: Value, where = "", depthMax: number = DEPTH_MAX): ValueBytes => {
   const encoder = new ValueEncoder(depthMax);
   try {
     return writtenBytes((writer) => encoder.write(writer, value, 0));
   } catch (error) {
-    throw shapeError(error, () => where + encoder.path, "caller");
+    throw shapeError(error, () => (where + encoder.path).replace(/^\./, ""), "caller");
   }
 };
 

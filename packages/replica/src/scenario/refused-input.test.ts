@@ -131,7 +131,7 @@ describe.each([Number.NaN, "\ud800"])("the value %o, which no attribute can hold
   const refusal = {
     name: "ReplicaError",
     code: "invalid_change",
-    message: expect.stringMatching(/^Invalid value for attribute "a": /),
+    message: expect.stringMatching(/^Invalid value for attribute "a": (NaN cannot be stored|the string contains)/),
   };
 
   test("an unstorable value is rejected with invalid_change anywhere in a write", async () => {
