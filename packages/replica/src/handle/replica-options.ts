@@ -86,7 +86,8 @@ export interface ReplicaOptions<S extends Schema = Schema, All extends Kinds | u
   /**
    * Receives the entries and deletions that a refresh or restore is about to discard. If the promise rejects, nothing
    * is discarded. With the cause `removed`, it receives entries that other nodes deleted while this node was offline.
-   * Without this option, a refresh or restore discards changes only if it is called with `discardLocalChanges`.
+   * Without this option, a refresh or restore discards changes only if the call asks for that. A site and a damaged
+   * node need their copy, so they also discard the changes that they cannot merge, and log `discarded_not_kept`.
    */
   readonly onDiscard?: ((entries: AsyncIterable<DiscardedEntry>, cause?: "removed") => Promise<void>) | undefined;
   /** The software name that is sent to partners in `Hello`. */

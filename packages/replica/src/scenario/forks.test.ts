@@ -370,6 +370,19 @@ describe("a disk that was rolled back", () => {
     },
   );
 
+  test("a node that has withdrawn changes can still be refreshed from a new cluster that has kept them", async () => {
+    await forgetAfter(() => createEntries(a, 2, "forgotten"));
+    await a.replica.modify(shared, { hits: { increment: 1 } });
+    await pullOnce(c, a);
+    expect(kindOf(await pullOnce(a, b))).toBe("forked");
+    const founder = await testNode("founder");
+    await founder.replica.create({ title: "founder" });
+    expect(await refreshFrom(c, founder, { keepLocalChanges: true })).toMatchObject({ kind: "refreshed" });
+    await closeAll([founder]);
+    for (const node of [a, b])
+      expect(await refreshFrom(node, c, { discardLocalChanges: true })).toMatchObject({ kind: "refreshed" });
+  });
+
   test("a fork is detected even if the partner receives post-rollback writes before histories are compared", async () => {
     let forgotten: Uuid[] = [];
     await forgetAfter(async () => {
