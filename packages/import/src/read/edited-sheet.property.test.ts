@@ -196,6 +196,21 @@ test.for(["CSV", "NDJSON"] as const)("a %s export stops at an entry whose deleti
   for (const part of [firstLines, text]) expect(await other.load(part, {}, "export")).toMatchObject({ created: 1 });
 });
 
+test.for(["CSV", "NDJSON"] as const)("a later %s export of another database adds its new entries", async (format) => {
+  const { exported, replica } = await openImporting(kinds, memoryStorage(), { history: false });
+  const { load, replica: other } = await openImporting(kinds, memoryStorage(), { history: false });
+  await replica.create({ kind: "product", price: 1 });
+  const changed = await replica.create({ kind: "product", price: 2 });
+  await load(await exported(format), {}, "first");
+  await replica.modify(changed, { price: 3 });
+  await replica.create({ kind: "product", price: 4 });
+  const text = await exported(format);
+  await other.delete(await other.create({ kind: "product" }));
+  other.adjust({ changelogMaxAgeMs: 1_000 });
+  await expect.poll(() => other.purge().then(() => other.status().totals.tombstones), { timeout: 5_000 }).toBe(0);
+  expect(await load(text, { keepChanges: true }, "second")).toMatchObject({ created: 1 });
+});
+
 test("a plain repeat on another node does not stop at the edits of another copy", async () => {
   const { load, meet, read } = await openPair();
   await load(0, { price: 5, stock: 2 });
