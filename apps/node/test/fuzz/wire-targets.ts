@@ -12,6 +12,7 @@ import {
   encodeValue,
   FrameReader,
   frameHeader,
+  type Hello,
   joinedBytes,
   ProtocolError,
   readEntryUuid,
@@ -102,19 +103,30 @@ const expectSame = (encoded: Uint8Array, input: Uint8Array, message: string): vo
  * Checks that a message survives a round trip. The decoder ignores unknown trailing elements, so the bytes must be
  * identical only if the message has no such elements.
  */
-const readMessage = (input: Uint8Array, direction: Direction): boolean => {
-  const message = decodeMessage(input, direction, DEFAULT_LIMITS);
+const readMessage = (received: Uint8Array, direction: Direction): boolean => {
+  const message = decodeMessage(received, direction, DEFAULT_LIMITS);
+  const input = message.type === "hello" ? withIgnoredFieldsEmpty(received, message) : received;
   const encoded = joinedBytes(encodeMessage(message));
-  // Domain rules in another format count as empty. Such a field can take one byte, but an empty field takes two.
-  const spareBytes = message.type === "hello" && message.domainRules === undefined ? 1 : 0;
-  if (encoded.length > input.length + spareBytes)
-    throw new Violation("A message encodes to more bytes than its input had.");
+  if (encoded.length > input.length) throw new Violation("A message encodes to more bytes than its input had.");
   if (encoded.length === input.length) {
     expectSame(encoded, input, "A message was accepted in a non-canonical encoding.");
   } else if (!isDeepStrictEqual(decodeMessage(encoded, direction, DEFAULT_LIMITS), message)) {
     throw new Violation("A message changed in an encoding round trip.");
   }
   return true;
+};
+
+/** The positions in the array of a `Hello`, whose first element is the message type. */
+const [RESERVED_AT, DOMAIN_RULES_AT] = [9, 10];
+
+/** Replaces the fields of a `Hello` that count as empty: the reserved field, and domain rules in another format. */
+const withIgnoredFieldsEmpty = (input: Uint8Array, { domainRules }: Hello): Uint8Array => {
+  const tree = MESSAGEPACK.parse(input);
+  if ("bytes" in tree) return input;
+  const isIgnored = (at: number): boolean => at === RESERVED_AT || (at === DOMAIN_RULES_AT && !domainRules);
+  const parts = tree.parts.map((part, at) => (isIgnored(at) ? { bytes: Uint8Array.of(0xc4, 0) } : part));
+  // Encoding the tree shortens its array headers, which would hide that the decoder has accepted a longer header.
+  return sameBytes(MESSAGEPACK.encode(tree), input) ? MESSAGEPACK.encode({ ...tree, parts }) : input;
 };
 
 /**
