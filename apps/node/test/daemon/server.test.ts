@@ -99,9 +99,11 @@ describe("concordat server", () => {
   });
 
   describe("a signal during startup", () => {
+    const ANNOUNCE_EXIT = "--import=data:text/javascript,process.on('exit',()=>console.log('exiting'))";
+
     const starting = async (node: TestNode) => {
       const file = await HeldFile.create(join(node.directory, "held.toml"));
-      const daemon = new DaemonProcess(node.directory, ["-c", file.path]);
+      const daemon = new DaemonProcess(node.directory, ["-c", file.path], { NODE_OPTIONS: ANNOUNCE_EXIT });
       onTestFinished(() => daemon.signal("SIGKILL"));
       return { file, daemon, reader: await file.isRead() };
     };
@@ -111,6 +113,8 @@ describe("concordat server", () => {
       async (signal) => {
         const { daemon, reader } = await starting(await createNode());
         daemon.signal(signal);
+        // Node.js ends only after the blocked read. Releasing the read any earlier would race with the signal.
+        await expect.poll(() => daemon.stdout).toBe("exiting\n");
         await reader.close();
         expect(await daemon.exited()).toBe(0);
       },
