@@ -52,8 +52,8 @@ const failureWith = async ({ suite, test, file, find, replace, env, isInCommand 
     name: "mistake",
     enforce: "pre",
     // The mutants share the compiled code of every file except the mutated file.
-    configureVitest: ({ experimental_defineCacheKeyGenerator: defineCacheKey }) =>
-      defineCacheKey(({ id }) => (isMutated(id) ? false : undefined)),
+    configureVitest: ({ defineCacheKeyGenerator }) =>
+      defineCacheKeyGenerator(({ id }) => (isMutated(id) ? false : undefined)),
     transform: (code, id) => (isMutated(id) ? { code: code.replace(find, () => replace), map: null } : undefined),
   };
   const vitest = await createVitest(
@@ -64,7 +64,7 @@ const failureWith = async ({ suite, test, file, find, replace, env, isInCommand 
       reporters: [{}],
       testNamePattern: `${test}$`,
       env: { CONCORDAT_FIRST_FAILURE: "true", ...env, ...command },
-      experimental: { fsModuleCache: true },
+      fsModuleCache: true,
       maxWorkers: 1,
     },
     { logLevel: "silent", plugins: [mistake] },

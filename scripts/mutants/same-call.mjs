@@ -14,7 +14,9 @@ const faults = [
   },
   {
     name: "HTTP does not rename the attributes in seen",
-    seed: 12,
+    // Too few seeds send a renamed attribute in `seen`.
+    suite: "packages/http-api/src/routes/declared-names.test.ts",
+    test: "seen and ifValues accept either name",
     file: "packages/http-api/src/entry/write-entry.ts",
     find: "withAdjustments(rename(operation.seen),",
     replace: "withAdjustments(operation.seen,",
@@ -32,6 +34,6 @@ export const mutants = faults.map(({ seed, ...fault }) => ({
   promise: "same-call",
   suite: "packages/concordat/test/same-call/same-call.test.ts",
   test: "every interface agrees with the model of the manual, and with the last release",
-  env: { CONCORDAT_SAME_CALL_SEED: String(seed) },
+  env: seed && { CONCORDAT_SAME_CALL_SEED: String(seed) },
   ...fault,
 }));

@@ -27,11 +27,20 @@ export const mutants = [
   },
   {
     ...inChain("wifi", "closing"),
+    name: "a retired shop keeps the files of its replaced databases",
+    file: "packages/storage-lmdb/src/lmdb-storage.ts",
+    find: "await rm(this.#file(name), { force: true });",
+    replace: 'await (await import("node:fs/promises")).rename(this.#file(name), this.#file(name) + ".old");',
+    symptom: /still has sales in/,
+  },
+  {
+    promise: "retirement",
     name: "a retired shop leaves without erasing its data",
+    suite: "packages/cluster/src/membership/leave-if-retired.test.ts",
+    test: "a retired site leaves only after it has replaced its database",
     file: "packages/cluster/src/membership/leave-if-retired.ts",
     find: "const { kind } = await replica.compact();",
     replace: 'const kind = "compacted";',
-    symptom: /still has sales in/,
   },
   {
     ...inChain("postgres-restart", "none"),

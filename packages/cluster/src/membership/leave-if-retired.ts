@@ -18,7 +18,7 @@ export const leaveIfRetired = async (service: MembershipService, replica: Replic
   // The damaged or replaced files are the last trace of lost writes, so keep them until an operator has seen the loss.
   const { damage, holes, losses } = replica.status();
   if (damage || holes || losses || (await holdsValues(replica))) return false;
-  // Compaction also removes the database from before the last refresh, which still has all of the site's data.
+  // The replica erases withdrawn areas in the background, but leaving tells the operator that the erasure is complete.
   const { kind } = await replica.compact();
   // Leave only while a full node is connected and can be notified, because members refuse connections from a node that
   // has already left.
