@@ -29,6 +29,8 @@ export interface OrderContext extends ApplyContext, Pick<PlanContext, "isOwnChan
   readonly awaitsOthers: () => boolean;
   /** Returns the partners that may have writes which this node lacks. */
   readonly findUnsynced: () => readonly PartnerStatus[];
+  /** Returns whether the transaction is known to have been committed by another node, and not lost by this node. */
+  readonly isFromOtherNode: () => boolean;
 }
 
 export type OrderOutcome =
@@ -74,10 +76,12 @@ export const applyInOrder = async (context: OrderContext, write: UnpackedWrite):
   // Another database has executed the transaction, or may have. A node that has its receipt is receiving its writes.
   const isSecond = resend.kind === "confirmed" ? !resend.isArriving : resend.isFromElsewhere;
   const increments = skipped.flatMap((one) => (one.corrects ? [] : declaredOf(rights, one, Object.keys(one.changes))));
-  const unmerged = isSecond ? [...changedSetsOf(plan), ...increments] : [];
+  const unmerged = [...changedSetsOf(plan), ...increments];
+  // The missing commit proves that its node is not in sync with this node, even if the two are not partners.
+  const isCutOff = unmerged.length > 0 && context.isFromOtherNode();
   const doubts = [
     ...skipped.flatMap((one) => (isSecond && one.corrects ? declaredOf(rights, one, one.corrects) : [])),
-    ...(await keepContested(context, unmerged)),
+    ...(isCutOff ? unmerged : await keepContested(context, isSecond ? unmerged : [])),
     ...plan.doubts,
     ...lateIncrements,
     ...context.doubts,

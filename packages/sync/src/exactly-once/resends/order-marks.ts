@@ -72,7 +72,7 @@ export const hashFields = (fields: readonly FieldName[]): number =>
     ? 0
     : Number.parseInt(hashedUuid("fields", fields.map(nameOfField).join()).slice(-DETAIL_DIGITS), 16) || 1;
 
-export const newestRowOf = ({ rows }: TokenContent): TokenRow | undefined =>
+export const newestRowOf = ({ rows }: Pick<TokenContent, "rows">): TokenRow | undefined =>
   rows.reduce<TokenRow | undefined>((newest, row) => (newest && newest.seen >= row.seen ? newest : row), undefined);
 
 const readMark = ({ marks }: TokenContent, prefix: string): OrderMark | undefined => {
