@@ -6,7 +6,7 @@ import type { Rights } from "../index.js";
 import { ClientToken, encodeContent } from "../request/client-token.js";
 import { oneDevice } from "../testing/one-device.js";
 import { CLIENT_VERSIONS, type ClientVersion, loadClient } from "../testing/released-library.js";
-import { type Board, DAY_MS, Device, type TestNode } from "../testing/sync-world.js";
+import { type Board, DAY_MS, Device, type NodeOptions, type TestNode } from "../testing/sync-world.js";
 
 type Changes = Parameters<Client<Board>["kinds"]["task"]["modify"]>[1];
 type User = { readonly device: Device; readonly db: Client<Board> };
@@ -198,9 +198,9 @@ describe("confirmed writes keep their order without a finding", () => {
     const { world, node, id, ann, bob, home, moveTo, write, resend, read, reports } = await setUp();
     const other = await node.db.kinds.task.create({ area: "south", title: "Other" });
     const hub = await world.addNode();
-    const addSite = async (areas: string[]) => {
+    const addSite = async (areas: string[], options: NodeOptions = {}) => {
       world.nowMs += 1_000;
-      const site = await world.addCluster({ site: { reads: areas, writes: areas } });
+      const site = await world.addCluster({ ...options, site: { reads: areas, writes: areas } });
       hub.admit(site);
       await world.copy(site, hub, { discardLocalChanges: true });
       return site;
@@ -214,7 +214,9 @@ describe("confirmed writes keep their order without a finding", () => {
       await task.modify(other, REOPEN);
     });
     await bob.db.sync();
-    moveTo(await addSite(AREAS));
+    // A site with another name would report the set, because the first site could still have a later write.
+    hub.sites.splice(0);
+    moveTo(await addSite(AREAS, { origin: home().origin }));
     await resend(bob);
     await world.pull(hub, home());
     moveTo(await addSite(["south"]));

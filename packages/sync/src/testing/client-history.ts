@@ -103,7 +103,7 @@ export class ClientHistory {
 
   /** The failed checks before requests. The client would mistake a thrown error for a network failure. */
   readonly #tabErrors: unknown[] = [];
-  readonly #resentSets = new ResentSets();
+  readonly #resentSets = new ResentSets(() => this.isTorn);
 
   constructor(private readonly setup: Setup) {}
 
