@@ -1,16 +1,25 @@
+// The types of results are exported so that an application's declaration files can name them.
 export {
+  type ChangeId,
   type DateValue,
   type Entry,
   type FileValue,
+  type GivenValue,
+  type Included,
   type KindAttributes,
   type KindChanges,
   type KindEntry,
+  type KindLiveResult,
+  type KindPage,
   type KindQuery,
   type KindWhere,
   type NewKindAttributes,
   parseUuid,
   ReplicaError,
+  type TotalsRow,
+  type UnreadAttribute,
   type Uuid,
+  type Value,
 } from "@concordat/replica/portable";
 export type {
   Client,
