@@ -37,7 +37,11 @@ describe.runIf(hasChromium)("lists that span multiple pages", () => {
   });
 
   it("sorts by an attribute that the kind does not declare", async () => {
-    const replica = await openProducts({ kinds: { product: { name: { type: "string" } } } } as object);
+    // A declared kind rejects an undeclared attribute, so the prices must be older than the declaration.
+    const storage = memoryStorage();
+    await (await openProducts({ storage })).close();
+    const replica = await openReplica({ storage, kinds: { product: { name: { type: "string" } } } });
+    onTestFinished(() => replica.close());
     const page = await open(replica, "/data?kind=product&sort=-price");
     await expect.poll(() => firstPrices(page)).toEqual(["300", "299", "298"]);
   });

@@ -159,7 +159,8 @@ describe.runIf(hasChromium)("the Overview, Nodes and Settings sections", () => {
   it("shows how many entries violate a schema setting before saving it, and can edit and remove the attribute", async () => {
     const settings = async () =>
       (await b?.ask<RuleJson[]>("GET", "/v1/admin/rules"))?.map((one) => [one.name, ...one.rules]);
-    if (b) await create(b, { kind: "shirt" });
+    if (!b) return;
+    const shirt = await create(b, { kind: "shirt" });
     await showSection(page, "Settings");
     await said("The schema is empty");
     await page.getByRole("button", { name: "Add attribute…" }).click();
@@ -185,6 +186,14 @@ describe.runIf(hasChromium)("the Overview, Nodes and Settings sections", () => {
 
     await page.getByRole("button", { name: "Edit… shirt.size" }).click();
     await dialog.getByLabel("Default").fill("");
+    await dialog.getByRole("button", { name: "Save" }).click();
+    // The shirt is older than the default, and would lose its size.
+    await dialog.getByText(`Cannot change the default of shirt.size, because entries such as ${shirt}`).waitFor();
+    // The browser logs the rejected request. The last test reports any further rejection.
+    await expect.poll(() => complaints.at(-1)).toContain("status of 422");
+    complaints.pop();
+    expect(await settings()).toEqual([["shirt.size", "default=42", "type=string"]]);
+    await write(b, "PATCH", `/v1/entries/${shirt}`, { attributes: { size: "42" } });
     await dialog.getByRole("button", { name: "Save" }).click();
     await expect.poll(settings).toEqual([["shirt.size", "type=string"]]);
     // Wait for the page to show the new settings. Otherwise the next dialog would ask for a second confirmation.

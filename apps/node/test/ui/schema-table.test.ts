@@ -100,6 +100,9 @@ describe.runIf(hasChromium)("the table of a declared kind", () => {
 
   it("shows all declared attributes in schema order with their defaults, and edits a map one key at a time", async () => {
     const { replica, uuids, valuesOf } = await openShop();
+    // A creation stores its defaults. Without the stored value, the web UI must take the default from the schema.
+    await replica.modify(uuids[0] as Uuid, { state: undefined });
+    expect(await valuesOf("state")).toEqual([undefined, "draft", "draft"]);
     const page = await open(replica, "/data?kind=product");
     await cellOf(page, "Assam", "state").getByText("draft").waitFor();
     const headings = (await page.locator("th[data-column]").allInnerTexts()).map((text) => text.trim());
