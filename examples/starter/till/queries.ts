@@ -7,7 +7,10 @@ import { type Session, useSession } from "./session.ts";
 
 export const useStatus = () => {
   const { db } = useSession();
-  return useLiveQuery(() => db.liveStatus(), [db]) ?? db.status();
+  const status = useLiveQuery(() => db.liveStatus(), [db]) ?? db.status();
+  // These two codes ask for a correction of the page. The till keeps syncing meanwhile.
+  const hasSyncFailed = !!status.problem && !["schema_mismatch", "unsent_writes"].includes(status.problem.code);
+  return { ...status, hasSyncFailed };
 };
 
 export const useShops = () => {

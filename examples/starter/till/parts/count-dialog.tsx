@@ -7,7 +7,7 @@ import { useSession } from "../session.ts";
 
 export const CountDialog = ({ name, shelf, onClose }: { name: string; shelf: Shelf; onClose: () => void }) => {
   const { db } = useSession();
-  const { problem } = useStatus();
+  const { hasSyncFailed } = useStatus();
   const [text, setText] = useState("");
 
   const save = async (): Promise<void> => {
@@ -25,7 +25,7 @@ export const CountDialog = ({ name, shelf, onClose }: { name: string; shelf: She
         <input inputMode="numeric" size={7} value={text} onChange={(event) => setText(event.target.value)} />
       </label>
       <p>Count the shelf now. The sales that this till has not heard of yet are subtracted from your count.</p>
-      {problem && <p role="alert">This till is offline. If another till has sold some meanwhile, count later.</p>}
+      {hasSyncFailed && <p role="alert">This till is offline. If another till has sold some meanwhile, count later.</p>}
       <Actions onDone={onClose}>
         <Action work={save}>Save the count</Action>
       </Actions>

@@ -16,9 +16,9 @@ import { SwitchDatabase } from "./switch-database.tsx";
 
 /** Shows whether the till reaches its shop's node, and how many transactions exist only on this device. */
 export const SyncStatus = () => {
-  const { isRecovering, problem, unsent } = useStatus();
-  const isSilent = useIsSilent(problem || isRecovering ? 0 : unsent);
-  const isOffline = problem !== undefined && !isRecovering;
+  const { hasSyncFailed, isRecovering, unsent } = useStatus();
+  const isSilent = useIsSilent(hasSyncFailed || isRecovering ? 0 : unsent);
+  const isOffline = hasSyncFailed && !isRecovering;
   const state = isRecovering
     ? "Server recovering"
     : isOffline
@@ -27,7 +27,7 @@ export const SyncStatus = () => {
         ? "Server not answering"
         : "Online";
   return (
-    <p role="status" className="badge" data-state={problem || unsent > 0 ? "waiting" : "done"}>
+    <p role="status" className="badge" data-state={hasSyncFailed || unsent > 0 ? "waiting" : "done"}>
       {isOffline || isSilent ? <WifiOff /> : <Wifi />}
       {state} · {unsent === 0 ? "all sent" : `${unsent} unsent`}
     </p>
