@@ -106,7 +106,7 @@ const readRows = () => {
     .split("\n")
     .filter((line) => line.includes("`issuer = "))
     .map((line) => line.split("|").map((cell) => cell.trim()))
-    .map(([, name = "", , sync, rule]) => ({ name, sync: toToml(sync), rule: toToml(rule) }));
+    .map(([, name = "", sync, rule]) => ({ name, sync: toToml(sync), rule: toToml(rule) }));
 };
 
 it("with each issuer's settings from the reference, a tablet syncs exactly the granted areas", async () => {
