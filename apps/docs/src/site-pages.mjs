@@ -12,8 +12,11 @@ export const ROOT = fileURLToPath(new URL("../../../", import.meta.url));
  * @property {string | undefined} group The heading under which the navigation lists the page, if it does.
  */
 
-/** Custom routes for the two READMEs, which would otherwise replace the front page. */
-const ROUTES = { "README.md": "overview.md", "docs/README.md": "contents.md" };
+/**
+ * Custom routes. The two READMEs would otherwise replace the front page, and the security policy would replace
+ * `docs/security.md`, because VitePress ignores case.
+ */
+const ROUTES = { "README.md": "overview.md", "docs/README.md": "contents.md", "SECURITY.md": "security-policy.md" };
 
 /** @type {(file: string, group?: string) => SitePage} */
 const pageAt = (file, group) => {
