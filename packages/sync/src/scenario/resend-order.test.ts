@@ -585,3 +585,18 @@ describe("a faulty client", () => {
     expect(await read()).toEqual([...OPEN, 11]);
   });
 });
+
+test("a resend that only repeats a value is rejected if an earlier write has set a third value", async () => {
+  const { ann, backUp, home, id, read, resend, world, write } = await setUp();
+  await write(ann, { status: "open" });
+  const [partner, restore] = [await world.addNode(), await backUp()];
+  await partner.db.kinds.task.modify(id, { status: "done" });
+  await write(ann, { status: "open", votes: { increment: 1 } });
+  await restore();
+  home().admit(partner);
+  partner.admit(home());
+  await world.pull(home(), partner);
+  await resend(ann);
+  expect(ann.db.status().rejected).toMatchObject([{ code: "version_mismatch", mayHaveBeenApplied: true }]);
+  expect((await read())[0]).toBe("done");
+});

@@ -127,11 +127,6 @@ export class ResendPlan {
     for (const { change, key, now } of splitFields(whole, acceptedOf(entry, attribute))) {
       const field = { uuid: entry.uuid, attribute: attribute.stored, merge: change.merge, key };
       const [found, values] = [compareChange(change, now, attribute), valuesOf({ change, key }, attribute)];
-      // A value that the user has only repeated must not cost a confirmed transaction its other writes.
-      if (this.context.resend.kind === "confirmed" && found === "other" && values.seen === values.written) {
-        skipped.add(key);
-        continue;
-      }
       const decision = this.#decisions.get(nameOfField(field)) ?? (await this.#decide(field, found, values));
       this.#decisions.set(nameOfField(field), decision);
       const { isSkipped, order, stored } = decision;
