@@ -12,7 +12,7 @@ import {
 import { encodeValue } from "@concordat/protocol";
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
-import { AFTER_GAP, RECEIPT } from "../database/receipt.js";
+import { AFTER_GAP, EMPTY, RECEIPT } from "../database/receipt.js";
 import { transactionIdOf } from "../database/record-uuid.js";
 import { backupOf } from "../testing/backups.js";
 import { openFaultySite, sharedRights, totalAt, valueAt } from "../testing/faulty-site.js";
@@ -20,7 +20,7 @@ import { LIAR, madeUpEntry } from "../testing/lying-partner.js";
 import { admit } from "../testing/sites.js";
 import { closeAll, expectConverged, restart, SCHEMA } from "../testing/test-topology.js";
 
-const NOTES = [...HIDDEN_NOTES.keys(), "x.concordat/history", RECEIPT, AFTER_GAP] as NamedKind[];
+const NOTES = [...HIDDEN_NOTES.keys(), "x.concordat/history", RECEIPT, AFTER_GAP, EMPTY] as NamedKind[];
 
 const number = fc.constantFrom<Value>(0, 1, 2, -1, 1.5, 2 ** 53, 1e308);
 const text = fc.constantFrom<Value>("", "=", "~", "~x", "+x", "@=x", `=x ${LIAR}`, `-${LIAR}`, LIAR, "false");

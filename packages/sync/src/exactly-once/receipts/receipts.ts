@@ -1,6 +1,6 @@
 import { PROTOCOL_LIMITS, type Write } from "@concordat/client/protocol";
 import { type ChangeId, notesIn, type Transaction, type Uuid } from "@concordat/replica";
-import { isOwnSiteChange } from "@concordat/replica/internal";
+import { checkPlaceholder, isOwnSiteChange } from "@concordat/replica/internal";
 import { coversChange, type Receipt, readReceipts, tokenOfChange, writeReceipt } from "@concordat/replica/sync";
 import type { RepeatedIncrements } from "../../request/received-request.js";
 import { SyncProblem } from "../../request/sync-problem.js";
@@ -178,7 +178,7 @@ export class Receipts {
   /** Writes the receipt of a transaction. */
   async record(
     transaction: Transaction,
-    { number, nonce }: WriteId,
+    { number, nonce, empty }: WriteId & Pick<Receipt, "empty">,
     { hasGap: isAfterGap, hasRejected }: Unknowns,
     repeated: RepeatedIncrements,
     skipped: readonly Uuid[] | undefined,
@@ -191,8 +191,13 @@ export class Receipts {
     const refusal = number < (last?.refusal?.number ?? 0) + PROTOCOL_LIMITS.writesMax ? last?.refusal : undefined;
     const own = { by: this.by, number, ...receipt, ...(isClosed && { isClosed }), ...(skipped && { skipped }) };
     await this.#note(transaction, { ...own, refusal }, repeated);
-    await writeReceipt(transaction, this.#uuidOf(number), receipt);
+    await writeReceipt(transaction, this.#uuidOf(number), empty === undefined ? receipt : { ...receipt, empty });
     this.#known.set(number, receipt);
+  }
+
+  /** Reports a loss if a node has applied the transaction that this placeholder replaces. */
+  checkPlaceholder(transaction: Transaction, { number, nonce }: WriteId): Promise<void> {
+    return checkPlaceholder(transaction, this.#uuidOf(number), { nonce, empty: this.user });
   }
 
   /** Stores the refusal of a transaction that has no receipt. */

@@ -1,5 +1,5 @@
 import { hash } from "node:crypto";
-import type { ReceivedWrite } from "../../request/received-request.js";
+import { packOperations, type ReceivedWrite } from "../../request/received-request.js";
 import type { PushOutcome } from "../push-outcome.js";
 
 export type Verdict = Omit<PushOutcome, "last">;
@@ -34,6 +34,13 @@ export const refusalOf = (write: ReceivedWrite, verdict: Verdict): Refusal => ({
 /** Returns whether a refusal concerns a write. A client that repeats a transaction has not followed a fork. */
 export const concerns = ({ digest, number, verdict }: Refusal, write: ReceivedWrite): boolean =>
   write.number === number && !(verdict.fork && write.isRetry) && digestOf(write) === digest;
+
+const EMPTY_LENGTH = packOperations([]).length;
+
+/** Returns whether a write is the placeholder of a transaction that its client believes no node has applied. */
+export const deniesExecution = (write: ReceivedWrite): boolean =>
+  write.operations?.length === EMPTY_LENGTH &&
+  !(write.isRetry || write.mayHaveCounted || write.token || write.former || write.confirmedAs || write.malformed);
 
 /** A placeholder, a correction, and a resend that another node has confirmed all differ from the refused write. */
 const digestOf = ({ malformed, nonce, operations, token }: ReceivedWrite): string =>
