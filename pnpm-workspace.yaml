@@ -7,9 +7,12 @@ packages:
   - "!examples/nextjs"
   - "!examples/starter"
 # These packages work without their install scripts (they ship prebuilt binaries as npm packages).
-ignoredBuiltDependencies:
-  - esbuild
-  - leveldown
-  - lmdb
-  - msgpackr-extract
-  - sharp
+allowBuilds:
+  "@swc/core": false
+  esbuild: false
+  leveldown: false
+  lmdb: false
+  msgpackr-extract: false
+# Dependencies may not install instructions for coding agents.
+skills:
+  dirs: []

@@ -49,7 +49,7 @@ export const pnpmCommand = (args, stdio) => {
   // Add pnpm to the PATH, because turbo also runs it.
   const path = Object.keys(env).find((name) => name.toUpperCase() === "PATH") ?? "PATH";
   env[path] = `${join(folder, ".bin")}${delimiter}${env[path]}`;
-  return [process.execPath, [join(folder, "pnpm/bin/pnpm.cjs"), ...args], { cwd: root, env, stdio }];
+  return [process.execPath, [join(folder, "pnpm/bin/pnpm.mjs"), ...args], { cwd: root, env, stdio }];
 };
 
 /** Runs the pinned pnpm, downloading it if necessary. Exits this process if the command fails. */
