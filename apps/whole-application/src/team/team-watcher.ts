@@ -44,6 +44,8 @@ export class TeamWatcher {
   readonly #changeTokens = new Map<readonly Write[], readonly string[]>();
   /** The attributes with a write whose order no node can prove. Only they may be reported. */
   readonly #unproven = new Set<string>();
+  /** The sets with a change that was resent during a refresh. A node reports them, because a partner is not in sync. */
+  readonly #contestedSets = new Set<string>();
 
   /** @param jobsByUuid has the job of each task, and each job itself. */
   constructor(
@@ -54,7 +56,9 @@ export class TeamWatcher {
 
   watcherOf(tablet: Tablet): RequestWatcher {
     const watch: RequestWatcher["watch"] = async (node, request, send) => {
+      const wasRefreshing = node.isRefreshing;
       const reply = await send();
+      const isDuringRefresh = wasRefreshing || node.isRefreshing;
       // Waiting for the other tablets' commits would change the order in which the executions are recorded.
       if (node.disk.crash) await node.disk.idle();
       const { hasCrashed } = node.disk;
@@ -70,7 +74,7 @@ export class TeamWatcher {
         return reply;
       }
       const answer = isInDoubt ? await probe(node, request, tablet.name) : reply;
-      if (answer.status === 200) this.#observe(request.sync, jsonOf(answer), tablet);
+      if (answer.status === 200) this.#observe(request.sync, jsonOf(answer), tablet, isDuringRefresh);
       return reply;
     };
     const checkReply: RequestWatcher["checkReply"] = (_node, { sync }, reply) => {
@@ -93,7 +97,8 @@ export class TeamWatcher {
       const name = nameOf(uuid, attribute);
       if (!this.jobsByUuid.has(uuid)) continue;
       // Such a report says nothing about the order, so it must not excuse a wrong value either.
-      if (!this.#unproven.has(name) && node.reportsEveryResendOf(attribute)) continue;
+      const isPrecaution = node.reportsEveryResendOf(attribute) || this.#contestedSets.has(name);
+      if (!this.#unproven.has(name) && isPrecaution) continue;
       check(this.#unproven.has(name), "a node raises a false alarm", () => `${name} on ${node.name}`);
       if (!this.reported.has(name)) this.run.events.add("team: attributes that a node reports");
       this.reported.set(name, this.history.length);
@@ -164,7 +169,12 @@ export class TeamWatcher {
     );
   }
 
-  #observe({ writes: carried }: SyncRequest, { changeTokens, last, rejected }: SyncResponse, tablet: Tablet): void {
+  #observe(
+    { writes: carried }: SyncRequest,
+    { changeTokens, last, rejected }: SyncResponse,
+    tablet: Tablet,
+    isDuringRefresh: boolean,
+  ): void {
     for (const [at, { isRetry, nonce, number, operations, token }] of carried.entries()) {
       if (operations?.length === 0) this.#emptied.add(this.#sent.get(nonce));
       if (!operations?.length || number > last) continue;
@@ -174,6 +184,8 @@ export class TeamWatcher {
       if (token === undefined) this.execute(writes, tablet, isRetry);
       else {
         this.resendCount += 1;
+        for (const { addedTags, removedTags, uuid } of isDuringRefresh ? writes : [])
+          if (addedTags.length + removedTags.length > 0) this.#contestedSets.add(nameOf(uuid, "tags"));
         this.run.events.add("team: confirmed transactions that are resent");
       }
     }
