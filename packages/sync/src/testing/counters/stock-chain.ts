@@ -6,8 +6,17 @@ import { type Board, Device, SyncWorld, type TestNode } from "../sync-world.js";
 
 const area = { type: "string", index: true, fixed: true } as const;
 
-/** Each transaction that changes the stock also creates a voucher, which shows where that transaction has arrived. */
-const STOCK_KINDS = defineKinds({ stock: { area, quantity: { merge: "counter", ordered: true } }, voucher: { area } });
+const tally = { type: "integer" } as const;
+
+/**
+ * Each transaction that changes the stock also creates a voucher, which shows where that transaction has arrived.
+ * A till's count writes its difference to that till's tally instead, because a node rejects an equal count that
+ * creates an entry.
+ */
+const STOCK_KINDS = defineKinds({
+  stock: { area, quantity: { merge: "counter", ordered: true }, firstTally: tally, secondTally: tally },
+  voucher: { area },
+});
 
 export type StockKinds = typeof STOCK_KINDS;
 

@@ -97,7 +97,9 @@ export class StockHistory {
     const counts = this.#tills.map(() => before + this.pick([-3, -3, 40]));
     for (const [at, { client }] of this.#tills.entries()) {
       for (const { id } of client.status().rejected) await client.discard(id);
-      await client.kinds.stock.modify(STOCK, { quantity: counts[at] as number });
+      const quantity = counts[at] as number;
+      const tally = at === 0 ? { firstTally: quantity - before } : { secondTally: quantity - before };
+      await client.kinds.stock.modify(STOCK, { quantity, ...tally });
     }
     const delivered = this.pick([0, 1_000]);
     if (delivered > 0) await this.deliver(node);
@@ -116,7 +118,9 @@ export class StockHistory {
       await hub.resolveConflict(id, { action: "keep-winner" });
     const [quantity, seen] = [await read(), await vouchersOn(this.chain.hub)];
     assert.ok(counts.includes(quantity - delivered), `The counts have left a stock of ${quantity}.`);
-    this.#ledger.stocktakes.push({ quantity, seen, voucher: await hub.kinds.voucher.create({ area: AREA }) });
+    const voucher = await hub.kinds.voucher.create({ area: AREA });
+    this.#ledger.stocktakes.push({ quantity, seen, voucher });
+    this.#ledger.countVoucher = voucher;
     this.#revertible = [];
     await this.chain.meet();
   }
@@ -189,7 +193,8 @@ export class StockHistory {
       this.#checkedAt.set(node, node.commits);
       const [typed, untyped] = [await databaseOf(node).kinds.stock.get(STOCK), await node.db.get(STOCK)];
       if (typed === undefined) continue;
-      const expected = this.#ledger.quantityWith(await vouchersOn(node));
+      const { firstTally, secondTally } = typed.attributes;
+      const expected = this.#ledger.quantityWith(await vouchersOn(node), firstTally ?? secondTally);
       for (const { attributes } of [typed, untyped ?? typed]) {
         const { quantity = 0 } = attributes;
         assert.ok(quantity === expected, `${node.origin} has a stock of ${quantity} instead of ${expected}.`);

@@ -21,10 +21,15 @@ export class StockLedger {
   readonly reverts = new Map<Uuid, Uuid>();
   /** The quantity before the first stocktake, without any voucher. */
   initial = 0;
+  /** The voucher of the stocktake that records the outcome of the tills' counts. */
+  countVoucher: Uuid | undefined;
 
-  quantityWith(vouchers: ReadonlySet<Uuid>): number {
+  /** @param tally the difference of one till's count that the node has. Two counts must never add up. */
+  quantityWith(vouchers: ReadonlySet<Uuid>, tally = 0): number {
     const last = this.stocktakes.findLast(({ voucher }) => vouchers.has(voucher));
     let quantity = last ? (last.quantity ?? 0) : this.initial;
+    // A till resends its count to a node that was rolled back, but the hub's voucher returns only by replication.
+    if (!vouchers.has(this.countVoucher as Uuid)) quantity += tally;
     const isReverted = (voucher: Uuid): boolean => vouchers.has(this.reverts.get(voucher) as Uuid);
     for (const voucher of vouchers)
       if (!last?.seen.has(voucher) && !isReverted(voucher)) quantity += this.amounts.get(voucher) ?? 0;
