@@ -66,6 +66,7 @@ it.for([
   { history: "a gap that a second restore repeats", seed: 18_724_068 },
   { history: "an upload to a photo whose line is not on the device", seed: 216_000_087, steps: [3, 5, 6] },
   { history: "a change of a set that is resent to a site during its refresh", seed: 214_000_077 },
+  { history: "a refresh that discards a resent change of a set before its confirmation", seed: 214_000_190 },
 ])("the model predicts $history", { timeout: 120_000 }, async ({ seed, steps = allSteps({ strict: true }) }) => {
   const { failure } = await runSeed(seed, { steps, overrides: { strict: true, fixed: true } });
   expect(failure).toBeUndefined();

@@ -56,9 +56,9 @@ export class TeamWatcher {
 
   watcherOf(tablet: Tablet): RequestWatcher {
     const watch: RequestWatcher["watch"] = async (node, request, send) => {
-      const wasRefreshing = node.isRefreshing;
+      const endedBefore = node.refreshes.ended;
       const reply = await send();
-      const isDuringRefresh = wasRefreshing || node.isRefreshing;
+      if (request.sync && node.refreshes.started > endedBefore) this.#contestSets(request.sync);
       // Waiting for the other tablets' commits would change the order in which the executions are recorded.
       if (node.disk.crash) await node.disk.idle();
       const { hasCrashed } = node.disk;
@@ -74,7 +74,7 @@ export class TeamWatcher {
         return reply;
       }
       const answer = isInDoubt ? await probe(node, request, tablet.name) : reply;
-      if (answer.status === 200) this.#observe(request.sync, jsonOf(answer), tablet, isDuringRefresh);
+      if (answer.status === 200) this.#observe(request.sync, jsonOf(answer), tablet);
       return reply;
     };
     const checkReply: RequestWatcher["checkReply"] = (_node, { sync }, reply) => {
@@ -169,12 +169,14 @@ export class TeamWatcher {
     );
   }
 
-  #observe(
-    { writes: carried }: SyncRequest,
-    { changeTokens, last, rejected }: SyncResponse,
-    tablet: Tablet,
-    isDuringRefresh: boolean,
-  ): void {
+  /** Reads only the request, because a refresh can discard a resend before its confirmation, and keep its finding. */
+  #contestSets({ writes }: SyncRequest): void {
+    const resent = writes.flatMap(({ operations = [], token }) => (token === undefined ? [] : operations));
+    for (const { addedTags, removedTags, uuid } of resent.map(writeOfOperation))
+      if (addedTags.length + removedTags.length > 0) this.#contestedSets.add(nameOf(uuid, "tags"));
+  }
+
+  #observe({ writes: carried }: SyncRequest, { changeTokens, last, rejected }: SyncResponse, tablet: Tablet): void {
     for (const [at, { isRetry, nonce, number, operations, token }] of carried.entries()) {
       if (operations?.length === 0) this.#emptied.add(this.#sent.get(nonce));
       if (!operations?.length || number > last) continue;
@@ -184,8 +186,6 @@ export class TeamWatcher {
       if (token === undefined) this.execute(writes, tablet, isRetry);
       else {
         this.resendCount += 1;
-        for (const { addedTags, removedTags, uuid } of isDuringRefresh ? writes : [])
-          if (addedTags.length + removedTags.length > 0) this.#contestedSets.add(nameOf(uuid, "tags"));
         this.run.events.add("team: confirmed transactions that are resent");
       }
     }
