@@ -9,14 +9,15 @@ export const acknowledgeLoss = (hub: ChainNode, id: string): Promise<string> =>
   hub.runPatiently(...LOSSES.command("acknowledge-loss").slice(0, -1), id);
 
 /**
- * Acknowledges a restored node's findings about the sets that its own tablets have resent. A node reports such a resend
- * while a partner is not in sync, because that partner may have a later change. The audit compares the sets with the
- * ledger. Any other write of unknown order fails the run.
+ * Acknowledges a node's findings about the sets that its own tablets have resent. Tablets resend after a restore, and
+ * after their site has switched to a lagging hub. A node reports such a resend while a partner is not in sync, because
+ * that partner may have a later change. The audit compares the sets with the ledger. Any other write of unknown order
+ * fails the run.
  *
  * Call this function after the node's tablets have resent their sales.
  */
 export const reviewResentSets = async (chain: Chain, node: ChainNode): Promise<void> => {
-  if (!chain.restoredNodes.has(node)) return;
+  if (!chain.restoredNodes.has(node) && !node.settings.areas) return;
   const resent = chain.tabletsAt(node).map(({ settings, till }) => ({
     uuid: till,
     attribute: "unpaid",
