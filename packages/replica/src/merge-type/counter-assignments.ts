@@ -2,17 +2,21 @@ import {
   ASSIGNED,
   type AttributeState,
   type ChangeId,
+  COMBINED_ADJUSTMENT,
   COUNTED,
   compareChangeIds,
   DEFAULT_MICROS,
+  type LiveEntry,
   NO_CONTEXT,
   type ValueBytes,
   type Version,
   versionsOf,
+  writtenRegister,
 } from "@concordat/crdt";
-import { encodeValue } from "@concordat/protocol";
+import { encodeValue, readValue } from "@concordat/protocol";
 import { ADJUSTMENT_STEP } from "../api/counter-readings.js";
 import type { ClientCount } from "../api/entry.js";
+import { firstCreationOf } from "../database/line-note.js";
 import { encodeRows, mergedRows, type Rows, sumOfRows } from "./client-counts.js";
 import { isSeenRow, missedCompensations, seenRowsOf } from "./compensations.js";
 
@@ -42,10 +46,54 @@ const TIME_MODULUS = 999_983;
  * not affect it. A plain number may have no note, so it contributes an arbitrary amount that is derived from its time.
  */
 export const adjustmentOf = (state: AttributeState, createdAt: ChangeId): number => {
-  const micros = state.register?.changeId.ts ?? DEFAULT_MICROS;
-  const plain =
-    micros === DEFAULT_MICROS || micros === createdAt.ts ? 0 : (1 + (micros % TIME_MODULUS)) * ADJUSTMENT_STEP;
+  const note = state.named?.get(COMBINED_ADJUSTMENT)?.value;
+  const correction = note && readValue(note);
+  return ownAdjustmentOf(state, createdAt) + (typeof correction === "number" ? correction : 0);
+};
+
+const ownAdjustmentOf = (state: AttributeState, createdAt: ChangeId): number => {
+  const plain = plainAmount(state.register?.changeId.ts ?? DEFAULT_MICROS, createdAt);
   return state.named?.has(ASSIGNED) ? plain + sumOfRows(amountsIn(notesOf(state))) : plain;
+};
+
+const plainAmount = (micros: number, createdAt: ChangeId): number =>
+  micros === DEFAULT_MICROS || micros === createdAt.ts ? 0 : (1 + (micros % TIME_MODULUS)) * ADJUSTMENT_STEP;
+
+/**
+ * Gives each counter of a combined entry the adjustment that follows from `creations`. The combined attribute cannot
+ * provide it, because an increment changes which registers and notes of the creations are visible.
+ */
+export const withAdjustments = (combined: LiveEntry, creations: readonly LiveEntry[]): LiveEntry => {
+  const names = new Set<string>();
+  for (const { attributes } of creations) for (const [name, { counter }] of attributes) if (counter) names.add(name);
+  if (names.size === 0) return combined;
+  const createdAt = firstCreationOf(combined) ?? combined.createdAt;
+  const attributes = new Map(combined.attributes);
+  for (const name of names) {
+    const state = attributes.get(name) ?? {};
+    const adjustment = adjustmentAmong(creations, name, createdAt);
+    const correction = adjustment - ownAdjustmentOf(state, createdAt);
+    // If the combined attribute has no counter, readers need the note to recognize that it has an adjustment.
+    if (!Number.isFinite(correction) || (correction === 0 && (state.counter || adjustment === 0))) continue;
+    // The note has the earliest time, so that it never wins over a value.
+    const note = writtenRegister(undefined, { ...createdAt, ts: DEFAULT_MICROS }, encodeValue(correction));
+    attributes.set(name, { ...state, named: new Map(state.named).set(COMBINED_ADJUSTMENT, note) });
+  }
+  return { ...combined, attributes };
+};
+
+/** The newest number and the newest removal both contribute, because a removal affects only the creations it knew. */
+const adjustmentAmong = (creations: readonly LiveEntry[], name: string, createdAt: ChangeId): number => {
+  let [numberMicros, removalMicros] = [DEFAULT_MICROS, DEFAULT_MICROS];
+  for (const creation of creations) {
+    const { counter, register } = creation.attributes.get(name) ?? {};
+    const micros = register?.changeId.ts ?? DEFAULT_MICROS;
+    if (register?.value) numberMicros = Math.max(numberMicros, micros);
+    // The purge drops a removal that has no counter, and a creation's own removal has replaced nothing.
+    else if (counter && micros !== creation.createdAt.ts) removalMicros = Math.max(removalMicros, micros);
+  }
+  const notes = creations.flatMap(({ attributes }) => notesOf(attributes.get(name) ?? {}));
+  return plainAmount(numberMicros, createdAt) + plainAmount(removalMicros, createdAt) + sumOfRows(amountsIn(notes));
 };
 
 const amountsIn = (notes: readonly Version[]): Rows => new Map([...rowsIn(notes)].filter(([key]) => !isSeenRow(key)));

@@ -1,4 +1,4 @@
-import { ASSIGNED, type AttributeState, type ChangeId } from "@concordat/crdt";
+import { ASSIGNED, type AttributeState, type ChangeId, COMBINED_ADJUSTMENT } from "@concordat/crdt";
 import { COUNTER_READINGS, type CounterReading } from "../api/counter-readings.js";
 import type { Entry } from "../api/entry.js";
 import { adjustmentOf } from "../merge-type/counter-assignments.js";
@@ -26,7 +26,8 @@ export const setReadings = (
   let readings: Map<string, CounterReading> | undefined;
   for (const [name, state] of states) {
     const isAssigned = state.named?.has(ASSIGNED) || adjustmentOf(state, createdAt) !== 0;
-    const reading = isAssigned && (state.counter || isCounter(name, state)) && readAssigned(state, createdAt);
+    const hasCounter = state.counter || state.named?.has(COMBINED_ADJUSTMENT);
+    const reading = isAssigned && (hasCounter || isCounter(name, state)) && readAssigned(state, createdAt);
     if (reading) readings = (readings ?? new Map()).set(name, reading);
   }
   if (readings) COUNTER_READINGS.set(attributes, readings);
