@@ -7,7 +7,7 @@ export type Readiness = { readonly ready: true } | { readonly ready: false; read
 /**
  * Returns whether clients should be sent to this node. The node is not ready while it is empty and waiting for its
  * first pull, or while its data is known to be stale. During a refresh, it is ready only if it was recently up to date
- * with a partner. An unreachable partner is not enough to make the node unready (packages/http-api/src/health/README.md).
+ * with a partner. An unreachable partner is not enough to make the node unready (../health/README.md).
  */
 export const readinessOf = (status: ReplicaStatus): Readiness => readinessFrom(statusJson(status, ""));
 
