@@ -53,7 +53,9 @@ const countInstantiations = async (lines: readonly string[]): Promise<number> =>
     };
     await writeFile(join(folder, "tsconfig.json"), JSON.stringify(config));
     const compiler = join(dirname(createRequire(import.meta.url).resolve("typescript/package.json")), "bin", "tsc");
-    const { stdout } = await promisify(execFile)(process.execPath, [compiler, "-p", folder, "--extendedDiagnostics"]);
+    // With several threads, the count would depend on how the library's files are divided among them.
+    const args = [compiler, "-p", folder, "--extendedDiagnostics", "--singleThreaded"];
+    const { stdout } = await promisify(execFile)(process.execPath, args);
     return Number(/Instantiations:\s*(\d+)/.exec(stdout)?.[1]);
   } finally {
     await rm(folder, { recursive: true });
