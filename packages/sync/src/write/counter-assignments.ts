@@ -5,6 +5,7 @@ import { clientCountOf, recordAssignments } from "@concordat/replica/sync";
 import type { UnpackedWrite } from "../request/received-request.js";
 import { type Counter, keyOfCounter } from "./counter-increments.js";
 import { includesOriginal } from "./counter-writes.js";
+import { cancelEqualCount } from "./equal-counts.js";
 import { type ConditionContext, kindOf } from "./preconditions.js";
 import { Rejection } from "./rejection.js";
 import { firstStepOf } from "./running-total.js";
@@ -28,9 +29,9 @@ interface Assigned extends Counter {
 }
 
 export interface AssignmentPlan {
-  /** The transaction, in which an assignment that somebody else has already made changes nothing. */
-  readonly write: UnpackedWrite;
-  /** Records the other assignments. Call it after the operations have been applied. */
+  /** Cancels the equal counts that an operation repeats. Call it just before the operation is applied. */
+  prepare(operation: Operation): Promise<void>;
+  /** Records the assignments. Call it after the operations have been applied. */
   record(): Promise<void>;
 }
 
@@ -41,8 +42,9 @@ export const assignsCounter = ({ operations }: UnpackedWrite): boolean =>
 /** @throws Rejection `version_mismatch` if somebody else has assigned another value to one of the counters. */
 export const planAssignments = async (context: AssignmentContext, write: UnpackedWrite): Promise<AssignmentPlan> => {
   const { by, held, transaction } = context;
-  const incrementsByChange = new Map<ValueChange, number>();
   const applied: Assigned[] = [];
+  /** The amounts that cancel equal counts, by the first change of their counter. */
+  const cancellations = new Map<ValueChange, number>();
   for (const assigned of findAssigned(write.operations.filter((one) => !held?.has(one)))) {
     const { attribute, changes, uuid } = assigned;
     // Replication may have brought this very transaction.
@@ -51,12 +53,18 @@ export const planAssignments = async (context: AssignmentContext, write: Unpacke
     for (const original of repeatsOf(write, assigned))
       if (await includesOriginal(transaction, assigned, original)) included += original.increment;
     const verdict = await judge(context, assigned, included);
-    if (verdict === "apply") applied.push(assigned);
     // Two sales that each assign `stock - 1` are equal too, but only one of them would be subtracted.
-    else if (verdict === "mismatch" || mayRecordDifference(write.operations))
+    if (verdict === "mismatch" || (verdict === "equal" && mayRecordDifference(write.operations)))
       throw new Rejection("version_mismatch", uuid, { stored: attribute });
-    else for (const change of changes) incrementsByChange.set(change, change === changes[0] ? included : 0);
+    if (verdict === "equal") cancellations.set(changes[0], included - sumOf(changes));
+    applied.push(assigned);
   }
+  const prepare = async ({ changes, uuid }: Operation): Promise<void> => {
+    for (const [attribute, change] of Object.entries(changes)) {
+      const amount = cancellations.get(change);
+      if (amount) await cancelEqualCount(context, { attribute, uuid }, amount);
+    }
+  };
   const record = async (): Promise<void> => {
     for (const assigned of applied) {
       const repeats = repeatsOf(write, assigned);
@@ -65,7 +73,7 @@ export const planAssignments = async (context: AssignmentContext, write: Unpacke
       await recordAssignments(transaction, assigned.uuid, assigned.attribute, parts);
     }
   };
-  return { write: { ...write, operations: write.operations.map(withIncrements(incrementsByChange)) }, record };
+  return { prepare, record };
 };
 
 const findAssigned = (operations: readonly Operation[]): Assigned[] => {
@@ -98,16 +106,3 @@ const repeatsOf = ({ repeated }: UnpackedWrite, assigned: Assigned) =>
 
 const sumOf = (parts: readonly { readonly increment: number }[]): number =>
   parts.reduce((sum, { increment }) => sum + increment, 0);
-
-/** An unchanged operation keeps its identity, by which the caller recognizes a held operation. */
-const withIncrements =
-  (incrementsByChange: ReadonlyMap<ValueChange, number>) =>
-  (operation: Operation): Operation => {
-    const changes = Object.entries(operation.changes);
-    if (!changes.some(([, change]) => incrementsByChange.has(change))) return operation;
-    const replaced = changes.map(([name, change]) => {
-      const increment = incrementsByChange.get(change);
-      return [name, increment === undefined ? change : { ...change, increment }];
-    });
-    return { ...operation, changes: Object.fromEntries(replaced) };
-  };

@@ -11,7 +11,7 @@ import { firstStepOf, nextTotal, type Unknowns } from "./running-total.js";
  * By how much the parts of an increment may exceed the increment itself. Huge parts that cancel each other would leave
  * the counter's value unchanged, but would make its sum inexact for every user.
  */
-const EXCESS_MAX = 2 ** 40;
+export const EXCESS_MAX = 2 ** 40;
 
 /** One operation of a client's transaction. */
 interface CounterContext extends Unknowns {
