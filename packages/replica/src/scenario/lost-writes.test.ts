@@ -3,7 +3,7 @@ import { memoryStorage } from "@concordat/storage";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { type ChangeId, type KindReplica, openReplica } from "../index.js";
 import { internalsOf } from "../internals/internals-of.js";
-import { tokenOfChange } from "../read/ruv-token.js";
+import { decodeToken, tokenOfChange } from "../read/ruv-token.js";
 import { backupOf, inPieces } from "../testing/backups.js";
 import { goBack, photographDiskAlone } from "../testing/disks.js";
 import {
@@ -29,11 +29,15 @@ const restore = async ({ replica }: TestNode, backup: Uint8Array): Promise<void>
   expect(outcome.kind).toBe("restored");
 };
 
-const restoreOnNewDisk = async (node: TestNode, backup: Uint8Array): Promise<void> => {
+const openOnNewDisk = async (node: TestNode): Promise<void> => {
   await node.replica.close();
   node.clock.advance(1_000);
   const options = { ...node.options, storage: memoryStorage() };
   Object.assign(node, { options, replica: await openReplica(options) });
+};
+
+const restoreOnNewDisk = async (node: TestNode, backup: Uint8Array): Promise<void> => {
+  await openOnNewDisk(node);
   await restore(node, backup);
 };
 
@@ -70,6 +74,15 @@ const LOSSES: Record<string, Loss> = {
     await refreshFrom(laptop, office);
     await writeAndSend(laptop, office);
     return () => restoreOnNewDisk(laptop, backup);
+  },
+  "a join on a new disk": async (laptop, office) => async () => {
+    await openOnNewDisk(laptop);
+    await refreshFrom(laptop, office);
+  },
+  "a rollback to the time before a refresh": async (laptop, office) => {
+    const photograph = await photographDiskAlone(laptop);
+    await refreshFrom(laptop, office);
+    return async () => Object.assign(laptop, await goBack(laptop, photograph));
   },
   "a discarding refresh": async (laptop, office) => () => refreshFrom(laptop, office, { discardLocalChanges: true }),
   "a rollback of the disk": async (laptop) => {
@@ -116,25 +129,14 @@ describe("waitUntilSent", () => {
     expect(await answerOf(laptop, token)).toBe("sent");
   });
 
-  test.for(["its own", "a partner's"])("ignores other nodes' writes after a restore of %s backup", async (owner) => {
+  test.for(["its own", "a partner's"])("waits for another node's write after a restore of %s backup", async (owner) => {
     const [office, laptop] = await openPair();
     await restore(laptop, await backupOf(owner === "its own" ? laptop : office));
     const { changeId } = await office.replica.transact((transaction) => transaction.create({ order: 1 }));
-    expect(await answerOf(laptop, tokenOfChange(changeId as ChangeId))).toBe("sent");
-  });
-
-  test("ignores the writes of a partner and of a newer node after a restore on a new disk", async () => {
-    const [office, laptop] = await openPair();
-    const newer = await testNode("newer");
-    onTestFinished(() => closeAll([newer]));
+    const token = tokenOfChange(changeId as ChangeId);
+    expect(await answerOf(laptop, token)).toBe("timeout");
     await writeAndSend(laptop, office);
-    const backup = await backupOf(laptop);
-    office.clock.advance(500);
-    await office.replica.create({ order: 1 });
-    await restoreOnNewDisk(laptop, backup);
-    newer.clock.advance(2_000);
-    await newer.replica.create({ order: 2 });
-    for (const { replica } of [office, newer]) expect(await answerOf(laptop, replica.token())).toBe("sent");
+    expect(await answerOf(laptop, token)).toBe("sent");
   });
 
   test("ignores the writes of a running partner from whose backup the node was started", async () => {
@@ -144,8 +146,24 @@ describe("waitUntilSent", () => {
     await restore(laptop, await backupOf(office));
     await writeAndSend(laptop, office);
     await office.replica.create({ order: 1 });
+    await pullOnce(laptop, office);
     expect(await answerOf(laptop, office.replica.token())).toBe("sent");
   });
+});
+
+test("a node that is restored on a new disk recognizes the writes of a partner and of a newer node", async () => {
+  const [office, laptop] = await openPair();
+  const newer = await testNode("newer");
+  onTestFinished(() => closeAll([newer]));
+  await writeAndSend(laptop, office);
+  const backup = await backupOf(laptop);
+  office.clock.advance(500);
+  await office.replica.create({ order: 1 });
+  await restoreOnNewDisk(laptop, backup);
+  newer.clock.advance(2_000);
+  await newer.replica.create({ order: 2 });
+  const rows = [office, newer].flatMap(({ replica }) => decodeToken(replica.token()));
+  expect(rows.map((row) => internalsOf(laptop.replica).mayHaveWritten(row))).toEqual([false, false]);
 });
 
 describe("a write in batches", () => {
