@@ -201,6 +201,37 @@ test("the children are deleted by their parent's change, so an undelete restores
   expect(await areasOf(node.replica, children)).toEqual(["north"]);
 });
 
+test("an undelete restores the children that were deleted after an interruption", async () => {
+  const disk = fillingDisk();
+  const { children, node, partner, project } = await openPair(disk);
+  disk.commitsLeft = 1;
+  await node.replica.delete(project);
+  await node.replica.close().catch(() => undefined);
+  disk.commitsLeft = Number.POSITIVE_INFINITY;
+  await restart(node);
+  await pullOnce(partner, node);
+  for (const { replica } of [node, partner]) {
+    expect(await areasOf(replica, children)).toEqual([undefined]);
+    await replica.transact((transaction) => undelete(transaction, project));
+    expect(await areasOf(replica, children)).toEqual(["north"]);
+  }
+});
+
+test("an undelete spares a child whose deletion an operator has confirmed", async () => {
+  const { children, node, partner, project } = await openPair();
+  const photo = children[0] as Uuid;
+  await node.replica.delete(project);
+  await partner.replica.modify(photo, { code: "late" });
+  await pullOnce(node, partner);
+  const [conflict] = (await node.replica.conflicts()).conflicts;
+  await node.replica.resolveConflict(conflict?.id as string, { action: "keep-winner" });
+  await node.replica.transact((transaction) => undelete(transaction, project));
+  expect([await areasOf(node.replica, [photo]), await areasOf(node.replica, children.slice(2))]).toEqual([
+    [undefined],
+    ["north"],
+  ]);
+});
+
 test("a transaction can reuse the unique value of a child whose deletion is deferred", async () => {
   const { node, partner, project } = await openPair();
   const { result: photo } = await node.replica.transact(async (transaction) => {
