@@ -10,6 +10,7 @@ export type SkipCause =
   | "not-revertible"
   | "ambiguous"
   | "unrecorded-write"
+  | "unrecorded-loser"
   | "unrecorded-period"
   | "unrecorded-children";
 
@@ -52,6 +53,11 @@ export const skippedEntry = (uuid: Uuid, { cause, attributes }: Skip): SkippedEn
       return skipped(
         "unrecorded",
         `${subject} was left alone, because this node has no record of its earlier value. Correct it by hand.`,
+      );
+    case "unrecorded-loser":
+      return skipped(
+        "unrecorded",
+        `${subject} was reverted, but may lack a concurrent write that has lost a conflict, and of which this node has no record. Check its history on a full node, and correct it by hand.`,
       );
     case "unrecorded-period":
       return skipped(
