@@ -2,7 +2,7 @@ import type { Loss } from "../api/replica-status.js";
 import { chooseUnlisted, type StoredLoss, withLoss } from "./losses.js";
 
 /** One loss lists this many attributes. Further attributes are only counted. */
-const LISTED_MAX = 100;
+export const LISTED_MAX = 100;
 
 /** A site's report truncates long messages. */
 const NAMED_MAX = 3;
