@@ -75,8 +75,8 @@ export const applyInOrder = async (context: OrderContext, write: UnpackedWrite):
     await recordRetry(transaction);
   // Another database has executed the transaction, or may have. A node that has its receipt is receiving its writes.
   const isSecond = resend.kind === "confirmed" ? !resend.isArriving : resend.isFromElsewhere;
-  const increments = skipped.flatMap((one) => (one.corrects ? [] : declaredOf(rights, one, Object.keys(one.changes))));
-  const unmerged = [...changedSetsOf(plan), ...increments];
+  const applied = plan.operations.filter((one) => !plan.held.has(one));
+  const unmerged = findUnmerged(rights, applied, skipped);
   // The missing commit proves that its node is not in sync with this node, even if the two are not partners.
   const isCutOff = unmerged.length > 0 && context.isFromOtherNode();
   const doubts = [
@@ -91,14 +91,22 @@ export const applyInOrder = async (context: OrderContext, write: UnpackedWrite):
 };
 
 /**
- * A later write to a register, a map key or a file returns from a partner as a conflict, but a set has no conflicts.
+ * Returns the changed sets and the skipped counters, in which a second execution can do harm without a conflict. A
+ * later write to a register, a map key or a file returns from a partner as a conflict.
  */
-const changedSetsOf = ({ held, operations }: ResendPlan): Counter[] =>
-  operations
-    .filter((one) => one.op === "modify" && !held.has(one))
+export const findUnmerged = (
+  rights: WriteContext["rights"],
+  operations: readonly Operation[],
+  skipped: readonly Operation[],
+): Counter[] => {
+  const sets = operations
+    .filter(({ op }) => op === "modify")
     .flatMap(({ changes, uuid }) =>
       Object.entries(changes).flatMap(([attribute, change]) => (changesElements(change) ? { uuid, attribute } : [])),
     );
+  const counters = skipped.flatMap((one) => (one.corrects ? [] : declaredOf(rights, one, Object.keys(one.changes))));
+  return [...new Map([...sets, ...counters].map((one) => [one.uuid + one.attribute, one])).values()];
+};
 
 /** A form that leaves a set unchanged can send a change without elements, which cannot undo a later write. */
 const changesElements = (change: ValueChange): boolean =>
