@@ -11,18 +11,23 @@ export const acknowledgeLoss = (hub: ChainNode, id: string): Promise<string> =>
 /**
  * Acknowledges a node's findings about the sets that its own tablets have resent. Tablets resend after a restore, and
  * after their site has switched to a lagging hub. A node reports such a resend while a partner is not in sync, because
- * that partner may have a later change. The audit compares the sets with the ledger. Any other write of unknown order
- * fails the run.
+ * that partner may have a later change. A hub also reports such a tablet of another node, if the tablet's unanswered
+ * sale has been executed twice. The audit compares the sets with the ledger. Any other write of unknown order fails the
+ * run.
  *
  * Call this function after the node's tablets have resent their sales.
  */
 export const reviewResentSets = async (chain: Chain, node: ChainNode): Promise<void> => {
-  if (!chain.restoredNodes.has(node) && !node.settings.areas) return;
-  const resent = chain.tabletsAt(node).map(({ settings, till }) => ({
-    uuid: till,
-    attribute: "unpaid",
-    user: settings.name,
-  }));
+  const homes = node.settings.areas
+    ? [node]
+    : chain.nodes.filter((one) => chain.restoredNodes.has(one) || one.settings.areas);
+  const resent = homes
+    .flatMap((home) => chain.tabletsAt(home))
+    .map(({ settings, till }) => ({
+      uuid: till,
+      attribute: "unpaid",
+      user: settings.name,
+    }));
   const { losses = [] } = await node.admin.status();
   for (const { gaps, id, unlistedWrites, unorderedWrites } of losses) {
     if (unorderedWrites === undefined) continue;

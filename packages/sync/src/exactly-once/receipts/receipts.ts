@@ -4,6 +4,7 @@ import { checkPlaceholder, isOwnSiteChange } from "@concordat/replica/internal";
 import { coversChange, type Receipt, readReceipts, tokenOfChange, writeReceipt } from "@concordat/replica/sync";
 import type { RepeatedIncrements } from "../../request/received-request.js";
 import { SyncProblem } from "../../request/sync-problem.js";
+import type { Counter } from "../../write/counter-increments.js";
 import { deviceIdOf, hashedUuid } from "../../write/hashed-uuid.js";
 import type { Unknowns } from "../../write/running-total.js";
 import { assertInvariant } from "../invariant.js";
@@ -175,10 +176,10 @@ export class Receipts {
     );
   }
 
-  /** Writes the receipt of a transaction. */
+  /** Writes the receipt of a transaction. `retried` lists the attributes to report after a second execution. */
   async record(
     transaction: Transaction,
-    { number, nonce, empty }: WriteId & Pick<Receipt, "empty">,
+    { number, nonce, empty, retried }: WriteId & Pick<Receipt, "empty"> & { readonly retried: Counter[] | undefined },
     { hasGap: isAfterGap, hasRejected }: Unknowns,
     repeated: RepeatedIncrements,
     skipped: readonly Uuid[] | undefined,
@@ -191,7 +192,8 @@ export class Receipts {
     const refusal = number < (last?.refusal?.number ?? 0) + PROTOCOL_LIMITS.writesMax ? last?.refusal : undefined;
     const own = { by: this.by, number, ...receipt, ...(isClosed && { isClosed }), ...(skipped && { skipped }) };
     await this.#note(transaction, { ...own, refusal }, repeated);
-    await writeReceipt(transaction, this.#uuidOf(number), empty === undefined ? receipt : { ...receipt, empty });
+    const marked = empty === undefined ? receipt : { ...receipt, empty };
+    await writeReceipt(transaction, this.#uuidOf(number), marked, retried && { user: this.user, attributes: retried });
     this.#known.set(number, receipt);
   }
 
