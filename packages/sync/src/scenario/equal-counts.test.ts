@@ -4,7 +4,7 @@ import type { Rights } from "../index.js";
 import { type Board, Device, SyncWorld, type TestNode } from "../testing/sync-world.js";
 
 const setUp = async (rights: Partial<Rights<Board>> = {}) => {
-  const world = new SyncWorld({ replica: { history: true } });
+  const world = new SyncWorld({ replica: { area: "area", history: true } });
   onTestFinished(() => world.close());
   world.grant("ann", ["north"], rights);
   const node = await world.addNode();
@@ -125,6 +125,10 @@ test("an equal count is rejected if its cancellation could make the counter's su
   expect(await stateOf(node)).toEqual({ ...only(2 ** 50), rejected: ["version_mismatch"] });
 });
 
+type Viewed = { attributes: object } | undefined;
+
+const votesOf = (entry: Viewed): number => Object(entry?.attributes).votes;
+
 const RULES: [string, (before: number, after: number) => boolean, string[]][] = [
   ["limits the size of a change", (before, after) => Math.abs(after - before) <= 8, []],
   ["forbids a negative stock", (_, after) => after >= 0, []],
@@ -132,7 +136,6 @@ const RULES: [string, (before: number, after: number) => boolean, string[]][] = 
 ];
 
 test.for(RULES)("equal counts give that count under a rule that %s", async ([, rule, rejected]) => {
-  const votesOf = (entry: { attributes: object } | undefined): number => Object(entry?.attributes).votes;
   const { node, set, stateOf, tills } = await setUp({
     allows: ({ after, before }) => rule(votesOf(before), votesOf(after)),
   });
@@ -140,4 +143,33 @@ test.for(RULES)("equal counts give that count under a rule that %s", async ([, r
   for (const till of [first, second]) await set(till, 2);
   for (const till of [first, second]) await till.sync();
   expect(await stateOf(node)).toEqual({ ...only(2), rejected });
+});
+
+test("an equal count passes a rule against negative stock after most of the counted goods were sold", async () => {
+  const { node, set, stateOf, tills } = await setUp({ allows: ({ after }) => votesOf(after) >= 0 });
+  const [first, second] = tills;
+  for (const till of [first, second]) await set(till, 30);
+  await set(first, { increment: -25 });
+  for (const till of [first, second]) await till.sync();
+  expect(await stateOf(node)).toEqual(only(5));
+});
+
+test("an equal count passes a rule that requires a note with each change of the stock", async () => {
+  const notesOf = (entry: Viewed): number => Object.keys(Object(entry?.attributes).notes ?? {}).length;
+  const { id, node, stateOf, tills } = await setUp({
+    allows: ({ after, before }) => votesOf(after) === votesOf(before) || notesOf(after) > notesOf(before),
+  });
+  for (const [at, till] of tills.entries())
+    await till.kinds.task.modify(id, { votes: 7, notes: { [`till ${at}`]: "counted" } });
+  for (const till of tills) await till.sync();
+  expect(await stateOf(node)).toEqual(only(7));
+});
+
+test("equal counts at a site give that count on its hub", async () => {
+  const { node, set, stateOf, syncAt, tills, world } = await setUp();
+  const site = await world.addNode({ site: { reads: ["north"], writes: ["north"] } });
+  for (const till of tills) await syncAt(till, site).then(() => set(till, 7));
+  for (const till of tills) await till.sync();
+  await world.meet();
+  expect(await stateOf(node)).toEqual(only(7));
 });

@@ -5,7 +5,7 @@ import { clientCountOf, recordAssignments } from "@concordat/replica/sync";
 import type { UnpackedWrite } from "../request/received-request.js";
 import { type Counter, keyOfCounter } from "./counter-increments.js";
 import { includesOriginal } from "./counter-writes.js";
-import { cancelEqualCount } from "./equal-counts.js";
+import type { Cancellations } from "./equal-counts.js";
 import { type ConditionContext, kindOf } from "./preconditions.js";
 import { Rejection } from "./rejection.js";
 import { firstStepOf } from "./running-total.js";
@@ -29,8 +29,7 @@ interface Assigned extends Counter {
 }
 
 export interface AssignmentPlan {
-  /** Cancels the equal counts that an operation repeats. Call it just before the operation is applied. */
-  prepare(operation: Operation): Promise<void>;
+  readonly cancellations: Cancellations;
   /** Records the assignments. Call it after the operations have been applied. */
   record(): Promise<void>;
 }
@@ -43,7 +42,6 @@ export const assignsCounter = ({ operations }: UnpackedWrite): boolean =>
 export const planAssignments = async (context: AssignmentContext, write: UnpackedWrite): Promise<AssignmentPlan> => {
   const { by, held, transaction } = context;
   const applied: Assigned[] = [];
-  /** The amounts that cancel equal counts, by the first change of their counter. */
   const cancellations = new Map<ValueChange, number>();
   for (const assigned of findAssigned(write.operations.filter((one) => !held?.has(one)))) {
     const { attribute, changes, uuid } = assigned;
@@ -59,12 +57,6 @@ export const planAssignments = async (context: AssignmentContext, write: Unpacke
     if (verdict === "equal") cancellations.set(changes[0], included - sumOf(changes));
     applied.push(assigned);
   }
-  const prepare = async ({ changes, uuid }: Operation): Promise<void> => {
-    for (const [attribute, change] of Object.entries(changes)) {
-      const amount = cancellations.get(change);
-      if (amount) await cancelEqualCount(context, { attribute, uuid }, amount);
-    }
-  };
   const record = async (): Promise<void> => {
     for (const assigned of applied) {
       const repeats = repeatsOf(write, assigned);
@@ -73,7 +65,7 @@ export const planAssignments = async (context: AssignmentContext, write: Unpacke
       await recordAssignments(transaction, assigned.uuid, assigned.attribute, parts);
     }
   };
-  return { prepare, record };
+  return { cancellations, record };
 };
 
 const findAssigned = (operations: readonly Operation[]): Assigned[] => {

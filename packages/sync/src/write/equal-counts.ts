@@ -1,15 +1,16 @@
-import { skipJudging } from "@concordat/replica/internal";
-import { clientCountOf, recordAssignments } from "@concordat/replica/sync";
-import type { Counter } from "./counter-increments.js";
+import type { Operation, ValueChange } from "@concordat/client/protocol";
+import type { EntryKind } from "@concordat/replica/portable";
+import { clientCountOf, type EntryEffect, recordAssignments } from "@concordat/replica/sync";
+import type { RepeatedIncrement } from "../request/received-request.js";
+import { type AddedParts, expectPartsAllowed } from "./allowed-parts.js";
 import { EXCESS_MAX } from "./counter-writes.js";
-import { isClaimAllowed } from "./expect-allowed.js";
 import { writesOf } from "./kind-writes.js";
-import { type ConditionContext, kindOf } from "./preconditions.js";
-import { Rejection } from "./rejection.js";
+import type { ConditionContext } from "./preconditions.js";
+import { CheckFailure, Rejection } from "./rejection.js";
 
 /*
  * Every node must compute the same running total from a client's transactions, whichever other counts the node has. A
- * node therefore never skips an equal count. It cancels the earlier count, and then applies the new count in full.
+ * node therefore never skips an equal count. It applies the new count in full, and cancels the earlier count.
  */
 
 /**
@@ -18,26 +19,53 @@ import { Rejection } from "./rejection.js";
  */
 const EQUAL_COUNTS = "equal-counts";
 
-/**
- * Adds `amount` to a counter, to cancel an earlier count that the next operation repeats.
- *
- * @throws Rejection `version_mismatch` if the user may not change the counter by that amount.
- */
-export const cancelEqualCount = async (context: ConditionContext, counter: Counter, amount: number): Promise<void> => {
-  const { rights, transaction } = context;
-  const { attribute, uuid } = counter;
-  const before = await transaction.get(uuid);
-  const kind = before && kindOf(before, rights.layout);
-  const name = kind?.byStored.get(attribute)?.name;
-  const mismatch = new Rejection("version_mismatch", uuid, { stored: attribute });
-  if (kind === undefined || name === undefined || Math.abs(amount) > EXCESS_MAX) throw mismatch;
+/** The amounts that cancel equal counts, by the first change of their counter in a transaction. */
+export type Cancellations = ReadonlyMap<ValueChange, number>;
 
-  const known = await clientCountOf(transaction, uuid, attribute, EQUAL_COUNTS);
-  const count = { by: EQUAL_COUNTS, step: Math.max(known.step, 0) + 1, total: known.total + amount };
-  skipJudging(transaction);
-  await writesOf(transaction, kind).modifyExactly(uuid, { [name]: count });
-  await recordAssignments(transaction, uuid, attribute, [{ by: count.by, number: count.step, increment: amount }]);
-  // The client chooses the amount, and the amount counts alone if the client replaces its own total on another node.
-  if (rights.hasAllows && !(await isClaimAllowed(context, { before, after: await transaction.get(uuid) })))
-    throw mismatch;
+/**
+ * Cancels the earlier counts that an operation has just repeated.
+ *
+ * @returns the added amounts, or `undefined` if the operation repeats no count.
+ * @throws Rejection `version_mismatch` if an amount could make its counter's sum inexact.
+ */
+export const cancelEqualCounts = async (
+  { transaction }: ConditionContext,
+  { changes, uuid }: Operation,
+  kind: EntryKind,
+  cancellations: Cancellations,
+): Promise<AddedParts | undefined> => {
+  const cancelled: [string, RepeatedIncrement[]][] = [];
+  for (const [stored, change] of Object.entries(changes)) {
+    const [increment, name] = [cancellations.get(change), kind.byStored.get(stored)?.name];
+    if (!increment || name === undefined) continue;
+    if (Math.abs(increment) > EXCESS_MAX) throw new Rejection("version_mismatch", uuid, { stored });
+    const known = await clientCountOf(transaction, uuid, stored, EQUAL_COUNTS);
+    const count = { by: EQUAL_COUNTS, step: Math.max(known.step, 0) + 1, total: known.total + increment };
+    await writesOf(transaction, kind).modifyExactly(uuid, { [name]: count });
+    await recordAssignments(transaction, uuid, stored, [{ by: EQUAL_COUNTS, number: count.step, increment }]);
+    // The counters of one entry have different steps, but `allows` must see their cancellations as one change.
+    cancelled.push([stored, [{ by: EQUAL_COUNTS, number: 0, increment }]]);
+  }
+  return cancelled.length > 0 ? new Map(cancelled) : undefined;
+};
+
+/**
+ * Checks an operation's cancellations and its other parts separately with `allows`. The client chooses the amount of a
+ * cancellation, and that amount counts alone if the client replaces its own total on another node.
+ *
+ * @throws Rejection `version_mismatch` if the user may not change a counter by those amounts in either order.
+ */
+export const expectCancellationsAllowed = async (
+  context: ConditionContext,
+  effect: EntryEffect,
+  cancelled: AddedParts,
+  others: AddedParts | undefined,
+): Promise<void> => {
+  const parts = new Map(others);
+  for (const [stored, added] of cancelled) parts.set(stored, [...added, ...(parts.get(stored) ?? [])]);
+  await expectPartsAllowed(context, effect, parts).catch((error: unknown) => {
+    if (!(error instanceof Rejection || error instanceof CheckFailure)) throw error;
+    const [stored] = cancelled.keys();
+    throw new Rejection("version_mismatch", effect.after?.uuid, stored === undefined ? undefined : { stored });
+  });
 };
