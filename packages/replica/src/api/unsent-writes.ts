@@ -15,7 +15,7 @@ export interface UnsentWrites {
 export interface WaitUntilSentOptions extends WaitOptions {
   /**
    * Identifies the write to wait for. Pass the value that `Replica.token()` returned after that write. By default, the
-   * call waits for all writes made so far. A write that this node does not have never counts as sent.
+   * call waits for all writes made so far. A write that this node has lost does not count as sent.
    */
   readonly token?: string | undefined;
 }

@@ -6,6 +6,8 @@ import { internalsOf } from "../internals/internals-of.js";
 import { decodeToken, tokenOfChange } from "../read/ruv-token.js";
 import { backupOf, inPieces } from "../testing/backups.js";
 import { goBack, photographDiskAlone } from "../testing/disks.js";
+import { openShops } from "../testing/shops.js";
+import { follow, give } from "../testing/sites.js";
 import {
   closeAll,
   createEntries,
@@ -148,6 +150,36 @@ describe("waitUntilSent", () => {
     await office.replica.create({ order: 1 });
     await pullOnce(laptop, office);
     expect(await answerOf(laptop, office.replica.token())).toBe("sent");
+  });
+});
+
+describe("waitUntilSent at a site", () => {
+  const sendTo = async (site: TestNode, hub: TestNode): Promise<void> => {
+    await follow(site, hub);
+    await give(site, hub);
+    await give(site, hub);
+  };
+
+  test("reports a write as sent even if its token covers a write that the hub has lost", async () => {
+    const { hq, north } = await openShops();
+    const backup = await backupOf(hq);
+    await north.replica.create({ area: "north" });
+    await hq.replica.create({ area: "south" });
+    await follow(north, hq);
+    const token = north.replica.token();
+    await restore(hq, backup);
+    await sendTo(north, hq);
+    expect(await answerOf(north, token)).toBe("sent");
+  });
+
+  test.for(["the same", "another"])("never reports a lost write as sent at a new site with %s name", async (name) => {
+    const { hq, north, south } = await openShops();
+    await north.replica.create({ area: "north" });
+    const token = north.replica.token();
+    await openOnNewDisk(north);
+    const successor = name === "the same" ? north : south;
+    await sendTo(successor, hq);
+    expect(await answerOf(successor, token)).toBe("timeout");
   });
 });
 
