@@ -28,10 +28,12 @@ export const writeView = async (root: string, kind: string, mode: number): Promi
   let name = kind;
   for (let number = 2; isTaken(name); number += 1) name = `${kind}_${number}`;
   const files = join(root.replace(/[*?[]/g, "[$&]"), folder, "*", "*.parquet").replaceAll("'", "''");
+  // A UUID can be reused. Rows belong to one entry if they also share the date or the creation. Either can change.
   const view = `${viewHead(name)}
 select * exclude (_file)
 from read_parquet('${files}', union_by_name = true, hive_partitioning = false, filename = '_file')
-qualify row_number() over (partition by _uuid, _date order by _changed desc, _file desc) = 1;`;
+qualify row_number() over (partition by _uuid, _date order by _changed desc, _file desc) = 1
+  and row_number() over (partition by _uuid, _created order by _changed desc, _file desc) = 1;`;
   if (views[position] !== view) await writeText(path, `${views.toSpliced(position, 1, view).join("\n\n")}\n`, mode);
 };
 

@@ -19,8 +19,9 @@ export interface RetentionRule {
 /**
  * Stores rows, and resolves once they are durable. If the promise rejects, nothing is deleted.
  *
- * An entry can be delivered again, for example after a crash. Among the rows with the same `uuid` and `date`, keep the
- * row with the highest `changedAt.ts`. If several rows tie, keep the row that was delivered last.
+ * An entry can be delivered again, for example after a crash. Two rows belong to the same entry if they have the same
+ * `uuid`, and either the same `date` or the same `createdAt.ts`. Keep the row with the highest `changedAt.ts`. If
+ * several rows tie, keep the row that was delivered last.
  */
 export interface Archive {
   (rows: readonly ArchiveRow[]): Promise<unknown>;
