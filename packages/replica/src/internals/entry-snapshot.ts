@@ -22,6 +22,7 @@ import { withHistoryLog } from "../history/read/history-log.js";
 import { kindOfEntry } from "../merge-type/visible-value.js";
 import type { Queries } from "../query/queries.js";
 import { undatedRow } from "../retention/archive-row.js";
+import { expiryReceiptUuidOf } from "../retention/expiry-receipt.js";
 import { ACTOR } from "../retention/retention-context.js";
 import { entryView } from "../view/entry-view.js";
 import { type EntryWrites, WriteReader } from "./write-reader.js";
@@ -37,7 +38,7 @@ export interface FoundEntry {
   /** The parent, even if the entry or its parent has been deleted. */
   readonly parent?: Parent | undefined;
   readonly writes?: EntryWrites | undefined;
-  /** Whether the history shows that a retention rule on any node has deleted the entry. */
+  /** Whether a receipt or the history shows that a retention rule on any node has deleted the entry. */
   readonly isExpired?: boolean;
 }
 
@@ -47,6 +48,15 @@ interface FoundChanges {
   readonly position: string;
   readonly isFull: boolean;
 }
+
+interface FoundTombstones {
+  readonly entries: readonly FoundEntry[];
+  /** Where the next page starts, unless this is the last page. */
+  readonly next: number | undefined;
+}
+
+/** The search for tombstones reads this many entries for each tombstone that it may return. */
+const SCANNED_PER_TOMBSTONE = 20;
 
 /** Runs `read` on one snapshot. It runs again if the database or its schema is replaced in the meantime. */
 export const withEntrySnapshot = <T>(queries: Queries, read: (snapshot: EntrySnapshot) => Promise<T>): Promise<T> =>
@@ -97,6 +107,25 @@ export class EntrySnapshot {
     return endAt(newest.sequence);
   }
 
+  /** Reads a page of all tombstones. The first page starts after 0, and any page may be empty. */
+  async readTombstones(after: number, limit: number): Promise<FoundTombstones> {
+    const { database, newest, visible } = this;
+    const states = new Map<Uuid, EntryState>();
+    const endAt = async (next: number | undefined): Promise<FoundTombstones> => ({
+      entries: await this.#describe([...states.keys()], [...states.values()]),
+      next,
+    });
+    let scanned = 0;
+    for await (const rows of feedPagesBetween(visible, after, newest.sequence))
+      for (const { entry, sequence } of rows) {
+        const state = entry && stateOf(database, entry);
+        if (state?.kind === "tombstone" && !isBookkeeping(state)) states.set(state.conflictOf ?? state.uuid, state);
+        scanned += 1;
+        if (states.size === limit || scanned === SCANNED_PER_TOMBSTONE * limit) return endAt(sequence);
+      }
+    return endAt(undefined);
+  }
+
   /** Returns the live entries that refer to `target`, or `undefined` if there are more than `limit`. */
   async readReferrers(target: Uuid, limit = Number.POSITIVE_INFINITY): Promise<Uuid[] | undefined> {
     const referrers: Uuid[] = [];
@@ -110,8 +139,12 @@ export class EntrySnapshot {
   async #findExpired(states: readonly (EntryState | undefined)[]): Promise<ReadonlySet<EntryState>> {
     const { database } = this;
     const tombstones = states.filter((state) => state?.kind === "tombstone");
-    const expired = new Set<EntryState>();
-    if (tombstones.length === 0 || !database.state.history || !allows(database, "history")) return expired;
+    if (tombstones.length === 0) return new Set();
+    const uuids = tombstones.map(({ deletion }) => expiryReceiptUuidOf(database, deletion.changeId));
+    const receipts = await readStates(database, uuids, this.visible);
+    const expired = new Set<EntryState>(tombstones.filter((_, at) => receipts[at] !== undefined));
+    if (!database.state.history || !allows(database, "history")) return expired;
+    // A change that a clock's correction has restamped no longer matches its receipt, but still matches its record.
     await withHistoryLog(database, async (log) => {
       for (const state of tombstones) {
         const deleting = await log.transaction(transactionIdOf(state.deletion.changeId));

@@ -5,6 +5,7 @@ import type { EntryTransaction } from "../transaction/entry-transaction.js";
 import { ARCHIVE_SOURCE } from "./archive-row.js";
 import { type Deletion, DeletionBatch } from "./deletion-batch.js";
 import { type ActiveRule, DeletionOrder, type OrderContext } from "./deletion-order.js";
+import { writeExpiryReceipt } from "./expiry-receipt.js";
 import { familyVersion, readFamily } from "./family.js";
 import { historyAllowance, historyBytes, spendHistory } from "./history-allowance.js";
 import type { JobRecord } from "./job-record.js";
@@ -127,6 +128,7 @@ export class RetentionPass {
     );
     const roots = unchanged.flatMap((deletion) => deletion.roots);
     for (const { uuid } of roots) await transaction.delete(uuid);
+    if (roots.length > 0) await writeExpiryReceipt(transaction);
     return roots;
   }
 }

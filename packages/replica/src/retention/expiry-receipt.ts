@@ -1,0 +1,18 @@
+import type { ChangeId, Uuid } from "@concordat/crdt";
+import type { Database } from "../database/database.js";
+import { orderReceiptUuidOf } from "../database/order-receipt.js";
+import { RECEIPT } from "../database/receipt.js";
+import { putReceipt } from "../transaction/client-writes.js";
+import type { EntryTransaction } from "../transaction/entry-transaction.js";
+
+/*
+ * A receipt tells an expiry from a user's deletion, even on a node that has no history and does not know the rule. It
+ * replicates with the deletions, and is purged with their tombstones. It has no area, so sites do not receive it.
+ */
+
+/** Returns the UUID of the receipt that exists if a retention rule has made the change. */
+export const expiryReceiptUuidOf = ({ index }: Database, change: ChangeId): Uuid =>
+  orderReceiptUuidOf(index.createHash, change, "x.concordat/expiry");
+
+export const writeExpiryReceipt = (transaction: EntryTransaction): Promise<void> =>
+  putReceipt(transaction, expiryReceiptUuidOf(transaction.database, transaction.changeId), { [RECEIPT]: 0 }, undefined);
