@@ -72,7 +72,7 @@ export const postgresBridge = (options: PostgresBridgeOptions): PostgresBridge =
       await inTransaction(options, (sql) => becomeOwner(db, sql));
       BridgeHealth.of(db, options).observeStandby(undefined);
     }),
-    archive: (rows) => inTransaction(options, (sql) => archiveRows(sql, options, rows)),
+    archive: (rows) => archiveRows(options, rows),
   };
 };
 

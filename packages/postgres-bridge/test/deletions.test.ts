@@ -39,9 +39,10 @@ describe.skipIf(!server)("a deletion that may be an expiry", () => {
     expect(await copy()).toEqual(outcome);
   });
 
-  it("is recognized by its history if the node knows nothing of a partner's rule", async () => {
+  it.for([true, false])("is recognized if the node does not know a partner's rule, history: %s", async (enabled) => {
     const { bridge, copy, decide } = await startSingleHub(server);
     const [db, partner] = [await openNode(), await openNode(async () => undefined)];
+    for (const node of [db, partner]) await node.setHistory({ enabled });
     const [cancelled] = [await sell(db), await sell(db, 2, OLD)];
     onTestFinished(connect(db, partner).disconnect);
     await partner.waitFor(db.token());
@@ -53,6 +54,45 @@ describe.skipIf(!server)("a deletion that may be an expiry", () => {
     expect(await copy(db)).toEqual({ ...ONE_ORDER, reasons: ["Expired"] });
     await decide("keep");
     expect(await copy(db)).toEqual(ONE_ORDER);
+  });
+
+  it.for([
+    ["keep", ONE_ORDER],
+    ["follow", NOTHING],
+  ] as const)("waits for the decision to %s, if it was purged unseen on a node without a rule", async (row) => {
+    const { bridge, copy, decide } = await startSingleHub(server);
+    const db = await openNode();
+    const order = await sell(db, 2, OLD);
+    await bridge.takeOver(db);
+    await copy(db);
+    await db.delete(order);
+    await purge(db);
+    expect(await copy(db)).toEqual({ ...ONE_ORDER, reasons: ["Purged"] });
+    await decide(row[0]);
+    expect(await copy(db)).toEqual(row[1]);
+  });
+
+  it("is found by a full comparison if the restored dump never had the row", async () => {
+    const { company, copy, db, decide } = await startSingleHub(server);
+    await company.dump();
+    await db.delete(await sell(db));
+    await sell(db, 2, OLD);
+    await db.runRetention({ includeRecent: true });
+    await company.restore();
+    await company.query("update bridge_position set position = null");
+    expect(await copy()).toEqual({ ...NOTHING, reasons: ["Expired"] });
+    await decide("keep");
+    expect(await copy()).toEqual(ONE_ORDER);
+  });
+
+  it("is not reported if it precedes the bridge's first turn", async () => {
+    const { company, copy, db } = await startSingleHub(server, () => async () => undefined);
+    await sell(db, 2, OLD);
+    await db.runRetention({ includeRecent: true });
+    await company.query("delete from bridge_position; insert into bridge_position default values");
+    await copy();
+    await company.query("update bridge_position set position = null");
+    expect(await copy()).toEqual(NOTHING);
   });
 
   it("keeps the rows of a restored dump, and an order's status does not stop retention", async () => {

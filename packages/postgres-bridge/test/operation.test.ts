@@ -124,6 +124,8 @@ describe.skipIf(!server)("catchUp", () => {
 
     await company.query(`drop table lines; create table lines (uuid uuid, order_uuid uuid, cents integer);
       grant all on lines to bridge; update bridge_position set position = null`);
+    expect(await copy()).toMatchObject({ lines: 0, reasons: ["Deleted"] });
+    await company.query("select bridge_decide(uuid, 'follow') from bridge_rejected where error like 'Deleted:%'");
     expect(await copy()).toMatchObject({ lines: 1, reasons: [] });
   });
 });

@@ -71,19 +71,16 @@ describe.skipIf(!server)("a restored hub", () => {
     expect(await copy()).toMatchObject({ notes: [2], reasons: ["Outdated"] });
   });
 
-  it.for([
-    [89, []],
-    [91, [0]],
-  ] as const)("inserts a cancelled order again only if the bridge has forgotten it: %i days", async ([days, notes]) => {
+  it("does not insert an order again that was cancelled long ago", async () => {
     const { backUp, company, copy, db } = await startSingleHub(server);
     const order = await sell(db);
     const restore = await backUp();
     await db.delete(order);
     await copy();
-    await company.query(`update bridge_rows set created = created || '{"deletedMs": ${Date.now() - days * 86_400_000}}';
+    await company.query(`update bridge_rows set created = created || '{"deletedMs": 0}';
       update bridge_position set view_checks = view_checks || '{"maintainedAtMs": 0}'`);
     await restore();
-    expect((await copy()).notes).toEqual(notes);
+    expect(await copy()).toEqual({ notes: [], lines: 0, reasons: ["Outdated"] });
   });
 });
 

@@ -3,9 +3,6 @@ import { type Sql, uuidArray } from "../sql/sql-transaction.js";
 import type { Turn } from "../turn/turn.js";
 import type { RowVersion, Stamp } from "./row-version.js";
 
-/** How long the bridge remembers a deleted row, so that a restored node cannot insert the row again. */
-const DELETIONS_KEPT_MS = 90 * 86_400_000;
-
 /** The record of an entry in `bridge_rows`. The bridge keeps it, so that the application's tables need not. */
 export interface StoredRow {
   readonly uuid: Uuid;
@@ -26,7 +23,7 @@ export interface RowFacts {
   /** The entry's date under the kind's retention rule, and the period of that rule. */
   readonly dateMs?: number | undefined;
   readonly keepMs?: number | undefined;
-  /** Since when the table has no row for the entry. */
+  /** Since when the table has no row for the entry. The record stays, so that no backup can bring the row back. */
   readonly deletedMs?: number | undefined;
   /**
    * Whose retention rule may have deleted the entry. The doubt outlasts the rule. It is `unknown` while the deletion of
@@ -103,11 +100,3 @@ const formatRow = ({ archived, facts, kind, uuid, version }: StoredRow): TableRo
   archived,
   changed_micros: version.changedMicros,
 });
-
-/** Deletes the records of the rows that were deleted long ago, unless their entries are set aside or were decided. */
-export const forgetOldDeletions = (sql: Sql, nowMs: number): Promise<void> =>
-  sql.run(
-    `delete from bridge_rows where (created ->> 'deletedMs')::bigint < $1 and not created ? 'decision'
-       and not exists (select from bridge_rejected where bridge_rejected.uuid = bridge_rows.uuid)`,
-    nowMs - DELETIONS_KEPT_MS,
-  );

@@ -6,14 +6,14 @@ import { GIVEN_UUIDS, type Statement } from "../sql/try-statements.js";
 import type { Tables } from "../turn/bridge-options.js";
 import { groupBy } from "../turn/rejections.js";
 
-/** The error of a deletion that a trigger has skipped. */
-export const VETOED = "A trigger of the table has skipped the deletion.";
+/** The errors of the statements that a trigger has skipped. */
+export const SKIPPED = {
+  delete: "A trigger of the table has skipped the deletion.",
+  write: "A trigger of the table has skipped the update.",
+} as const;
 
-/** The bit of `pg_trigger.tgtype` for a trigger that runs on deletions. */
-const ON_DELETE = 0b1000;
-
-/** The bits of `pg_trigger.tgtype` for a trigger that runs before the deletion of each row. */
-const BEFORE_DELETE_ROW = 0b1011;
+/** The bits of `pg_trigger.tgtype`. */
+const [BEFORE_EACH_ROW, ON_DELETE, ON_UPDATE] = [0b11, 0b1000, 0b10000];
 
 /** A table of the application, as PostgreSQL's catalogue describes it. */
 export interface Table {
@@ -28,7 +28,7 @@ export interface Table {
   readonly isIndexed: boolean;
   /** The numbers of the columns that have been dropped. */
   readonly droppedColumns: readonly number[];
-  /** Whether a trigger of the table can skip a deletion. */
+  /** Whether a trigger of the table or of a partition can skip an update or a deletion. */
   readonly canVeto: boolean;
   /**
    * The tables whose deletions a foreign key of this table blocks or follows at once. Without a foreign key, a trigger
@@ -50,6 +50,8 @@ export interface TableWrite {
   readonly values?: EncodedRow;
   /** Whether the row outlives its parent. It has to drop its reference before the parent can be deleted. */
   readonly isOrphan?: boolean;
+  /** Whether the row must not be inserted, because only the application can have deleted it. */
+  readonly isUpdate?: boolean;
   readonly parent?: Uuid | undefined;
 }
 
@@ -65,7 +67,8 @@ export const readTables = async (sql: Sql, tables: Tables): Promise<Table[]> => 
        ) as "isIndexed",
        exists (
          select from pg_trigger join pg_class on pg_class.oid = tgrelid
-         where tgrelid = relation and relkind in ('r', 'p') and tgtype & ${BEFORE_DELETE_ROW} = ${BEFORE_DELETE_ROW}
+         where tgtype & ${BEFORE_EACH_ROW} = ${BEFORE_EACH_ROW} and tgtype & ${ON_DELETE | ON_UPDATE} > 0
+           and relkind in ('r', 'p') and relation in (tgrelid, pg_partition_root(tgrelid))
        ) as "canVeto",
        array(
          select confrelid::regclass::text from pg_constraint
@@ -119,16 +122,21 @@ function encodeValue(this: Readonly<Record<string, unknown>>, key: string, json:
   return typeof value === "bigint" || isInvalidDate || isNotFinite ? String(value) : json;
 }
 
-/** Returns the statements that apply `writes`. They return the UUIDs of the rows that a trigger has discarded. */
+/** Returns the statements that apply `writes`. They return the UUIDs of the written rows that the table still lacks. */
 export const writeStatements = (tables: readonly Table[], writes: readonly TableWrite[]): Statement[] => {
   const early = selectEarly(tables, writes);
   const late = writes.filter((write) => !early.has(write));
   const deleted = writes.filter(({ deleteFrom }) => deleteFrom !== undefined);
   const parents = new Set(deleted.map(({ parent }) => parent));
+  const deletedUuids = new Set(deleted.map(({ uuid }) => uuid));
+  // A trigger may skip a child that it has marked as deleted before. The parent's row then speaks for the family.
+  const isChecked = ({ parent, uuid }: TableWrite): boolean =>
+    parents.has(uuid) || parent === undefined || !deletedUuids.has(parent);
+  const listUuids = (some: readonly TableWrite[]): Uuid[] => some.map(({ uuid }) => uuid);
   // Children are deleted before their parents, and written after them.
   const deletions = tables.toReversed().flatMap((table) => {
-    const uuids = deleted.filter(({ deleteFrom }) => deleteFrom === table.kind).map(({ uuid }) => uuid);
-    return uuids.length > 0 ? deleteStatements(table, uuids, parents) : [];
+    const own = deleted.filter(({ deleteFrom }) => deleteFrom === table.kind);
+    return own.length > 0 ? deleteStatements(table, listUuids(own), listUuids(own.filter(isChecked))) : [];
   });
   return [...groupRows(tables, [...early]).flatMap(upsert), ...deletions, ...groupRows(tables, late).flatMap(upsert)];
 };
@@ -150,24 +158,30 @@ const selectEarly = (tables: readonly Table[], writes: readonly TableWrite[]): S
   return early;
 };
 
+/** @param checked the rows whose deletion no trigger may skip. */
+const deleteStatements = ({ canVeto, name }: Table, uuids: readonly Uuid[], checked: readonly Uuid[]): Statement[] => {
+  const deletion = {
+    text: `delete from ${name} where uuid = any(${GIVEN_UUIDS}) returning null`,
+    value: uuidArray(uuids),
+  };
+  const rows = { text: `${name} as stored where stored.uuid = any(${GIVEN_UUIDS})`, value: uuidArray(checked) };
+  return canVeto ? expectTouched(deletion, rows, SKIPPED.delete) : [deletion];
+};
+
 /**
- * A parent's row that its deletion leaves untouched has to fail the attempt, so that its children stay too. Plain SQL
- * cannot raise an error, so an invalid cast does that. A soft deletion updates the row, which changes its location.
+ * Fails the attempt if `statement` leaves one of `rows` untouched. Plain SQL cannot raise an error, so an invalid cast
+ * does that. A trigger that writes the row itself, as for a soft deletion, changes the row's location.
+ *
+ * @param rows a `from` and a `where` clause, in which the table is named `stored`.
  */
-const deleteStatements = (
-  { canVeto, name }: Table,
-  uuids: readonly Uuid[],
-  parents: ReadonlySet<Uuid | undefined>,
-): Statement[] => {
-  const rows = `${name} where uuid = any(${GIVEN_UUIDS})`;
-  const deletion = { text: `delete from ${rows} returning null`, value: uuidArray(uuids) };
-  if (!canVeto) return [deletion];
-  const value = uuidArray(uuids.filter((uuid) => parents.has(uuid)));
-  const [location, setting] = ["tableoid::text || ctid::text", "'concordat.locations'"];
-  const remember = `select null where set_config(${setting}, array(select ${location} from ${rows})::text, true) is null`;
-  const check = `select ('${VETOED} ' || uuid)::integer from ${rows}
+const expectTouched = (statement: Statement, rows: Statement, error: string): Statement[] => {
+  const [location, setting] = ["stored.tableoid::text || stored.ctid::text", "'concordat.locations'"];
+  // Without the lock, another transaction could move the row in the meantime.
+  const locations = `array(select ${location} from ${rows.text} for no key update of stored)`;
+  const remember = `select null where set_config(${setting}, ${locations}::text, true) is null`;
+  const check = `select ('${error} ' || stored.uuid)::integer from ${rows.text}
     and ${location} in (select unnest(nullif(current_setting(${setting}, true), '')::text[]))`;
-  return [{ text: remember, value }, deletion, { text: check, value }];
+  return [{ ...rows, text: remember }, statement, { ...rows, text: check }];
 };
 
 /** Returns statements that select the UUIDs of the rows that `writes` would not change. */
@@ -178,9 +192,11 @@ export const comparingStatements = (tables: readonly Table[], writes: readonly T
   }));
 
 /** Rows with the same table and the same columns, and the parts of the statements for them. */
-interface RowGroup extends Pick<Table, "isIndexed" | "name"> {
+interface RowGroup extends Pick<Table, "canVeto" | "isIndexed" | "name"> {
   readonly uuids: readonly Uuid[];
   readonly value: string;
+  /** The part of `value` that may be inserted. */
+  readonly insertable: string;
   /** The item of a `from` clause that reads the rows from the parameter. */
   readonly given: string;
   /** The condition that the rows `stored` and `given` differ. It compares text, because `json` has no equality. */
@@ -189,7 +205,7 @@ interface RowGroup extends Pick<Table, "isIndexed" | "name"> {
 }
 
 const groupRows = (tables: readonly Table[], writes: readonly TableWrite[]): RowGroup[] =>
-  tables.flatMap(({ isIndexed, kind, name, types }) => {
+  tables.flatMap(({ canVeto, isIndexed, kind, name, types }) => {
     const rows = writes.filter((write): write is Required<TableWrite> => write.kind === kind && !!write.values);
     return groupBy(rows, ({ values }) => values.columns.join("\0")).map((group) => {
       const { columns } = group[0].values;
@@ -202,9 +218,11 @@ const groupRows = (tables: readonly Table[], writes: readonly TableWrite[]): Row
       const list = (prefix = ""): string => columns.map((column) => prefix + quote(column)).join();
       return {
         name,
+        canVeto,
         isIndexed,
         uuids: group.map(({ uuid }) => uuid),
-        value: `[${group.map(({ values }) => values.json).join()}]`,
+        value: toJsonArray(group),
+        insertable: toJsonArray(group.filter(({ isUpdate }) => !isUpdate)),
         given: `jsonb_to_recordset($1::jsonb) as given (${columns.map((column) => `${quote(column)} ${types[column]}`).join()})`,
         differs: `row(${list("stored.")})::text <> row(${list("given.")})::text`,
         list,
@@ -212,21 +230,38 @@ const groupRows = (tables: readonly Table[], writes: readonly TableWrite[]): Row
     });
   });
 
+const toJsonArray = (rows: readonly Required<TableWrite>[]): string =>
+  `[${rows.map(({ values }) => values.json).join()}]`;
+
 /**
  * `on conflict` would need a unique index on `uuid`, which a table that is partitioned by date cannot have. It would
  * also fire insert triggers and advance sequences for existing rows.
  */
-const upsert = ({ differs, given, isIndexed, list, name, uuids, value }: RowGroup): Statement[] => {
+const upsert = ({
+  canVeto,
+  differs,
+  given,
+  insertable,
+  isIndexed,
+  list,
+  name,
+  uuids,
+  value,
+}: RowGroup): Statement[] => {
   // Without `offset 0`, PostgreSQL scans the whole table for each batch until it has tens of thousands of rows.
   const isPresent = `exists (select from ${name} as found where found.uuid = given.uuid${isIndexed ? " offset 0" : ""})`;
   const isMissing = `not ${isPresent}`;
+  const changed = `${given} where stored.uuid = given.uuid and ${differs}${isIndexed ? ` and ${isPresent}` : ""}`;
+  const update = {
+    text: `update ${name} as stored set (${list()}) = row(${list("given.")}) from ${changed} returning null`,
+    value,
+  };
   return [
+    ...(canVeto ? expectTouched(update, { text: `${name} as stored, ${changed}`, value }, SKIPPED.write) : [update]),
     {
-      text: `update ${name} as stored set (${list()}) = row(${list("given.")}) from ${given}
-        where stored.uuid = given.uuid and ${differs}${isIndexed ? ` and ${isPresent}` : ""} returning null`,
-      value,
+      text: `insert into ${name} (${list()}) select * from ${given} where ${isMissing} returning null`,
+      value: insertable,
     },
-    { text: `insert into ${name} (${list()}) select * from ${given} where ${isMissing} returning null`, value },
     {
       text: `select jsonb_agg(uuid) from unnest($1::uuid[]) as given (uuid) where ${isMissing}`,
       value: uuidArray(uuids),

@@ -40,7 +40,7 @@ do $$ begin
   end if;
 end $$;
 
--- The entries that the bridge has stored in the application's tables, or has recently deleted from them.
+-- The entries that the bridge has stored in the application's tables, or has deleted from them.
 create table if not exists bridge_rows (
   uuid uuid primary key,
   kind text not null,

@@ -3,28 +3,32 @@ import { ARCHIVE_SOURCE, type FoundEntry, withEntrySnapshot } from "@concordat/r
 import { isKnown } from "../rows/row-version.js";
 import { hasRow } from "../rows/stored-rows.js";
 import { readTables } from "../rows/table-statements.js";
-import { type Sql, uuidArray } from "../sql/sql-transaction.js";
+import { inTransaction, type Sql, uuidArray } from "../sql/sql-transaction.js";
 import type { PostgresBridgeOptions } from "../turn/bridge-options.js";
-import type { Rejection } from "../turn/rejections.js";
+import { type Rejection, recordOutcomes } from "../turn/rejections.js";
 import { readProgress } from "../turn/turn.js";
+import { offersDecision } from "./doubts.js";
 import type { ExpiryRules } from "./expiry-rules.js";
-import { type Member, readMembers } from "./families.js";
-import { type PlanContext, planRow, type RowPlan } from "./plan-row.js";
-import { findUnlinked, storePlans } from "./store-plans.js";
+import { type Member, ownDecisionOf, readMembers } from "./families.js";
+import { isCleanedUp, type PlanContext, planRow, type RowPlan } from "./plan-row.js";
+import { findAbsent, storePlans } from "./store-plans.js";
 
 /** The record of an archived row needs no date. */
-const NO_RULES: ExpiryRules = { own: new Map(), foreign: new Map(), listCascading: () => [] };
+const NO_RULES: ExpiryRules = { own: new Map(), foreign: new Map(), listCascading: () => [], isDated: () => false };
 
 /**
  * Stores entries, and marks them as archived, so that their deletion by retention leaves their rows in place.
  *
- * @throws ReplicaError `retention_failed` unless all entries are stored. The transaction must then be rolled back.
+ * @throws ReplicaError `retention_failed` unless all entries are stored. No entry has been stored then.
  */
-export const archiveRows = async (
+export const archiveRows = async (options: PostgresBridgeOptions, given: readonly ArchiveRow[]): Promise<void> =>
+  expectNone(await inTransaction(options, (sql) => tryArchiving(sql, options, given)));
+
+const tryArchiving = async (
   sql: Sql,
   options: PostgresBridgeOptions,
   given: readonly ArchiveRow[],
-): Promise<void> => {
+): Promise<Rejection[]> => {
   // The first row has the rule's own kind.
   if (given[0] && options.published.includes(given[0].kind))
     throw new ReplicaError(
@@ -48,10 +52,17 @@ export const archiveRows = async (
   const destination = { sql, tables: options.tables, progress: await readProgress(sql) };
   const members = await readMembers(sql, options.tables, undefined, await readEntries(rows));
   const tables = await readTables(sql, options.tables);
-  const unlinked = await findUnlinked(destination, tables, members);
-  const context = { rules: NO_RULES, tables, unlinked, nowMs: destination.progress.nowMs };
+  const absent = await findAbsent(destination, tables, members);
+  const context = { rules: NO_RULES, tables, absent, nowMs: destination.progress.nowMs };
   const plans = members.map((member) => planArchivedRow(context, member));
-  expectNone(await storePlans(destination, tables, plans));
+  await sql.run("savepoint archiving");
+  const rejections = await storePlans(destination, tables, plans);
+  if (rejections.length === 0) return rejections;
+  await sql.run("rollback to archiving");
+  // The operator can decide only about an entry that is set aside, and no turn would look at an unchanged entry.
+  const undecided = rejections.filter(({ error }) => offersDecision(error));
+  await recordOutcomes(destination, "postgres", [], undecided);
+  return rejections;
 };
 
 /** Reads the rows' entries again for their writes. Retention does not delete an entry that has changed meanwhile. */
@@ -70,14 +81,15 @@ const planArchivedRow = (context: PlanContext, member: Member): RowPlan => {
 };
 
 /** An application's own archive may pass on copies of the rows, which have only a timestamp. */
-const planByTime = ({ unlinked }: PlanContext, member: Member): RowPlan => {
+const planByTime = (context: PlanContext, member: Member): RowPlan => {
   const { entry, stored } = member;
   const { changedAt, createdAt: original, kind, restoredAt: createdAt = original, uuid } = entry.row as ArchiveRow;
   const isOlder = stored && (hasRow(stored) ? changedAt : createdAt).ts < stored.version.changedMicros;
-  if (isOlder) return { member, action: "leave", record: stored };
+  if (isOlder || ownDecisionOf(member) === "kept" || isCleanedUp(context, member))
+    return { member, action: "leave", record: stored };
   const version = { created: createdAt, changedMicros: changedAt.ts, stamps: undefined };
   const record = { uuid, kind, archived: true, version, facts: {} };
-  return { member, action: "write", record, doubt: unlinked.has(uuid) ? "unlinked" : undefined };
+  return { member, action: "write", record, doubt: context.absent.get(uuid) };
 };
 
 const expectNone = ([first]: readonly Rejection[]): void => {

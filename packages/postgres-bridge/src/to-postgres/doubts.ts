@@ -39,6 +39,17 @@ const EXPLANATIONS: Readonly<Record<Doubt, Explanation>> = {
       "Incomplete: the transaction that deleted the entry may have arrived only in part. This ends when the node has caught up with its partners, unless the deleting node has been restored or lost since.",
     ...OF_EXPIRY,
   },
+  purged: {
+    cause:
+      "Purged: the entry's deletion was purged before the bridge saw it, so the bridge cannot tell whether another node's retention rule has deleted the entry.",
+    ...OF_EXPIRY,
+  },
+  deleted: {
+    cause:
+      "Deleted: the row has been deleted in SQL, but its entry still exists. Delete the entry too, or decide about the row.",
+    keep: "To leave the row deleted",
+    follow: "To insert the row again",
+  },
   unlinked: {
     cause:
       "Unlinked: the table's column uuid has been replaced, and no row has this UUID any more. Restore the column's values from a backup.",
@@ -56,6 +67,11 @@ export const describeBlockedDeletion = (progress: Progress, uuid: Uuid, error: s
     cause: `${error.replace(/\.?$/, ".")} Remove whatever blocks the deletion.`,
     keep: "To keep the row instead",
   });
+
+export const describeSkippedUpdate = (progress: Progress, uuid: Uuid, error: string): string =>
+  describe(progress, uuid, { cause: `${error} Correct the entry or the trigger.`, keep: "To leave the row as it is" });
+
+export const offersDecision = (error: string): boolean => error.includes(".bridge_decide(");
 
 const describe = ({ home }: Progress, uuid: Uuid, explanation: Explanation): string => {
   const choices = (["keep", "follow"] as const).flatMap((decision) =>

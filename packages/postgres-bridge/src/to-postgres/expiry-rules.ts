@@ -13,6 +13,8 @@ export interface ExpiryRules {
   readonly foreign: ReadonlyMap<string, string>;
   /** Returns the kinds whose deletions cascade to `kind`. */
   listCascading(kind: string): readonly string[];
+  /** Returns whether a kind has an attribute that a retention rule could use. */
+  isDated(kind: string): boolean;
 }
 
 export const readExpiryRules = (db: Replica): ExpiryRules => {
@@ -23,6 +25,10 @@ export const readExpiryRules = (db: Replica): ExpiryRules => {
     own: new Map(own.map(({ by, keepMs, kind }) => [kind, { by: storedName(kind, by), keepMs }])),
     foreign: new Map(foreign?.map(({ kind, origin }) => [kind, origin])),
     listCascading: (kind) => listAncestorKinds(db, kind, "cascade"),
+    isDated: (kind) =>
+      [...(kindsInForce(db).byName.get(kind)?.attributes.values() ?? [])].some(
+        ({ rules: { format, ordered, type } }) => ordered && (type === "date" || format === "day"),
+      ),
   };
 };
 
@@ -52,6 +58,15 @@ export const findExpiry = (rules: ExpiryRules, member: Member, nowMs: number): R
   if (parent?.stored || parent?.entry.row) return findExpiry(rules, parent, nowMs);
   if (ancestors.some((name) => rules.foreign.has(name))) return "foreign";
   return ancestors.some(hasOwnRule) ? "own" : undefined;
+};
+
+/** Returns whether a purged entry may have expired under a rule that the node does not know. */
+export const mayBeUnseenExpiry = (rules: ExpiryRules, member: Member): boolean => {
+  const { isPurged, stored } = member;
+  if (!isPurged || stored === undefined) return false;
+  const ancestors = rules.listCascading(stored.kind);
+  if ([stored.kind, ...ancestors].some((kind) => rules.own.has(kind))) return false;
+  return rules.isDated(stored.kind) || (ancestors.some(rules.isDated) && mayBeCascade(member));
 };
 
 const wasDue = (rules: ExpiryRules, kind: string, { entry, stored }: Member, nowMs: number): boolean => {

@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from "node:util";
 import type { Uuid } from "@concordat/crdt";
 import type { EntrySnapshot, FoundEntry } from "@concordat/replica/internal";
 import { isKnown, nextVersion } from "../rows/row-version.js";
-import { hasRow, readStoredChildren, readStoredRows, type StoredRow } from "../rows/stored-rows.js";
+import { hasRow, type RowFacts, readStoredChildren, readStoredRows, type StoredRow } from "../rows/stored-rows.js";
 import type { Sql } from "../sql/sql-transaction.js";
 import type { Tables } from "../turn/bridge-options.js";
 import { listAncestorKinds } from "../turn/kind-entries.js";
@@ -77,6 +77,10 @@ export const readFamilies = async (
     added = (await readMembers(sql, tables, snapshot, found)).filter(isRelative);
   }
   linkParents(members);
+  // A decision also applies to the unchanged children, whose rows the application may have deleted with their parent's.
+  for (const member of members.values())
+    if (member.entry.state === "live" && findDecision(member, ({ entry }) => entry.state === "live"))
+      member.isSelected = true;
   return [...members.values()];
 };
 
@@ -112,6 +116,19 @@ const differs = (entry: FoundEntry, stored: StoredRow | undefined): boolean => {
 
 export const parentUuidOf = ({ entry, stored }: Member): Uuid | undefined =>
   entry.row ? entry.parent?.uuid : stored?.facts.parent;
+
+export const ownDecisionOf = ({ entry, stored }: Member): RowFacts["decision"] =>
+  stored?.facts.heldMicros === entry.changedMicros ? stored.facts.decision : undefined;
+
+/** Returns the decision for an entry, or else for its nearest ancestor that has one. */
+export const findDecision = (
+  member: Member,
+  passesOn = (_parent: Member): boolean => true,
+): "keep" | "follow" | undefined => {
+  const decision = ownDecisionOf(member);
+  if (decision === "keep" || decision === "follow") return decision;
+  return member.parent && passesOn(member.parent) ? findDecision(member.parent, passesOn) : undefined;
+};
 
 /** Returns the members that may have pending children which are not among the members. */
 const listOpenParents = (members: ReadonlyMap<Uuid, Member>, hasBacklog: boolean): Member[] => {

@@ -2,11 +2,14 @@ import type { Uuid } from "@concordat/crdt";
 import { isKnown, type KnownEntry, mayBeOlder, nextVersion, purgedVersion } from "../rows/row-version.js";
 import { hasRow, type RowFacts, type StoredRow } from "../rows/stored-rows.js";
 import type { Table } from "../rows/table-statements.js";
-import { type ExpiryRules, findExpiry, readDateMs } from "./expiry-rules.js";
-import { type Member, parentUuidOf } from "./families.js";
+import { type ExpiryRules, findExpiry, mayBeUnseenExpiry, readDateMs } from "./expiry-rules.js";
+import { findDecision, type Member, ownDecisionOf, parentUuidOf } from "./families.js";
 
 /** A reason for leaving a row as it is. `doubts.ts` has the explanations. */
-export type Doubt = "outdated" | "missing" | "expired" | "expired-elsewhere" | "incomplete" | "unlinked";
+export type Doubt = "outdated" | "missing" | "expired" | "expired-elsewhere" | "incomplete" | "purged" | Absence;
+
+/** The application has deleted a recorded row, or has replaced its table's column `uuid`. */
+type Absence = "deleted" | "unlinked";
 
 /** What happens to one row. */
 export interface RowPlan {
@@ -16,13 +19,15 @@ export interface RowPlan {
   readonly record: StoredRow | undefined;
   /** If this is set, the entry is set aside instead. An outdated entry's write proceeds if it changes nothing. */
   readonly doubt?: Doubt | undefined;
+  /** Whether the write inserts a recorded row again. */
+  readonly isAbsent?: boolean;
 }
 
 export interface PlanContext {
   readonly rules: ExpiryRules;
   readonly tables: readonly Table[];
-  /** The recorded rows that cannot be found, although their table's column `uuid` has been replaced. */
-  readonly unlinked: ReadonlySet<Uuid>;
+  /** The recorded rows that cannot be found. */
+  readonly absent: ReadonlyMap<Uuid, Absence>;
   /** Whether an unchanged entry needs only a record. The application may have edited or deleted its row on purpose. */
   readonly isUpgrade?: boolean;
   /** The time on PostgreSQL's clock. */
@@ -47,13 +52,21 @@ const planWrite = (context: PlanContext, member: Member, entry: KnownEntry): Row
   const isOlder = !!stored && mayBeOlder(entry, stored.version, 1_000 * context.nowMs);
   // A restore brings expired entries back, until retention deletes them again.
   if (isOlder && stored.archived && entry.changedMicros <= stored.version.changedMicros) return leave(member);
+  if (isCleanedUp(context, member)) return leave(member);
   const isUndeleted = !!stored && entry.writes.existence.micros > stored.version.changedMicros;
   const record = toRecord(context, member, !!stored?.archived && !isUndeleted);
   if (context.isUpgrade && !member.isChanged && !member.isSetAside) return { member, action: "leave", record };
   const plan = { member, action: "write", record } as const;
-  if (context.unlinked.has(entry.uuid)) return decide("unlinked", plan);
-  return isOlder ? decide("outdated", plan) : plan;
+  const absence = context.absent.get(entry.uuid);
+  if (absence) return decide(absence, { ...plan, isAbsent: true });
+  if (isOlder) return decide("outdated", plan);
+  // The operator can give up an update that PostgreSQL does not accept.
+  return stored && ownDecisionOf(member) === "keep" ? keep(member, stored) : plan;
 };
+
+/** The application may delete an archived row, even if retention has yet to delete the entry. */
+export const isCleanedUp = ({ absent }: PlanContext, { entry, isChanged, stored }: Member): boolean =>
+  !!stored?.archived && !isChanged && absent.get(entry.uuid) === "deleted";
 
 /** An entry that has changed to a kind without a table also loses its row. */
 const planDeletion = (context: PlanContext, member: Member): RowPlan => {
@@ -67,11 +80,12 @@ const planDeletion = (context: PlanContext, member: Member): RowPlan => {
   const decision = findDecision(member, (parent) => parent.entry.state !== "live");
   if (decision === "keep") return planArchiving(context, member) ?? plan;
   if (decision === "follow" || entry.state === "live") return plan;
-  if (context.unlinked.has(entry.uuid)) return { ...plan, doubt: "unlinked" };
+  if (context.absent.get(entry.uuid) === "unlinked") return { ...plan, doubt: "unlinked" };
   // The deletion of a line can arrive before that of its order, which may be blocked or may be an expiry.
   if (entry.writes?.existence.origin === "arriving") return { ...plan, doubt: "incomplete" };
   const expiry = findExpiry(context.rules, member, context.nowMs);
-  return { ...plan, doubt: expiry && (expiry === "own" ? "expired" : "expired-elsewhere") };
+  if (expiry) return { ...plan, doubt: expiry === "own" ? "expired" : "expired-elsewhere" };
+  return mayBeUnseenExpiry(context.rules, member) ? { ...plan, doubt: "purged" } : plan;
 };
 
 /** Keeps the row of a deleted entry, with the tombstone's values if they are not older. */
@@ -80,7 +94,7 @@ const planArchiving = (context: PlanContext, member: Member): RowPlan | undefine
   const archived = stored && hasRow(stored) ? { ...stored, archived: true, facts: {} } : undefined;
   const writes = archived?.version.stamps?.flatMap(({ changes }) => changes) ?? [];
   const isCurrent = isKnown(entry) && writes.every(entry.writes.existence.includes);
-  if (entry.row?.kind !== kind || !isCurrent || context.unlinked.has(entry.uuid))
+  if (entry.row?.kind !== kind || !isCurrent || context.absent.has(entry.uuid))
     return archived && { member, action: "leave", record: archived };
   return { member, action: "write", record: toRecord(context, member, true) };
 };
@@ -88,30 +102,24 @@ const planArchiving = (context: PlanContext, member: Member): RowPlan | undefine
 /** Applies an operator's decision to a doubtful plan. */
 const decide = (doubt: Doubt, plan: RowPlan): RowPlan => {
   const { member } = plan;
-  const { entry, stored } = member;
   const decision = findDecision(member);
-  if (decision !== "keep" || !stored) return decision ? plan : { ...plan, doubt };
-  const facts = { ...stored.facts, decision: "kept", heldMicros: entry.changedMicros } as const;
+  if (decision === "keep" && member.stored) return keep(member, member.stored);
+  return decision ? plan : { ...plan, doubt };
+};
+
+const keep = (member: Member, stored: StoredRow): RowPlan => {
+  const facts = { ...stored.facts, decision: "kept", heldMicros: member.entry.changedMicros } as const;
   return { member, action: "leave", record: { ...stored, facts } };
 };
 
 const leave = (member: Member): RowPlan => ({ member, action: "leave", record: member.stored });
 
-export const ownDecisionOf = ({ entry, stored }: Member): RowFacts["decision"] =>
-  stored?.facts.heldMicros === entry.changedMicros ? stored.facts.decision : undefined;
-
-/** Returns the decision for an entry, or else for its nearest ancestor that has one. */
-const findDecision = (member: Member, passesOn = (_parent: Member): boolean => true): "keep" | "follow" | undefined => {
-  const decision = ownDecisionOf(member);
-  if (decision === "keep" || decision === "follow") return decision;
-  return member.parent && passesOn(member.parent) ? findDecision(member.parent, passesOn) : undefined;
-};
-
 const toRecord = ({ nowMs, rules, tables }: PlanContext, member: Member, archived: boolean): StoredRow => {
   const { entry, stored } = member;
   const kind = member.kind as string;
   // A row that follows a restored node gives up the writes that the node has lost.
-  const before = findDecision(member) === "follow" ? undefined : stored?.version;
+  const follows = findDecision(member) === "follow" && (member.isChanged || member.isSetAside);
+  const before = follows ? undefined : stored?.version;
   return {
     uuid: entry.uuid,
     kind,

@@ -4,9 +4,9 @@ import {
   comparingStatements,
   encodeRow,
   readPresentRows,
+  SKIPPED,
   type Table,
   type TableWrite,
-  VETOED,
   writeStatements,
 } from "../rows/table-statements.js";
 import { LOCKED } from "../sql/bridge-sql.js";
@@ -14,9 +14,9 @@ import { tryStatements } from "../sql/try-statements.js";
 import type { Tables } from "../turn/bridge-options.js";
 import { isolateRejections, type Rejection } from "../turn/rejections.js";
 import type { Turn } from "../turn/turn.js";
-import { describeBlockedDeletion, describeDoubt } from "./doubts.js";
+import { describeBlockedDeletion, describeDoubt, describeSkippedUpdate } from "./doubts.js";
 import type { Member } from "./families.js";
-import { type RowPlan, toHeldRecord } from "./plan-row.js";
+import { type PlanContext, type RowPlan, toHeldRecord } from "./plan-row.js";
 import { applySteps, type Failure, type Step } from "./work-units.js";
 
 /** How long a batch waits for a locked row. It gives way before PostgreSQL's usual check for deadlocks. */
@@ -54,7 +54,7 @@ export const storePlans = async (
   const records = { added: [] as StoredRow[], changed: [] as StoredRow[], forgotten: [] as Uuid[] };
   for (const step of steps) {
     const { entry, kind, stored } = step.plan.member;
-    const failure = discarded.has(entry.uuid) ? { source: step, error: DISCARDED } : failures.get(step);
+    const failure = discarded.has(entry.uuid) ? explainAbsence(destination, step) : failures.get(step);
     if (failure) rejections.push({ uuid: entry.uuid, kind, error: describeFailure(destination, step, failure) });
     const record = failure ? toHeldRecord(step.plan) : step.plan.record;
     if (record === stored) continue;
@@ -67,15 +67,21 @@ export const storePlans = async (
 
 const DISCARDED = "A trigger of the table has discarded the row. Correct the entry or the trigger.";
 
+const explainAbsence = ({ progress }: Destination, source: Step): Failure => ({
+  source,
+  error: source.write?.isUpdate ? describeDoubt(progress, source.write.uuid, "deleted") : DISCARDED,
+});
+
 const listWrites = (steps: readonly Step[]): TableWrite[] =>
   steps.map(({ write }) => write).filter((write) => write !== undefined);
 
 const describeFailure = ({ progress }: Destination, step: Step, { error, source }: Failure): string => {
   const { entry, kind } = source.plan.member;
   const isBlocked = source.plan.action === "delete" && source.error === undefined && error !== LOCKED;
-  const reason = isBlocked
-    ? describeBlockedDeletion(progress, entry.uuid, error.includes(VETOED) ? VETOED : error)
-    : error;
+  const skip = Object.values(SKIPPED).find((text) => error.includes(text));
+  let reason = error;
+  if (isBlocked) reason = describeBlockedDeletion(progress, entry.uuid, skip ?? error);
+  else if (skip) reason = describeSkippedUpdate(progress, entry.uuid, skip);
   return source === step ? reason : `Waiting: the ${kind} ${entry.uuid} of the same family is set aside. ${reason}`;
 };
 
@@ -91,10 +97,10 @@ const toStep = (tables: Tables, plan: RowPlan): Step => {
       throw new TypeError(`Expected an object with the columns' values, but got ${String(columns)}.`);
     const deleteFrom = stored?.kind === kind ? undefined : stored?.kind;
     const isOrphan = entry.state === "live" && hasRow(stored) && !!parent && parent.entry.state !== "live";
-    return {
-      plan,
-      write: { uuid, kind, deleteFrom, values: encodeRow(uuid, columns), isOrphan, parent: entry.parent?.uuid },
-    };
+    // The deletion of an orphan's former parent may cascade to the row.
+    const isUpdate = hasRow(stored) && deleteFrom === undefined && !isOrphan && !plan.isAbsent;
+    const values = encodeRow(uuid, columns);
+    return { plan, write: { uuid, kind, deleteFrom, values, isOrphan, isUpdate, parent: entry.parent?.uuid } };
   } catch (error) {
     return { plan, error: `toColumns failed: ${String(error)}` };
   }
@@ -111,19 +117,19 @@ const findAgreeing = async ({ sql }: Destination, described: readonly Table[], s
   return agreeing;
 };
 
-/** Returns the rows that may have lost their UUIDs in a migration. Writing their entries would duplicate them. */
-export const findUnlinked = async (
+/** Returns the recorded rows that their tables lack. A row is unlinked if it may have lost its UUID in a migration. */
+export const findAbsent = async (
   { sql }: Destination,
   described: readonly Table[],
   members: readonly Member[],
-): Promise<Set<Uuid>> => {
-  const unlinked = new Set<Uuid>();
+): Promise<PlanContext["absent"]> => {
+  const absent = new Map<Uuid, "deleted" | "unlinked">();
   for (const { droppedColumns, kind, name } of described) {
-    const uuids = members
-      .filter(({ stored }) => stored?.kind === kind && droppedColumns.includes(stored.facts.column ?? 0))
-      .map(({ entry }) => entry.uuid);
+    const recorded = members.flatMap(({ stored }) => (stored?.kind === kind && hasRow(stored) ? stored : []));
+    const uuids = recorded.map(({ uuid }) => uuid);
     const present = await readPresentRows(sql, name, uuids);
-    for (const uuid of uuids) if (!present.has(uuid)) unlinked.add(uuid);
+    for (const { facts, uuid } of recorded)
+      if (!present.has(uuid)) absent.set(uuid, droppedColumns.includes(facts.column ?? 0) ? "unlinked" : "deleted");
   }
-  return unlinked;
+  return absent;
 };

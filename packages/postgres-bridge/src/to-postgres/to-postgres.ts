@@ -1,6 +1,6 @@
 import type { Uuid } from "@concordat/crdt";
 import { internalsOf, withEntrySnapshot } from "@concordat/replica/internal";
-import { forgetOldDeletions } from "../rows/stored-rows.js";
+import { readStoredRows } from "../rows/stored-rows.js";
 import { readTables } from "../rows/table-statements.js";
 import { republish } from "../to-concordat/to-concordat.js";
 import { readKindPage, type UuidPage } from "../turn/kind-entries.js";
@@ -9,25 +9,22 @@ import { BATCH_SIZE, type Turn } from "../turn/turn.js";
 import { readExpiryRules } from "./expiry-rules.js";
 import { type Member, readFamilies } from "./families.js";
 import { planRow } from "./plan-row.js";
-import { findUnlinked, storePlans } from "./store-plans.js";
-
-const FORGET_EVERY_MS = 3_600_000;
+import { findAbsent, storePlans } from "./store-plans.js";
 
 /** Stores a batch of the change feed, and retries some rejected entries. Returns whether more work may be left. */
 export const copyToPostgres = async (turn: Turn): Promise<boolean> => {
-  await maintainRecords(turn);
+  upgradeRecords(turn);
   const isFull = await followFeed(turn);
   const isComparing = await compareNextPage(turn);
   const hasRecovered = await copyEntries(turn, await readDueRetries(turn.sql, "postgres"));
   return isFull || isComparing || hasRecovered;
 };
 
-const maintainRecords = async ({ progress, sql }: Turn): Promise<void> => {
+const upgradeRecords = ({ progress }: Turn): void => {
   const { nowMs, viewChecks } = progress;
+  if (viewChecks?.maintainedAtMs !== undefined) return;
   // An earlier release has run last, and a comparison adds the stamps and the parents to its records.
-  if (viewChecks?.maintainedAtMs === undefined) progress.comparison = progress.comparison ? {} : { isUpgrade: true };
-  else if (Math.abs(nowMs - viewChecks.maintainedAtMs) < FORGET_EVERY_MS) return;
-  await forgetOldDeletions(sql, nowMs);
+  progress.comparison = progress.comparison ? {} : { isUpgrade: true };
   progress.viewChecks = { ...viewChecks, maintainedAtMs: nowMs };
 };
 
@@ -57,14 +54,38 @@ const followFeed = async (turn: Turn): Promise<boolean> => {
 const compareNextPage = async (turn: Turn): Promise<boolean> => {
   const { db, progress, tables } = turn;
   if (progress.comparison === null) return false;
-  const { kind, after, ...purpose } = progress.comparison;
+  const { kind, after, tombstonesAfter, ...purpose } = progress.comparison;
+  if (tombstonesAfter !== undefined) {
+    const next = await copyUnrecordedTombstones(turn, tombstonesAfter);
+    progress.comparison = next === undefined ? null : { tombstonesAfter: next };
+    return true;
+  }
   const { uuids, next } = await (kind === undefined ? readMissingPage(turn, after) : readKindPage(db, kind, after));
   await copyEntries(turn, uuids, purpose.isUpgrade);
   const kinds = [undefined, ...Object.keys(tables)];
   const nextKind = kinds[Math.max(0, kinds.indexOf(kind)) + 1];
   if (next !== undefined) progress.comparison = { ...progress.comparison, after: next };
-  else progress.comparison = nextKind === undefined ? null : { ...purpose, kind: nextKind };
+  else progress.comparison = nextKind === undefined ? { tombstonesAfter: 0 } : { ...purpose, kind: nextKind };
   return true;
+};
+
+/**
+ * Copies one batch of the deletions that have no record, and returns where the next batch starts. A restore of
+ * PostgreSQL may have lost the archived rows of those entries.
+ */
+const copyUnrecordedTombstones = async (turn: Turn, after: number): Promise<number | undefined> => {
+  const { db, progress, sql, tables } = turn;
+  const { entries, next } = await withEntrySnapshot(internalsOf(db).queries, (snapshot) =>
+    snapshot.readTombstones(after, BATCH_SIZE),
+  );
+  const sinceMicros = 1_000 * (progress.viewChecks?.maintainedAtMs ?? 0);
+  const uuids = entries
+    .filter(({ changedMicros, row }) => row && Object.hasOwn(tables, row.kind) && changedMicros > sinceMicros)
+    .map(({ uuid }) => uuid);
+  const { byUuid } = await readStoredRows(sql, uuids);
+  const unrecorded = uuids.filter((uuid) => !byUuid.has(uuid));
+  await copyEntries(turn, unrecorded);
+  return next;
 };
 
 /** Reads one batch of the stored rows, and returns those whose entries the node does not have. */
@@ -103,8 +124,8 @@ const copyMembers = async (turn: Turn, members: readonly Member[], isUpgrade = f
   const { db, progress, sql } = turn;
   const selected = members.filter(({ isSelected, kind }) => isSelected && kind !== undefined);
   const tables = selected.length > 0 ? await readTables(sql, turn.tables) : [];
-  const unlinked = await findUnlinked(turn, tables, selected);
-  const context = { rules: readExpiryRules(db), tables, unlinked, isUpgrade, nowMs: progress.nowMs };
+  const absent = await findAbsent(turn, tables, selected);
+  const context = { rules: readExpiryRules(db), tables, absent, isUpgrade, nowMs: progress.nowMs };
   const plans = selected.map((member) => planRow(context, member));
   const retried = members.filter(({ isSetAside }) => isSetAside).map(({ entry }) => entry.uuid);
   return recordOutcomes(turn, "postgres", retried, await storePlans(turn, tables, plans));

@@ -50,7 +50,7 @@ export const groupBy = <Item>(items: readonly Item[], keyOf: (item: Item) => unk
  * retries then doubles, up to five minutes.
  */
 export const recordOutcomes = async (
-  turn: Turn,
+  turn: Pick<Turn, "hasOutcomes" | "progress" | "sql">,
   destination: Destination,
   tried: readonly Uuid[],
   rejections: readonly Rejection[],

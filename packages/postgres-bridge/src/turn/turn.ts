@@ -22,6 +22,8 @@ export interface Progress {
   comparison: {
     readonly kind?: string;
     readonly after?: string;
+    /** Set for the last pages, which look for tombstones without a record. It is a number in the change feed. */
+    readonly tombstonesAfter?: number;
     /** Set if the comparison only completes the records of an earlier release, and leaves unchanged entries alone. */
     readonly isUpgrade?: true;
   } | null;
@@ -43,7 +45,7 @@ interface ViewChecks {
   /** Whether another comparison must follow the running comparison. */
   readonly isRequested?: boolean;
   readonly last?: ViewComparison;
-  /** When the records of old deletions were last removed. Without it, the records may lack their stamps. */
+  /** Since when every deletion has a record. Without it, the records may also lack their stamps. */
   readonly maintainedAtMs?: number;
   /** For each kind, the attributes that any row of the view has ever had. */
   readonly publishedKeys?: Readonly<Record<string, readonly string[]>>;

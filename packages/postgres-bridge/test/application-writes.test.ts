@@ -1,0 +1,158 @@
+// Checks what the bridge does if the application deletes a mapped row, or if its trigger skips one of the bridge's writes.
+import { afterAll, describe, expect, it } from "vitest";
+import { postgresBridge } from "../src/index.js";
+import { MAPPING } from "./databases/company-node.js";
+import { intercept, startOrderServer } from "./databases/order-database.js";
+import { sell, startSingleHub } from "./databases/single-hub.js";
+
+const server = await startOrderServer();
+afterAll(() => server?.stop());
+
+const OLD = { placedAt: new Date("2020-01-01") };
+const NOTHING = { notes: [], lines: 0, reasons: [] };
+const COMPARE = "update bridge_position set position = null";
+const DELETE = "delete from lines; delete from orders";
+
+describe.skipIf(!server)("a row that the application has deleted", () => {
+  it.for([
+    ["an edit", "keep"],
+    ["an edit", "follow"],
+    ["a full comparison", "keep"],
+    ["a full comparison", "follow"],
+    ["retention", "keep"],
+    ["retention", "follow"],
+  ] as const)("waits after %s for the decision to %s", async ([cause, decision]) => {
+    const { company, copy, db, decide } = await startSingleHub(server);
+    const order = await sell(db, 2, OLD);
+    await copy();
+    await company.query(DELETE);
+    if (cause === "an edit") await db.kinds.order.modify(order, { remark: 1 });
+    if (cause === "a full comparison") await company.query(COMPARE);
+    if (cause === "retention") await expect(db.runRetention({ includeRecent: true })).rejects.toThrow("Deleted:");
+    expect(await copy()).toEqual({ ...NOTHING, reasons: ["Deleted"] });
+    await decide(decision);
+    const outcome = decision === "keep" ? NOTHING : { notes: [0], lines: 2, reasons: [] };
+    expect(await copy()).toEqual(outcome);
+    await company.query(COMPARE);
+    expect(await copy()).toEqual(outcome);
+    await db.runRetention({ includeRecent: true });
+    expect([await copy(), await db.kinds.order.count()]).toEqual([outcome, 0]);
+  });
+
+  it("needs no decision once its entry is deleted too", async () => {
+    const { company, copy, db } = await startSingleHub(server);
+    const order = await sell(db);
+    await copy();
+    await company.query(`${DELETE}; ${COMPARE}`);
+    await copy();
+    await db.delete(order);
+    expect(await copy()).toEqual(NOTHING);
+  });
+
+  it.for(["rows", "copies"])(
+    "needs no decision if it was archived, and retention delivers the %s again",
+    async (form) => {
+      let passes = 0;
+      const { company, copy, db } = await startSingleHub(server, ({ archive }) => async (rows) => {
+        await archive(form === "rows" ? rows : rows.map((row) => ({ ...row })));
+        if (passes++ === 0) throw new Error("Interrupted.");
+      });
+      await sell(db, 2, OLD);
+      await copy();
+      await expect(db.runRetention({ includeRecent: true })).rejects.toThrow("Interrupted.");
+      await company.query(DELETE);
+      await db.runRetention({ includeRecent: true });
+      expect([await copy(), await db.kinds.order.count()]).toEqual([NOTHING, 0]);
+    },
+  );
+
+  it("does not return if the deletion commits during the turn", async () => {
+    const { company, copy, db } = await startSingleHub(server);
+    const order = await sell(db);
+    await copy();
+    await db.kinds.order.modify(order, { note: 1 });
+    const pool = intercept(company.pool, async (run, text) => {
+      if (text.includes("bridge_try")) await company.query(DELETE);
+      return run();
+    });
+    await postgresBridge({ ...MAPPING, pool }).catchUp(db);
+    expect(await copy()).toEqual({ ...NOTHING, reasons: ["Deleted"] });
+  });
+});
+
+describe.skipIf(!server)("a trigger", () => {
+  const trigger = (event: string, body: string, table = "orders"): string =>
+    `create function guard() returns trigger language plpgsql as 'begin ${body}; end';
+     create trigger guard before ${event} on ${table} for each row execute function guard()`;
+
+  it.for([
+    ["it is dropped", [1, 2]],
+    ["the operator decides", [0, 2]],
+  ] as const)("that skips an update sets the entry aside until %s", async ([remedy, notes]) => {
+    const { company, copy, db, decide } = await startSingleHub(server);
+    const [frozen, other] = [await sell(db, 0), await sell(db, 0)];
+    await copy();
+    await company.query(trigger("update", `if old.uuid = ''${frozen}'' then return null; end if; return new`));
+    await db.kinds.order.modify(frozen, { note: 1 });
+    await db.kinds.order.modify(other, { note: 2 });
+    expect(await copy()).toEqual({ notes: [0, 2], lines: 0, reasons: ["A"] });
+    await (remedy === "it is dropped" ? company.query("drop trigger guard on orders") : decide("keep"));
+    expect(await copy()).toEqual({ notes, lines: 0, reasons: [] });
+    await company.query(COMPARE);
+    expect(await copy()).toEqual({ notes, lines: 0, reasons: [] });
+  });
+
+  it("that skips an update is noticed on a single partition", async () => {
+    const { company, copy, db } = await startSingleHub(server);
+    await company.query(`drop table lines;
+      create table lines (order_uuid uuid, cents integer, uuid uuid) partition by list (cents);
+      create table rest partition of lines default; grant all on lines to bridge;
+      ${trigger("update", "return null", "rest")}`);
+    await sell(db, 1);
+    await copy();
+    for (const { uuid } of (await db.kinds.line.query()).entries) await db.kinds.line.modify(uuid, { cents: 1 });
+    expect((await copy()).reasons).toEqual(["A"]);
+  });
+
+  it("that skips the update of the archive stops retention", async () => {
+    const { company, copy, db } = await startSingleHub(server);
+    const order = await sell(db, 0, OLD);
+    await copy();
+    await company.query(trigger("update", "return null"));
+    await db.kinds.order.modify(order, { note: 1 });
+    await expect(db.runRetention({ includeRecent: true })).rejects.toThrow("skipped the update");
+    expect(await db.kinds.order.count()).toBe(1);
+  });
+
+  it.for([
+    ["adjusts a value", "new.note := least(new.note, 5); return new", 5],
+    [
+      "applies the update itself",
+      "if pg_trigger_depth() > 1 then return new; end if; update orders set note = new.note; return null",
+      9,
+    ],
+  ] as const)("that %s sets nothing aside, even in a full comparison", async ([, body, note]) => {
+    const { company, copy, db } = await startSingleHub(server);
+    const order = await sell(db, 0);
+    await copy();
+    await company.query(trigger("update", body));
+    await db.kinds.order.modify(order, { note: 9 });
+    await copy();
+    await company.query(COMPARE);
+    expect(await copy()).toEqual({ notes: [note], lines: 0, reasons: [] });
+  });
+
+  it.for([
+    ["skips", "null", { notes: [0], lines: 0, reasons: ["A"] }],
+    ["softens", "update orders set note = 9 where id = old.id", { notes: [9], lines: 0, reasons: [] }],
+  ] as const)("that %s the deletion of a row without children has one outcome", async ([, statement, outcome]) => {
+    const { company, copy, db, decide } = await startSingleHub(server);
+    const order = await sell(db, 0);
+    await copy();
+    await company.query(trigger("delete", `${statement}; return null`));
+    await db.delete(order);
+    expect(await copy()).toEqual(outcome);
+    await decide("keep");
+    expect(await copy()).toEqual({ ...outcome, reasons: [] });
+  });
+});
