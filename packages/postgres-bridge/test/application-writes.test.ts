@@ -1,4 +1,4 @@
-// Checks what the bridge does if the application deletes a mapped row, or if its trigger skips one of the bridge's writes.
+// Checks what the bridge does if the application deletes a mapped row, or if its trigger skips a write.
 import { afterAll, describe, expect, it } from "vitest";
 import { postgresBridge } from "../src/index.js";
 import { MAPPING } from "./databases/company-node.js";
