@@ -1,8 +1,14 @@
 import { parseUuid, type Uuid, type Value } from "@concordat/crdt";
-import { markAcknowledged, type StoredLoss } from "./losses.js";
+import { acknowledgedIn, markAcknowledged, type StoredLoss } from "./losses.js";
 import type { Receipt } from "./receipt.js";
 import type { RuleList } from "./rule-list.js";
-import { LISTED_MAX, type UnorderedWrite, withUnlistedWrites, withUnorderedWrite } from "./unordered-writes.js";
+import {
+  LISTED_MAX,
+  type UnorderedWrite,
+  withSharedId,
+  withUnlistedWrites,
+  withUnorderedWrite,
+} from "./unordered-writes.js";
 
 /*
  * A node that executes a retry cannot know whether the unanswered request has reached another node. A second execution
@@ -27,8 +33,8 @@ export const encodeRetriedAttributes = ({ attributes, user }: RetriedAttributes,
 };
 
 /**
- * Adds the attributes of each retry to the losses, if a new receipt proves a further execution. A new loss takes its
- * ID from the receipt's UUID, so that one acknowledgement serves all nodes.
+ * Adds the attributes of each retry to the losses, if a new receipt proves a further execution. Each execution has
+ * an ID that all nodes derive alike, so that one acknowledgement also serves the nodes that get the receipts later.
  *
  * @param before the receipts with this UUID that the node had so far.
  */
@@ -41,16 +47,22 @@ export const withRetriedAttributes = (
   let losses = stored;
   for (const { changeId, nonce, retried } of after) {
     if (!Array.isArray(retried)) continue;
-    if (countExecutions(after, nonce) <= Math.max(countExecutions(before, nonce), 1)) continue;
+    const count = countExecutions(after, nonce);
+    const id = idOfExecution(uuid, count);
+    if (count <= Math.max(countExecutions(before, nonce), 1) || acknowledgedIn(rules).includes(id)) continue;
     const [user, unlistedCount, ...listed] = retried as readonly unknown[];
     const writes = listed.slice(0, LISTED_MAX).flatMap((pair) => parseWrite(user, pair) ?? []);
-    const createLoss = () => ({ id: uuid.slice(-12, -4), atMicros: changeId.ts, message: "", uuids: [] });
+    const createLoss = () => ({ id, atMicros: changeId.ts, message: "", uuids: [] });
     losses = markAcknowledged(losses, rules);
-    for (const write of writes) losses = withUnorderedWrite(losses, write, createLoss);
-    if (isCount(unlistedCount)) losses = withUnlistedWrites(losses, unlistedCount);
+    for (const write of writes) losses = withUnorderedWrite(losses, write, createLoss, true);
+    if (isCount(unlistedCount)) losses = withUnlistedWrites(losses, unlistedCount, true);
+    losses = withSharedId(losses, id);
   }
   return losses;
 };
+
+const idOfExecution = (receipt: Uuid, count: number): string =>
+  ((Number.parseInt(receipt.slice(-12, -4), 16) + count) % 2 ** 32).toString(16).padStart(8, "0");
 
 const isCount = (value: unknown): value is number => Number.isSafeInteger(value) && (value as number) > 0;
 

@@ -13,13 +13,15 @@ export type UnorderedWrite = NonNullable<Loss["unorderedWrites"]>[number];
  * Adds a write to the losses. Any client can cause such findings, so they share one loss until it is acknowledged.
  *
  * @param createLoss returns the ID and the time for a new loss.
+ * @param isShared whether all full nodes make this finding.
  */
 export const withUnorderedWrite = (
   losses: readonly StoredLoss[],
   write: UnorderedWrite,
   createLoss: () => Loss,
+  isShared = false,
 ): readonly StoredLoss[] => {
-  const open = findOpen(losses);
+  const open = findOpen(losses, isShared);
   const isSame = ({ attribute, user, uuid }: UnorderedWrite): boolean =>
     uuid === write.uuid && attribute === write.attribute && user === write.user;
   if (open?.unorderedWrites?.some(isSame)) return losses;
@@ -37,15 +39,30 @@ export const withUnorderedWrite = (
 };
 
 /** Counts further writes in the loss that `withUnorderedWrite` has opened, without listing them. */
-export const withUnlistedWrites = (losses: readonly StoredLoss[], count: number): readonly StoredLoss[] => {
-  const open = findOpen(losses);
+export const withUnlistedWrites = (
+  losses: readonly StoredLoss[],
+  count: number,
+  isShared = false,
+): readonly StoredLoss[] => {
+  const open = findOpen(losses, isShared);
   const unlistedWrites = (open?.unlistedWrites ?? 0) + count;
   const message = describeUnorderedWrites(open?.unorderedWrites ?? [], unlistedWrites);
   return losses.map((one) => (one === open ? { ...one, message, unlistedWrites } : one));
 };
 
-const findOpen = (losses: readonly StoredLoss[]): StoredLoss | undefined =>
-  losses.find(({ isAcknowledged, unorderedWrites }) => unorderedWrites && !isAcknowledged);
+/** Records that the open loss has a finding which other nodes may list under `id`. */
+export const withSharedId = (losses: readonly StoredLoss[], id: string): readonly StoredLoss[] => {
+  const open = findOpen(losses, true);
+  const sharedIds = [...new Set(open?.sharedIds).add(id)].slice(0, LISTED_MAX);
+  return losses.map((one) => (one === open ? { ...one, sharedIds } : one));
+};
+
+/** Only a shared finding joins a loss with a shared ID, because an operator may review that loss on another node. */
+const findOpen = (losses: readonly StoredLoss[], isShared: boolean): StoredLoss | undefined =>
+  losses.find(
+    ({ id, isAcknowledged, sharedIds, unorderedWrites }) =>
+      unorderedWrites && !isAcknowledged && (isShared || !sharedIds?.includes(id)),
+  );
 
 export const describeUnorderedWrites = (writes: readonly UnorderedWrite[], unlistedCount = 0): string => {
   const named = writes

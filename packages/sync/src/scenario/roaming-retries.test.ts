@@ -1,6 +1,6 @@
 // A device loses a response, and retries on a node that cannot reach the first node and is not its partner.
 import type { Client, Uuid } from "@concordat/client";
-import { undelete } from "@concordat/replica/internal";
+import { reportUnordered, undelete } from "@concordat/replica/internal";
 import { describe, expect, test } from "vitest";
 import { oneDevice, syncWithin } from "../testing/one-device.js";
 import { jpeg, photoWorld } from "../testing/photo-world.js";
@@ -185,4 +185,64 @@ test("a removed file that a retry brings back is listed as a conflict", async ()
   await syncWithin(db, 4);
   for (const node of [second, first]) await world.pull(hub, node);
   expect((await hub.db.conflicts()).conflicts).toMatchObject([{ uuid: id, attribute: "image" }]);
+});
+
+describe("an acknowledged finding", () => {
+  const setUp = async (tags: readonly string[]) => {
+    const nodes = await twoNodes({});
+    const { db, first, hub, id, loseResponseOf, replicate, second, syncWith, world } = nodes;
+    const late = await world.addNode();
+    for (const tag of tags) await db.kinds.task.modify(id, { tags: { add: [tag] } });
+    await loseResponseOf(first);
+    await syncWith(second);
+    await replicate();
+    const acknowledge = () => hub.db.acknowledgeLoss(hub.db.status().losses?.[0]?.id ?? "");
+    return { ...nodes, acknowledge, late };
+  };
+
+  const bobs = { uuid: "00000000-0000-4000-8000-000000000001" as Uuid, attribute: "title", user: "bob" };
+  const reportOwn = ({ db }: TestNode) => db.transact(async (transaction) => reportUnordered(transaction, [bobs]));
+
+  test("does not come back on a node that joins, refreshes or restores a backup", async () => {
+    const { acknowledge, first, hub, late, replicate, world } = await setUp(["one", "two", "three"]);
+    await acknowledge();
+    await replicate();
+    await world.copy(late, hub);
+    await world.copy(first, hub);
+    await (await hub.backUp())();
+    await world.addNode();
+    for (const { db } of world.nodes) {
+      expect(db.status().losses ?? []).toEqual([]);
+      expect((await db.verify()).problems).toEqual([]);
+    }
+  });
+
+  test("hides no later finding of a node that gets the acknowledgement before the receipts", async () => {
+    const { acknowledge, hub, late, world } = await setUp(["one"]);
+    await acknowledge();
+    await world.pull(late, hub);
+    expect(findingsOn(late)).toEqual([]);
+    await reportOwn(late);
+    expect(findingsOn(late)).toEqual([bobs]);
+  });
+
+  test("hides no third execution", async () => {
+    const { db, first, hub, id, loseResponseOf, replicate, second, syncWith, world } = await twoNodes({});
+    const third = await world.addNode();
+    await addAdmin(db, id);
+    for (const node of [first, second]) await loseResponseOf(node);
+    await replicate();
+    await hub.db.acknowledgeLoss(hub.db.status().losses?.[0]?.id ?? "");
+    await syncWith(third);
+    await world.pull(hub, third);
+    expect(findingsOn(hub)).toEqual([{ uuid: id, attribute: "tags", user: "ann" }]);
+  });
+
+  test("hides no finding that only another node has listed", async () => {
+    const { acknowledge, first, replicate } = await setUp(["one"]);
+    await reportOwn(first);
+    await acknowledge();
+    await replicate();
+    expect(findingsOn(first)).toEqual([bobs]);
+  });
 });
