@@ -1,4 +1,5 @@
 // A node applies an upload whose response is lost, and somebody undoes the upload before the client repeats it.
+import type { Uuid } from "@concordat/replica";
 import { describe, expect, test } from "vitest";
 import { syncWithin } from "../testing/one-device.js";
 import { jpeg, photoWorld, storedFile } from "../testing/photo-world.js";
@@ -65,5 +66,55 @@ describe.each([
     const { expectAfterSync, restore } = await setUp();
     await restore();
     await expectAfterSync(after);
+  });
+});
+
+describe("a removed file stays removed after an outage that outlasts the purge", () => {
+  const setUp = async () => {
+    const shop = await photoWorld();
+    const { comment, comments, db, device, id, node, onNode, task, world } = shop;
+    const others: Uuid[] = [];
+    while (others.length < 65) others.push(await comments.create({ task }));
+    await db.sync();
+    const { intercept } = device;
+    const startOutage = async (isDelivered: boolean): Promise<void> => {
+      device.intercept = async (deliver) => Promise.reject(isDelivered && (await deliver()));
+      await comment.putFile(id, "photo", jpeg("new"));
+      await expect(db.sync()).rejects.toMatchObject({ code: "offline" });
+      device.intercept = intercept;
+      await comments.modify(id, { photo: undefined });
+      world.nowMs += 20 * DAY_MS;
+      await node.db.purge();
+    };
+    const expectAfterSync = async (text: string | undefined): Promise<void> => {
+      await syncWithin(db, 4);
+      expect(db.status()).toMatchObject({ unsent: 0, rejected: [] });
+      expect([await onNode(), node.db.status().losses ?? []]).toEqual([text, []]);
+    };
+    return { ...shop, expectAfterSync, others, startOutage };
+  };
+
+  test("although the user's other device has uploaded many files", async () => {
+    const { addDevice, expectAfterSync, others, startOutage } = await setUp();
+    await startOutage(true);
+    const other = await addDevice().open();
+    await other.sync();
+    for (const uuid of others) await other.kinds.comment.putFile(uuid, "photo", jpeg(uuid));
+    await other.sync();
+    await expectAfterSync(undefined);
+  });
+
+  test("although the device first uploads the files that it has queued meanwhile", async () => {
+    const { comment, expectAfterSync, others, startOutage } = await setUp();
+    await startOutage(true);
+    for (const uuid of others) await comment.putFile(uuid, "photo", jpeg(uuid));
+    await expectAfterSync(undefined);
+  });
+
+  test("but an upload that never arrived is applied", async () => {
+    const { comment, expectAfterSync, others, startOutage } = await setUp();
+    await startOutage(false);
+    for (const uuid of others) await comment.putFile(uuid, "photo", jpeg(uuid));
+    await expectAfterSync("new");
   });
 });
