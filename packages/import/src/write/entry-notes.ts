@@ -1,5 +1,6 @@
 import {
   hasChangeIn,
+  isWriterOf,
   notesIn,
   type Replica,
   type ReplicaStatus,
@@ -37,6 +38,7 @@ export class EntryNotes extends RunNotes {
   /** The UUIDs whose entries have been prefetched. */
   readonly #loaded = new Set<Uuid>();
   #ruv: ReplicaStatus["ruv"] | undefined;
+  #hasOtherNodes: boolean | undefined;
 
   constructor(
     private readonly replica: Replica,
@@ -49,7 +51,15 @@ export class EntryNotes extends RunNotes {
   /** Whether the changes of this database can have arrived in another order than that of their times. */
   get hasSeveralWriters(): boolean {
     this.#ruv ??= this.replica.status().ruv;
-    return this.#ruv.size > 1;
+    return this.#ruv.size > 1 && this.hasOtherNodes;
+  }
+
+  /** Whether the database has, or once had, another node. A single node has several writer UUIDs after a reboot. */
+  get hasOtherNodes(): boolean {
+    if (this.#hasOtherNodes !== undefined) return this.#hasOtherNodes;
+    const { partners, ruv, serverUuid } = this.replica.status();
+    this.#hasOtherNodes = partners.length > 0 || ruv.keys().some((writer) => !isWriterOf(serverUuid, writer));
+    return this.#hasOtherNodes;
   }
 
   /** Returns the UUIDs that start with `prefix` and have a note. */
