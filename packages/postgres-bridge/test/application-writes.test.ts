@@ -19,16 +19,16 @@ describe.skipIf(!server)("a row that the application has deleted", () => {
     ["an edit", "follow"],
     ["a full comparison", "keep"],
     ["a full comparison", "follow"],
-    ["retention", "keep"],
-    ["retention", "follow"],
+    ["an edit and retention", "keep"],
+    ["an edit and retention", "follow"],
   ] as const)("waits after %s for the decision to %s", async ([cause, decision]) => {
     const { company, copy, db, decide } = await startSingleHub(server);
     const order = await sell(db, 2, OLD);
     await copy();
     await company.query(DELETE);
-    if (cause === "an edit") await db.kinds.order.modify(order, { remark: 1 });
+    if (cause.startsWith("an edit")) await db.kinds.order.modify(order, { remark: 1 });
     if (cause === "a full comparison") await company.query(COMPARE);
-    if (cause === "retention") await expect(db.runRetention({ includeRecent: true })).rejects.toThrow("Deleted:");
+    if (cause.endsWith("retention")) await expect(db.runRetention({ includeRecent: true })).rejects.toThrow("Deleted:");
     expect(await copy()).toEqual({ ...NOTHING, reasons: ["Deleted"] });
     await decide(decision);
     const outcome = decision === "keep" ? NOTHING : { notes: [0], lines: 2, reasons: [] };
@@ -37,6 +37,60 @@ describe.skipIf(!server)("a row that the application has deleted", () => {
     expect(await copy()).toEqual(outcome);
     await db.runRetention({ includeRecent: true });
     expect([await copy(), await db.kinds.order.count()]).toEqual([outcome, 0]);
+  });
+
+  it.for(["rows", "copies"])("does not stop retention, which delivers the %s of unchanged entries", async (form) => {
+    const { company, copy, db } = await startSingleHub(
+      server,
+      ({ archive }) =>
+        (rows) =>
+          archive(form === "rows" ? rows : rows.map((row) => ({ ...row }))),
+    );
+    await sell(db, 2, OLD);
+    await copy();
+    await company.query(`${DELETE}; ${COMPARE}`);
+    expect((await copy()).reasons).toEqual(["Deleted"]);
+    await sell(db, 2, OLD);
+    await copy();
+    await company.query(DELETE);
+    await db.runRetention({ includeRecent: true });
+    expect([await copy(), await db.kinds.order.count()]).toEqual([NOTHING, 0]);
+  });
+
+  it("does not expire before the bridge has obeyed the decision to follow", async () => {
+    const { company, copy, db, decide } = await startSingleHub(server);
+    await sell(db, 2, OLD);
+    await copy();
+    await company.query(`${DELETE}; ${COMPARE}`);
+    await copy();
+    await decide("follow");
+    await expect(db.runRetention({ includeRecent: true })).rejects.toThrow("Deleted:");
+    expect(await copy()).toEqual({ notes: [0], lines: 2, reasons: [] });
+  });
+
+  it("is not reported if the change feed repeats its unchanged entry", async () => {
+    const { column, company, copy, db } = await startSingleHub(server);
+    const [position] = await column("select position from bridge_position");
+    await sell(db);
+    await copy();
+    await company.query(`${DELETE}; update bridge_position set position = '${position}'`);
+    expect(await copy()).toEqual(NOTHING);
+  });
+
+  it("does not stop retention after the purge of a removed value", async () => {
+    const { company, copy, db } = await startSingleHub(server);
+    const order = await sell(db, 0, OLD);
+    await db.kinds.order.modify(order, { remark: undefined, tags: { add: [1, 2] } });
+    await db.kinds.order.modify(order, { tags: { remove: [1] } });
+    await db.delete(await sell(db, 0));
+    await copy();
+    await company.query(DELETE);
+    await db.setHistory({ enabled: false });
+    db.adjust({ changelogMaxAgeMs: 1_000 });
+    await expect.poll(() => db.purge().then(() => db.status().totals.tombstones), { timeout: 10_000 }).toBe(0);
+    expect(await copy()).toEqual(NOTHING);
+    await db.runRetention({ includeRecent: true });
+    expect([await copy(), await db.kinds.order.count()]).toEqual([NOTHING, 0]);
   });
 
   it("needs no decision once its entry is deleted too", async () => {
@@ -122,6 +176,38 @@ describe.skipIf(!server)("a trigger", () => {
     await db.kinds.order.modify(order, { note: 1 });
     await expect(db.runRetention({ includeRecent: true })).rejects.toThrow("skipped the update");
     expect(await db.kinds.order.count()).toBe(1);
+  });
+
+  it("that freezes the rows does not stop the retention of unchanged entries", async () => {
+    const { company, copy, db } = await startSingleHub(server);
+    await sell(db, 0, OLD);
+    await copy();
+    await company.query(`update orders set note = 7; ${trigger("update", "return null")}; ${COMPARE}`);
+    expect(await copy()).toEqual({ notes: [7], lines: 0, reasons: [] });
+    await db.runRetention({ includeRecent: true });
+    expect(await db.kinds.order.count()).toBe(0);
+  });
+
+  it("that skips updates and deletions lets the operator keep the row of a deleted entry", async () => {
+    const { company, copy, db, decide } = await startSingleHub(server);
+    const order = await sell(db);
+    await copy();
+    await company.query(trigger("update or delete", "return null"));
+    await db.delete(order);
+    await copy();
+    await decide("keep");
+    expect(await copy()).toEqual({ notes: [0], lines: 2, reasons: [] });
+  });
+
+  it("that suppresses the redundant update of an adjusted row sets nothing aside", async () => {
+    const { company, copy, db } = await startSingleHub(server);
+    await company.query(`${trigger("update", "new.note := least(new.note, 5); return new")};
+      create trigger z before update on orders for each row execute function suppress_redundant_updates_trigger()`);
+    const order = await sell(db, 0);
+    for (const note of [0, 8, 9]) {
+      await db.kinds.order.modify(order, { note });
+      expect(await copy()).toEqual({ notes: [Math.min(note, 5)], lines: 0, reasons: [] });
+    }
   });
 
   it.for([

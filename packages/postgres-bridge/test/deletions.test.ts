@@ -72,6 +72,18 @@ describe.skipIf(!server)("a deletion that may be an expiry", () => {
     expect(await copy(db)).toEqual(row[1]);
   });
 
+  it("needs no decision if it was purged unseen, and the application has deleted the row too", async () => {
+    const { bridge, company, copy } = await startSingleHub(server);
+    const db = await openNode();
+    const order = await sell(db);
+    await bridge.takeOver(db);
+    await copy(db);
+    await company.query("delete from lines; delete from orders");
+    await db.delete(order);
+    await purge(db);
+    expect(await copy(db)).toEqual(NOTHING);
+  });
+
   it("is found by a full comparison if the restored dump never had the row", async () => {
     const { company, copy, db, decide } = await startSingleHub(server);
     await company.dump();

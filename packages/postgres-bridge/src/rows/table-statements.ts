@@ -30,6 +30,8 @@ export interface Table {
   readonly droppedColumns: readonly number[];
   /** Whether a trigger of the table or of a partition can skip an update or a deletion. */
   readonly canVeto: boolean;
+  /** Whether the table skips redundant updates. The update of a row that a trigger adjusts can be redundant. */
+  readonly skipsRedundant: boolean;
   /**
    * The tables whose deletions a foreign key of this table blocks or follows at once. Without a foreign key, a trigger
    * of such a table may do the same.
@@ -48,6 +50,8 @@ export interface TableWrite {
   /** The kind whose table must no longer have the row. */
   readonly deleteFrom: string | undefined;
   readonly values?: EncodedRow;
+  /** Whether the write brings a change of the entry. A trigger may skip any other update. */
+  readonly isEdit?: boolean;
   /** Whether the row outlives its parent. It has to drop its reference before the parent can be deleted. */
   readonly isOrphan?: boolean;
   /** Whether the row must not be inserted, because only the application can have deleted it. */
@@ -70,6 +74,10 @@ export const readTables = async (sql: Sql, tables: Tables): Promise<Table[]> => 
          where tgtype & ${BEFORE_EACH_ROW} = ${BEFORE_EACH_ROW} and tgtype & ${ON_DELETE | ON_UPDATE} > 0
            and relkind in ('r', 'p') and relation in (tgrelid, pg_partition_root(tgrelid))
        ) as "canVeto",
+       exists (
+         select from pg_trigger where tgfoid = 'pg_catalog.suppress_redundant_updates_trigger'::regproc
+           and relation in (tgrelid, pg_partition_root(tgrelid))
+       ) as "skipsRedundant",
        array(
          select confrelid::regclass::text from pg_constraint
          where conrelid = relation and contype = 'f' and (not condeferrable or confdeltype <> 'a')
@@ -192,11 +200,13 @@ export const comparingStatements = (tables: readonly Table[], writes: readonly T
   }));
 
 /** Rows with the same table and the same columns, and the parts of the statements for them. */
-interface RowGroup extends Pick<Table, "canVeto" | "isIndexed" | "name"> {
+interface RowGroup extends Pick<Table, "isIndexed" | "name"> {
   readonly uuids: readonly Uuid[];
   readonly value: string;
   /** The part of `value` that may be inserted. */
   readonly insertable: string;
+  /** The part of `value` whose updates no trigger may skip, if there is such a part. */
+  readonly checked: string | undefined;
   /** The item of a `from` clause that reads the rows from the parameter. */
   readonly given: string;
   /** The condition that the rows `stored` and `given` differ. It compares text, because `json` has no equality. */
@@ -205,7 +215,7 @@ interface RowGroup extends Pick<Table, "canVeto" | "isIndexed" | "name"> {
 }
 
 const groupRows = (tables: readonly Table[], writes: readonly TableWrite[]): RowGroup[] =>
-  tables.flatMap(({ canVeto, isIndexed, kind, name, types }) => {
+  tables.flatMap(({ canVeto, isIndexed, kind, name, skipsRedundant, types }) => {
     const rows = writes.filter((write): write is Required<TableWrite> => write.kind === kind && !!write.values);
     return groupBy(rows, ({ values }) => values.columns.join("\0")).map((group) => {
       const { columns } = group[0].values;
@@ -216,13 +226,14 @@ const groupRows = (tables: readonly Table[], writes: readonly TableWrite[]): Row
           `The table ${name} has no column "${unknown}". Add the column, or correct the mapping of the kind "${kind}".`,
         );
       const list = (prefix = ""): string => columns.map((column) => prefix + quote(column)).join();
+      const checked = canVeto && !skipsRedundant ? group.filter(({ isEdit }) => isEdit) : [];
       return {
         name,
-        canVeto,
         isIndexed,
         uuids: group.map(({ uuid }) => uuid),
         value: toJsonArray(group),
         insertable: toJsonArray(group.filter(({ isUpdate }) => !isUpdate)),
+        checked: checked.length > 0 ? toJsonArray(checked) : undefined,
         given: `jsonb_to_recordset($1::jsonb) as given (${columns.map((column) => `${quote(column)} ${types[column]}`).join()})`,
         differs: `row(${list("stored.")})::text <> row(${list("given.")})::text`,
         list,
@@ -238,7 +249,7 @@ const toJsonArray = (rows: readonly Required<TableWrite>[]): string =>
  * also fire insert triggers and advance sequences for existing rows.
  */
 const upsert = ({
-  canVeto,
+  checked,
   differs,
   given,
   insertable,
@@ -256,8 +267,9 @@ const upsert = ({
     text: `update ${name} as stored set (${list()}) = row(${list("given.")}) from ${changed} returning null`,
     value,
   };
+  const rows = `${name} as stored, ${changed}`;
   return [
-    ...(canVeto ? expectTouched(update, { text: `${name} as stored, ${changed}`, value }, SKIPPED.write) : [update]),
+    ...(checked ? expectTouched(update, { text: rows, value: checked }, SKIPPED.write) : [update]),
     {
       text: `insert into ${name} (${list()}) select * from ${given} where ${isMissing} returning null`,
       value: insertable,

@@ -43,9 +43,12 @@ const tryArchiving = async (
       "retention_failed",
       `The bridge cannot archive the kind "${unmapped.kind}". Add the kind to the bridge's option "tables".`,
     );
+  // The plan decides about a deleted row, unless the next turn has to insert the row again with its family.
   expectNone(
     await sql.select(
-      "select uuid, kind, error from bridge_rejected where rejected_by = 'postgres' and uuid = any($1) limit 1",
+      `select uuid, rejected.kind, error from bridge_rejected as rejected left join bridge_rows using (uuid)
+       where rejected_by = 'postgres' and uuid = any($1)
+         and (error not like 'Deleted:%' or created ->> 'decision' = 'follow') limit 1`,
       uuidArray(rows.map(({ uuid }) => uuid)),
     ),
   );
@@ -53,7 +56,7 @@ const tryArchiving = async (
   const members = await readMembers(sql, options.tables, undefined, await readEntries(rows));
   const tables = await readTables(sql, options.tables);
   const absent = await findAbsent(destination, tables, members);
-  const context = { rules: NO_RULES, tables, absent, nowMs: destination.progress.nowMs };
+  const context = { rules: NO_RULES, tables, absent, purpose: "archive", nowMs: destination.progress.nowMs } as const;
   const plans = members.map((member) => planArchivedRow(context, member));
   await sql.run("savepoint archiving");
   const rejections = await storePlans(destination, tables, plans);

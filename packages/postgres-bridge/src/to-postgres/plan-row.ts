@@ -28,8 +28,11 @@ export interface PlanContext {
   readonly tables: readonly Table[];
   /** The recorded rows that cannot be found. */
   readonly absent: ReadonlyMap<Uuid, Absence>;
-  /** Whether an unchanged entry needs only a record. The application may have edited or deleted its row on purpose. */
-  readonly isUpgrade?: boolean;
+  /**
+   * Why unchanged entries are planned too. In an upgrade, an unchanged entry needs only a record, because the
+   * application may have edited or deleted its row on purpose.
+   */
+  readonly purpose?: "archive" | "comparison" | "upgrade" | undefined;
   /** The time on PostgreSQL's clock. */
   readonly nowMs: number;
 }
@@ -52,10 +55,11 @@ const planWrite = (context: PlanContext, member: Member, entry: KnownEntry): Row
   const isOlder = !!stored && mayBeOlder(entry, stored.version, 1_000 * context.nowMs);
   // A restore brings expired entries back, until retention deletes them again.
   if (isOlder && stored.archived && entry.changedMicros <= stored.version.changedMicros) return leave(member);
-  if (isCleanedUp(context, member)) return leave(member);
   const isUndeleted = !!stored && entry.writes.existence.micros > stored.version.changedMicros;
   const record = toRecord(context, member, !!stored?.archived && !isUndeleted);
-  if (context.isUpgrade && !member.isChanged && !member.isSetAside) return { member, action: "leave", record };
+  if (context.purpose === "upgrade" && !member.isChanged && !member.isSetAside)
+    return { member, action: "leave", record };
+  if (isCleanedUp(context, member)) return leave(member);
   const plan = { member, action: "write", record } as const;
   const absence = context.absent.get(entry.uuid);
   if (absence) return decide(absence, { ...plan, isAbsent: true });
@@ -64,9 +68,16 @@ const planWrite = (context: PlanContext, member: Member, entry: KnownEntry): Row
   return stored && ownDecisionOf(member) === "keep" ? keep(member, stored) : plan;
 };
 
-/** The application may delete an archived row, even if retention has yet to delete the entry. */
-export const isCleanedUp = ({ absent }: PlanContext, { entry, isChanged, stored }: Member): boolean =>
-  !!stored?.archived && !isChanged && absent.get(entry.uuid) === "deleted";
+/**
+ * Returns whether the application has deleted the row of an unchanged entry, and the row stays deleted without a
+ * decision. Only a full comparison reports such a row, because the operator may have started it to fill the table.
+ */
+export const isCleanedUp = ({ absent, purpose }: PlanContext, member: Member): boolean => {
+  const { entry, isChanged, isSetAside, stored } = member;
+  if (isChanged || absent.get(entry.uuid) !== "deleted") return false;
+  if (stored?.archived || purpose === "archive") return true;
+  return purpose !== "comparison" && !isSetAside && findDecision(member) === undefined;
+};
 
 /** An entry that has changed to a kind without a table also loses its row. */
 const planDeletion = (context: PlanContext, member: Member): RowPlan => {
@@ -85,7 +96,8 @@ const planDeletion = (context: PlanContext, member: Member): RowPlan => {
   if (entry.writes?.existence.origin === "arriving") return { ...plan, doubt: "incomplete" };
   const expiry = findExpiry(context.rules, member, context.nowMs);
   if (expiry) return { ...plan, doubt: expiry === "own" ? "expired" : "expired-elsewhere" };
-  return mayBeUnseenExpiry(context.rules, member) ? { ...plan, doubt: "purged" } : plan;
+  const mayBeLastCopy = !context.absent.has(entry.uuid) && mayBeUnseenExpiry(context.rules, member);
+  return mayBeLastCopy ? { ...plan, doubt: "purged" } : plan;
 };
 
 /** Keeps the row of a deleted entry, with the tombstone's values if they are not older. */

@@ -86,7 +86,7 @@ const describeFailure = ({ progress }: Destination, step: Step, { error, source 
 };
 
 const toStep = (tables: Tables, plan: RowPlan): Step => {
-  const { entry, parent, stored } = plan.member;
+  const { entry, isChanged, parent, stored } = plan.member;
   const [{ row, uuid }, kind] = [entry, plan.member.kind as string];
   if (plan.action === "delete") return { plan, write: { uuid, kind, deleteFrom: kind, parent: parent?.entry.uuid } };
   if (plan.action === "leave" || row === undefined) return { plan };
@@ -99,8 +99,9 @@ const toStep = (tables: Tables, plan: RowPlan): Step => {
     const isOrphan = entry.state === "live" && hasRow(stored) && !!parent && parent.entry.state !== "live";
     // The deletion of an orphan's former parent may cascade to the row.
     const isUpdate = hasRow(stored) && deleteFrom === undefined && !isOrphan && !plan.isAbsent;
+    const isEdit = isChanged && entry.state === "live";
     const values = encodeRow(uuid, columns);
-    return { plan, write: { uuid, kind, deleteFrom, values, isOrphan, isUpdate, parent: entry.parent?.uuid } };
+    return { plan, write: { uuid, kind, deleteFrom, values, isEdit, isOrphan, isUpdate, parent: entry.parent?.uuid } };
   } catch (error) {
     return { plan, error: `toColumns failed: ${String(error)}` };
   }

@@ -8,8 +8,10 @@ import { readDueRetries, recordOutcomes } from "../turn/rejections.js";
 import { BATCH_SIZE, type Turn } from "../turn/turn.js";
 import { readExpiryRules } from "./expiry-rules.js";
 import { type Member, readFamilies } from "./families.js";
-import { planRow } from "./plan-row.js";
+import { type PlanContext, planRow } from "./plan-row.js";
 import { findAbsent, storePlans } from "./store-plans.js";
+
+type Purpose = PlanContext["purpose"];
 
 /** Stores a batch of the change feed, and retries some rejected entries. Returns whether more work may be left. */
 export const copyToPostgres = async (turn: Turn): Promise<boolean> => {
@@ -61,7 +63,7 @@ const compareNextPage = async (turn: Turn): Promise<boolean> => {
     return true;
   }
   const { uuids, next } = await (kind === undefined ? readMissingPage(turn, after) : readKindPage(db, kind, after));
-  await copyEntries(turn, uuids, purpose.isUpgrade);
+  await copyEntries(turn, uuids, purpose.isUpgrade ? "upgrade" : "comparison");
   const kinds = [undefined, ...Object.keys(tables)];
   const nextKind = kinds[Math.max(0, kinds.indexOf(kind)) + 1];
   if (next !== undefined) progress.comparison = { ...progress.comparison, after: next };
@@ -102,7 +104,7 @@ const readMissingPage = async ({ db, sql }: Turn, after: string | undefined): Pr
 };
 
 /** Copies entries with their families. Returns whether an entry is no longer set aside. */
-const copyEntries = async (turn: Turn, uuids: readonly Uuid[], isUpgrade = false): Promise<boolean> => {
+const copyEntries = async (turn: Turn, uuids: readonly Uuid[], purpose?: Purpose): Promise<boolean> => {
   const { db, progress } = turn;
   const left = new Set(uuids);
   let [count, hasRecovered] = [uuids.length, false];
@@ -113,19 +115,19 @@ const copyEntries = async (turn: Turn, uuids: readonly Uuid[], isUpgrade = false
       return readFamilies(turn, snapshot, entries, hasBacklog || count < uuids.length);
     });
     if (members === undefined) count = Math.ceil(count / 8);
-    else if (await copyMembers(turn, members, isUpgrade)) hasRecovered = true;
+    else if (await copyMembers(turn, members, purpose)) hasRecovered = true;
     for (const { entry, isSelected } of members ?? []) if (isSelected) left.delete(entry.uuid);
   }
   return hasRecovered;
 };
 
 /** Makes rows equal to their entries, or sets the entries aside. Returns whether an entry is no longer set aside. */
-const copyMembers = async (turn: Turn, members: readonly Member[], isUpgrade = false): Promise<boolean> => {
+const copyMembers = async (turn: Turn, members: readonly Member[], purpose?: Purpose): Promise<boolean> => {
   const { db, progress, sql } = turn;
   const selected = members.filter(({ isSelected, kind }) => isSelected && kind !== undefined);
   const tables = selected.length > 0 ? await readTables(sql, turn.tables) : [];
   const absent = await findAbsent(turn, tables, selected);
-  const context = { rules: readExpiryRules(db), tables, absent, isUpgrade, nowMs: progress.nowMs };
+  const context = { rules: readExpiryRules(db), tables, absent, purpose, nowMs: progress.nowMs };
   const plans = selected.map((member) => planRow(context, member));
   const retried = members.filter(({ isSetAside }) => isSetAside).map(({ entry }) => entry.uuid);
   return recordOutcomes(turn, "postgres", retried, await storePlans(turn, tables, plans));
