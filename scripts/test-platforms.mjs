@@ -4,8 +4,7 @@
 //     node scripts/test-platforms.mjs windows bun --built   runs selected parts with the existing build
 //     node scripts/test-platforms.mjs windows-unit          runs the unit tests under Wine
 //
-// `windows` needs the Debian packages wine and wine64, and `windows-unit` also needs binutils. The runtimes themselves
-// come from npm.
+// The Windows parts need the packages wine and wine64 of Debian 13. The runtimes themselves come from npm.
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { cpSync, existsSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { pnpm } from "../lib/pnpm.mjs";
@@ -18,7 +18,6 @@ export const testWindowsUnit = ({ directory }) =>
     );
     copyWorkspace(workspace, packages);
     installForWindows(workspace, packages);
-    addRandomLibrary(env.WINEPREFIX);
     const failed = [];
     for (const name of packages.filter((one) => !EXCLUDED_PACKAGES.includes(one))) {
       // With CI=true, a test fails instead of being skipped when a system program is missing.
@@ -50,20 +49,9 @@ const installForWindows = (workspace, packages) => {
     ...["--dir", workspace, "install", "--frozen-lockfile", "--ignore-scripts", "--os=win32", "--cpu=x64"],
     ...["--config.node-linker=hoisted", "--filter=concordat", "--filter=./packages/*", "--loglevel=warn"],
   );
+  rmSync(join(workspace, "node_modules/@concordat"), { recursive: true, force: true });
   for (const name of packages) {
     rmSync(join(workspace, "packages", name, "node_modules/@concordat"), { recursive: true, force: true });
     cpSync(join(workspace, "packages", name), join(workspace, "node_modules/@concordat", name), { recursive: true });
   }
-};
-
-/**
- * Adds `bcryptprimitives.dll`, from which Vite's native tools get random bytes. Wine 8 lacks that library, but has an
- * equivalent function to which the call can be forwarded.
- */
-const addRandomLibrary = (prefix) => {
-  const library = join(prefix, "drive_c/windows/system32/bcryptprimitives.dll");
-  if (existsSync(library)) return;
-  const definition = join(prefix, "bcryptprimitives.def");
-  writeFileSync(definition, "LIBRARY bcryptprimitives.dll\nEXPORTS\nProcessPrng = advapi32.SystemFunction036\n");
-  execFileSync("ld", ["-m", "i386pep", "--shared", "--entry", "0", "-o", library, definition]);
 };
