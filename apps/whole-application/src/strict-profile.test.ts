@@ -67,6 +67,7 @@ it.for([
   { history: "an upload to a photo whose line is not on the device", seed: 216_000_087, steps: [3, 5, 6] },
   { history: "a change of a set that is resent to a site during its refresh", seed: 214_000_077 },
   { history: "a refresh that discards a resent change of a set before its confirmation", seed: 214_000_190 },
+  { history: "a rejection that a node has stored just before a crash", seed: 217_500_163 },
 ])("the model predicts $history", { timeout: 120_000 }, async ({ seed, steps = allSteps({ strict: true }) }) => {
   const { failure } = await runSeed(seed, { steps, overrides: { strict: true, fixed: true } });
   expect(failure).toBeUndefined();
