@@ -2,6 +2,7 @@
 import { connect, defineKinds, type Replica, type Uuid } from "@concordat/replica";
 import { memoryStorage } from "@concordat/storage";
 import { describe, expect, test, vi } from "vitest";
+import { forgetImports } from "../write/import-runs.js";
 import { undoImport } from "../write/undo-import.js";
 import { openImporting } from "./testing/importing-replica.js";
 
@@ -91,6 +92,27 @@ describe("a list whose entries come from another source", () => {
     await first.load("sku,stock\nT1,22\nC1,8\n", LIST);
     expect(await first.values("sku", "stock")).toEqual(["C1 8", "T1 22"]);
   });
+
+  test.for([
+    [15, "forward"],
+    [20, "forward"],
+    [20, "reverse"],
+  ] as const)("undoes concurrent imports of 15 and %i once without history, in %s order", async ([stock, order]) => {
+    const { first, second } = await openPair();
+    await first.load("sku,stock\nT1,10\n", LIST);
+    await meet(first.replica, second.replica);
+    for (let round = 0; round < 2; round += 1) {
+      const runs = [{ ...first, ...(await first.load("sku,stock\nT1,15\n", LIST)) }];
+      await nextMillisecond();
+      runs.push({ ...second, ...(await second.load(`sku,stock\nT1,${stock}\n`, LIST)) });
+      await meet(first.replica, second.replica);
+      for (const { id, replica } of order === "forward" ? runs : runs.toReversed()) {
+        await undoImport(replica, id as Uuid);
+        await meet(first.replica, second.replica);
+      }
+      expect(await first.values("sku", "stock")).toEqual(["T1 10"]);
+    }
+  });
 });
 
 describe.for(["CSV", "NDJSON"] as const)("a %s export at the path of another copy", (format) => {
@@ -148,6 +170,32 @@ describe("a later NDJSON export of another database", () => {
       await transfer();
     }
     expect(await copy.values("name", "price")).toEqual(["Tea 4"]);
+  });
+
+  test("updates a copied value after the undo data of its import has expired", async () => {
+    const { copy, modify, source, transfer } = await openCopy();
+    for (const changes of [{ price: 2, stock: 5 }, { name: "Green tea" }, { price: 3, stock: 0 }, { stock: 4 }]) {
+      await modify(source, changes as Record<string, number | string>);
+      await transfer();
+      await forgetImports(copy.replica, Date.now() + 1_000);
+    }
+    expect(await copy.values("name", "price", "stock")).toEqual(["Green tea 3 4"]);
+    await modify(copy, { price: 5 });
+    await modify(source, { price: 6 });
+    await expect(transfer()).rejects.toMatchObject({ remedy: expect.stringContaining("another database") });
+  });
+
+  test("updates the values that the source has added between an export and its import", async () => {
+    const { copy, modify, source, transfer } = await openCopy();
+    await modify(source, { price: 2 });
+    const text = await source.exported("NDJSON");
+    await modify(source, { price: 3, note: "new" });
+    await nextMillisecond();
+    await copy.load(text, {}, "export");
+    await transfer();
+    await modify(source, { price: 4, note: "old" });
+    await transfer();
+    expect(await copy.values("price", "note")).toEqual(["4 old"]);
   });
 
   test.for([true, false])("stops at an older change of the copy (changed again later: %s)", async (isChangedLater) => {

@@ -1,9 +1,10 @@
 import type { Json } from "@concordat/json";
-import type { Replica, Uuid } from "@concordat/replica";
+import type { ClientCount, Replica, Uuid } from "@concordat/replica";
 import { skipJudging } from "@concordat/replica/internal";
 import { forEachNote, STEP_ENTRIES } from "./each-note.js";
 import {
   blankNote,
+  changeNamed,
   type EntryLife,
   type EntryNote,
   hashOfAttribute,
@@ -109,17 +110,22 @@ class Undo {
       writes.set(place, value);
       changes[nameOfChange(transaction.changeId)] = { value, change };
     }
+    const totals: Record<string, ClientCount>[] = [];
     for (const one of this.#owed(life, note)) {
-      if (one.run === maker) continue;
-      writes.set(one.name, Number(writes.get(one.name) ?? 0) - one.by);
+      const { by, change, name, run, undoClient } = one;
+      if (run === maker) continue;
+      // Of concurrent imports, the latest one counts. Its undo wins in the same way, because it has the highest step.
+      if (undoClient && change) totals.push({ [name]: { by: undoClient, step: changeNamed(change).ts, total: -by } });
+      else writes.set(name, Number(writes.get(name) ?? 0) - by);
       noteSubtracted(note, one, true);
     }
     if (isLeft) this.left.add(uuid);
-    if (writes.size === 0) return;
+    if (writes.size + totals.length === 0) return;
     const receipts = await readReceipts(transaction, uuid);
     const standing = receipts.filter(({ run }) => !this.isUndone(run));
     if (standing.length < receipts.length) await writeReceipts(transaction, uuid, standing);
-    await transaction.modify(uuid, changesOf(life.schema, writes), { compares: true, transform: "none" });
+    for (const changes of writes.size > 0 ? [changesOf(life.schema, writes), ...totals] : totals)
+      await transaction.modify(uuid, changes, { compares: true, transform: "none" });
     this.restored.add(uuid);
   }
 
