@@ -222,6 +222,21 @@ describe("the removed elements of a moved entry", () => {
     expect((await backupOf(south)).includes("secret")).toBe(false);
   });
 
+  test("do not reach a new reader with a deletion that has lost an update", async () => {
+    const { hq, south, sync } = await openShops({ kinds });
+    const job = await hq.replica.create({ kind: "job", area: "draft" });
+    await removeSecret(hq, job, "secret");
+    await hq.replica.modify(job, { area: "south" });
+    await sync();
+    await hq.replica.delete(job);
+    await south.replica.modify(job, { tags: { add: ["late"] } });
+    await give(south, hq);
+    await sync();
+    expect(await valuesAt(south, job)).toBeUndefined();
+    expect((await south.replica.conflicts()).conflicts).toMatchObject([{ kind: "deletion", uuid: job }]);
+    expect((await backupOf(south)).includes("secret")).toBe(false);
+  });
+
   test("still reach a site that has had the entry", async () => {
     const { hq, north, sync } = await openShops({ kinds });
     const job = await hq.replica.create({ kind: "job", area: "north", tags: ["old", "kept"] });
