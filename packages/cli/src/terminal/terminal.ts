@@ -15,6 +15,8 @@ export interface Terminal {
   /** The width of a progress line, in characters. */
   readonly columns: number;
   readonly style: Style;
+  /** The configuration file, if printed commands need `-c`. */
+  readonly configFile?: string | undefined;
   /** Prints a line to stdout, and resolves when stdout can accept more data. */
   print(line: string): Promise<void>;
   write(bytes: Uint8Array): Promise<void>;
@@ -45,6 +47,7 @@ export const createTerminal = (json: boolean, file?: string): Terminal => {
   const isShown = isTerminal("stdout");
   return {
     json,
+    configFile: file,
     get interactive() {
       return isTerminal("stdin") && isTerminal("stderr");
     },
