@@ -43,7 +43,10 @@ export const duplicateEqualsOriginal = async (shop: Shop): Promise<void> => {
 
 export const newEntryHasDefaults = async (shop: Shop): Promise<void> => {
   const [values, edited] = [startingValues(shop.schema, "item"), shop.attributes.filter(({ rules }) => rules.required)];
-  await expectCreated(shop, createForm(shop, values, edited), values, edited);
+  // The form starts with an empty field for such a default, and the creation stores it like any other default.
+  const emptyDefaults = shop.attributes.filter(({ rules }) => rules.default === "");
+  const expected = { ...Object.fromEntries(emptyDefaults.map(({ storedName }) => [storedName, ""])), ...values };
+  await expectCreated(shop, createForm(shop, values, edited), expected, edited);
 };
 
 /** Performs several actions, and undoes them in reverse order. */
