@@ -44,11 +44,15 @@ const step = fc.oneof(
   fc.record({ writesOn: node, change: fc.oneof(fc.record({ price: small }), fc.record({ sold: small })) }),
 );
 
-/** Returns whether a sheet has an exported value again in a cell whose edit was imported. */
-const revertsEdit = (sheet: Values, imported: Values): boolean =>
-  (["price", "stock"] as const).some((name) => sheet[name] === EXPORTED[name] && imported[name] !== EXPORTED[name]);
+/** Returns whether a sheet looks like another person's copy, because it has an edit but none of the imported edits. */
+const isOtherCopy = (sheet: Values, imported: Values): boolean => {
+  const edited = (values: Values) => (["price", "stock"] as const).filter((name) => values[name] !== EXPORTED[name]);
+  const [now, before] = [edited(sheet), edited(imported)];
+  const isDropped = before.some((name) => !now.includes(name));
+  return isDropped && now.length > 0 && now.every((name) => sheet[name] !== imported[name]);
+};
 
-test("each edit counts once, and an import stops only at a disputed cell or a reverted edit", async () => {
+test("each edit counts once, and an import stops only if both sides have changed a cell", async () => {
   const counts = { imports: 0, stops: 0 };
   await fc.assert(
     fc.property(fc.array(step, { minLength: 8, maxLength: 20 }), async (steps) => {
@@ -63,12 +67,13 @@ test("each edit counts once, and an import stops only at a disputed cell or a re
           Object.assign(stored, "price" in change ? change : { stock: stored.stock - change.sold });
         } else {
           const isDisputed = new Set([sheet.price, imported.price, stored.price]).size === 3;
-          const applyEdits = revertsEdit(sheet, imported);
+          // Another test covers the stop at such a sheet.
+          if (isOtherCopy(sheet, imported)) continue;
           counts.imports += 1;
           counts.stops += Number(isDisputed);
           if (isDisputed) await expect(load(one.importsOn, sheet)).rejects.toThrow("cannot tell which value is meant");
-          await load(one.importsOn, sheet, applyEdits ? { applyEdits } : { keepChanges: isDisputed });
-          if (sheet.price !== imported.price && (applyEdits || !isDisputed)) stored.price = sheet.price;
+          await load(one.importsOn, sheet, { keepChanges: isDisputed });
+          if (sheet.price !== imported.price && !isDisputed) stored.price = sheet.price;
           stored.stock += sheet.stock - imported.stock;
           Object.assign(imported, sheet);
         }
@@ -99,7 +104,7 @@ test("the same edit counts again in a later export with the same values", async 
 test("a counter's cell can be emptied and corrected back repeatedly", async () => {
   const { load, read } = await openPair();
   for (const stock of ["", 2, 12, "", "", 2] as const) {
-    await load(0, { price: 1, stock }, { applyEdits: stock === EXPORTED.stock });
+    await load(0, { price: 1, stock });
     expect(await read()).toMatchObject({ stock: Number(stock) });
   }
 });
@@ -165,7 +170,7 @@ test.for(["file", "upload"])("a %s with the name of another copy never reverts t
 test("a copy that replaces another copy's file stops before it reverts that copy's edits", async () => {
   const { load, read } = await openPair();
   await load(0, { price: 5, stock: 2 });
-  await expect(load(0, { price: 1, stock: 7 })).rejects.toThrow("cannot tell which value is meant in 1 cell");
+  await expect(load(0, { price: 1, stock: 7 })).rejects.toThrow("line 2 would revert an edit");
   expect(await read()).toMatchObject({ price: 5, stock: 2 });
   await load(0, { price: 1, stock: 7 }, { applyEdits: true });
   expect(await read()).toMatchObject({ price: 1, stock: 7 });
@@ -243,13 +248,13 @@ test("different edits of a counter on disconnected nodes are listed as a conflic
 test("an edited NDJSON export counts once, and can be corrected on the other node", async () => {
   const { meet, nodes, path, read } = await openPair();
   const line = await nodes[0].exported("NDJSON");
-  const load = (node: 0 | 1, price: number, stock: number, name = path, options = {}) =>
-    nodes[node].load(line.replace('"price":1,"stock":2', `"price":${price},"stock":${stock}`), options, name);
+  const load = (node: 0 | 1, price: number, stock: number, name = path) =>
+    nodes[node].load(line.replace('"price":1,"stock":2', `"price":${price},"stock":${stock}`), {}, name);
   for (const node of [0, 1] as const) await load(node, 5, 12);
   await meet();
   expect(await read()).toMatchObject({ price: 5, stock: 12 });
   await expect(load(0, 6, 12, "copy.ndjson")).rejects.toThrow("cannot tell which value is meant in 1 cell");
-  await load(0, 1, 3, path, { applyEdits: true });
+  await load(0, 1, 3);
   await meet();
   expect(await read()).toMatchObject({ price: 1, stock: 3 });
 });

@@ -115,41 +115,6 @@ describe("a list whose entries come from another source", () => {
   });
 });
 
-describe.for(["CSV", "NDJSON"] as const)("a %s export at the path of another copy", (format) => {
-  const openEdited = async () => {
-    const { exported, load, replica, values } = await openImporting(kinds, memoryStorage(), { history: true });
-    for (const price of [111, 222, 333]) await replica.create({ kind: "product", price });
-    const text = await exported(format);
-    const edit = (prices: Record<number, number>, options = {}) =>
-      load(
-        text.replace(/(?<=[,:])\d{3}(?=[,}])/g, (price) => String(prices[Number(price)] ?? price)),
-        options,
-        "sheet",
-      );
-    await edit({ 111: 1 });
-    await edit({ 111: 1, 222: 2 });
-    return { edit, read: async () => (await values("price")).join() };
-  };
-
-  test.for([
-    [{}, "1,2,333", "111,222,333"],
-    [{ 111: 1 }, "1,2,333", "1,222,333"],
-    [{ 111: 1, 333: 3 }, "1,2,3", "1,222,3"],
-  ] as const)("stops before it reverts an imported edit: %j", async ([prices, kept, applied]) => {
-    const [one, other] = [await openEdited(), await openEdited()];
-    await expect(one.edit(prices)).rejects.toMatchObject({ remedy: expect.stringContaining("from this path") });
-    for (const options of [{ keepChanges: true }, {}]) await one.edit(prices, options);
-    for (const options of [{ applyEdits: true }, {}]) await other.edit(prices, options);
-    expect([await one.read(), await other.read()]).toEqual([kept, applied]);
-  });
-
-  test("corrects an edit to another new value", async () => {
-    const { edit, read } = await openEdited();
-    await edit({ 111: 4, 222: 2 });
-    expect(await read()).toBe("2,333,4");
-  });
-});
-
 describe("a later NDJSON export of another database", () => {
   const openCopy = async () => {
     const [source, copy] = [await openImporting(kinds), await openImporting(kinds)];

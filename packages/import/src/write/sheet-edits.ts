@@ -4,7 +4,7 @@ import { type Base, type Cell, cellHashOf, exportedBase, nameOfCell } from "./ce
 import type { CounterEdit } from "./counter-edit.js";
 import { hashOfAttribute } from "./entry-life.js";
 import type { ImportNotes } from "./import-notes.js";
-import type { ImportRequest, ImportRow } from "./import-request.js";
+import type { ExportSign, ImportRequest, ImportRow } from "./import-request.js";
 import { isEqual, shortHashOf } from "./print.js";
 import { addReceipt, DECLINED, isApplied, mayHaveDropped, type Receipt } from "./receipts.js";
 
@@ -30,8 +30,7 @@ export const keyOf = (cell: Cell): string => hashOfAttribute(cell.name) + shortH
  */
 export class SheetEdits {
   readonly source: string;
-  /** Whether a cell has its exported value again, although an edit of the cell was imported from the same path. */
-  revertsEdit = false;
+  readonly signs = new Set<ExportSign>();
   /** The cells for the new receipt. */
   readonly #said = new Map<string, string>();
   readonly #judged = new Set<string>();
@@ -142,14 +141,12 @@ export class SheetEdits {
     const latest = recorded ?? UNEDITED;
     if (own === undefined && said === UNEDITED && latest === UNEDITED) return "unedited";
     const { replaces, keepsChanges, appliesEdits } = this.request;
+    if (said !== UNEDITED) this.signs.add(own !== undefined && saysSame(own) ? "kept-edit" : "new-edit");
     if (own !== undefined && saysSame(own) && !replaces) return "kept";
     // If another copy of the export has changed the cell since, this copy may either correct that edit or not know it.
     const isInLine = latest === (own ?? UNEDITED) && !(recorded === undefined && this.#mayBeForgotten);
-    const merged = saysSame(latest) || isInEntry ? "kept" : isInLine ? merge(latest) : "contested";
-    // Another copy may have replaced the file, so the exported value does not prove that its author has seen the edit.
-    const isReverting = said === UNEDITED && merged === "taken";
-    this.revertsEdit ||= isReverting;
-    const verdict = isReverting && !appliesEdits ? "contested" : merged;
+    const verdict = saysSame(latest) || isInEntry ? "kept" : isInLine ? merge(latest) : "contested";
+    if (said === UNEDITED && verdict === "taken") this.signs.add("dropped-edit");
     const isRepeated = own === said && latest === said;
     if (isRepeated) return verdict;
     if (verdict !== "contested" || appliesEdits || replaces) this.#said.set(key, said);
