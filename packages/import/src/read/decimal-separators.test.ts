@@ -157,23 +157,6 @@ describe.for([
     expect(await (await openExport()).type(`7${other}777`)).toMatchObject({ kg: 7_777 });
   });
 
-  it.for([0, 5])("is rejected if only its separator was edited, after %i long rows", async (rowsBefore) => {
-    const { exported, load, replica, values } = await openImporting();
-    const uuidAt = (at: number) => `00000000-0000-4000-8000-${String(at).padStart(12, "a")}` as Uuid;
-    for (let at = 0; at < rowsBefore; at += 1)
-      await replica.create({ kg: 2, name: "x".repeat(300_000) }, { uuid: uuidAt(at) });
-    await replica.create({ kg: 1.125 }, { uuid: uuidAt(9) });
-    const file = await exported("CSV", decimal);
-    const type = (cell: string, options = {}) => load(file.replace(`1${own}1250`, `"${cell}"`), options);
-    await expect(type(`1${other}125`)).rejects.toMatchObject(REJECTION);
-    expect(await type(`1${own}125`)).toMatchObject({ updated: 0 });
-    expect(await type(`1${other}125`, { decimal: decimal === "comma" ? "point" : "comma" })).toMatchObject({
-      updated: 0,
-    });
-    await type(`1${other}125`, { decimal });
-    expect(await values("kg")).toContain("1125");
-  });
-
   it("is accepted in a column of strings", async () => {
     const { type } = await openExport();
     expect(await type(`1${other}126`, {}, /Rice/)).toMatchObject({ name: `1${other}126` });

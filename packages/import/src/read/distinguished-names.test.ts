@@ -270,26 +270,6 @@ describe("a key with several values", () => {
     expect(await values("uid")).toEqual(["bob"]);
   });
 
-  it.each([
-    [["bob"], ["bob", "rob"]],
-    [["bob", "rob"], ["bob"]],
-  ])("stops at a moved entry whose key changes from %j to %j, until the dn is corrected", async (before, after) => {
-    const { load, replica, uuids } = await openDirectory();
-    await load(person("bob", ...before), { key });
-    const [bob] = await uuids();
-    const moved = person("bob", ...after).replace("dn: uid=bob", "dn: uid=bob,ou=sales");
-    await expect(load(moved, { key })).rejects.toThrow(new RegExp(`line 1 .* mail .*${bob}`));
-    await replica.modify(bob as Uuid, { dn: "uid=bob,ou=sales" });
-    await load(moved, { key });
-    expect(await uuids()).toEqual([bob]);
-  });
-
-  it("adds a person who shares a value with another person of the file", async () => {
-    const { load } = await openDirectory();
-    await load(edition("bob", "info"), { key });
-    expect(await load(person("cy", "cy", "info") + edition("bob", "info"), { key })).toMatchObject({ created: 1 });
-  });
-
   it("stops at a namesake who has only other values", async () => {
     const { load } = await openDirectory();
     await load(edition("bob"), { key });

@@ -350,3 +350,8 @@ it("reports the line number of a row that does not match the column types", asyn
     expect.stringMatching(/^line 3 .*never closed/),
   ]);
 });
+
+it("warns that every import adds to a counter attribute", () => {
+  const plan = planImport("name,stock\ntea,10\n", true, {}, { stock: { merge: "counter" } });
+  expect(plan).toMatchObject({ notes: [expect.stringContaining("stock is a counter")] });
+});

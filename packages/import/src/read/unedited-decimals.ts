@@ -11,7 +11,6 @@ interface ExportSample {
   readonly paths: readonly (readonly string[])[];
   readonly markIndex: number;
   readonly uuidIndex: number;
-  readonly separator: string;
 }
 
 const REMEDY = "Use one decimal separator in all cells, or pass --decimal point or --decimal comma.";
@@ -19,43 +18,23 @@ const REMEDY = "Use one decimal separator in all cells, or pass --decimal point 
 /**
  * Returns the decimal separator with which a spreadsheet has saved the unedited numbers of an export.
  *
- * @param chosen the user's choice, which decides only if the cells do not reveal the separator.
+ * @param chosen the user's choice, which decides only if the cells seem to have both separators.
  * @throws UnclearFile
  */
 export const findSavedDecimal = (sample: ExportSample, chosen: DecimalSign | undefined): DecimalSign | undefined => {
-  const { markIndex, paths, records, separator, uuidIndex } = sample;
+  const { markIndex, paths, records, uuidIndex } = sample;
   const cellsBySign = new Map<DecimalSign, string>();
-  let count = 0;
   for (const [index, path] of paths.entries())
     for (const { [index]: cell = "", [markIndex]: mark = "", [uuidIndex]: uuid = "" } of records) {
       const sign = !isPadded(cell) && findExportedDecimal(mark, uuid, path, cell);
       if (!sign) continue;
       if (!dependsOnSign(cell)) return sign;
       cellsBySign.set(sign, cell);
-      count += 1;
     }
-  const foreign = cellsBySign.get(exportedSign(separator) === "comma" ? "point" : "comma");
-  // A spreadsheet replaces the separator in all cells, but a single cell is no evidence of that.
-  if (foreign === undefined || (cellsBySign.size === 1 && count > 1)) return [...cellsBySign.keys()][0];
+  if (cellsBySign.size < 2) return [...cellsBySign.keys()][0];
   if (chosen) return chosen;
-  if (cellsBySign.size === 1) {
-    const [fault, remedy] = ambiguousEditFault(foreign);
-    throw new UnclearFile(`the file ${fault}`, remedy);
-  }
   const cells = [...cellsBySign.values()].map((cell) => quoted(cell));
   throw new UnclearFile(`the numbers ${cells.join(" and ")} are ambiguous`, REMEDY);
-};
-
-/** Returns the decimal separator of an export that has this column separator. */
-const exportedSign = (separator: string): DecimalSign => (separator === ";" ? "comma" : "point");
-
-/**
- * Returns whether a cell has the digits of its exported number, but not the export's decimal separator. Either a
- * spreadsheet has saved `1.125` as `1,125`, or a person has typed a thousands separator.
- */
-export const hasReplacedSign = ({ cell, mark, path, uuid }: ExportCell, separator: string): boolean => {
-  const sign = mark !== "" && !isPadded(cell) && findExportedDecimal(mark, uuid, path, cell);
-  return Boolean(sign) && sign !== exportedSign(separator) && dependsOnSign(cell);
 };
 
 /** A cell of an export, with the cells `exported` and `uuid` of its row. */

@@ -1,7 +1,7 @@
 import type { Json, JsonObject } from "@concordat/json";
 import type { ChangeId, Entry, Place, Schema, ServerUuid, Uuid } from "@concordat/replica";
 import { DEFAULT_MICROS } from "@concordat/replica/internal";
-import { allPlaces, isCounter, type Places, placeOf, WITHIN } from "./places.js";
+import { allPlaces, isCounter, type Places, placeOf } from "./places.js";
 import { isEqual, shortHashOf } from "./print.js";
 
 /** The state of an attribute, set element or map key before a change. */
@@ -39,21 +39,13 @@ export interface Count extends OfChange {
   readonly life: string;
   /** Set once an undo or a revert has subtracted the increment. */
   isBack?: true;
-  /**
-   * The client ID of the running total that subtracts the increment. Concurrent imports of one list or sheet count
-   * once, so they share this ID.
-   */
-  undoClient?: string;
 }
 
 /** A node-local record that is stored for each entry written by an import. */
 export interface EntryNote {
   /** The import that created the entry, keyed by the ID of the change that created it. */
   makers: Record<string, string>;
-  /**
-   * Space-separated hashes of the attribute names that the entry had when an import last created it, followed by the
-   * `sizesOf` its sets and maps.
-   */
+  /** Space-separated hashes of the attribute names that the entry had when an import last created it. */
   made?: string | undefined;
   /** The replaced values, keyed by location (attribute, set element or map key) and then by change ID. */
   places: Record<string, Record<string, Before>>;
@@ -68,11 +60,6 @@ export interface EntryNote {
   edits?: (OfChange & { readonly cell: string; readonly to: number })[] | undefined;
   /** The lines from export files that were applied to the entry, keyed by import. */
   lines?: Record<string, ImportedLine> | undefined;
-  /**
-   * The times of the exported lines from which imports have copied the entry's values, keyed by the change that wrote
-   * the values. Unlike `lines`, this outlasts the undo data.
-   */
-  copies?: Record<string, number> | undefined;
   /** Hashes of the file paths from which this entry was imported without a key column. */
   files?: string[];
   /** The changes of imports that the history has reverted. The rest of such an import may still be in effect. */
@@ -91,12 +78,6 @@ export interface EntryNote {
 export const blankNote = (): EntryNote => ({ makers: {}, places: {}, counted: [], listed: [] });
 
 export const hashOfAttribute = (name: string): string => shortHashOf(name).slice(-3);
-
-/** Returns a hash of the name and the size of each set or map that has several of the `places`. */
-export const sizesOf = (places: Iterable<string>): string[] =>
-  [...Map.groupBy(places, (place) => place.split(WITHIN, 1)[0] as string)].flatMap(([name, { length }]) =>
-    length > 1 ? `${hashOfAttribute(name)}:${length}` : [],
-  );
 
 export const nameOfChange = (change: ChangeId | undefined): string => (change ? `${change.ts} ${change.server}` : "");
 
@@ -147,15 +128,6 @@ export class EntryLife {
     return change?.ts === DEFAULT_MICROS ? this.created : nameOfChange(change);
   }
 }
-
-/** Returns the changes that have written an entry's current values, or values that an undo could restore. */
-export const knownChangesOf = (life: EntryLife, note: EntryNote): ReadonlySet<string> => {
-  const replaced = Object.values(note.places).flatMap((changes) => Object.values(changes).map((one) => one.change));
-  // A counter at 0 has no place.
-  const counters = Object.keys(life.attributes).filter((name) => isCounter(life.schema, name));
-  const places = [...life.here.keys(), ...Object.keys(note.places), ...counters];
-  return new Set([...places.map((place) => life.changeAt(place)), ...replaced]);
-};
 
 /** Records what an import changed in an entry, and returns whether it changed anything. */
 export const noteDifference = (

@@ -1,6 +1,5 @@
 import {
   hasChangeIn,
-  isWriterOf,
   notesIn,
   type Replica,
   type ReplicaStatus,
@@ -38,7 +37,6 @@ export class EntryNotes extends RunNotes {
   /** The UUIDs whose entries have been prefetched. */
   readonly #loaded = new Set<Uuid>();
   #ruv: ReplicaStatus["ruv"] | undefined;
-  #hasOtherNodes: boolean | undefined;
 
   constructor(
     private readonly replica: Replica,
@@ -51,15 +49,7 @@ export class EntryNotes extends RunNotes {
   /** Whether the changes of this database can have arrived in another order than that of their times. */
   get hasSeveralWriters(): boolean {
     this.#ruv ??= this.replica.status().ruv;
-    return this.#ruv.size > 1 && this.hasOtherNodes;
-  }
-
-  /** Whether the database has, or once had, another node. A single node has several writer UUIDs after a reboot. */
-  get hasOtherNodes(): boolean {
-    if (this.#hasOtherNodes !== undefined) return this.#hasOtherNodes;
-    const { partners, ruv, serverUuid } = this.replica.status();
-    this.#hasOtherNodes = partners.length > 0 || ruv.keys().some((writer) => !isWriterOf(serverUuid, writer));
-    return this.#hasOtherNodes;
+    return this.#ruv.size > 1;
   }
 
   /** Returns the UUIDs that start with `prefix` and have a note. */
@@ -205,8 +195,7 @@ export class EntryNotes extends RunNotes {
 /** Serialises a note without its empty properties. */
 const jsonOf = (note: EntryNote): string => {
   const filled = <T extends object>(member: T): T | undefined => (Object.keys(member).length > 0 ? member : undefined);
-  const { makers, made, places, counted, listed, edits, lines, copies, files } = note;
-  const { reverted, isTakenBack, wasDeleted, means } = note;
+  const { makers, made, places, counted, listed, edits, lines, files, reverted, isTakenBack, wasDeleted, means } = note;
   return JSON.stringify({
     makers: filled(makers),
     made: (filled(makers) && made) || undefined,
@@ -215,7 +204,6 @@ const jsonOf = (note: EntryNote): string => {
     listed: filled(listed),
     edits,
     lines: lines && filled(lines),
-    copies,
     files,
     reverted: reverted && filled(reverted),
     isTakenBack,

@@ -7,8 +7,7 @@ import { shortHashOf } from "./print.js";
 import type { Receipt } from "./receipts.js";
 import type { StoredRow } from "./stored-row.js";
 
-/** The `source` of the receipts and running totals of all lists. */
-export const LIST_SOURCE = "list";
+const SOURCE = "list";
 
 const keyOfCounter = (name: string): string => `#${shortHashOf(name)}`;
 
@@ -29,7 +28,7 @@ export interface ImportedEntry {
  */
 export const foreignCountIn = ({ life, note, receipts }: ImportedEntry, name: string): string | undefined => {
   const key = keyOfCounter(name);
-  const last = receipts.findLast(({ source, cells }) => source === LIST_SOURCE && key in cells);
+  const last = receipts.findLast(({ source, cells }) => source === SOURCE && key in cells);
   if (last === undefined || note.listed.some(({ run }) => run === last.run)) return undefined;
   // A restored entry starts with new values.
   return Number.parseInt(last.change, 10) > Number.parseInt(life.created, 10) ? last.cells[key] : undefined;
@@ -47,5 +46,5 @@ export const listReceiptOf = (
     const count = String(row.attributes[name]);
     return count === (listed || String(life.attributes[name] ?? 0)) ? [] : [[keyOfCounter(name), count]];
   });
-  return cells.length > 0 ? { source: LIST_SOURCE, cells: Object.fromEntries(cells) } : undefined;
+  return cells.length > 0 ? { source: SOURCE, cells: Object.fromEntries(cells) } : undefined;
 };

@@ -12,11 +12,7 @@ export const noteSubtracted = (note: EntryNote, count: Count, isBack: boolean): 
   const { by, change, name } = count;
   if (isBack === (count.isBack ?? false)) return;
   if (isBack) count.isBack = true;
-  else {
-    delete count.isBack;
-    // The running total may have been used already, and would then subtract nothing.
-    delete count.undoClient;
-  }
+  else delete count.isBack;
   const own = change === undefined ? -1 : note.listed.findIndex((row) => row.change === change);
   note.listed = note.listed.map((row, at) => {
     const value = row.prints[name] ?? "";

@@ -1,16 +1,14 @@
 import type { Json } from "@concordat/json";
-import type { ClientCount, Replica, Uuid } from "@concordat/replica";
+import type { Replica, Uuid } from "@concordat/replica";
 import { skipJudging } from "@concordat/replica/internal";
 import { forEachNote, STEP_ENTRIES } from "./each-note.js";
 import {
   blankNote,
-  changeNamed,
   type EntryLife,
   type EntryNote,
   hashOfAttribute,
   isReverted,
   nameOfChange,
-  sizesOf,
   standingAt,
 } from "./entry-life.js";
 import { EntryRules } from "./entry-rules.js";
@@ -110,22 +108,17 @@ class Undo {
       writes.set(place, value);
       changes[nameOfChange(transaction.changeId)] = { value, change };
     }
-    const totals: Record<string, ClientCount>[] = [];
     for (const one of this.#owed(life, note)) {
-      const { by, change, name, run, undoClient } = one;
-      if (run === maker) continue;
-      // Of concurrent imports, the latest one counts. Its undo wins in the same way, because it has the highest step.
-      if (undoClient && change) totals.push({ [name]: { by: undoClient, step: changeNamed(change).ts, total: -by } });
-      else writes.set(name, Number(writes.get(name) ?? 0) - by);
+      if (one.run === maker) continue;
+      writes.set(one.name, Number(writes.get(one.name) ?? 0) - one.by);
       noteSubtracted(note, one, true);
     }
     if (isLeft) this.left.add(uuid);
-    if (writes.size + totals.length === 0) return;
+    if (writes.size === 0) return;
     const receipts = await readReceipts(transaction, uuid);
     const standing = receipts.filter(({ run }) => !this.isUndone(run));
     if (standing.length < receipts.length) await writeReceipts(transaction, uuid, standing);
-    for (const changes of writes.size > 0 ? [changesOf(life.schema, writes), ...totals] : totals)
-      await transaction.modify(uuid, changes, { compares: true, transform: "none" });
+    await transaction.modify(uuid, changesOf(life.schema, writes), { compares: true, transform: "none" });
     this.restored.add(uuid);
   }
 
@@ -148,17 +141,15 @@ class Undo {
     return open.filter((one) => this.isUndone(one.run) && !corrected.includes(one));
   }
 
-  /** Returns whether any of the entry's initial attributes, set elements or map keys has since been removed. */
+  /** Returns whether any of the entry's initial attributes has since been removed. */
   #hasLostAttribute(life: EntryLife, note: EntryNote): boolean {
     if (!note.made) return false;
     const isUndone = this.#undoneIn(life, note);
-    const standing = [...new Set([...life.here.keys(), ...Object.keys(note.places)])].filter(
-      (place) => standingAt(life, note, place, isUndone).value !== undefined,
-    );
+    const standing = [...life.here.keys(), ...Object.keys(note.places)]
+      .filter((place) => standingAt(life, note, place, isUndone).value !== undefined)
+      .map((place) => placeOf(life.schema, place).name);
     const counters = Object.keys(life.schema).filter((name) => isCounter(life.schema, name));
-    const names = [...standing.map((place) => placeOf(life.schema, place).name), ...counters];
-    // A set or map that has grown counts too, but its new element keeps the entry anyway.
-    const present = new Set([...names.map(hashOfAttribute), ...sizesOf(standing)]);
+    const present = new Set([...standing, ...counters].map(hashOfAttribute));
     return note.made.split(" ").some((hash) => !present.has(hash));
   }
 

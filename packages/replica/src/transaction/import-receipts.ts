@@ -41,14 +41,13 @@ export const recordEditedTotal = async (
   own.written.set(own.batch.nameOf(uuid), { ...entry, attributes: new Map(entry.attributes).set(attribute, noted) });
 };
 
-/** Returns the running total that a counter has for the client `by`. The step is -1 if there is no total yet. */
+/** Returns the running total that a counter has for the client `by`. */
 export const runningTotalIn = async (
   transaction: Transaction,
   uuid: Uuid,
   attribute: string,
   by: string,
-): Promise<ClientCount> => {
+): Promise<number> => {
   const state = await ownTransaction(transaction).stateOf(uuid);
-  const [step, total] = clientRowOf(state?.attributes.get(attribute) ?? {}, by);
-  return { by, step, total };
+  return clientRowOf(state?.attributes.get(attribute) ?? {}, by)[1];
 };
