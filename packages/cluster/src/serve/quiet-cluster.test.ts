@@ -41,15 +41,17 @@ const linkIs = (replica: Pick<Replica, "status">, state: string) =>
 
 it("manually configured partners print nothing while the secondary makes its first copy", async () => {
   const { directoryOf, first, second, warnings } = await openPair();
+  // A node rightly warns about a partner that dials before it is pinned, so the primary starts with the certificate.
+  const secondary = { directory: directoryOf("secondary"), origin: await freeOrigin() };
+  const unlinked = await serve(second, secondary);
+  await unlinked.close();
   const origin = await freeOrigin();
-  const primary = await serve(first, { directory: directoryOf("primary"), origin });
-  const secondOrigin = await freeOrigin();
-  const secondary = await serve(second, {
-    directory: directoryOf("secondary"),
-    origin: secondOrigin,
-    partners: [{ origin, certificate: primary.certificate, automaticRefresh: true }],
+  const { certificate } = await serve(first, {
+    directory: directoryOf("primary"),
+    origin,
+    partners: [{ origin: secondary.origin, certificate: unlinked.certificate }],
   });
-  await primary.setPartners([{ origin: secondOrigin, certificate: secondary.certificate }]);
+  await serve(second, { ...secondary, partners: [{ origin, certificate, automaticRefresh: true }] });
   for (const replica of [second, first]) await linkIs(replica, "in-sync");
   await Promise.all([first.close(), second.close()]);
   expect(warnings()).toEqual([]);
