@@ -26,7 +26,8 @@ const vm = spawn("node_modules/hermes-engine-cli/linux64-bin/hermes", ["-w"], {
   stdio: ["pipe", "pipe", "inherit"],
   timeout: 120_000,
 });
-const type = (code) => vm.stdin.write(`void ${code}\n`);
+// A timer of the application can still fire after the VM has been ended.
+const type = (code) => vm.killed || vm.stdin.write(`void ${code}\n`);
 for (const file of ["node_modules/core-js-bundle/minified.js", "default.js"])
   type(`globalThis.eval(${JSON.stringify(readFileSync(file, "utf8"))})`);
 
