@@ -12,6 +12,9 @@ export const SKIPPED = {
   write: "A trigger of the table has skipped the update.",
 } as const;
 
+/** The error of a deletion that has also removed an endangered row. That row's UUID follows. */
+export const CASCADED = "Cascade: the deletion would also remove the row of the entry";
+
 /** The bits of `pg_trigger.tgtype`. */
 const [BEFORE_EACH_ROW, ON_DELETE, ON_UPDATE] = [0b11, 0b1000, 0b10000];
 
@@ -130,8 +133,16 @@ function encodeValue(this: Readonly<Record<string, unknown>>, key: string, json:
   return typeof value === "bigint" || isInvalidDate || isNotFinite ? String(value) : json;
 }
 
-/** Returns the statements that apply `writes`. They return the UUIDs of the written rows that the table still lacks. */
-export const writeStatements = (tables: readonly Table[], writes: readonly TableWrite[]): Statement[] => {
+/**
+ * Returns the statements that apply `writes`. They return the UUIDs of the written rows that the table still lacks.
+ *
+ * @param endangered the rows that the deletions must not remove.
+ */
+export const writeStatements = (
+  tables: readonly Table[],
+  writes: readonly TableWrite[],
+  endangered: readonly Uuid[],
+): Statement[] => {
   const early = selectEarly(tables, writes);
   const late = writes.filter((write) => !early.has(write));
   const deleted = writes.filter(({ deleteFrom }) => deleteFrom !== undefined);
@@ -146,7 +157,27 @@ export const writeStatements = (tables: readonly Table[], writes: readonly Table
     const own = deleted.filter(({ deleteFrom }) => deleteFrom === table.kind);
     return own.length > 0 ? deleteStatements(table, listUuids(own), listUuids(own.filter(isChecked))) : [];
   });
-  return [...groupRows(tables, [...early]).flatMap(upsert), ...deletions, ...groupRows(tables, late).flatMap(upsert)];
+  const rest = [...deletions, ...groupRows(tables, late).flatMap(upsert)];
+  const isGuarded = deletions.length > 0 && endangered.length > 0;
+  return [
+    ...groupRows(tables, [...early]).flatMap(upsert),
+    ...(isGuarded ? expectKept(rest, tables, endangered) : rest),
+  ];
+};
+
+/** Fails the attempt if one of the rows `uuids` exists before `statements`, but not afterwards. */
+const expectKept = (
+  statements: readonly Statement[],
+  tables: readonly Table[],
+  uuids: readonly Uuid[],
+): Statement[] => {
+  const [setting, value] = ["'concordat.endangered'", uuidArray(uuids)];
+  const present = tables.map(({ name }) => `select uuid from ${name} where uuid = any(${GIVEN_UUIDS})`).join(" union ");
+  const remember = `select null where set_config(${setting}, array(${present})::text, true) is null`;
+  const check = `select ('${CASCADED} ' || uuid)::integer from (
+      select unnest(nullif(current_setting(${setting}, true), '')::uuid[]) except (${present})
+    ) as lost (uuid) where $1 is not null`;
+  return [{ text: remember, value }, ...statements, { text: check, value }];
 };
 
 /**

@@ -1,6 +1,7 @@
 import type { Uuid } from "@concordat/crdt";
 import { hasRow, type StoredRow, writeStoredRows } from "../rows/stored-rows.js";
 import {
+  CASCADED,
   comparingStatements,
   encodeRow,
   readPresentRows,
@@ -15,6 +16,7 @@ import type { Tables } from "../turn/bridge-options.js";
 import { isolateRejections, type Rejection } from "../turn/rejections.js";
 import type { Turn } from "../turn/turn.js";
 import { describeBlockedDeletion, describeDoubt, describeSkippedUpdate } from "./doubts.js";
+import { findEndangered } from "./endangered-rows.js";
 import type { Member } from "./families.js";
 import { type PlanContext, type RowPlan, toHeldRecord } from "./plan-row.js";
 import { applySteps, type Failure, type Step } from "./work-units.js";
@@ -24,7 +26,7 @@ const BATCH_LOCK_WAIT_MS = 500;
 /** The attempts that follow hardly wait, because hundreds of rows may be locked. */
 const RETRY_LOCK_WAIT_MS = 5;
 
-type Destination = Pick<Turn, "progress" | "sql" | "tables">;
+type Destination = Pick<Turn, "progress" | "sql" | "tables"> & Partial<Pick<Turn, "db">>;
 
 /** Applies plans to the application's tables and to `bridge_rows`, and returns the entries to set aside. */
 export const storePlans = async (
@@ -41,10 +43,11 @@ export const storePlans = async (
     if (plan.doubt === undefined) return step;
     return agreeing.has(uuid) ? { plan } : { plan, error: describeDoubt(progress, uuid, plan.doubt) };
   });
+  const endangered = await findEndangered(destination, described, listWrites(steps));
   const discarded = new Set<Uuid>();
   let lockWaitMs = plans.some(({ member }) => member.isSetAside) ? RETRY_LOCK_WAIT_MS : BATCH_LOCK_WAIT_MS;
   const failures = await applySteps(steps, async (groups) => {
-    const attempts = groups.map((group) => writeStatements(described, listWrites(group)));
+    const attempts = groups.map((group) => writeStatements(described, listWrites(group), endangered));
     const errors = await tryStatements<Uuid>(sql, attempts, (uuid) => discarded.add(uuid), lockWaitMs);
     lockWaitMs = RETRY_LOCK_WAIT_MS;
     return errors;
@@ -79,8 +82,8 @@ const describeFailure = ({ progress }: Destination, step: Step, { error, source 
   const { entry, kind } = source.plan.member;
   const isBlocked = source.plan.action === "delete" && source.error === undefined && error !== LOCKED;
   const skip = Object.values(SKIPPED).find((text) => error.includes(text));
-  let reason = error;
-  if (isBlocked) reason = describeBlockedDeletion(progress, entry.uuid, skip ?? error);
+  let reason = new RegExp(`${CASCADED} [\\w-]+`).exec(error)?.[0] ?? error;
+  if (isBlocked) reason = describeBlockedDeletion(progress, entry.uuid, skip ?? reason);
   else if (skip) reason = describeSkippedUpdate(progress, entry.uuid, skip);
   return source === step ? reason : `Waiting: the ${kind} ${entry.uuid} of the same family is set aside. ${reason}`;
 };
