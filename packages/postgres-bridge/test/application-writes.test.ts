@@ -1,7 +1,8 @@
 // Checks what the bridge does if the application deletes a mapped row, or if its trigger skips a write.
+import type { Archive } from "@concordat/replica";
 import { afterAll, describe, expect, it } from "vitest";
-import { postgresBridge } from "../src/index.js";
-import { MAPPING } from "./databases/company-node.js";
+import { type PostgresBridge, postgresBridge } from "../src/index.js";
+import { MAPPING, OWN_LIBRARY } from "./databases/company-node.js";
 import { intercept, startOrderServer } from "./databases/order-database.js";
 import { sell, startSingleHub } from "./databases/single-hub.js";
 
@@ -13,12 +14,30 @@ const NOTHING = { notes: [], lines: 0, reasons: [] };
 const COMPARE = "update bridge_position set position = null";
 const DELETE = "delete from lines; delete from orders";
 
+/** An application's own archive may pass on copies of the rows. */
+const delivering =
+  (form: string) =>
+  ({ archive }: PostgresBridge): Archive =>
+  (rows) =>
+    archive(form === "rows" ? rows : rows.map((row) => ({ ...row })));
+
+/** Starts a hub whose application may delete the rows of `kinds`. */
+const startCleaningHub = (form = "rows", kinds = ["order", "line"]) => {
+  const tables = Object.entries(MAPPING.tables).map(([kind, table]) => [
+    kind,
+    { ...table, allowDeletedRows: kinds.includes(kind) },
+  ]);
+  return startSingleHub(server, delivering(form), OWN_LIBRARY, { ...MAPPING, tables: Object.fromEntries(tables) });
+};
+
 describe.skipIf(!server)("a row that the application has deleted", () => {
   it.for([
     ["an edit", "keep"],
     ["an edit", "follow"],
     ["a full comparison", "keep"],
     ["a full comparison", "follow"],
+    ["retention", "keep"],
+    ["retention", "follow"],
     ["an edit and retention", "keep"],
     ["an edit and retention", "follow"],
   ] as const)("waits after %s for the decision to %s", async ([cause, decision]) => {
@@ -39,13 +58,32 @@ describe.skipIf(!server)("a row that the application has deleted", () => {
     expect([await copy(), await db.kinds.order.count()]).toEqual([outcome, 0]);
   });
 
+  it.for(["rows", "copies"])("keeps its entry until the table allows that, if retention delivers %s", async (form) => {
+    const { company, copy, db, decide } = await startCleaningHub(form, ["line"]);
+    await sell(db, 2, OLD);
+    await copy();
+    await company.query(DELETE);
+    for (const _ of ["before the entry is set aside", "afterwards"])
+      await expect(db.runRetention({ includeRecent: true })).rejects.toThrow("allowDeletedRows");
+    expect(await copy()).toEqual({ ...NOTHING, reasons: ["Deleted"] });
+    await decide("follow");
+    await copy();
+    await company.query("delete from lines");
+    await db.runRetention({ includeRecent: true });
+    expect([await copy(), await db.kinds.order.count()]).toEqual([{ ...NOTHING, notes: [0] }, 0]);
+  });
+
+  it("keeps an edited entry even if the table allows deleted rows", async () => {
+    const { company, copy, db } = await startCleaningHub();
+    const order = await sell(db, 2, OLD);
+    await copy();
+    await company.query(DELETE);
+    await db.kinds.order.modify(order, { remark: 1 });
+    await expect(db.runRetention({ includeRecent: true })).rejects.toThrow("Deleted:");
+  });
+
   it.for(["rows", "copies"])("does not stop retention, which delivers the %s of unchanged entries", async (form) => {
-    const { company, copy, db } = await startSingleHub(
-      server,
-      ({ archive }) =>
-        (rows) =>
-          archive(form === "rows" ? rows : rows.map((row) => ({ ...row }))),
-    );
+    const { company, copy, db } = await startCleaningHub(form);
     await sell(db, 2, OLD);
     await copy();
     await company.query(`${DELETE}; ${COMPARE}`);
@@ -58,7 +96,7 @@ describe.skipIf(!server)("a row that the application has deleted", () => {
   });
 
   it("does not expire before the bridge has obeyed the decision to follow", async () => {
-    const { company, copy, db, decide } = await startSingleHub(server);
+    const { company, copy, db, decide } = await startCleaningHub();
     await sell(db, 2, OLD);
     await copy();
     await company.query(`${DELETE}; ${COMPARE}`);
@@ -78,7 +116,7 @@ describe.skipIf(!server)("a row that the application has deleted", () => {
   });
 
   it("does not stop retention after the purge of a removed value", async () => {
-    const { company, copy, db } = await startSingleHub(server);
+    const { company, copy, db } = await startCleaningHub();
     const order = await sell(db, 0, OLD);
     await db.kinds.order.modify(order, { remark: undefined, tags: { add: [1, 2] } });
     await db.kinds.order.modify(order, { tags: { remove: [1] } });

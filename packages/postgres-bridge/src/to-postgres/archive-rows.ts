@@ -56,7 +56,11 @@ const tryArchiving = async (
   const members = await readMembers(sql, options.tables, undefined, await readEntries(rows));
   const tables = await readTables(sql, options.tables);
   const absent = await findAbsent(destination, tables, members);
-  const context = { rules: NO_RULES, tables, absent, purpose: "archive", nowMs: destination.progress.nowMs } as const;
+  const { nowMs } = destination.progress;
+  const allowingDeletedRows = new Set(
+    Object.keys(options.tables).filter((kind) => options.tables[kind]?.allowDeletedRows),
+  );
+  const context = { rules: NO_RULES, tables, absent, allowingDeletedRows, purpose: "archive", nowMs } as const;
   const plans = members.map((member) => planArchivedRow(context, member));
   await sql.run("savepoint archiving");
   const rejections = await storePlans(destination, tables, plans);

@@ -46,7 +46,7 @@ const EXPLANATIONS: Readonly<Record<Doubt, Explanation>> = {
   },
   deleted: {
     cause:
-      "Deleted: the row has been deleted in SQL, but its entry still exists. Delete the entry too, or decide about the row.",
+      "Deleted: the row has been deleted in SQL, but its entry still exists. Delete the entry too, or decide about the row. If your application routinely deletes rows, set allowDeletedRows for the table, so that unchanged entries can expire.",
     keep: "To leave the row deleted",
     follow: "To insert the row again",
   },

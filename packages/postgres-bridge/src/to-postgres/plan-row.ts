@@ -33,6 +33,8 @@ export interface PlanContext {
    * application may have edited or deleted its row on purpose.
    */
   readonly purpose?: "archive" | "comparison" | "upgrade" | undefined;
+  /** The kinds whose entries may be archived without a row. */
+  readonly allowingDeletedRows?: ReadonlySet<string>;
   /** The time on PostgreSQL's clock. */
   readonly nowMs: number;
 }
@@ -70,12 +72,14 @@ const planWrite = (context: PlanContext, member: Member, entry: KnownEntry): Row
 
 /**
  * Returns whether the application has deleted the row of an unchanged entry, and the row stays deleted without a
- * decision. Only a full comparison reports such a row, because the operator may have started it to fill the table.
+ * decision. A full comparison reports such a row, because the operator may have started it to fill the table. So does
+ * the archive, unless the table allows deleted rows, because the entry is the last copy of a row that was lost.
  */
-export const isCleanedUp = ({ absent, purpose }: PlanContext, member: Member): boolean => {
+export const isCleanedUp = ({ absent, allowingDeletedRows, purpose }: PlanContext, member: Member): boolean => {
   const { entry, isChanged, isSetAside, stored } = member;
   if (isChanged || absent.get(entry.uuid) !== "deleted") return false;
-  if (stored?.archived || purpose === "archive") return true;
+  if (stored?.archived) return true;
+  if (purpose === "archive") return !!allowingDeletedRows?.has(member.kind as string);
   return purpose !== "comparison" && !isSetAside && findDecision(member) === undefined;
 };
 

@@ -33,6 +33,11 @@ export interface PostgresBridgeOptions {
           attributes: Attributes,
           entry: { readonly uuid: Uuid; readonly createdAt: ChangeId; readonly isArchived: boolean },
         ): Readonly<Record<string, unknown>>;
+        /**
+         * Whether your application deletes rows before their entries expire. Retention then deletes those entries
+         * without leaving a copy. By default, it waits for your decision.
+         */
+        readonly allowDeletedRows?: boolean | undefined;
       }
     >
   >;
@@ -68,7 +73,9 @@ export const expectBridgeOptions = (options: PostgresBridgeOptions): void => {
   for (const [kind, table] of Object.entries(tables)) {
     if (typeof table?.name !== "string" || typeof table.toColumns !== "function")
       throw invalid(`The table for the kind "${kind}" must have a string "name" and a function "toColumns".`);
-    expectOnlyOptions(table, { name: true, toColumns: true });
+    expectOnlyOptions(table, { name: true, toColumns: true, allowDeletedRows: true });
+    if (table.allowDeletedRows !== undefined && typeof table.allowDeletedRows !== "boolean")
+      throw invalid(`"allowDeletedRows" must be true or false, but got ${JSON.stringify(table.allowDeletedRows)}.`);
     if (published.includes(kind))
       throw invalid(`The kind "${kind}" is in both "published" and "tables". Give each kind one owner.`);
   }

@@ -25,9 +25,10 @@ export const startSingleHub = async (
   server: PostgresServer | undefined,
   selectArchive = (bridge: PostgresBridge): Archive => bridge.archive,
   library = OWN_LIBRARY,
+  mapping = MAPPING,
 ) => {
   const company = await Company.start(server as PostgresServer);
-  const bridge = library.postgresBridge({ ...MAPPING, pool: company.pool });
+  const bridge = library.postgresBridge({ ...mapping, pool: company.pool });
   const time = { aheadMs: 0 };
   const db = await openNode(selectArchive(bridge), time, library);
   await bridge.catchUp(db);
