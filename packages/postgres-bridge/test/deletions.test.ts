@@ -27,13 +27,17 @@ describe.skipIf(!server)("a deletion that may be an expiry", () => {
     ["keep", "no row", ONE_ORDER],
     ["follow", "a tombstone", NOTHING],
   ] as const)("waits for the decision to %s, with %s", async ([decision, situation, outcome]) => {
-    const { copy, db, decide } = await startSingleHub(server, () => async () => undefined);
+    const { company, copy, db, decide } = await startSingleHub(server, () => async () => undefined);
     const cancelled = await sell(db);
     await sell(db, 2, OLD);
     if (situation !== "no row") await copy();
     await db.delete(cancelled);
     await db.runRetention({ includeRecent: true });
-    if (situation === "no tombstone") await purge(db);
+    if (situation === "no tombstone") {
+      await purge(db);
+      expect(await copy()).toEqual({ notes: [0, 0], lines: 4, reasons: ["Expired", "Purged"] });
+      await company.query("select bridge_decide($1, 'follow')", cancelled);
+    }
     expect(await copy()).toEqual({ ...(situation === "no row" ? NOTHING : ONE_ORDER), reasons: ["Expired"] });
     await decide(decision);
     expect(await copy()).toEqual(outcome);
@@ -70,6 +74,25 @@ describe.skipIf(!server)("a deletion that may be an expiry", () => {
     expect(await copy(db)).toEqual({ ...ONE_ORDER, reasons: ["Purged"] });
     await decide(row[0]);
     expect(await copy(db)).toEqual(row[1]);
+  });
+
+  it("waits for a decision if a partner's stricter rule has deleted it, and it was purged unseen", async () => {
+    const { copy, db, decide } = await startSingleHub(server);
+    const retention = { order: { by: "placedAt", keepMs: 86_400_000 } } as const;
+    const partner = await openReplica({ storage: memoryStorage(), kinds: KINDS, retention });
+    onTestFinished(() => partner.close());
+    await sell(db, 2, { placedAt: new Date(Date.now() - 7 * 86_400_000) });
+    await copy();
+    onTestFinished(connect(db, partner).disconnect);
+    await partner.waitFor(db.token());
+    // A rule deletes nothing until its node's first pull has ended.
+    const countAfterPass = () => partner.runRetention({ includeRecent: true }).then(() => partner.kinds.order.count());
+    await expect.poll(countAfterPass, { timeout: 10_000 }).toBe(0);
+    await db.waitFor(partner.token());
+    await purge(db);
+    expect(await copy()).toEqual({ ...ONE_ORDER, reasons: ["Purged"] });
+    await decide("keep");
+    expect(await copy()).toEqual(ONE_ORDER);
   });
 
   it("needs no decision if it was purged unseen, and the application has deleted the row too", async () => {

@@ -99,6 +99,9 @@ describe.skipIf(!server)("the PostgreSQL bridge", () => {
     await world.replicate();
     await world.purge();
     await world.runBridge();
+    expect(await world.query("select from orders")).toHaveLength(1);
+    await world.query("select bridge_decide(uuid, 'follow') from bridge_rejected where error like 'Purged:%'");
+    await world.runBridge();
     expect(await world.query("select from orders union all select from order_lines")).toEqual([]);
   });
 

@@ -60,12 +60,11 @@ export const findExpiry = (rules: ExpiryRules, member: Member, nowMs: number): R
   return ancestors.some(hasOwnRule) ? "own" : undefined;
 };
 
-/** Returns whether a purged entry may have expired under a rule that the node does not know. */
+/** Returns whether a purged entry may have expired under an unknown rule, which may be stricter than the node's own. */
 export const mayBeUnseenExpiry = (rules: ExpiryRules, member: Member): boolean => {
   const { isPurged, stored } = member;
   if (!isPurged || stored === undefined) return false;
   const ancestors = rules.listCascading(stored.kind);
-  if ([stored.kind, ...ancestors].some((kind) => rules.own.has(kind))) return false;
   return rules.isDated(stored.kind) || (ancestors.some(rules.isDated) && mayBeCascade(member));
 };
 
