@@ -51,7 +51,8 @@ export const readStatus = async (db: Replica, options: PostgresBridgeOptions): P
     return {
       progress: stored,
       toConcordat: outbox?.count ?? 0,
-      unwatched: published.length > 0 ? (await readViewSources(sql, stored.view)).unwatched : [],
+      unwatched:
+        published.length > 0 ? (await readViewSources(sql, stored.view, stored.viewChecks?.viewNames)).unwatched : [],
     };
   });
   const health = BridgeHealth.of(db, options);

@@ -417,6 +417,24 @@ describe.skipIf(!server)("a migration", () => {
     expect((await bridge.status(db)).unwatched).toMatchObject([{ problem, table: name.replace("Old", '"Old"') }]);
   });
 
+  it.for([
+    ["the new view", withRate("a")],
+    ["the renamed view", withRate("former")],
+  ] as const)("that replaces a nested view is reported until published reads %s again", async ([, remedy]) => {
+    const { bridge, db, run, sql } = await start();
+    const listUnwatchedAfter = async (migration: string) => {
+      await sql(migration);
+      await run();
+      return (await bridge.status(db)).unwatched;
+    };
+    const nested = `${RATES}; call bridge_watch('rates', null); create view a as table rates; ${withRate("a")}`;
+    expect(await listUnwatchedAfter(nested)).toEqual([]);
+    expect(await listUnwatchedAfter("alter view a rename to former")).toEqual([]);
+    for (const migration of ["create view a as select 2 * rate as rate from rates", "select"])
+      expect(await listUnwatchedAfter(migration)).toMatchObject([{ problem: "renamed", table: "bridge.former" }]);
+    expect(await listUnwatchedAfter(remedy)).toEqual([]);
+  });
+
   it("is followed by a comparison, at once or on schedule", async () => {
     const { bridge, db, pools, prices, run, sql } = await start();
     await sql(`create table offers as select 100 as percent;

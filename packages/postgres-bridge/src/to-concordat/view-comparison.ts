@@ -22,7 +22,7 @@ export const advanceComparison = async (
   const { compareEveryMs = COMPARE_EVERY_MS, progress, published, sql } = turn;
   if (published.length === 0) return false;
   const { nowMs, viewChecks: before } = progress;
-  const { triggerVersions, unwatched } = await readViewSources(sql, progress.view);
+  const { triggerVersions, unwatched, viewNames } = await readViewSources(sql, progress.view, before?.viewNames);
   turn.unwatched = unwatched;
   let { isRequested: wasRequested = false, last, running, ...others } = before ?? {};
   running &&= { ...running, differed: running.differed + batch.differed };
@@ -39,6 +39,7 @@ export const advanceComparison = async (
   progress.viewChecks = {
     ...others,
     triggerVersions,
+    viewNames,
     ...(last && { last }),
     ...(running && { running }),
     ...(isWanted && !starts && { isRequested: true }),

@@ -3,7 +3,7 @@ import type { ServerUuid } from "@concordat/crdt";
 import { notesIn, type Replica, ReplicaError } from "@concordat/replica";
 import { BRIDGE_NOTE, internalsOf, withEntrySnapshot } from "@concordat/replica/internal";
 import { type ConnectionOptions, inTransaction, type Sql } from "../sql/sql-transaction.js";
-import type { UnwatchedTable } from "../sql/view-sources.js";
+import type { UnwatchedTable, ViewNames } from "../sql/view-sources.js";
 import type { PostgresBridgeOptions } from "./bridge-options.js";
 import { type Heartbeat, nextHeartbeat } from "./standby.js";
 
@@ -41,6 +41,7 @@ export interface Progress {
 /** What the bridge remembers in order to notice changes that never reached the outbox. */
 interface ViewChecks {
   readonly triggerVersions?: readonly string[];
+  readonly viewNames?: ViewNames;
   readonly running?: ViewComparison;
   /** Whether another comparison must follow the running comparison. */
   readonly isRequested?: boolean;
