@@ -1,12 +1,13 @@
 /* Undeleting a parent restores the children that were deleted with it, even if history is disabled. */
 
 import type { Uuid } from "@concordat/crdt";
-import { expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { undelete } from "../conflict/undelete.js";
 import { defineKinds, type Replica } from "../index.js";
 import { prepareUndelete } from "../internals/prepare-undelete.js";
-import { historyNodes } from "../testing/history-nodes.js";
-import { expectConverged, heal } from "../testing/test-topology.js";
+import { DAY_MS, elapseAndPurge, historyNodes } from "../testing/history-nodes.js";
+import { openShops } from "../testing/shops.js";
+import { expectConverged, heal, pullOnce } from "../testing/test-topology.js";
 
 const kinds = defineKinds({
   order: { status: { type: "string" } },
@@ -109,4 +110,81 @@ test("a prepared undelete finds the children that arrive before its transaction 
     for (const [order] of [family, other]) await undelete(tx, order);
   });
   expect(await listUuids(a.replica)).toEqual([...family, ...other].sort());
+});
+
+const AREA_KINDS = defineKinds({
+  order: { area: { type: "string" }, status: { type: "string" } },
+  line: { area: { type: "string" }, order: { reference: "order", required: true, belongs: "cascade" } },
+});
+
+describe("a deletion conflict that outlasts the purge", () => {
+  /** Deletes two orders in one transaction, while the second node marks the first order as paid. */
+  const deleteTwoOrders = async () => {
+    const [a, b] = await historyNodes(2, { attributes: {}, kinds });
+    const [paid, unpaid] = [await createFamily(a.replica), await createFamily(a.replica)];
+    const cancelled = await a.replica.create({ kind: "line", order: paid[0] });
+    await a.replica.delete(cancelled);
+    await heal([a, b]);
+    await a.replica.transact(async (tx) => {
+      for (const [order] of [paid, unpaid]) await tx.delete(order);
+    });
+    await b.replica.modify(paid[0], { status: "paid" });
+    await heal([a, b]);
+    b.clock.advance(30 * DAY_MS);
+    a.clock.advance(30 * DAY_MS);
+    await heal([a, b]);
+    // The second node follows its supplier's purge, instead of purging by itself.
+    await a.replica.purge();
+    await a.replica.delete(await a.replica.create({ kind: "order" }));
+    await pullOnce(b, a);
+    const id = (await b.replica.conflicts()).conflicts[0]?.id as string;
+    return { a, b, id, others: [...unpaid, cancelled], paid };
+  };
+
+  const expectPurged = async (replica: Replica, uuids: readonly Uuid[]): Promise<void> => {
+    for (const uuid of uuids)
+      await expect(replica.transact((tx) => undelete(tx, uuid))).rejects.toMatchObject({ code: "entry_not_found" });
+  };
+
+  test.for(["keep-loser", "undelete"] as const)("%s restores the parent with its descendants", async (action) => {
+    const { a, b, id, others, paid } = await deleteTwoOrders();
+    if (action === "keep-loser") await b.replica.resolveConflict(id, { action });
+    else await a.replica.transact((tx) => undelete(tx, paid[0]));
+    await heal([a, b]);
+    await expectConverged([a, b]);
+    for (const { replica } of [a, b]) {
+      expect(await listUuids(replica)).toEqual(paid.toSorted());
+      await expectPurged(replica, others);
+    }
+  });
+
+  test("a site keeps the descendants too", async () => {
+    const { hq, hq2, north, south, sync } = await openShops({ kinds: AREA_KINDS });
+    const order = await north.replica.create({ kind: "order", area: "north" });
+    const line = await north.replica.create({ kind: "line", order });
+    const unpaid = await north.replica.create({ kind: "order", area: "north" });
+    await sync();
+    await hq.replica.transact(async (tx) => {
+      for (const uuid of [order, unpaid]) await tx.delete(uuid);
+    });
+    await north.replica.modify(order, { status: "paid" });
+    await sync();
+    for (const { clock } of [hq, hq2, north, south]) clock.micros += 30 * DAY_MS * 1_000;
+    await sync();
+    await hq.replica.purge();
+    await hq.replica.create({ kind: "order", area: "north" });
+    await sync();
+    await expectPurged(north.replica, [unpaid]);
+    await north.replica.transact((tx) => undelete(tx, order));
+    await sync();
+    for (const { replica } of [hq, hq2, north]) expect(await replica.get(line)).toBeDefined();
+  });
+
+  test("the descendants are purged once the deletion has been confirmed", async () => {
+    const { a, b, id, paid } = await deleteTwoOrders();
+    await b.replica.resolveConflict(id, { action: "keep-winner" });
+    await heal([a, b]);
+    await elapseAndPurge([a, b], 0);
+    for (const { replica } of [a, b]) await expectPurged(replica, paid.slice(1));
+  });
 });

@@ -1,0 +1,45 @@
+import { deletedWith, isElsewhere, lostUpdates, type Tombstone, type Uuid, undeletedEntry } from "@concordat/crdt";
+import { parentOf, parentRulesOf } from "../areas/parents.js";
+import type { WriteBatch } from "../batch/write-batch.js";
+
+/**
+ * Finds the tombstones that a cascade has deleted together with an ancestor that has a `deletion` conflict. Restoring
+ * that ancestor also restores these descendants, so their tombstones must stay while the conflict is listed.
+ *
+ * @param uuids the loaded entries to examine. The result can also include their ancestors.
+ */
+export const findAwaitedChildren = async (batch: WriteBatch, uuids: readonly Uuid[]): Promise<Set<Uuid>> => {
+  const awaited = new Set<Uuid>();
+  if (parentRulesOf(batch.database).size === 0) return awaited;
+  const childrenByParent = new Map<Uuid, Uuid[]>();
+  const visited = new Set(uuids);
+  let level = uuids.flatMap((uuid) => findCascade(batch, uuid) ?? []);
+  while (level.length > 0) {
+    await batch.load(level.map(({ parent }) => parent));
+    const next: Cascade[] = [];
+    for (const { child, parent } of level)
+      for (const deleted of deletedWith(child, batch.creationsOf(batch.nameOf(parent)))) {
+        if (lostUpdates(deleted)) awaited.add(child.uuid);
+        childrenByParent.set(deleted.uuid, [...(childrenByParent.get(deleted.uuid) ?? []), child.uuid]);
+        const cascade = visited.has(deleted.uuid) ? undefined : findCascade(batch, deleted.uuid);
+        visited.add(deleted.uuid);
+        if (cascade) next.push(cascade);
+      }
+    level = next;
+  }
+  for (const uuid of awaited) for (const child of childrenByParent.get(uuid) ?? []) awaited.add(child);
+  return awaited;
+};
+
+/** A deleted entry, and the parent whose deletion would have cascaded to that entry. */
+interface Cascade {
+  readonly child: Tombstone;
+  readonly parent: Uuid;
+}
+
+const findCascade = (batch: WriteBatch, uuid: Uuid): Cascade | undefined => {
+  const child = batch.current(uuid);
+  if (child?.kind !== "tombstone" || isElsewhere(child)) return undefined;
+  const parent = parentOf(batch.database, undeletedEntry(child));
+  return parent?.cascades ? { child, parent: parent.uuid } : undefined;
+};
