@@ -1,6 +1,7 @@
 // These tests assign and remove a counter in an entry that two nodes have created.
 import { describe, expect, onTestFinished, test } from "vitest";
 import { defineKinds, type KindReplica } from "../index.js";
+import { historyNodes } from "../testing/history-nodes.js";
 import { writeNotedTotal } from "../testing/noted-total.js";
 import { closeAll, expectConverged, heal, pullOnce, type TestNode, topology } from "../testing/test-topology.js";
 
@@ -142,6 +143,69 @@ describe.each(["note", "row", "note, and then row"])("concurrent stocktakes (tot
     }
     await heal(nodes);
     expect(await quantities()).toEqual([498, 498]);
+  });
+});
+
+describe.each([
+  { creations: 1, form: "increments" },
+  { creations: 2, form: "increments" },
+  { creations: 2, form: "totals" },
+])("two different stocktakes of an entry that was created again: %o", ({ creations, form }) => {
+  /** The first node sells 10 and counts 480. The second node then counts 500, without having seen that sale. */
+  const countTwice = async () => {
+    const [a, b] = await historyNodes(2, { attributes: {}, kinds });
+    const uuid = await stockOf(a).create({});
+    await stockOf(a).delete(uuid);
+    await heal([a, b]);
+    for (const node of [a, b].slice(0, creations)) await stockOf(node).create({ quantity: 700 }, { uuid, again: true });
+    await heal([a, b]);
+    let sold = 0;
+    const sell = (count: number) => {
+      sold += count;
+      const quantity = form === "totals" ? { by: "till", step: sold, total: -sold } : { increment: -count };
+      return stockOf(a).modify(uuid, { quantity });
+    };
+    await sell(90);
+    await heal([a, b]);
+    await sell(10);
+    a.clock.advance(1_000);
+    b.clock.advance(2_000);
+    await stockOf(a).modify(uuid, { quantity: 480 });
+    await stockOf(b).modify(uuid, { quantity: 500 });
+    const expectStock = async (quantity: number, losers: readonly number[]): Promise<void> => {
+      await heal([a, b]);
+      for (const node of [a, b]) {
+        expect((await stockOf(node).get(uuid))?.attributes.quantity).toBe(quantity);
+        const { conflicts } = await node.replica.conflicts();
+        expect(conflicts.flatMap((conflict) => conflict.losers.map(({ value }) => value))).toEqual(losers);
+      }
+      await expectConverged([a, b]);
+    };
+    return { a, b, expectStock, sell, uuid };
+  };
+
+  test("a sale changes the counter only by its own amount", async () => {
+    const { expectStock, sell } = await countTwice();
+    await expectStock(490, [480]);
+    await sell(1);
+    await expectStock(489, [480]);
+  });
+
+  test.each([
+    { action: "keep-winner", quantity: 489 },
+    { action: "keep-loser", quantity: 480 },
+    { action: "stocktake", quantity: 470 },
+  ] as const)("the conflict stays listed after a sale, until $action ends it", async ({ action, quantity }) => {
+    const { a, b, expectStock, sell, uuid } = await countTwice();
+    await heal([a, b]);
+    await sell(1);
+    await expectStock(489, [480]);
+    const [conflict] = (await b.replica.conflicts()).conflicts;
+    if (action === "stocktake") await stockOf(b).modify(uuid, { quantity });
+    else await b.replica.resolveConflict(conflict?.id as string, { action });
+    await expectStock(quantity, []);
+    await sell(2);
+    await expectStock(quantity - 2, []);
   });
 });
 
