@@ -188,3 +188,36 @@ describe("a deletion conflict that outlasts the purge", () => {
     for (const { replica } of [a, b]) await expectPurged(replica, paid.slice(1));
   });
 });
+
+describe("a child whose deletion is confirmed without a history record", () => {
+  const confirmDeletion = async (isExcluded: boolean) => {
+    const [a, b] = await historyNodes(2, { attributes: {}, kinds });
+    const [order, line] = await createFamily(a.replica);
+    const other = await a.replica.create({ kind: "line", order });
+    await heal([a, b]);
+    await a.replica.delete(order);
+    await b.replica.modify(line, { note: "wrapped" });
+    await heal([a, b]);
+    await a.replica.setHistory(isExcluded ? { excludedKinds: ["line"] } : { enabled: false });
+    const id = (await a.replica.conflicts()).conflicts[0]?.id as string;
+    await a.replica.resolveConflict(id, { action: "keep-winner" });
+    return { a, b, id, line, order, other };
+  };
+
+  test.for([true, false])("stays deleted when its parent is undeleted (kind excluded: %s)", async (isExcluded) => {
+    const { a, b, order, other } = await confirmDeletion(isExcluded);
+    await heal([a, b]);
+    await b.replica.transact((tx) => undelete(tx, order));
+    await heal([a, b]);
+    await expectConverged([a, b]);
+    expect(await listUuids(a.replica)).toEqual([order, other].sort());
+  });
+
+  test("is restored by a concurrent keep-loser", async () => {
+    const { a, b, id, line } = await confirmDeletion(true);
+    await b.replica.resolveConflict(id, { action: "keep-loser" });
+    await heal([a, b]);
+    await expectConverged([a, b]);
+    expect((await a.replica.get(line))?.attributes.note).toBe("wrapped");
+  });
+});
