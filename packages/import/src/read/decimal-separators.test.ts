@@ -157,6 +157,39 @@ describe.for([
     expect(await (await openExport()).type(`7${other}777`)).toMatchObject({ kg: 7_777 });
   });
 
+  /** Exports `weights` after `rowsBefore` long rows. `save` gives those that end in 5 a separator, and imports them. */
+  const openWeights = async (weights: readonly number[], rowsBefore = 0) => {
+    const { exported, load, replica } = await openImporting();
+    const uuidAt = (at: number) => `00000000-0000-4000-8000-${String(at).padStart(12, "a")}` as Uuid;
+    for (let at = 0; at < rowsBefore; at += 1)
+      await replica.create({ kg: 2, name: "x".repeat(300_000) }, { uuid: uuidAt(at) });
+    for (const [at, kg] of weights.entries()) await replica.create({ kg }, { uuid: uuidAt(rowsBefore + at) });
+    const file = await exported("CSV", decimal);
+    const cells = new RegExp(`(?<=[,;])(\\d)[${own}](\\d25|5)0?(?=[,;])`, "g");
+    return (sign: string, options: FileImportOptions = {}) => load(file.replace(cells, `"$1${sign}$2"`), options);
+  };
+
+  it.for([
+    [[1.125], 0],
+    [[1.125, 2.625, 3.333], 0],
+    [[1.125], 5],
+  ] as const)("is rejected if only the separator of %j has changed, after %i long rows", async ([weights, rows]) => {
+    const save = await openWeights(weights, rows);
+    const opposite = decimal === "comma" ? "point" : "comma";
+    const rejection = { remedy: expect.stringMatching(new RegExp(`--decimal ${opposite}.*1125`, "s")) };
+    for (const options of [{}, { decimal }]) await expect(save(other, options)).rejects.toMatchObject(rejection);
+    expect(await save(other, { decimal: opposite })).toMatchObject({ updated: 0 });
+  });
+
+  it.for([0, 5])("is unedited if a spreadsheet has only saved the file, after %i long rows", async (rowsBefore) => {
+    expect(await (await openWeights([1.125, 2.625], rowsBefore))(own)).toMatchObject({ updated: 0 });
+    expect(await (await openWeights([0.5, 1.125], rowsBefore))(other)).toMatchObject({ updated: 0 });
+  });
+
+  it("is unedited if a spreadsheet has replaced the separator of all of several numbers", async () => {
+    expect(await (await openWeights([1.125, 2.625]))(other)).toMatchObject({ updated: 0 });
+  });
+
   it("is accepted in a column of strings", async () => {
     const { type } = await openExport();
     expect(await type(`1${other}126`, {}, /Rice/)).toMatchObject({ name: `1${other}126` });

@@ -11,31 +11,42 @@ interface ExportSample {
   readonly paths: readonly (readonly string[])[];
   readonly markIndex: number;
   readonly uuidIndex: number;
+  readonly separator: string;
 }
 
 const REMEDY = "Use one decimal separator in all cells, or pass --decimal point or --decimal comma.";
 
 /**
- * Returns the decimal separator with which a spreadsheet has saved the unedited numbers of an export.
+ * Returns the decimal separator with which a spreadsheet has saved the unedited numbers of an export, if the first
+ * rows reveal that separator.
  *
  * @param chosen the user's choice, which decides only if the cells seem to have both separators.
  * @throws UnclearFile
  */
 export const findSavedDecimal = (sample: ExportSample, chosen: DecimalSign | undefined): DecimalSign | undefined => {
-  const { markIndex, paths, records, uuidIndex } = sample;
+  const { markIndex, paths, records, separator, uuidIndex } = sample;
   const cellsBySign = new Map<DecimalSign, string>();
+  const own = exportedSign(separator);
+  let [count, hasUntouchedCell] = [0, false];
   for (const [index, path] of paths.entries())
     for (const { [index]: cell = "", [markIndex]: mark = "", [uuidIndex]: uuid = "" } of records) {
-      const sign = !isPadded(cell) && findExportedDecimal(mark, uuid, path, cell);
-      if (!sign) continue;
+      const sign = findExportedDecimal(mark, uuid, path, cell);
+      hasUntouchedCell ||= sign === own;
+      if (!sign || isPadded(cell)) continue;
       if (!dependsOnSign(cell)) return sign;
       cellsBySign.set(sign, cell);
+      count += 1;
     }
-  if (cellsBySign.size < 2) return [...cellsBySign.keys()][0];
+  // A spreadsheet replaces the separator in all cells, but a single cell is no evidence of that.
+  const isReplacedInAll = count > 1 && !hasUntouchedCell;
+  if (cellsBySign.size < 2) return cellsBySign.keys().find((sign) => sign === own || isReplacedInAll);
   if (chosen) return chosen;
   const cells = [...cellsBySign.values()].map((cell) => quoted(cell));
   throw new UnclearFile(`the numbers ${cells.join(" and ")} are ambiguous`, REMEDY);
 };
+
+/** Returns the decimal separator of an export that has this column separator. */
+const exportedSign = (separator: string): DecimalSign => (separator === ";" ? "comma" : "point");
 
 /** A cell of an export, with the cells `exported` and `uuid` of its row. */
 interface ExportCell {
@@ -44,6 +55,29 @@ interface ExportCell {
   readonly uuid: string;
   readonly path: readonly string[];
 }
+
+/**
+ * Describes a cell that has the digits of its exported number, but another separator than the export. Either a
+ * spreadsheet has saved `1.125` as `1,125`, or a person has typed a thousands separator.
+ *
+ * @param decimal the separator that the user has chosen, or that other cells have revealed.
+ * @returns `undefined` for any other cell, and if `decimal` shows that the cell is unedited.
+ */
+export const replacedSignFault = (
+  { cell, mark, path, uuid }: ExportCell,
+  separator: string,
+  decimal: DecimalSign | undefined,
+): CellFault | undefined => {
+  const sign = !isPadded(cell) && findExportedDecimal(mark, uuid, path, cell);
+  if (!sign || sign === decimal || sign === exportedSign(separator) || !dependsOnSign(cell)) return undefined;
+  return [
+    `has the ambiguous number ${quoted(cell)}`,
+    [
+      `To keep the exported number ${localNumber(cell, sign)}:  --decimal ${sign}`,
+      `If you mean ${cell.replace(/[.,]/, "")}, write the number without a separator.`,
+    ].join("\n"),
+  ];
+};
 
 /**
  * Returns whether a number in an export has two readings, and lacks the file's own decimal separator. An export has no
