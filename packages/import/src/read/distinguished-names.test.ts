@@ -270,6 +270,38 @@ describe("a key with several values", () => {
     expect(await values("uid")).toEqual(["bob"]);
   });
 
+  it.each([
+    [["bob"], ["bob", "rob"]],
+    [["bob", "rob"], ["bob"]],
+  ])("stops at a moved entry whose key changes from %j to %j, until the dn is corrected", async (before, after) => {
+    const { load, replica, uuids } = await openDirectory();
+    await load(person("bob", ...before), { key });
+    const [bob] = await uuids();
+    const moved = person("bob", ...after).replace("dn: uid=bob", "dn: uid=bob,ou=sales");
+    await expect(load(moved, { key })).rejects.toThrow(new RegExp(`line 1 .* mail .*${bob}`));
+    await replica.modify(bob as Uuid, { dn: "uid=bob,ou=sales" });
+    await load(moved, { key });
+    expect(await uuids()).toEqual([bob]);
+  });
+
+  it("does not stop a nightly import in which people join, share a value and leave", async () => {
+    const { load } = await openDirectory();
+    const [bob, cy, di] = [person("bob", "bob", "info"), person("cy", "cy", "info"), person("di", "di")];
+    const created: number[] = [];
+    for (const text of [bob, cy + bob, cy + bob, cy, cy + di]) created.push((await load(text, { key })).created);
+    expect(created).toEqual([1, 1, 0, 0, 1]);
+  });
+
+  it("adds a successor once the entry of the person who has left lacks the shared value", async () => {
+    const { load, replica, uuids } = await openDirectory();
+    await load(person("bob", "bob", "info"), { key });
+    const successor = person("cy", "cy", "info");
+    await expect(load(successor, { key })).rejects.toMatchObject({ code: "import_stopped" });
+    expect(await load(successor, { key, kind: "guest" })).toMatchObject({ created: 1 });
+    for (const uuid of await uuids()) await replica.modify(uuid, { mail: ["bob"] });
+    expect(await load(successor, { key })).toMatchObject({ created: 1 });
+  });
+
   it("stops at a namesake who has only other values", async () => {
     const { load } = await openDirectory();
     await load(edition("bob"), { key });
