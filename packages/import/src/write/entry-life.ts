@@ -1,7 +1,7 @@
 import type { Json, JsonObject } from "@concordat/json";
 import type { ChangeId, Entry, Place, Schema, ServerUuid, Uuid } from "@concordat/replica";
 import { DEFAULT_MICROS } from "@concordat/replica/internal";
-import { allPlaces, isCounter, type Places, placeOf } from "./places.js";
+import { allPlaces, isCounter, type Places, placeOf, WITHIN } from "./places.js";
 import { isEqual, shortHashOf } from "./print.js";
 
 /** The state of an attribute, set element or map key before a change. */
@@ -45,7 +45,10 @@ export interface Count extends OfChange {
 export interface EntryNote {
   /** The import that created the entry, keyed by the ID of the change that created it. */
   makers: Record<string, string>;
-  /** Space-separated hashes of the attribute names that the entry had when an import last created it. */
+  /**
+   * Space-separated hashes of the attribute names that the entry had when an import last created it, followed by the
+   * `sizesOf` its sets and maps.
+   */
   made?: string | undefined;
   /** The replaced values, keyed by location (attribute, set element or map key) and then by change ID. */
   places: Record<string, Record<string, Before>>;
@@ -78,6 +81,12 @@ export interface EntryNote {
 export const blankNote = (): EntryNote => ({ makers: {}, places: {}, counted: [], listed: [] });
 
 export const hashOfAttribute = (name: string): string => shortHashOf(name).slice(-3);
+
+/** Returns a hash of the name and the size of each set or map that has several of the `places`. */
+export const sizesOf = (places: Iterable<string>): string[] =>
+  [...Map.groupBy(places, (place) => place.split(WITHIN, 1)[0] as string)].flatMap(([name, { length }]) =>
+    length > 1 ? `${hashOfAttribute(name)}:${length}` : [],
+  );
 
 export const nameOfChange = (change: ChangeId | undefined): string => (change ? `${change.ts} ${change.server}` : "");
 

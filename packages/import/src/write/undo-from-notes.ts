@@ -9,6 +9,7 @@ import {
   hashOfAttribute,
   isReverted,
   nameOfChange,
+  sizesOf,
   standingAt,
 } from "./entry-life.js";
 import { EntryRules } from "./entry-rules.js";
@@ -141,15 +142,17 @@ class Undo {
     return open.filter((one) => this.isUndone(one.run) && !corrected.includes(one));
   }
 
-  /** Returns whether any of the entry's initial attributes has since been removed. */
+  /** Returns whether any of the entry's initial attributes, set elements or map keys has since been removed. */
   #hasLostAttribute(life: EntryLife, note: EntryNote): boolean {
     if (!note.made) return false;
     const isUndone = this.#undoneIn(life, note);
-    const standing = [...life.here.keys(), ...Object.keys(note.places)]
-      .filter((place) => standingAt(life, note, place, isUndone).value !== undefined)
-      .map((place) => placeOf(life.schema, place).name);
+    const standing = [...new Set([...life.here.keys(), ...Object.keys(note.places)])].filter(
+      (place) => standingAt(life, note, place, isUndone).value !== undefined,
+    );
     const counters = Object.keys(life.schema).filter((name) => isCounter(life.schema, name));
-    const present = new Set([...standing, ...counters].map(hashOfAttribute));
+    const names = [...standing.map((place) => placeOf(life.schema, place).name), ...counters];
+    // A set or map that has grown counts too, but its new element keeps the entry anyway.
+    const present = new Set([...names.map(hashOfAttribute), ...sizesOf(standing)]);
     return note.made.split(" ").some((hash) => !present.has(hash));
   }
 
