@@ -63,6 +63,11 @@ export interface EntryNote {
   edits?: (OfChange & { readonly cell: string; readonly to: number })[] | undefined;
   /** The lines from export files that were applied to the entry, keyed by import. */
   lines?: Record<string, ImportedLine> | undefined;
+  /**
+   * The times of the exported lines from which imports have copied the entry's values, keyed by the change that wrote
+   * the values. Unlike `lines`, this outlasts the undo data.
+   */
+  copies?: Record<string, number> | undefined;
   /** Hashes of the file paths from which this entry was imported without a key column. */
   files?: string[];
   /** The changes of imports that the history has reverted. The rest of such an import may still be in effect. */
@@ -137,6 +142,26 @@ export class EntryLife {
     return change?.ts === DEFAULT_MICROS ? this.created : nameOfChange(change);
   }
 }
+
+/** Returns the changes that have written an entry's current values, or values that an undo could restore. */
+export const knownChangesOf = (life: EntryLife, note: EntryNote): ReadonlySet<string> => {
+  const replaced = Object.values(note.places).flatMap((changes) => Object.values(changes).map((one) => one.change));
+  // A counter at 0 has no place.
+  const counters = Object.keys(life.attributes).filter((name) => isCounter(life.schema, name));
+  const places = [...life.here.keys(), ...Object.keys(note.places), ...counters];
+  return new Set([...places.map((place) => life.changeAt(place)), ...replaced]);
+};
+
+/** How many recent copies a note keeps in any case. A change that has only removed values is not a known change. */
+const RECENT_COPIES = 16;
+
+/** Records that `change` copies values from a line that was exported at `since`. */
+export const noteCopy = (life: EntryLife, note: EntryNote, change: string, since: number): void => {
+  const known = knownChangesOf(life, note);
+  const earlier = Object.entries(note.copies ?? {});
+  const kept = earlier.filter(([one], at) => known.has(one) || at >= earlier.length - RECENT_COPIES);
+  note.copies = { ...Object.fromEntries(kept), [change]: since };
+};
 
 /** Records what an import changed in an entry, and returns whether it changed anything. */
 export const noteDifference = (

@@ -195,7 +195,8 @@ export class EntryNotes extends RunNotes {
 /** Serialises a note without its empty properties. */
 const jsonOf = (note: EntryNote): string => {
   const filled = <T extends object>(member: T): T | undefined => (Object.keys(member).length > 0 ? member : undefined);
-  const { makers, made, places, counted, listed, edits, lines, files, reverted, isTakenBack, wasDeleted, means } = note;
+  const { makers, made, places, counted, listed, edits, lines, copies, files } = note;
+  const { reverted, isTakenBack, wasDeleted, means } = note;
   return JSON.stringify({
     makers: filled(makers),
     made: (filled(makers) && made) || undefined,
@@ -204,6 +205,7 @@ const jsonOf = (note: EntryNote): string => {
     listed: filled(listed),
     edits,
     lines: lines && filled(lines),
+    copies,
     files,
     reverted: reverted && filled(reverted),
     isTakenBack,

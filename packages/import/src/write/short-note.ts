@@ -46,7 +46,8 @@ export class ShortNotes {
     const [run, row] = [makers[life], listed[0]];
     const isOwn = (one: { readonly run: string; readonly change?: string | undefined }): boolean =>
       one.run === run && one.change === undefined;
-    const hasMore = note.edits ?? note.lines ?? note.reverted ?? note.isTakenBack ?? note.wasDeleted ?? note.means;
+    const hasMore =
+      note.edits ?? note.lines ?? note.copies ?? note.reverted ?? note.isTakenBack ?? note.wasDeleted ?? note.means;
     if (run === undefined || hasMore || Object.keys(makers).length > 1 || Object.keys(note.places).length > 0)
       return undefined;
     if (
