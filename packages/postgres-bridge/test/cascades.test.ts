@@ -5,7 +5,7 @@ import { afterAll, describe, expect, it, onTestFinished } from "vitest";
 import { type PostgresBridgeOptions, postgresBridge } from "../src/index.js";
 import { Company } from "./databases/company.js";
 import { KEEP_MS } from "./databases/company-node.js";
-import { startOrderServer } from "./databases/order-database.js";
+import { intercept, startOrderServer } from "./databases/order-database.js";
 
 const server = await startOrderServer();
 afterAll(() => server?.stop());
@@ -17,6 +17,7 @@ const kinds = defineKinds({
   box: { name, crate: { reference: "crate", belongs: "cascade" } },
   item: { name, box: { reference: "box", belongs: "cascade" } },
   label: { name, box: { reference: "box" }, boxName: name },
+  sticker: { box: { reference: "box" } },
 });
 
 const tables: PostgresBridgeOptions["tables"] = {
@@ -40,7 +41,7 @@ const TRIGGERS = `create function clear() returns trigger language plpgsql as 'b
 const MECHANISMS = { "a foreign key": KEYS, "a trigger": TRIGGERS };
 
 /** Stores a crate with a box, which a partner also has. */
-const start = async (mechanism: string) => {
+const start = async (mechanism: string, published: readonly string[] = []) => {
   const company = await Company.start(server as NonNullable<typeof server>);
   await company.query(`create table crates (uuid uuid unique, name text);
     create table boxes (uuid uuid unique, name text unique, crate uuid);
@@ -49,7 +50,7 @@ const start = async (mechanism: string) => {
     create table all_labels partition of labels for values with (modulus 1, remainder 0);
     delete from customers; grant all on crates, boxes, items, labels to bridge; ${mechanism}`);
   // The bridge is created for each call, as after a restart.
-  const bridge = () => postgresBridge({ pool: company.pool, published: [], tables });
+  const bridge = () => postgresBridge({ pool: company.pool, published, tables });
   const retention = { crate: { by: "placedAt", keepMs: KEEP_MS, archive: bridge().archive } } as const;
   const db = await openReplica({ storage: memoryStorage(), kinds, history: true, retention });
   const partner = await openReplica({ storage: memoryStorage(), kinds, history: true });
@@ -128,6 +129,39 @@ describe.skipIf(!server).for(["a foreign key", "a trigger"] as const)("a deletio
     await partner.delete(crate);
     await meet();
     expect(await copy()).toEqual({ rows: [], reasons: [] });
+  });
+
+  it("removes a row of the application that is published with a reference to the deleted entry", async () => {
+    const view = `create or replace view bridge.published as
+      select uuid, 'sticker' as kind, jsonb_build_object('box', box) as attributes from labels;
+      call bridge_watch('public.labels')`;
+    const { box, company, copy, db } = await start(`${MECHANISMS[by]}; ${view}`, ["sticker"]);
+    await company.query(`insert into labels values (gen_random_uuid(), 'own', '${box}')`);
+    await copy();
+    expect(await db.kinds.sticker.count()).toBe(1);
+    await db.delete(box);
+    expect(await copy()).toEqual({ rows: ["crate"], reasons: [] });
+  });
+
+  it("checks each deletion of a batch only against the rows that it can reach", async () => {
+    const { column, company, copy, db } = await start(MECHANISMS[by]);
+    const { result: boxes } = await db.transact(async ({ kinds }) => {
+      const created: Uuid[] = [];
+      for (let at = 0; at < 30; at += 1) created.push(await kinds.box.create({ name: `box ${at}` }));
+      for (const box of created) for (let at = 0; at < 10; at += 1) await kinds.label.create({ box });
+      return created;
+    });
+    await copy();
+    for (const box of boxes) await db.delete(box);
+    const lengths: number[] = [];
+    const pool = intercept(company.pool, (run, _, values) => {
+      lengths.push(String(values).length);
+      return run();
+    });
+    await postgresBridge({ pool, published: [], tables }).catchUp(db);
+    expect(await column("select count(*)::int from bridge_rejected where error like 'Cascade:%'")).toEqual([30]);
+    // All 300 labels in each of the 30 attempts would add more than 800 kB.
+    expect(Math.max(...lengths)).toBeLessThan(600_000);
   });
 });
 

@@ -1,6 +1,5 @@
 import type { Uuid } from "@concordat/crdt";
 import { internalsOf, withEntrySnapshot } from "@concordat/replica/internal";
-import { hasRow, readStoredRows } from "../rows/stored-rows.js";
 import type { Table, TableWrite } from "../rows/table-statements.js";
 import { type Sql, uuidArray } from "../sql/sql-transaction.js";
 import type { Turn } from "../turn/turn.js";
@@ -13,33 +12,62 @@ interface CascadingKey {
   readonly condition: string;
 }
 
+/** A row that may be deleted together with the row `parent`. */
+interface Link {
+  readonly parent: Uuid;
+  readonly child: Uuid;
+  /** Whether the child's entry is known to be live. */
+  readonly isLive?: boolean;
+}
+
 /**
- * Returns the entries whose rows must survive the deletions among `writes`, although a foreign key or a trigger may
+ * Finds the entries whose rows must survive the deletions among `writes`, although a foreign key or a trigger may
  * delete them. Afterwards, nothing could tell such a row from a row that the application has deleted.
+ *
+ * @returns a function that lists those entries for one attempt, because a batch can have hundreds of attempts.
  */
 export const findEndangered = async (
   { db, sql }: Pick<Turn, "sql"> & Partial<Pick<Turn, "db">>,
   tables: readonly Table[],
   writes: readonly TableWrite[],
-): Promise<Uuid[]> => {
-  const deleted = new Set(writes.flatMap(({ deleteFrom, uuid }) => (deleteFrom === undefined ? [] : uuid)));
-  if (deleted.size === 0) return [];
-  const endangered = new Set<Uuid>();
+): Promise<(attempted: readonly TableWrite[]) => Uuid[]> => {
+  const deleted = selectDeleted(writes);
+  if (deleted.size === 0) return () => [];
   const keys = await readCascadingKeys(sql, tables);
-  if (keys.length > 0) {
-    const { byUuid } = await readStoredRows(sql, await followKeys(sql, keys, deleted));
-    // The application's own rows and the archived rows have no entry, so their foreign keys decide about them.
-    for (const stored of byUuid.values()) if (hasRow(stored) && !stored.archived) endangered.add(stored.uuid);
-    // An earlier attempt of the same batch can put a row within the reach of a key.
-    for (const { uuid } of writes) endangered.add(uuid);
-  }
+  const links = keys.length > 0 ? await followKeys(sql, keys, deleted) : [];
   // The catalogue does not show what a trigger deletes, so the references between the entries stand in for that.
   if (db)
     await withEntrySnapshot(internalsOf(db).queries, async (snapshot) => {
-      for (const uuid of deleted)
-        for (const referrer of (await snapshot.readReferrers(uuid)) ?? []) endangered.add(referrer);
+      for (const parent of deleted)
+        for (const child of (await snapshot.readReferrers(parent)) ?? []) links.push({ parent, child, isLive: true });
     });
-  return [...endangered.difference(deleted)];
+  const changes = writes.filter(({ isEdit, isUpdate }) => isEdit || !isUpdate);
+  const changed = new Set(changes.map(({ uuid }) => uuid)).difference(deleted);
+  const toSurvivors = links.filter(({ child }) => !deleted.has(child));
+  const guarded = await selectMapped(sql, toSurvivors);
+  const linksByParent = Map.groupBy(links, ({ parent }) => parent);
+  return (attempted) => {
+    const reached = selectDeleted(attempted);
+    if (reached.size === 0) return [];
+    for (const uuid of reached) for (const { child } of linksByParent.get(uuid) ?? []) reached.add(child);
+    // An earlier attempt of the same batch can put a row within the reach of a key.
+    const candidates = keys.length > 0 ? reached.union(changed) : reached;
+    return [...candidates].filter((uuid) => guarded.has(uuid) || changed.has(uuid));
+  };
+};
+
+const selectDeleted = (writes: readonly TableWrite[]): Set<Uuid> =>
+  new Set(writes.flatMap(({ deleteFrom, uuid }) => (deleteFrom === undefined ? [] : uuid)));
+
+/** Leaves out the application's own rows, published or not, and the rows of expired entries. */
+const selectMapped = async (sql: Sql, links: readonly Link[]): Promise<Set<Uuid>> => {
+  if (links.length === 0) return new Set();
+  const rows = await sql.select<{ uuid: Uuid; archived: boolean }>(
+    "select uuid, archived from bridge_rows where uuid = any($1) and not created ? 'deletedMs'",
+    uuidArray([...new Set(links.map(({ child }) => child))]),
+  );
+  const live = new Set(links.flatMap(({ child, isLive }) => (isLive ? child : [])));
+  return new Set(rows.flatMap(({ archived, uuid }) => (archived && !live.has(uuid) ? [] : uuid)));
 };
 
 /** The key of a single partition counts for the whole table. */
@@ -57,19 +85,21 @@ const readCascadingKeys = (sql: Sql, tables: readonly Table[]): Promise<Cascadin
     tables.map(({ name }) => name),
   );
 
-/** Returns the other rows that the deletion of `deleted` cascades to, over any number of levels. */
-const followKeys = async (sql: Sql, keys: readonly CascadingKey[], deleted: ReadonlySet<Uuid>): Promise<Uuid[]> => {
+/** Returns the links along which the deletion of `deleted` cascades, over any number of levels. */
+const followKeys = async (sql: Sql, keys: readonly CascadingKey[], deleted: ReadonlySet<Uuid>): Promise<Link[]> => {
   const selections = keys.map(
     ({ child, condition, parent }) =>
-      `select child.uuid from ${parent} as parent join ${child} as child on ${condition}
+      `select parent.uuid as parent, child.uuid as child from ${parent} as parent join ${child} as child on ${condition}
        where parent.uuid = any($1) and child.uuid is not null`,
   );
+  const levels: Link[][] = [];
   const reached = new Set(deleted);
-  let level = [...deleted];
-  while (level.length > 0) {
-    const rows = await sql.select<{ uuid: Uuid }>(selections.join(" union "), uuidArray(level));
-    level = rows.map(({ uuid }) => uuid).filter((uuid) => !reached.has(uuid));
+  let level = deleted;
+  while (level.size > 0) {
+    const links = await sql.select<Link>(selections.join(" union "), uuidArray([...level]));
+    levels.push(links);
+    level = new Set(links.map(({ child }) => child)).difference(reached);
     for (const uuid of level) reached.add(uuid);
   }
-  return [...reached.difference(deleted)];
+  return levels.flat();
 };

@@ -43,11 +43,11 @@ export const storePlans = async (
     if (plan.doubt === undefined) return step;
     return agreeing.has(uuid) ? { plan } : { plan, error: describeDoubt(progress, uuid, plan.doubt) };
   });
-  const endangered = await findEndangered(destination, described, listWrites(steps));
+  const listEndangered = await findEndangered(destination, described, listWrites(steps));
   const discarded = new Set<Uuid>();
   let lockWaitMs = plans.some(({ member }) => member.isSetAside) ? RETRY_LOCK_WAIT_MS : BATCH_LOCK_WAIT_MS;
   const failures = await applySteps(steps, async (groups) => {
-    const attempts = groups.map((group) => writeStatements(described, listWrites(group), endangered));
+    const attempts = groups.map(listWrites).map((writes) => writeStatements(described, writes, listEndangered(writes)));
     const errors = await tryStatements<Uuid>(sql, attempts, (uuid) => discarded.add(uuid), lockWaitMs);
     lockWaitMs = RETRY_LOCK_WAIT_MS;
     return errors;

@@ -78,12 +78,12 @@ export const createOrderDatabase = async (
 /** Returns a pool whose statements pass through `around`. */
 export const intercept = (
   pool: BridgePool,
-  around: (run: () => Promise<Result>, text: string) => Promise<Result>,
+  around: (run: () => Promise<Result>, text: string, values?: readonly unknown[]) => Promise<Result>,
 ): BridgePool => ({
   connect: async () => {
     const client = await pool.connect();
     return {
-      query: (text, values) => around(() => client.query(text, values) as Promise<Result>, text),
+      query: (text, values) => around(() => client.query(text, values) as Promise<Result>, text, values),
       release: (destroy) => client.release(destroy),
     };
   },
