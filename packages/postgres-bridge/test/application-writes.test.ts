@@ -73,6 +73,23 @@ describe.skipIf(!server)("a row that the application has deleted", () => {
     expect([await copy(), await db.kinds.order.count()]).toEqual([{ ...NOTHING, notes: [0] }, 0]);
   });
 
+  it.for([
+    ["keep", "rows"],
+    ["follow", "rows"],
+    ["follow", "copies"],
+  ] as const)("obeys the decision to %s right after retention has delivered %s", async ([decision, form]) => {
+    const { company, copy, db, decide } = await startCleaningHub(form, []);
+    await sell(db, 2, OLD);
+    await copy();
+    await company.query(DELETE);
+    await expect(db.runRetention({ includeRecent: true })).rejects.toThrow("Deleted:");
+    await decide(decision);
+    const outcome = decision === "keep" ? NOTHING : { notes: [0], lines: 2, reasons: [] };
+    expect(await copy()).toEqual(outcome);
+    await db.runRetention({ includeRecent: true });
+    expect([await copy(), await db.kinds.order.count()]).toEqual([outcome, 0]);
+  });
+
   it("keeps an edited entry even if the table allows deleted rows", async () => {
     const { company, copy, db } = await startCleaningHub();
     const order = await sell(db, 2, OLD);

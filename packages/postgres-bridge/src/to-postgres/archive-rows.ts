@@ -1,7 +1,7 @@
 import { type ArchiveRow, ReplicaError } from "@concordat/replica";
 import { ARCHIVE_SOURCE, type FoundEntry, withEntrySnapshot } from "@concordat/replica/internal";
 import { isKnown } from "../rows/row-version.js";
-import { hasRow } from "../rows/stored-rows.js";
+import { hasRow, writeStoredRows } from "../rows/stored-rows.js";
 import { readTables } from "../rows/table-statements.js";
 import { inTransaction, type Sql, uuidArray } from "../sql/sql-transaction.js";
 import type { PostgresBridgeOptions } from "../turn/bridge-options.js";
@@ -10,7 +10,7 @@ import { readProgress } from "../turn/turn.js";
 import { offersDecision } from "./doubts.js";
 import type { ExpiryRules } from "./expiry-rules.js";
 import { type Member, ownDecisionOf, readMembers } from "./families.js";
-import { isCleanedUp, type PlanContext, planRow, type RowPlan } from "./plan-row.js";
+import { isCleanedUp, type PlanContext, planRow, type RowPlan, toHeldRecord } from "./plan-row.js";
 import { findAbsent, storePlans } from "./store-plans.js";
 
 /** The record of an archived row needs no date. */
@@ -69,6 +69,10 @@ const tryArchiving = async (
   // The operator can decide only about an entry that is set aside, and no turn would look at an unchanged entry.
   const undecided = rejections.filter(({ error }) => offersDecision(error));
   await recordOutcomes(destination, "postgres", [], undecided);
+  // A decision counts only if the record has the state in which the entry was set aside.
+  const uuids = new Set(undecided.map(({ uuid }) => uuid));
+  const changed = plans.flatMap((plan) => (uuids.has(plan.member.entry.uuid) && toHeldRecord(plan)) || []);
+  await writeStoredRows(sql, { added: [], changed, forgotten: [] });
   return rejections;
 };
 
