@@ -209,6 +209,34 @@ describe.each([
   });
 });
 
+describe.each([
+  { creations: 1, history: true },
+  { creations: 2, history: true },
+  { creations: 2, history: false },
+])("a stocktake after a sale, in an entry that was created again: %o", ({ creations, history }) => {
+  test("is not added to a concurrent stocktake", async () => {
+    const [a, b] = await historyNodes(2, { attributes: {}, history, kinds });
+    const uuid = await stockOf(a).create({});
+    await stockOf(a).delete(uuid);
+    await heal([a, b]);
+    for (const node of [a, b].slice(0, creations)) await stockOf(node).create({ quantity: 700 }, { uuid, again: true });
+    await heal([a, b]);
+    await stockOf(a).modify(uuid, { quantity: 600 });
+    await heal([a, b]);
+    await stockOf(a).modify(uuid, { quantity: { increment: -10 } });
+    await stockOf(a).modify(uuid, { quantity: 480 });
+    b.clock.advance(1_000);
+    await stockOf(b).modify(uuid, { quantity: 500 });
+    await heal([a, b]);
+    await expectConverged([a, b]);
+    const { conflicts } = await a.replica.conflicts();
+    expect({
+      quantity: (await stockOf(a).get(uuid))?.attributes.quantity,
+      losers: conflicts.flatMap((conflict) => conflict.losers.map(({ value }) => value)),
+    }).toEqual({ quantity: 490, losers: [480] });
+  });
+});
+
 test.each(["before", "after"])(
   "a sale that both creations list counts once if it arrives %s an undeletion",
   async (when) => {
