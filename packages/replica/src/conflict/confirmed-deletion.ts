@@ -1,23 +1,45 @@
 import {
   type ChangeId,
+  CONFIRMED,
   compareChangeIds,
   deletedEntry,
+  deletedWith,
   REMOVED,
   type Tombstone,
-  undeletedEntry,
+  writtenRegister,
 } from "@concordat/crdt";
-import { parentOf } from "../areas/parents.js";
+import { encodeValue } from "@concordat/protocol";
+import { parentRulesOf } from "../areas/parents.js";
+import { confirmedDeletionsOf } from "../batch/confirmed-note.js";
 import { removalStamp } from "../batch/removal-stamp.js";
 import type { Database } from "../database/database.js";
+import type { Line } from "../restored/entry-line.js";
+import { stateOfLine } from "../restored/line-state.js";
+import { deletionsOf } from "./tombstone-search.js";
 
 /**
- * Deletes a deleted creation again, so that the deletion covers its lost updates. A child also gets a removal stamp.
- * Without a history record, its deletion would otherwise look like the completion of an interrupted cascade.
+ * Deletes a deleted creation again, so that the deletion covers its lost updates. If the schema has cascades, the
+ * creation also gets a removal stamp with a note. The stamp distinguishes a child's confirmed deletion from the
+ * completion of an interrupted cascade. The note lists the replaced deletions, which link a parent to its children.
  */
 export const confirmedDeletion = (database: Database, tombstone: Tombstone, changeId: ChangeId): Tombstone => {
-  if (!parentOf(database, undeletedEntry(tombstone))?.cascades) return deletedEntry(tombstone, changeId);
-  const stamp = removalStamp(tombstone.attributes.get(REMOVED), changeId);
-  return deletedEntry({ ...tombstone, attributes: new Map(tombstone.attributes).set(REMOVED, stamp) }, changeId);
+  if (![...parentRulesOf(database).values()].some(({ cascades }) => cascades)) return deletedEntry(tombstone, changeId);
+  const before = tombstone.attributes.get(REMOVED);
+  const replaced = [...confirmedDeletionsOf(tombstone), ...deletionsOf(tombstone)];
+  const rows = new Map(replaced.map(({ ts, server }) => [`${ts} ${server}`, [ts, server]]));
+  const note = writtenRegister(before?.named?.get(CONFIRMED), changeId, encodeValue([...rows.values()]));
+  const stamp = removalStamp(before, changeId);
+  const noted = { ...stamp, named: new Map(stamp.named).set(CONFIRMED, note) };
+  return deletedEntry({ ...tombstone, attributes: new Map(tombstone.attributes).set(REMOVED, noted) }, changeId);
+};
+
+/** Returns the deletions that may have cascaded from an entry, including those that `keep-winner` has replaced. */
+export const cascadingDeletionsOf = (line: Line): ChangeId[] => {
+  const state = stateOfLine(line);
+  if (state.kind === "live") return [];
+  // A site can write any note, but a replaced deletion is always earlier than its replacement.
+  const replaced = deletedWith(state, line.members).flatMap(confirmedDeletionsOf);
+  return [...deletionsOf(state), ...replaced.filter(({ ts }) => ts < state.deletion.changeId.ts)];
 };
 
 /** Returns whether `deletion` has also written the removal stamp of `tombstone`, which a cascade never does. */

@@ -180,12 +180,12 @@ describe("a deletion conflict that outlasts the purge", () => {
     for (const { replica } of [hq, hq2, north]) expect(await replica.get(line)).toBeDefined();
   });
 
-  test("the descendants are purged once the deletion has been confirmed", async () => {
+  test("the descendants are purged together with the confirmed deletion", async () => {
     const { a, b, id, paid } = await deleteTwoOrders();
     await b.replica.resolveConflict(id, { action: "keep-winner" });
     await heal([a, b]);
-    await elapseAndPurge([a, b], 0);
-    for (const { replica } of [a, b]) await expectPurged(replica, paid.slice(1));
+    await elapseAndPurge([a, b], 8 * DAY_MS);
+    for (const { replica } of [a, b]) await expectPurged(replica, paid);
   });
 });
 
@@ -219,5 +219,93 @@ describe("a child whose deletion is confirmed without a history record", () => {
     await heal([a, b]);
     await expectConverged([a, b]);
     expect((await a.replica.get(line))?.attributes.note).toBe("wrapped");
+  });
+});
+
+describe.each([true, false])("a parent whose deletion is confirmed (history: %s)", (history) => {
+  /** Deletes an order, one of whose lines was cancelled before, while two other nodes update the order. */
+  const deleteOrder = async () => {
+    const nodes = await historyNodes(3, { attributes: {}, history, kinds });
+    const [a, b, c] = nodes;
+    const family = await createFamily(a.replica);
+    const [order] = family;
+    await a.replica.delete(await a.replica.create({ kind: "line", order }));
+    await heal(nodes);
+    await a.replica.delete(order);
+    for (const { name, replica } of [b, c]) await replica.modify(order, { status: name });
+    const expectUndeleted = async (): Promise<void> => {
+      await heal(nodes);
+      await c.replica.transact((tx) => undelete(tx, order));
+      await heal(nodes);
+      await expectConverged(nodes);
+      expect(await listUuids(a.replica)).toEqual(family.toSorted());
+      expect((await a.replica.conflicts()).conflicts.filter(({ kind }) => kind !== "overwrite")).toEqual([]);
+    };
+    return { a, b, c, expectUndeleted, family, nodes };
+  };
+
+  const resolve = async (replica: Replica, action: "keep-winner" | "keep-loser" = "keep-winner"): Promise<void> => {
+    await replica.resolveConflict((await replica.conflicts()).conflicts[0]?.id as string, { action });
+  };
+
+  test.for(["a", "b", "a b"])("is undeleted with its descendants (confirmed on %s)", async (names) => {
+    const { expectUndeleted, nodes } = await deleteOrder();
+    await heal(nodes);
+    for (const { name, replica } of nodes) if (names.includes(name)) await resolve(replica);
+    await expectUndeleted();
+  });
+
+  test("is restored with its descendants by keep-loser for a later conflict", async () => {
+    const { a, b, family, nodes } = await deleteOrder();
+    await heal([a, b]);
+    await resolve(a.replica);
+    await heal(nodes);
+    await resolve(b.replica, "keep-loser");
+    await heal(nodes);
+    await expectConverged(nodes);
+    expect(await listUuids(a.replica)).toEqual(family.toSorted());
+  });
+
+  test("is undeleted with its descendants after a second confirmation", async () => {
+    const { a, b, expectUndeleted, nodes } = await deleteOrder();
+    await heal([a, b]);
+    await resolve(a.replica);
+    await heal(nodes);
+    await resolve(b.replica);
+    await expectUndeleted();
+  });
+
+  test("keeps its descendants until the confirmation is purged", async () => {
+    const { a, expectUndeleted, nodes } = await deleteOrder();
+    await heal(nodes);
+    await elapseAndPurge(nodes, 6 * DAY_MS);
+    await resolve(a.replica);
+    await heal(nodes);
+    await elapseAndPurge(nodes, 6 * DAY_MS);
+    await expectUndeleted();
+  });
+
+  test("is restored with its descendants by a concurrent keep-loser", async () => {
+    const { a, b, expectUndeleted, nodes } = await deleteOrder();
+    await heal(nodes);
+    await resolve(a.replica);
+    await resolve(b.replica, "keep-loser");
+    await expectUndeleted();
+  });
+
+  test("is undeleted with its descendants if a site has confirmed the deletion", async () => {
+    const { hq, north, sync } = await openShops({ history, kinds: AREA_KINDS });
+    const order = await north.replica.create({ kind: "order", area: "north" });
+    const line = await north.replica.create({ kind: "line", order });
+    await sync();
+    await hq.replica.delete(order);
+    await north.replica.modify(order, { status: "paid" });
+    await sync();
+    await resolve(north.replica);
+    await sync();
+    expect((await hq.replica.conflicts()).conflicts).toEqual([]);
+    await hq.replica.transact((tx) => undelete(tx, order));
+    await sync();
+    expect(await listUuids(north.replica)).toEqual([order, line].sort());
   });
 });
