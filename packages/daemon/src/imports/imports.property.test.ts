@@ -59,6 +59,8 @@ class PlainModel {
   /** The create events that stay in effect even though their import was undone. */
   readonly whole = new Set<number>();
   readonly said = new Map<Uuid, { run: string; names: JsonObject; values: Values }[]>();
+  /** The places of the rows in `said` whose values were undone, with the number of events before the undo. */
+  readonly #repeated: { values: Values; place: string; at: number }[] = [];
 
   #lives(skips: (run: string | undefined, life: Life) => boolean): Life[] {
     const [lives, all] = [new Map<Uuid, Life>(), [] as Life[]];
@@ -95,12 +97,10 @@ class PlainModel {
     );
     const created = this.#lives((one, { maker }) => one !== maker);
     const standing = this.#lives((one, { maker }) => this.undone.has(one) && one !== maker);
-    const namesIn = (life: Life | undefined) =>
-      [...(life?.values.keys() ?? [])].map((place) => /^[a-z]+/i.exec(place)?.[0]);
-    const hasLostAttribute = (at: number): boolean =>
-      namesIn(created[at]).some((name) => name !== "hits" && !namesIn(standing[at]).includes(name));
+    const hasLostValue = (at: number): boolean =>
+      [...(created[at]?.values.keys() ?? [])].some((place) => place !== "hits" && !standing[at]?.values.has(place));
     for (const { at, values } of made)
-      if (values.size > 0 || hasLostAttribute(at)) this.whole.add(at);
+      if (values.size > 0 || hasLostValue(at)) this.whole.add(at);
       else this.whole.delete(at);
     for (let size = -1; size !== this.whole.size;) {
       size = this.whole.size;
@@ -111,6 +111,28 @@ class PlainModel {
       }
     }
     for (const uuid of now.keys()) if (!this.state().has(uuid) && !this.#isDeleted(uuid)) this.said.delete(uuid);
+    this.#noteRepeatedValues(run, now);
+  }
+
+  /** Records a list's undone values that later rows only repeated, so that importing those rows restores them. */
+  #noteRepeatedValues(run: string, before: ReadonlyMap<Uuid, Values>): void {
+    const after = this.state();
+    for (const { uuid, place = "" } of this.events.filter((one) => one.run === run && one.op === "put")) {
+      const [was, is] = [before, after].map((state) => textOf(state.get(uuid)?.get(place)));
+      const rows = this.said.get(uuid) ?? [];
+      const own = rows.findIndex((row) => row.run === run);
+      for (const { values } of own < 0 ? [] : rows.slice(own + 1))
+        if (was !== is && was === textOf(values.get(place)))
+          this.#repeated.push({ values, place, at: this.events.length });
+    }
+  }
+
+  /** Returns whether an undo has removed a value that the row `base` repeated, and nobody has written a value since. */
+  #isRepeatUndone(uuid: Uuid, place: string, base: Values | undefined): boolean {
+    const isWrite = (one: Event) => one.uuid === uuid && one.place === place && !this.undone.has(one.run);
+    return this.#repeated.some(
+      (one) => one.values === base && one.place === place && !this.events.slice(one.at).some(isWrite),
+    );
   }
 
   /** Reassigns an import's counter increments to the next import that corrected the counter's value. */
@@ -179,7 +201,8 @@ class PlainModel {
         } else if (place === "hits") {
           const by = Number(file.get(place) ?? 0) - Number((base ?? here).get(place) ?? 0);
           if (by !== 0 && attributes.hits !== null) put({ by, isListed, addedBy: run });
-        } else if (base === undefined ? f !== "" || !isListed : h === b) put({ value: file.get(place) });
+        } else if (base === undefined ? f !== "" || !isListed : h === b || this.#isRepeatUndone(uuid, place, base))
+          put({ value: file.get(place) });
         else if (base !== undefined && f !== b)
           if (b === "") next.delete(place);
           else next.set(place, base.get(place) as Json);
@@ -395,3 +418,10 @@ it("imports, concurrent changes and undos in any order match a reference model",
     await runHistory(seed);
   }
 });
+
+it.for([
+  [112, "an undo keeps an entry that has lost a map key"],
+  [127, "a list restores a value that it had repeated from an undone import"],
+  [178, "a list changes a map key that it had repeated from an undone import"],
+  [366, "a repeated value is the merge base again once somebody has written after the undo"],
+] as const)("seed %i: %s", ([seed]) => runHistory(seed));
