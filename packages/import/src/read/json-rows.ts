@@ -96,6 +96,7 @@ const rowOf = (json: JsonObject, text: string, line: number): Row => {
     isLive: state !== undefined && json.deletedAt === undefined ? true : undefined,
     hasUnread: json.unread !== undefined,
     since,
+    createdMicros: since === undefined ? undefined : parseMicros(createdAt),
     isStored: modifiedAt && (since ?? state ?? hiddenValues ?? formerOf) === undefined ? true : undefined,
   };
 };

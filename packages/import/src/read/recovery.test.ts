@@ -58,3 +58,34 @@ test("an export of a backup restores deleted entries only with --replace", async
   await north.load(lost, { replace: true }, "lost.ndjson");
   expect(await north.values("name", "price")).toEqual(["north 0", "tea 1"]);
 });
+
+/** Opens a backup whose order has changed since its creation, and a disk on which the order has changed again. */
+const openRestored = async (history: boolean) => {
+  const open = () => openImporting(undefined, undefined, { history });
+  const [oldDisk, restored] = [await open(), await open()];
+  const first = await oldDisk.replica.create({ name: "first", status: "new" });
+  const second = await oldDisk.replica.create({ name: "second", status: "new" });
+  for (const uuid of [first, second]) await oldDisk.replica.modify(uuid, { status: "paid" });
+  const connection = connect(oldDisk.replica, restored.replica);
+  await restored.replica.waitFor(oldDisk.replica.token());
+  connection.disconnect();
+  for (const uuid of [first, second]) await oldDisk.replica.modify(uuid, { status: "shipped" });
+  const changedAtMs = Date.now();
+  await vi.waitUntil(() => Date.now() > changedAtMs + 1);
+  const load = async (options = {}) => restored.load(await oldDisk.exported("NDJSON"), options, "old.ndjson");
+  return { load, restored, second };
+};
+
+test.for([true, false])("an old disk updates values that had changed before the backup (history: %s)", async (has) => {
+  const { load, restored } = await openRestored(has);
+  await load();
+  expect(await restored.values("name", "status")).toEqual(["first shipped", "second shipped"]);
+});
+
+test.for([true, false])("an old disk keeps the changes since the restore if asked to (history: %s)", async (has) => {
+  const { load, restored, second } = await openRestored(has);
+  await restored.replica.modify(second, { status: "returned" });
+  await expect(load()).rejects.toThrow("cannot tell which value is meant");
+  await load({ keepChanges: true });
+  expect(await restored.values("name", "status")).toEqual(["first shipped", "second returned"]);
+});

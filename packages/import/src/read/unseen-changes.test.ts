@@ -1,4 +1,4 @@
-// The import of an NDJSON export stops before it overwrites a value that the exporting node may never have had.
+// The import of an NDJSON export stops before it overwrites a change that was made in only one of two databases.
 import { connect, defineKinds, type Replica } from "@concordat/replica";
 import { memoryStorage } from "@concordat/storage";
 import { describe, expect, test, vi } from "vitest";
@@ -6,7 +6,6 @@ import { forgetImports } from "../write/import-runs.js";
 import { openImporting } from "./testing/importing-replica.js";
 
 const kinds = defineKinds({ product: { price: { type: "integer" }, stock: { merge: "counter" } } });
-const UNDECIDED = "cannot tell which value is meant";
 
 const meet = async (one: Replica, other: Replica): Promise<void> => {
   const connection = connect(one, other);
@@ -65,14 +64,14 @@ describe("a later NDJSON export of another database", () => {
     expect(await copy.values("name", "price")).toEqual(["Coffee 3"]);
   });
 
-  test("stops at an older change of an entry that has changed again, if only the history can tell", async () => {
-    const { copy, modify, source, transfer } = await openCopy(true);
+  test.for([true, false])("stops at an older change of an entry that has changed again (history: %s)", async (has) => {
+    const { copy, modify, source, transfer } = await openCopy(has);
     await forgetImports(copy.replica, Date.now() + 1_000);
     await modify(copy, { price: 5 });
     await modify(source, { name: "Green tea" });
     await modify(copy, { note: "later" });
     await expect(transfer()).rejects.toMatchObject({
-      details: ["Line 1: price has 1 in the file, but 5 in the database."],
+      details: expect.arrayContaining(["Line 1: price has 1 in the file, but 5 in the database."]),
     });
   });
 
@@ -120,6 +119,24 @@ describe("a later NDJSON export of another database", () => {
     expect(await copy.values("price")).toEqual(["3"]);
   });
 
+  test("stops only at the changes that the source has made since the copy, on its way back", async () => {
+    const [source, copy] = [await openImporting(kinds), await openImporting(kinds)];
+    const uuid = await source.replica.create({ kind: "product", price: 1, name: "Tea" });
+    await source.replica.modify(uuid, { name: "Black tea" });
+    await nextMillisecond();
+    await copy.load(await source.exported("NDJSON"), {}, "export");
+    await nextMillisecond();
+    await source.replica.modify(uuid, { price: 5 });
+    await nextMillisecond();
+    await copy.replica.modify(uuid, { name: "Green tea" });
+    const text = await copy.exported("NDJSON");
+    await expect(source.load(text, {}, "back")).rejects.toMatchObject({
+      details: ["Line 1: price has 1 in the file, but 5 in the database."],
+    });
+    await source.load(text, { keepChanges: true }, "back");
+    expect(await source.values("name", "price")).toEqual(["Green tea 5"]);
+  });
+
   test("does not affect the edits of the copy's own export", async () => {
     const { copy, modify } = await openCopy();
     await modify(copy, { price: 5 });
@@ -129,17 +146,7 @@ describe("a later NDJSON export of another database", () => {
   });
 });
 
-test("an NDJSON export stops at an older change on a node that lacks the line's last change", async () => {
-  const [one, other] = [await openImporting(kinds), await openImporting(kinds)];
-  const uuid = await one.replica.create({ kind: "product", price: 1 });
-  await meet(one.replica, other.replica);
-  await one.replica.modify(uuid, { price: 5 });
-  await nextMillisecond();
-  await other.replica.modify(uuid, { name: "Tea" });
-  await expect(one.load(await other.exported("NDJSON"), {}, "export")).rejects.toThrow(`${UNDECIDED} in 1 cell`);
-});
-
-test("an edited NDJSON export needs no flag on another node, once that node has the line's last change", async () => {
+test("an edited NDJSON export needs no flag on a node that lacks the line's last change", async () => {
   const [one, other] = [await openImporting(kinds), await openImporting(kinds)];
   const uuid = await one.replica.create({ kind: "product", price: 1, name: "Tea" });
   for (const price of [2, 3]) {
@@ -147,8 +154,6 @@ test("an edited NDJSON export needs no flag on another node, once that node has 
     await one.replica.modify(uuid, { price });
   }
   const edited = (await one.exported("NDJSON")).replace("Tea", "Green tea");
-  await expect(other.load(edited, {}, "export")).rejects.toThrow(`${UNDECIDED} in 1 cell`);
-  await meet(one.replica, other.replica);
   await other.load(edited, {}, "export");
   expect(await other.values("name", "price")).toEqual(["Green tea 3"]);
 });

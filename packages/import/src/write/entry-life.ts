@@ -115,6 +115,8 @@ export const importedWritesIn = ({ counted, makers, places }: EntryNote): OfChan
 /** The current state of an entry, including hidden values, and the change that wrote each value. */
 export class EntryLife {
   readonly created: string;
+  /** The time of the first creation, which a restore of the deleted entry does not change. */
+  readonly createdMicros: number;
   /** The time of the latest write. */
   readonly modifiedMicros: number;
   readonly hasUnread: boolean;
@@ -127,6 +129,7 @@ export class EntryLife {
     private readonly lastChangeAt: (place: Place) => ChangeId | undefined,
   ) {
     this.created = nameOfChange(entry.restoredAt ?? entry.createdAt);
+    this.createdMicros = entry.createdAt.ts;
     this.modifiedMicros = entry.modifiedAt.ts;
     this.hasUnread = Object.keys(entry.unread).length > 0;
   }
@@ -144,7 +147,7 @@ export class EntryLife {
 }
 
 /** Returns the changes that have written an entry's current values, or values that an undo could restore. */
-export const knownChangesOf = (life: EntryLife, note: EntryNote): ReadonlySet<string> => {
+const knownChangesOf = (life: EntryLife, note: EntryNote): ReadonlySet<string> => {
   const replaced = Object.values(note.places).flatMap((changes) => Object.values(changes).map((one) => one.change));
   // A counter at 0 has no place.
   const counters = Object.keys(life.attributes).filter((name) => isCounter(life.schema, name));

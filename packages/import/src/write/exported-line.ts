@@ -4,7 +4,7 @@ import type { Verdict } from "./cell-verdict.js";
 import { type Cell, cellHashOf, nameOfCell } from "./cells.js";
 import type { ImportedLine } from "./entry-life.js";
 import type { ImportRow } from "./import-request.js";
-import { isEqual, shortHashOf } from "./print.js";
+import { shortHashOf } from "./print.js";
 import { DECLINED, type Receipt } from "./receipts.js";
 import { keyOf } from "./sheet-edits.js";
 
@@ -13,38 +13,28 @@ export const sourceOfLine = (since: number): string => shortHashOf(`line ${since
 
 export const nameOfLine = ({ uuid, since }: ImportRow): string => `${uuid} ${since}`;
 
-/** What the history knows about an entry at the time of an exported line's last change. */
-export interface EntryAtExport {
-  readonly values: JsonObject;
-  /** Whether the entry changed at exactly that time. It is `undefined` if the history cannot tell. */
-  readonly hasChanged: boolean | undefined;
-}
-
 /**
  * Reads from the history the values with which lines were exported, by `nameOfLine`. An entry that was copied from an
  * export has those values at its creation. The result omits a line whose entry is unchanged, or has no complete
  * history.
  */
-export const readEntriesAtExport = async (
+export const readExportedValues = async (
   replica: Replica,
   rows: readonly ImportRow[],
-): Promise<ReadonlyMap<string, EntryAtExport>> => {
-  const found = new Map<string, EntryAtExport>();
+): Promise<ReadonlyMap<string, JsonObject>> => {
+  const values = new Map<string, JsonObject>();
   const lines = rows.filter(({ since }) => since !== undefined);
-  if (lines.length === 0 || replica.status().history === undefined) return found;
+  if (lines.length === 0 || replica.status().history === undefined) return values;
   const entries = await replica.getMany(lines.map(({ uuid }) => uuid));
   for (const [at, line] of lines.entries()) {
     const [entry, since = 0] = [entries[at], line.since];
     if (entry === undefined || entry.modifiedAt.ts <= since) continue;
     const past = await replica.get(line.uuid, { at: { ts: Math.max(since, entry.createdAt.ts) } });
     // An entry of a kind that the history excludes has no past attributes.
-    if (!past?.isComplete || Object.keys(past.attributes).length === 0) continue;
-    const values = attributesToJson(past.attributes);
-    const before = entry.createdAt.ts < since ? await replica.get(line.uuid, { at: { ts: since - 1 } }) : undefined;
-    const hasChanged = before?.isComplete ? !isEqual(attributesToJson(before.attributes), values) : undefined;
-    found.set(nameOfLine(line), { values, hasChanged });
+    if (past?.isComplete && Object.keys(past.attributes).length > 0)
+      values.set(nameOfLine(line), attributesToJson(past.attributes));
   }
-  return found;
+  return values;
 };
 
 /** Returns the receipt for the edits of an exported line, and for the cells that the user has newly declined. */
