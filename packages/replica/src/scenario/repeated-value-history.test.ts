@@ -1,0 +1,118 @@
+// `modify` stores every field that it names, even if the value is unchanged. Such a write can win over a concurrent
+// write, so reverts and reads as of an earlier time must know about it.
+
+import type { Uuid } from "@concordat/crdt";
+import { describe, expect, it } from "vitest";
+import type { AttributeChanges, Attributes } from "../index.js";
+import { historyNodes } from "../testing/history-nodes.js";
+import { heal, SCHEMA, type TestNode } from "../testing/test-topology.js";
+
+const JOB = { by: "app job" };
+const attributes = { ...SCHEMA, code: { unique: true }, codes: { merge: "set", unique: true } } as const;
+
+const shown = async ({ replica }: TestNode, uuid: Uuid) => (await replica.get(uuid))?.attributes;
+
+/** Returns a function that modifies an entry one second after the previous write of any of the `nodes`. */
+const writerOf =
+  (nodes: readonly TestNode[], uuid: Uuid) => (node: TestNode, by: string, changes: AttributeChanges) => {
+    for (const { clock } of nodes) clock.advance(1_000);
+    return node.replica.transact((tx) => tx.modify(uuid, changes), { by });
+  };
+
+const open = async (initial: Attributes) => {
+  const nodes = await historyNodes(2, { attributes });
+  const [a, b] = nodes;
+  const tea = await a.replica.create({ name: "Tea", ...initial });
+  await heal(nodes);
+  return { a, b, tea, write: writerOf(nodes, tea) };
+};
+
+const resolveAll = async ({ replica }: TestNode): Promise<void> => {
+  for (const { id } of (await replica.conflicts()).conflicts)
+    await replica.resolveConflict(id, { action: "keep-winner" });
+};
+
+describe.each<[string, Attributes, other: AttributeChanges, repeat: AttributeChanges]>([
+  ["a value", { price: 0 }, { price: 1 }, { price: 0 }],
+  ["the removal of a value", {}, { price: 1 }, { price: undefined }],
+  ["the removal of a set element", { tags: ["a"] }, { tags: { add: ["b"] } }, { tags: { remove: ["b"] } }],
+  [
+    "the removal of a map key",
+    { settings: { a: 0 } },
+    { settings: { set: { b: 1 } } },
+    { settings: { remove: ["b"] } },
+  ],
+])("a write that repeats %s", (_, initial, other, repeat) => {
+  const afterWinning = async () => {
+    const { a, b, tea, write } = await open(initial);
+    await write(a, "clerk", other);
+    const changed = await shown(a, tea);
+    await write(b, "job", repeat);
+    await heal([a, b]);
+    return { a, b, changed, tea, write };
+  };
+
+  it("is read as of an earlier time, if it has won over a concurrent write", async () => {
+    const { a, tea, write } = await afterWinning();
+    const at = { ts: a.clock.micros + 500_000 };
+    await write(a, "office", { ...repeat, name: "Coffee" });
+    expect((await a.replica.get(tea, { at }))?.attributes).toEqual({ name: "Tea", ...initial });
+  });
+
+  it("is restored by the revert of a later write, if it has won over a concurrent write", async () => {
+    const { a, tea, write } = await afterWinning();
+    await resolveAll(a);
+    await write(a, "office", repeat);
+    await write(a, "typo", other);
+    expect(await a.replica.revert({ by: "app typo" })).toMatchObject({ changed: 1, skipped: 0 });
+    expect(await shown(a, tea)).toEqual({ name: "Tea", ...initial });
+  });
+
+  it("can be reverted, which restores the concurrent write that has lost to it", async () => {
+    const { a, changed, tea } = await afterWinning();
+    expect(await a.replica.revert(JOB)).toMatchObject({ changed: 1, skipped: 0 });
+    expect(await shown(a, tea)).toEqual(changed);
+  });
+
+  it("is reverted without effect, if it has repeated an unrecorded write", async () => {
+    const { a, b, tea, write } = await open(initial);
+    await write(a, "clerk", other);
+    await heal([a, b]);
+    await b.replica.setHistory({ enabled: false });
+    await write(b, "clerk", repeat);
+    await b.replica.setHistory({ enabled: true });
+    await heal([a, b]);
+    await write(a, "job", repeat);
+    expect(await a.replica.revert(JOB)).toMatchObject({ changed: 0, skipped: 0 });
+    expect(await shown(a, tea)).toEqual({ name: "Tea", ...initial });
+  });
+
+  it("does not block the revert of the write that it has repeated", async () => {
+    const { a, tea, write } = await open(initial);
+    await write(a, "clerk", other);
+    const changed = await shown(a, tea);
+    await write(a, "job", repeat);
+    for (const by of ["office", "clerk"]) await write(a, by, repeat);
+    expect(await a.replica.revert(JOB)).toMatchObject({ changed: 1, skipped: 0 });
+    expect(await shown(a, tea)).toEqual(changed);
+  });
+
+  it("does not block undoing the revert whose value it has repeated", async () => {
+    const { a, tea, write } = await open(initial);
+    await write(a, "job", other);
+    const changed = await shown(a, tea);
+    const { revert } = await a.replica.revert(JOB);
+    await write(a, "office", repeat);
+    await a.replica.revert({ transactions: [revert?.id ?? ""] });
+    expect(await shown(a, tea)).toEqual(changed);
+  });
+
+  it("is listed with its attribute, but without changed values", async () => {
+    const { a, write } = await open(initial);
+    await write(a, "job", repeat);
+    const [transaction] = (await a.replica.history(JOB)).transactions;
+    const [change] = transaction?.entries ?? [];
+    expect(transaction?.summary.attributes).toEqual(Object.keys(repeat));
+    expect([change?.action, change?.before, change?.after]).toEqual(["changed", {}, {}]);
+  });
+});
