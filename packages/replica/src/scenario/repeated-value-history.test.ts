@@ -34,6 +34,8 @@ const resolveAll = async ({ replica }: TestNode): Promise<void> => {
 
 describe.each<[string, Attributes, other: AttributeChanges, repeat: AttributeChanges]>([
   ["a value", { price: 0 }, { price: 1 }, { price: 0 }],
+  ["a unique value", { code: 0 }, { code: 1 }, { code: 0 }],
+  ["a unique set element", { codes: [0] }, { codes: { remove: [0] } }, { codes: { add: [0] } }],
   ["the removal of a value", {}, { price: 1 }, { price: undefined }],
   ["the removal of a set element", { tags: ["a"] }, { tags: { add: ["b"] } }, { tags: { remove: ["b"] } }],
   [
@@ -114,5 +116,34 @@ describe.each<[string, Attributes, other: AttributeChanges, repeat: AttributeCha
     const [change] = transaction?.entries ?? [];
     expect(transaction?.summary.attributes).toEqual(Object.keys(repeat));
     expect([change?.action, change?.before, change?.after]).toEqual(["changed", {}, {}]);
+  });
+});
+
+describe("a conflict resolution that keeps a value", () => {
+  const afterConflict = async () => {
+    const { a, b, tea, write } = await open({ price: 0 });
+    await write(b, "clerk", { price: 1 });
+    await write(a, "job", { price: 2 });
+    await heal([a, b]);
+    return { a, b, tea, write };
+  };
+
+  it("is read as of an earlier time, if it has won over a concurrent write", async () => {
+    const { a, b, tea, write } = await afterConflict();
+    await write(b, "clerk", { price: 3 });
+    a.clock.advance(1_000);
+    await resolveAll(a);
+    await heal([a, b]);
+    expect(await shown(a, tea)).toMatchObject({ price: 2 });
+    const at = { ts: a.clock.micros + 500_000 };
+    await write(a, "office", { name: "Coffee" });
+    expect((await a.replica.get(tea, { at }))?.attributes).toEqual({ name: "Tea", price: 2 });
+  });
+
+  it("does not block the revert of the write that it has kept", async () => {
+    const { a, tea } = await afterConflict();
+    await resolveAll(a);
+    expect(await a.replica.revert(JOB)).toMatchObject({ changed: 1, skipped: 0 });
+    expect(await shown(a, tea)).toMatchObject({ price: 1 });
   });
 });

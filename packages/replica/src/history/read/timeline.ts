@@ -108,7 +108,7 @@ export const timelineOf = <C extends LoggedChange>(
         type,
         part,
         current: versions[0]?.value,
-        values: withoutRepeats(values, written, creations),
+        values: withoutRepeats(values, { type, writes: written }, creations, changesByTime),
         writes: written,
       });
     }
@@ -134,21 +134,25 @@ export const storedDefaultOf = <C extends LoggedChange>(
  */
 const withoutRepeats = <C extends LoggedChange>(
   values: KnownValue<C>[],
-  writes: readonly Write<C, FieldChange>[],
+  { type, writes }: Pick<FieldTimeline<C>, "type" | "writes">,
   creations: EntryLog["creations"],
+  changesByTime: ReadonlyMap<number, C>,
 ): KnownValue<C>[] => {
-  // A repeated removal has no row in its record.
   const edits = new Set(writes.filter(({ row }) => !sameValue(row.before, row.after)).map(({ change }) => change));
   const isRepeat = (change: C): boolean =>
     change.action === "changed" &&
     !edits.has(change) &&
     !isRevert(change) &&
-    !change.record.resolvesConflict &&
     // A transaction that deletes an entry and creates it again is recorded as a change too.
     !creations.some(({ createdAt }) => createdAt.ts === microsOf(change));
-  return values.filter(
-    ({ change, value }, at) => !(change && isRepeat(change) && sameValue(value, values[at + 1]?.value)),
-  );
+  // A conflict resolution that keeps a removal, a map key or the result of a revert counts as a new write.
+  const isDecision = ({ record }: C, kept: KnownValue<C> | undefined): boolean =>
+    record.resolvesConflict && (type === "map" || !kept?.value || (kept.change !== undefined && isRevert(kept.change)));
+  return values.filter(({ change, micros, value }, at) => {
+    // The records of earlier versions have no row for some repeated values.
+    const [writer, previous] = [change ?? changesByTime.get(micros), values[at + 1]];
+    return !(writer && isRepeat(writer) && !isDecision(writer, previous) && sameValue(value, previous?.value));
+  });
 };
 
 export const typeOfRow = (row: FieldChange | CountChange): AttributeType => ("amount" in row ? "counter" : row.type);
@@ -165,8 +169,8 @@ const append = <K, V>(lists: Map<K, V[]>, key: K, value: V): void => {
 };
 
 /**
- * Attributes a removal to the transaction that made it. A record has no row for a value that its transaction both wrote
- * and removed, but the removal is still stored in the entry.
+ * Attributes a removal to the transaction that made it. The records of earlier versions have no row for the removal of
+ * an absent value, but the removal is still stored in the entry.
  */
 const withWriter = <C>(known: KnownValue<C>, changesByTime: ReadonlyMap<number, C>): KnownValue<C> => {
   const change = known.change || known.value ? undefined : changesByTime.get(known.micros);

@@ -19,7 +19,7 @@ import { encodeValue } from "@concordat/protocol";
 import { isDefinedKind } from "../../api/merge-kind.js";
 import type { DeclaredMerge, DeclaredMerges } from "../../database/constraint-index.js";
 import { pickParts } from "../../merge-type/large-parts.js";
-import { partedType, visibleEntry, visibleState } from "../../merge-type/visible-state.js";
+import { partedType, storableState, visibleEntry, visibleState } from "../../merge-type/visible-state.js";
 import { visibleValue } from "../../merge-type/visible-value.js";
 
 /** The merge type that the history uses for an attribute. */
@@ -91,7 +91,8 @@ export const typeOf = (declared: DeclaredMerge, states: readonly (AttributeState
 };
 
 /**
- * Returns the concurrent versions of each field of an attribute, newest first, by `Field.part`.
+ * Returns the concurrent versions of each field of an attribute, newest first, by `Field.part`. A value that was
+ * written again has the change ID of that write, because that change ID decides which concurrent write wins.
  *
  * @param keys if given, only these elements of a set or keys of a map are returned.
  */
@@ -107,7 +108,7 @@ export const versionsByPart = (
     const changeId = newestChangeOf(state);
     return changeId ? parts.set("", [{ changeId, value: customValueOf(state, declared) }]) : parts;
   }
-  const { register, set, map } = visibleState(state, type);
+  const { register, set, map } = state.named ? storableState(state, type) : visibleState(state, type);
   if (type === "register" && register) parts.set("", versionsOf(register));
   if (type === "map" && map)
     for (const [key, one] of keys ? pickParts(map.keys, keys) : map.keys) parts.set(key, versionsOf(one));
