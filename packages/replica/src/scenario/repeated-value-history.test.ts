@@ -5,6 +5,7 @@ import type { Uuid } from "@concordat/crdt";
 import { describe, expect, it } from "vitest";
 import type { AttributeChanges, Attributes } from "../index.js";
 import { historyNodes } from "../testing/history-nodes.js";
+import { openShops } from "../testing/shops.js";
 import { heal, SCHEMA, type TestNode } from "../testing/test-topology.js";
 
 const JOB = { by: "app job" };
@@ -146,4 +147,17 @@ describe("a conflict resolution that keeps a value", () => {
     expect(await a.replica.revert(JOB)).toMatchObject({ changed: 1, skipped: 0 });
     expect(await shown(a, tea)).toMatchObject({ price: 1 });
   });
+});
+
+it("a site's revert reports the hub's dropped write, if that write has replaced a repeated unique value", async () => {
+  const { hq, north, sync } = await openShops({ attributes, history: true });
+  const tea = await hq.replica.create({ area: "north", code: 480 });
+  const write = writerOf([hq, north], tea);
+  await write(hq, "office", { code: 480 });
+  await sync();
+  await write(hq, "office", { code: 500 });
+  await write(north, "job", { code: 1 });
+  await sync();
+  await write(north, "job", { code: 2 });
+  expect(await north.replica.revert(JOB)).toMatchObject({ skippedEntries: [{ uuid: tea, reason: "unrecorded" }] });
 });

@@ -1,4 +1,5 @@
-import { type AttributeState, causalChangesOfAttribute, versionsOf } from "@concordat/crdt";
+import { type AttributeState, causalChangesOfAttribute, STANDING, versionsOf } from "@concordat/crdt";
+import { standingsOf } from "../../merge-type/standings.js";
 import { type LoggedChange, microsOf } from "../read/counted-changes.js";
 import type { EntryLog } from "../read/entry-log.js";
 import { expiredUndoneIn, type FieldTimeline, type Timeline } from "../read/timeline.js";
@@ -40,11 +41,16 @@ const hasUnknownWriteAfter = (
   if (later.length === 0) return false;
   // A write with a note, such as a conflict's resolution, has only repeated a value under a new change ID.
   const notes = [...causalChangesOfAttribute({ named: state.named })];
+  // A write that has emptied the `STANDING` note has changed the value instead.
+  const emptied = standingsOf(state).length === 0 ? state.named?.get(STANDING) : undefined;
+  const changed = (emptied ? versionsOf(emptied) : []).map(({ changeId }) => changeId.ts);
   const known = new Set([
     ...changes.map(microsOf),
     ...values.map(({ micros }) => micros),
     ...writes.flatMap(({ row }) => row.beforeByCreation?.map(({ micros }) => micros) ?? []),
-    ...notes.flatMap(({ changeId, context }) => [changeId.ts, ...context.values()]),
+    ...notes
+      .flatMap(({ changeId, context }) => [changeId.ts, ...context.values()])
+      .filter((micros) => !changed.includes(micros)),
   ]);
   const isExpiredUndone = expiredUndoneIn(writes, oldestMicros);
   return later.some((micros) => !known.has(micros) && !isExpiredUndone(micros));
