@@ -378,8 +378,18 @@ class World {
       if (id) this.#model.transactions.push({ id, actor: "app ann", micros: this.#micros, isUndone: false, turns });
       this.#tick();
     }
-    const blocked =
-      outcome?.skippedEntries.filter(({ reason }) => reason === "rejected" || reason === "referenced") ?? [];
+    const skipped = outcome?.skippedEntries ?? [];
+    // An unrecorded write in the selected period may belong to the selected actor, so its value must not be restored.
+    const sinceMicros = filter.since && "ts" in filter.since ? filter.since.ts : Number.POSITIVE_INFINITY;
+    const inGap = [...intentions].flatMap(([uuid, one]) => (one.unrecordedMicros >= sinceMicros ? uuid : []));
+    const unrecorded = skipped.flatMap(({ reason, uuid }) => (reason === "unrecorded" ? uuid : []));
+    expect(unrecorded.toSorted(), "the entries that are skipped as unrecorded").toEqual(inGap.toSorted());
+    for (const uuid of inGap) {
+      intentions.get(uuid)?.skip();
+      intentions.delete(uuid);
+      this.#blocked.add(uuid);
+    }
+    const blocked = skipped.filter(({ reason }) => reason === "rejected" || reason === "referenced");
     for (const [uuid, { apply, skip }] of intentions) (blocked.some((one) => one.uuid === uuid) ? skip : apply)();
     for (const { uuid, reason } of blocked) {
       this.#blocked.add(uuid);

@@ -26,7 +26,10 @@ export interface ModelWrite {
   readonly action: "created" | "changed" | "deleted";
   /** The fields that the write changed. A value of `undefined` means that the field was removed. */
   readonly values: FlatEntry;
-  /** The fields that the write named but did not change. They count only if another node has changed them meanwhile. */
+  /**
+   * The fields that the write named but did not change. They count only if another node has changed them meanwhile, or
+   * if the write has no record.
+   */
   readonly repeats?: FlatEntry;
   readonly amount: number;
   readonly isAssignment: boolean;
@@ -51,6 +54,8 @@ interface ModelEntry {
 /** The state that an entry should have after a revert. */
 export interface Intention {
   readonly shown: FlatEntry | undefined;
+  /** The time of the newest unrecorded write whose value the revert restores, or 0 if there is none. */
+  readonly unrecordedMicros: number;
   apply(): void;
   /** Leaves the entry and its writes as they were. */
   skip(): void;
@@ -93,8 +98,10 @@ export class RevertModel {
     for (const write of writes) {
       const entry = this.#entries.get(write.uuid) ?? { writes: [], values: {}, stock: 0, isLive: true, births: [] };
       this.#entries.set(write.uuid, entry);
-      const winning = Object.entries(write.repeats ?? {}).filter(([name, value]) => entry.values[name] !== value);
-      const values = { ...write.values, ...Object.fromEntries(winning) };
+      const counted = Object.entries(write.repeats ?? {}).filter(
+        ([name, value]) => of.id === undefined || entry.values[name] !== value,
+      );
+      const values = { ...write.values, ...Object.fromEntries(counted) };
       entry.writes.push({ ...write, values, of, isCounted: true, isUndone: false });
       entry.values = { ...entry.values, ...values };
       entry.stock += write.amount;
@@ -144,13 +151,13 @@ const keptRecreationOf = (entry: ModelEntry): AppliedWrite | undefined => {
 
 const intentionFor = (entry: ModelEntry, meant: readonly AppliedWrite[], micros: number): Omit<Intention, "skip"> => {
   const isLive = existsAfter(entry, meant);
-  if (!isLive) return { shown: undefined, apply: () => Object.assign(entry, { isLive }) };
+  if (!isLive) return { shown: undefined, unrecordedMicros: 0, apply: () => Object.assign(entry, { isLive }) };
   const { writes } = entry;
   const kept = keptRecreationOf(entry);
   const isInForce = (write: AppliedWrite): boolean => write === kept || !write.isUndone;
+  const inForce = writes.filter((one, index) => index === 0 || isInForce(one));
   let replayed: FlatEntry = {};
-  for (const write of writes.filter((one, index) => index === 0 || isInForce(one)))
-    replayed = { ...(write.action === "created" ? {} : replayed), ...write.values };
+  for (const write of inForce) replayed = { ...(write.action === "created" ? {} : replayed), ...write.values };
   const written = meant
     .filter((write) => write !== writes[0] && write !== kept)
     .flatMap(({ values }) => Object.keys(values));
@@ -164,10 +171,19 @@ const intentionFor = (entry: ModelEntry, meant: readonly AppliedWrite[], micros:
       !writes.slice(index + 1).some((later) => later.isAssignment && isInForce(later)),
   );
   const stock = turned.reduce((sum, { amount, isCounted }) => sum + (isCounted ? -amount : amount), entry.stock);
+  const sources = Object.keys(values)
+    .filter((name) => values[name] !== entry.values[name])
+    .map((name) => inForce.findLast((write) => write.action === "created" || name in write.values)?.of);
+  // The revert skips a creation that only unrecorded writes keep alive, and a skipped change stays in effect.
+  const lastRecorded = writes.findLast(({ isUndone, of }) => !isUndone && of.id !== undefined);
+  const isUntouched = entry.isLive && sources.length === 0 && stock === entry.stock;
+  const isSkipped = isUntouched && (lastRecorded === undefined || lastRecorded.action === "deleted");
   return {
     shown: withStock(values, stock),
+    unrecordedMicros: Math.max(0, ...sources.map((of) => (of && of.id === undefined ? of.micros : 0))),
     apply: () => {
       if (!entry.isLive) entry.births.push(micros);
+      for (const write of meant) if (isSkipped && write.action === "created") write.isUndone = false;
       for (const write of turned) write.isCounted = !write.isCounted;
       Object.assign(entry, { isLive, values, stock });
     },
