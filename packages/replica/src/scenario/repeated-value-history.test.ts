@@ -6,7 +6,7 @@ import { describe, expect, it } from "vitest";
 import type { AttributeChanges, Attributes } from "../index.js";
 import { historyNodes } from "../testing/history-nodes.js";
 import { openShops } from "../testing/shops.js";
-import { heal, SCHEMA, type TestNode } from "../testing/test-topology.js";
+import { heal, restart, SCHEMA, type TestNode } from "../testing/test-topology.js";
 
 const JOB = { by: "app job" };
 const attributes = { ...SCHEMA, code: { unique: true }, codes: { merge: "set", unique: true } } as const;
@@ -160,4 +160,39 @@ it("a site's revert reports the hub's dropped write, if that write has replaced 
   await sync();
   await write(north, "job", { code: 2 });
   expect(await north.replica.revert(JOB)).toMatchObject({ skippedEntries: [{ uuid: tea, reason: "unrecorded" }] });
+});
+
+describe("a repeated unique value whose record has no row for it, as in version 1.5", () => {
+  const initial = { name: "Tea", code: 7, codes: [1] };
+  const repeat = { code: 7, codes: { add: [1] } };
+
+  /** The record lacks the rows, because the schema excludes the attributes from the history for that one write. */
+  const openOld = async () => {
+    const [a] = await historyNodes(1, { attributes });
+    const uuid = await a.replica.create(initial);
+    const at = { ts: a.clock.micros + 500_000 };
+    const write = writerOf([a], uuid);
+    const [code, codes] = [
+      { ...attributes.code, history: false },
+      { ...attributes.codes, history: false },
+    ] as const;
+    await restart(a, { attributes: { ...attributes, code, codes } });
+    await write(a, "office", { ...repeat, name: "Coffee" });
+    await restart(a, { attributes });
+    return { a, at, uuid, write };
+  };
+
+  it.for<[string, AttributeChanges]>([
+    ["left alone", { name: "Cocoa" }],
+    ["repeated again", repeat],
+    ["replaced", { code: 8, codes: { remove: [1] } }],
+  ])("is still read as of an earlier time after it has been %s", async ([, later]) => {
+    const { a, at, uuid, write } = await openOld();
+    await write(a, "job", later);
+    expect(await a.replica.get(uuid, { at })).toMatchObject({ attributes: initial, isComplete: true });
+    const [created] = (await a.replica.history({ oldestFirst: true })).transactions.flatMap(({ entries }) => entries);
+    expect(created?.after).toEqual(initial);
+    await a.replica.revert(JOB);
+    expect(await shown(a, uuid)).toEqual({ ...initial, name: "Coffee" });
+  });
 });

@@ -15,6 +15,7 @@ import {
 import { isRevert, type LoggedChange, microsOf } from "./counted-changes.js";
 import { type EntryLog, joinedMicros } from "./entry-log.js";
 import { haveOverlapped, lifetimesOf } from "./lifetimes.js";
+import { findFirstWrite, originalVersionsOf } from "./unlisted-repeats.js";
 import { isHandover } from "./unrecorded-writes.js";
 
 /** A value that a field is known to have had, or its removal. */
@@ -97,12 +98,18 @@ export const timelineOf = <C extends LoggedChange>(
     const byPart = new Map<string, Write<C, FieldChange>[]>([...held.keys()].map((part) => [part, []]));
     for (const { change, row } of all)
       for (const one of fieldsAs(row, type)) append(byPart, one.part, { change, row: one });
+    const originals = originalVersionsOf(content, { attribute, type }, rules);
     for (const [part, written] of byPart) {
       const versions = held.get(part) ?? [];
       const known = knownValues(versions, written, oldestMicros).map((one) => withWriter(one, changesByTime));
-      const values = [...(hasPartialRemovals ? unhiddenValues(known, written, versions[0]) : []), ...known].sort(
-        newestFirst,
-      );
+      const unlisted = originals
+        ? known.filter((one) => one.value && !one.change && changesByTime.has(one.micros))
+        : [];
+      const values = [
+        ...(hasPartialRemovals ? unhiddenValues(known, written, versions[0]) : []),
+        ...known,
+        ...unlisted.flatMap((one) => findFirstWrite(one, known, originals?.get(part)?.[0], content)),
+      ].sort(newestFirst);
       fields.push({
         attribute,
         type,
