@@ -117,6 +117,7 @@ export const writeTransaction = async (run: RunContext, party: Party): Promise<s
   const token = tokenOf();
   const countQueued = (): number => (party instanceof Tablet ? party.db.status().unsent : 0);
   const queued = countQueued();
+  const isDownloading = party instanceof Tablet && party.db.status().download !== undefined;
   maybePlanCrash(run, party, 1);
   let failure: unknown;
   const transactionId = await party
@@ -127,17 +128,34 @@ export const writeTransaction = async (run: RunContext, party: Party): Promise<s
   run.log(() => `${party.name}: ${describeWrites(writes)}${failure ? `, which fails with ${codeOf(failure)}` : ""}`);
   if (failure instanceof Violation) throw failure;
 
+  const isDurable = party instanceof TestNode && party.disk.crash?.isDurable === true;
   const hasCrashed = await party.recover();
   const [after, expected] = [await party.rows(), rowsAfter(party, before, writes)];
+  const revoked = hasCrashed && isDownloading ? await findRevoked(run, party, before, after) : [];
+  const remaining = (rows: Rows): Rows => rows.filter(({ uuid }) => !findRow(revoked, uuid));
   // After a crash, the transaction may have been stored although it has failed.
-  const hasEffect = differenceOf(after, before) !== undefined || countQueued() > queued;
-  const isCommitted = failure === undefined || (hasCrashed && hasEffect);
+  const hasEffect = differenceOf(after, remaining(before)) !== undefined || countQueued() > queued;
+  // A hub also stores a write that repeats the current values, which only the disk can tell.
+  const isRepeated = isDurable && party.role === "hub" && differenceOf(expected, before) === undefined;
+  const isCommitted = failure === undefined || (hasCrashed && (hasEffect || isRepeated));
   if (!hasCrashed) checkOutcome(run, party, before, writes, { failure, isStored: tokenOf() !== token });
   if (isCommitted) recordWrites(run, party, before, writes);
-  checkRows(after, isCommitted ? expected : before, "a write has the wrong effect", party.name);
+  checkRows(after, remaining(isCommitted ? expected : before), "a write has the wrong effect", party.name);
   const isUnsent = party.role !== "hub" && !hasCrashed && differenceOf(after, before) !== undefined;
   check(!isUnsent || (await party.countUnsent()) > 0, "a write does not count as unsent", () => party.name);
   return transactionId ?? undefined;
+};
+
+/**
+ * Returns the deleted and revoked entries that a tablet has removed before the end of its download. No step fires the
+ * client's timer for that removal, so the removal happens when the page reloads.
+ */
+const findRevoked = async ({ ledger }: RunContext, tablet: Tablet, before: Rows, after: Rows): Promise<Rows> => {
+  const held = await tablet.server.rows();
+  const delivered = tablet.server.rowsFor(tablet, held);
+  const isRevoked = (uuid: string): boolean =>
+    findRow(held, uuid) ? !findRow(delivered, uuid) : ledger.entry(uuid).deletions > 0;
+  return before.filter(({ uuid }) => !findRow(after, uuid) && isRevoked(uuid));
 };
 
 /** Makes random writes in a transaction, and appends them to `writes`. */
