@@ -1,5 +1,6 @@
 import { declaredRows } from "../checks/inspect-party.js";
 import { checkQuestion } from "../checks/query-check.js";
+import { findRevoked } from "../checks/tablet-check.js";
 import { predictsReadOnly } from "../model/conflict-model.js";
 import { mayRead, mayWrite, SHOPS } from "../model/rights.js";
 import {
@@ -144,18 +145,6 @@ export const writeTransaction = async (run: RunContext, party: Party): Promise<s
   const isUnsent = party.role !== "hub" && !hasCrashed && differenceOf(after, before) !== undefined;
   check(!isUnsent || (await party.countUnsent()) > 0, "a write does not count as unsent", () => party.name);
   return transactionId ?? undefined;
-};
-
-/**
- * Returns the deleted and revoked entries that a tablet has removed before the end of its download. No step fires the
- * client's timer for that removal, so the removal happens when the page reloads.
- */
-const findRevoked = async ({ ledger }: RunContext, tablet: Tablet, before: Rows, after: Rows): Promise<Rows> => {
-  const held = await tablet.server.rows();
-  const delivered = tablet.server.rowsFor(tablet, held);
-  const isRevoked = (uuid: string): boolean =>
-    findRow(held, uuid) ? !findRow(delivered, uuid) : ledger.entry(uuid).deletions > 0;
-  return before.filter(({ uuid }) => !findRow(after, uuid) && isRevoked(uuid));
 };
 
 /** Makes random writes in a transaction, and appends them to `writes`. */
