@@ -141,6 +141,27 @@ describe.each(Object.entries(CALLS))("%s", (title, calls) => {
   });
 });
 
+describe("the error for an argument in the form of another call", () => {
+  test.for(["count", "deleteAll"])("says that %s takes its conditions without where", async (method) => {
+    const { customer } = await withAnn();
+    await expect(customer[method]({ where: { name: "Ann" } })).rejects.toThrow("Pass the conditions directly");
+    expect(await customer.count()).toBe(1);
+  });
+
+  test("does not affect an attribute that is named where", async () => {
+    const { db } = await open({ kinds: { meeting: { where: { type: "string" } } } });
+    await db.kinds.meeting.create({ where: "Room 4" });
+    expect(await db.kinds.meeting.count({ where: { startsWith: "Room" } })).toBe(1);
+  });
+
+  test("says that expect has no operators", async () => {
+    const { ann, db } = await withAnn();
+    const expectName = (name: unknown) => db.transact((tx: Untyped) => tx.kinds.customer.expect(ann, { name }));
+    await expect(expectName({ startsWith: "A" })).rejects.toThrow('does not support the operator "startsWith"');
+    await expect(expectName("Bob")).rejects.toThrow("Read the entry again");
+  });
+});
+
 test("a put without a kind keeps the kind, and only an explicit removal drops it", async () => {
   const { ann, customer, db } = await withAnn();
   await db.transact((tx: Untyped) => tx.put(ann, { name: "Anne" }));

@@ -2,11 +2,13 @@ import type { Value } from "@concordat/crdt";
 import { expectMembers, ofAttribute } from "../api/arguments.js";
 import type { AttributeChanges, Entry } from "../api/entry.js";
 import type { EntryAttribute, EntryKind } from "../api/entry-kinds.js";
+import { isRecord } from "../api/is-record.js";
 import { isDefinedKind } from "../api/merge-kind.js";
 import { ReplicaError } from "../api/replica-error.js";
 import { keyOfGiven } from "../api/same-given.js";
 import { storedWhole, untransformed } from "../api/stored-change.js";
 import { unknownAttribute } from "../query/parsed-query.js";
+import { COMPARISONS } from "../query/parsed-where.js";
 import { acceptedOf } from "../view/kind-view.js";
 
 const EMPTY: Readonly<Record<string, Value>> = { set: [], map: {}, counter: 0 };
@@ -31,10 +33,16 @@ export const expectValues = (entry: Entry, kind: EntryKind, values: AttributeCha
       continue;
     throw new ReplicaError(
       "version_mismatch",
-      `Attribute "${name}" of entry ${entry.uuid} does not have the expected value. Read the entry again.`,
+      `Attribute "${name}" of entry ${entry.uuid} does not have the expected value. ${remedyForMismatch(expected)}`,
       { entry: entry.uuid, attribute: name },
     );
   }
+};
+
+const remedyForMismatch = (expected: unknown): string => {
+  const operator = isRecord(expected) ? COMPARISONS.find((name) => Object.hasOwn(expected, name)) : undefined;
+  if (operator === undefined) return "Read the entry again.";
+  return `expect tests for equality, and does not support the operator "${operator}". Pass the value that you have read.`;
 };
 
 /** Implements `expect` outside a transaction, where a condition would protect no write. */
