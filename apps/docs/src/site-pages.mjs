@@ -67,8 +67,8 @@ const READMES = ["examples", "packages", "apps"].flatMap(readmesBelow);
 const readmesLike = (pattern, group) => READMES.filter((file) => pattern.test(file)).map((file) => pageAt(file, group));
 
 /**
- * All pages of the site except its front page and the API reference, in the order of the navigation. A page that several
- * lists name keeps its first place.
+ * All pages of the site except its front page and the API reference, in the order of the navigation. A page that
+ * several lists name keeps its first place.
  *
  * @type {readonly SitePage[]}
  */
