@@ -97,6 +97,20 @@ describe("a later NDJSON export of another database", () => {
     expect(await copy.values("price", "note")).toEqual(["4 old"]);
   });
 
+  test("updates a long-unchanged value that the source has changed between an export and its import", async () => {
+    const { copy, modify, source, transfer } = await openCopy();
+    await forgetImports(copy.replica, Date.now() + 1_000);
+    await modify(source, { name: "Green tea" });
+    const text = await source.exported("NDJSON");
+    await modify(source, { price: 2 });
+    await nextMillisecond();
+    await copy.load(text, {}, "export");
+    await transfer();
+    await modify(source, { price: 3 });
+    await transfer();
+    expect(await copy.values("name", "price")).toEqual(["Green tea 3"]);
+  });
+
   test.for([true, false])("stops at an older change of the copy (changed again later: %s)", async (isChangedLater) => {
     const { copy, modify, source, transfer } = await openCopy();
     await modify(copy, { price: 5 });
