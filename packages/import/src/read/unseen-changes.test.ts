@@ -151,6 +151,23 @@ describe("a later NDJSON export of another database", () => {
     expect(await source.values("name", "price")).toEqual(["Green tea 5"]);
   });
 
+  test("stops at a change that an untouched copy has missed before its creation, on its way back", async () => {
+    const [source, copy] = [await openImporting(kinds), await openImporting(kinds)];
+    const missed = await source.replica.create({ kind: "product", price: 1, name: "Tea" });
+    const edited = await source.replica.create({ kind: "product", price: 1, name: "Coffee" });
+    const first = await source.exported("NDJSON");
+    await source.replica.modify(missed, { price: 5 });
+    await nextMillisecond();
+    await copy.load(first, {}, "export");
+    await copy.replica.modify(edited, { price: 2 });
+    const text = await copy.exported("NDJSON");
+    await expect(source.load(text, {}, "back")).rejects.toMatchObject({
+      details: [expect.stringContaining("price has 1 in the file, but 5 in the database.")],
+    });
+    await source.load(text, { keepChanges: true }, "back");
+    expect(await source.values("name", "price")).toEqual(["Coffee 2", "Tea 5"]);
+  });
+
   test("does not affect the edits of the copy's own export", async () => {
     const { copy, modify } = await openCopy();
     await modify(copy, { price: 5 });
