@@ -317,3 +317,29 @@ it("a write to one of two concurrent copies survives when its writer then delete
   await heal([a, b]);
   expect((await b.replica.get(uuid))?.attributes).toEqual({ tags: ["new", "old"], hits: 2 });
 });
+
+it("a restored entry keeps its past if one transaction deletes the entry and creates it again", async () => {
+  const [a] = await historyNodes(1);
+  const tea = await a.replica.create({ name: "Tea", price: 1 });
+  const passTime = (): { ts: number } => {
+    a.clock.advance(1_000);
+    return { ts: a.clock.micros - 500_000 };
+  };
+  await writeAs(a, "job", (tx) => tx.delete(tea));
+  const deleted = passTime();
+  await a.replica.revert(JOB);
+  const restored = passTime();
+  await writeAs(a, "clerk", (tx) => tx.modify(tea, { price: 2 }));
+  const modified = passTime();
+  await writeAs(a, "typo", async (tx) => {
+    await tx.delete(tea);
+    await tx.create({ name: "Coffee" }, { uuid: tea, again: true });
+  });
+
+  const past = await Promise.all([deleted, restored, modified].map((at) => a.replica.get(tea, { at })));
+  expect(past.map((one) => one?.attributes)).toEqual([undefined, { name: "Tea", price: 1 }, { name: "Tea", price: 2 }]);
+  expect(await a.replica.revert({ by: "app typo" })).toMatchObject({ changed: 1, skipped: 0 });
+  expect(await shown(a, tea)).toEqual({ name: "Tea", price: 2 });
+  expect(await a.replica.revert({ by: "app clerk" })).toMatchObject({ changed: 1, skipped: 0 });
+  expect(await shown(a, tea)).toEqual({ name: "Tea", price: 1 });
+});
