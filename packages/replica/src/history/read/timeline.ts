@@ -75,8 +75,9 @@ export const timelineOf = <C extends LoggedChange>(
     if (rules.isRecorded(name)) writes.set(name, []);
   for (const change of changes)
     for (const row of [...change.fields, ...change.counts]) append(writes, row.attribute, { change, row });
-  const hasOverlap = haveOverlapped(lifetimesOf(creations, changes)) || joinedMicros(entry) > 0;
-  const complete = changes.filter((change) => change.action === "changed" && !isHandover(change));
+  const lifetimes = lifetimesOf(creations, changes);
+  const hasOverlap = haveOverlapped(lifetimes) || joinedMicros(entry) > 0;
+  const complete = changes.filter((change) => ["changed", "deleted"].includes(change.action) && !isHandover(change));
   const changesByTime = new Map(complete.map((change) => [microsOf(change), change]));
   const types = new Map<string, AttributeType>();
   const fields: FieldTimeline<C>[] = [];
@@ -98,7 +99,7 @@ export const timelineOf = <C extends LoggedChange>(
     const byPart = new Map<string, Write<C, FieldChange>[]>([...held.keys()].map((part) => [part, []]));
     for (const { change, row } of all)
       for (const one of fieldsAs(row, type)) append(byPart, one.part, { change, row: one });
-    const originals = originalVersionsOf(content, { attribute, type }, rules);
+    const originals = originalVersionsOf(entry, content, { attribute, type });
     for (const [part, written] of byPart) {
       const versions = held.get(part) ?? [];
       const known = knownValues(versions, written, oldestMicros).map((one) => withWriter(one, changesByTime));
@@ -108,7 +109,7 @@ export const timelineOf = <C extends LoggedChange>(
       const values = [
         ...(hasPartialRemovals ? unhiddenValues(known, written, versions[0]) : []),
         ...known,
-        ...unlisted.flatMap((one) => findFirstWrite(one, known, originals?.get(part)?.[0], content)),
+        ...unlisted.flatMap((one) => findFirstWrite(one, known, originals?.get(part)?.[0], lifetimes)),
       ].sort(newestFirst);
       fields.push({
         attribute,
@@ -146,8 +147,8 @@ const withoutRepeats = <C extends LoggedChange>(
   changesByTime: ReadonlyMap<number, C>,
 ): KnownValue<C>[] => {
   const edits = new Set(writes.filter(({ row }) => !sameValue(row.before, row.after)).map(({ change }) => change));
-  const isRepeat = (change: C): boolean =>
-    change.action === "changed" &&
+  const isRepeat = (change: C, hasRow: boolean): boolean =>
+    (change.action === "changed" || !hasRow) &&
     !edits.has(change) &&
     !isRevert(change) &&
     // A transaction that deletes an entry and creates it again is recorded as a change too.
@@ -158,7 +159,8 @@ const withoutRepeats = <C extends LoggedChange>(
   return values.filter(({ change, micros, value }, at) => {
     // The records of earlier versions have no row for some repeated values.
     const [writer, previous] = [change ?? changesByTime.get(micros), values[at + 1]];
-    return !(writer && isRepeat(writer) && !isDecision(writer, previous) && sameValue(value, previous?.value));
+    if (writer === undefined || !isRepeat(writer, change !== undefined)) return true;
+    return isDecision(writer, previous) || !sameValue(value, previous?.value);
   });
 };
 
@@ -179,9 +181,12 @@ const append = <K, V>(lists: Map<K, V[]>, key: K, value: V): void => {
  * Attributes a removal to the transaction that made it. The records of earlier versions have no row for the removal of
  * an absent value, but the removal is still stored in the entry.
  */
-const withWriter = <C>(known: KnownValue<C>, changesByTime: ReadonlyMap<number, C>): KnownValue<C> => {
+const withWriter = <C extends LoggedChange>(
+  known: KnownValue<C>,
+  changesByTime: ReadonlyMap<number, C>,
+): KnownValue<C> => {
   const change = known.change || known.value ? undefined : changesByTime.get(known.micros);
-  return change ? { ...known, change } : known;
+  return change?.action === "changed" ? { ...known, change } : known;
 };
 
 /** Collects the values of one field from the entry itself, and from the recorded values before and after each write. */

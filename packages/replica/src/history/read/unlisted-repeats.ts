@@ -4,15 +4,16 @@
 import { STANDING, sameValue } from "@concordat/crdt";
 import { visibleState } from "../../merge-type/visible-state.js";
 import { type Field, type FieldVersion, type HeldContent, versionsByPart } from "../record/fields.js";
-import type { EntryRules } from "../record/record-rules.js";
+import type { HeldEntry } from "./entry-log.js";
+import type { Lifetime } from "./lifetimes.js";
 
 type DatedValue = Pick<FieldVersion, "value"> & { readonly micros: number };
 
 /** Returns the versions of an attribute's fields with their original change IDs, if a value has ever been repeated. */
 export const originalVersionsOf = (
-  { attributes, creations }: HeldContent,
+  { creations, rules }: HeldEntry,
+  { attributes }: HeldContent,
   { attribute, type }: Omit<Field, "part">,
-  rules: EntryRules,
 ): ReadonlyMap<string, readonly FieldVersion[]> | undefined => {
   const state = attributes.get(attribute);
   if (type === "custom" || !creations.some((one) => one.attributes.get(attribute)?.named?.has(STANDING)))
@@ -29,14 +30,15 @@ export const findFirstWrite = (
   { micros, value }: DatedValue,
   known: readonly DatedValue[],
   original: FieldVersion | undefined,
-  { creations }: HeldContent,
+  lifetimes: readonly Lifetime[],
 ): DatedValue[] => {
   const earlier = known.filter((one) => one.micros < micros);
   if (original && original.changeId.ts <= micros && sameValue(original.value, value))
     return known.some((one) => one.micros === original.changeId.ts) ? [] : [{ micros: original.changeId.ts, value }];
   if (earlier.some((one) => sameValue(one.value, value))) return [];
   // The note has gone with the value. No row has the first write either, so it was the creation or has no record.
-  const createdMicros = Math.min(...creations.map(({ createdAt }) => createdAt.ts));
+  const begun = lifetimes.filter(({ sinceMicros }) => sinceMicros <= micros);
+  const createdMicros = (begun.find(({ untilMicros }) => micros <= untilMicros) ?? begun.at(-1))?.sinceMicros ?? micros;
   const firstMicros = earlier.reduce((latest, one) => Math.max(latest, one.micros + 1), createdMicros);
   return firstMicros < micros ? [{ micros: firstMicros, value }] : [];
 };
