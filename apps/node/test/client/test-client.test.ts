@@ -3,7 +3,7 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:f
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { type CommandResult, runCommand } from "../testing/command.js";
 
 const EXAMPLE = fileURLToPath(new URL("../../../../examples/python-device", import.meta.url));
@@ -39,6 +39,13 @@ test.for([
     .map((line) => JSON.parse(line));
   expect(results.filter(({ failure, inGaps }) => failure || inGaps === 0)).toEqual([]);
   expect([exitCode, results.length]).toEqual([0, Number(HISTORIES)]);
+});
+
+test("prints no warning about the restores of its own node", async () => {
+  const emitWarning = vi.spyOn(process, "emitWarning");
+  onTestFinished(() => emitWarning.mockRestore());
+  expect(await testClient(["--seed", "1", "--histories", "1", "--", ...PYTHON])).toMatchObject({ exitCode: 0 });
+  expect(emitWarning).not.toHaveBeenCalled();
 });
 
 /** Each mistake has the words that its report must contain, and the edit that plants it. */
