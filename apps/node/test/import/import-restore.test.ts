@@ -59,3 +59,21 @@ it("an import that is recovered from discarded changes can be undone", async () 
   await desk.undo();
   expect(await desk.content()).toEqual([{ name: "Ann", town: "Bern", stock: 10 }]);
 });
+
+it.each([false, true])(
+  "an undo names an entry that a recovered deletion has deleted (new entry: %s)",
+  async (hasNew) => {
+    const { node } = await ImportingNode.start();
+    const [tea, coffee] = ["11111111-1111-4111-8111-111111111111", "22222222-2222-4222-8222-222222222222"];
+    await node.run("entry", "put", tea, '{"name":"Tea"}');
+    await node.run("backup", "backup");
+    await node.run("entry", "delete", tea);
+    if (hasNew) await node.run("entry", "put", coffee, '{"name":"Coffee"}');
+    await node.run("restore", "backup", "--discard-local-changes");
+    const discarded = (await readdir(join(node.directory, "data"))).find((name) => name.startsWith("discarded-"));
+
+    expect(await node.run("import", `data/${discarded}`)).toMatchObject({ exitCode: 0 });
+    const { stdout } = await node.run("import", "--undo", "--yes", "--json");
+    expect(JSON.parse(stdout)).toMatchObject({ removed: hasNew ? 1 : 0, left: 1, examples: [tea] });
+  },
+);
