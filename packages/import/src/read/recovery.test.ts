@@ -1,6 +1,8 @@
 // Follows the procedures of docs/guides/disaster-recovery.md that import an export.
-import { connect, type Replica } from "@concordat/replica";
+import { entryToJson, isoMicros } from "@concordat/json";
+import { connect, type DiscardedEntry, type Replica, type Uuid } from "@concordat/replica";
 import { expect, test, vi } from "vitest";
+import { undoImport } from "../write/undo-import.js";
 import { openImporting } from "./testing/importing-replica.js";
 
 /** Opens two shops that share a product and have lost their hub, and a new node. */
@@ -88,4 +90,25 @@ test.for([true, false])("an old disk keeps the changes since the restore if aske
   await expect(load()).rejects.toThrow("cannot tell which value is meant");
   await load({ keepChanges: true });
   expect(await restored.values("name", "status")).toEqual(["first shipped", "second returned"]);
+});
+
+test("a file can be imported again after the undo of its import was discarded and recovered", async () => {
+  let discarded = "";
+  const onDiscard = async (entries: AsyncIterable<DiscardedEntry>): Promise<void> => {
+    for await (const entry of entries) {
+      const deletedAt = entry.deletedAt && isoMicros(entry.deletedAt.ts);
+      discarded += `${JSON.stringify({ ...entryToJson(entry), deletedAt, state: entry.state })}\n`;
+    }
+  };
+  const { load, replica, values } = await openImporting(undefined, undefined, { onDiscard });
+  const loadPrices = () => load("name,price\ntea,1\n", { kind: "product", key: "name" });
+  const { id } = await loadPrices();
+  const backup = await Array.fromAsync(replica.backup(), (bytes) => bytes.slice());
+  await undoImport(replica, id as Uuid);
+  await replica.restore({ backup: ReadableStream.from(backup), discardLocalChanges: true });
+  await load(discarded, {}, "discarded.ndjson");
+  expect(await values("name", "price")).toEqual([]);
+
+  await loadPrices();
+  expect(await values("name", "price")).toEqual(["tea 1"]);
 });

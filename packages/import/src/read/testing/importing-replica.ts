@@ -4,7 +4,7 @@ import { resolve } from "node:path";
 import { Readable } from "node:stream";
 import { text as streamText } from "node:stream/consumers";
 import { attributesToJson, entryToJson, type JsonObject } from "@concordat/json";
-import { type Kinds, openReplica, type Replica, type StandardSchema } from "@concordat/replica";
+import { type Kinds, openReplica, type Replica, type ReplicaOptions, type StandardSchema } from "@concordat/replica";
 import { internalsOf } from "@concordat/replica/internal";
 import { memoryStorage } from "@concordat/storage";
 import { onTestFinished } from "vitest";
@@ -13,7 +13,7 @@ import { textOf } from "../../write/print.js";
 import { type FileImportOptions, importFile } from "../import-file.js";
 import { tableOf } from "../write-table.js";
 
-interface Settings {
+interface Settings extends Pick<ReplicaOptions, "onDiscard"> {
   /**
    * Whether the kinds reject undeclared attributes. By default, a test declares only the attributes that matter to it.
    */
