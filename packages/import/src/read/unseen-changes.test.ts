@@ -168,6 +168,21 @@ describe("a later NDJSON export of another database", () => {
     expect(await source.values("name", "price")).toEqual(["Coffee 2", "Tea 5"]);
   });
 
+  test("counts once if two nodes import it into a changed entry before they replicate", async () => {
+    const [north, south, copy] = [await openImporting(kinds), await openImporting(kinds), await openImporting(kinds)];
+    const uuid = await north.replica.create({ kind: "product", stock: 10 });
+    await nextMillisecond();
+    await copy.load(await north.exported("NDJSON"), {}, "export");
+    await copy.replica.modify(uuid, { stock: { increment: 5 } });
+    const text = await copy.exported("NDJSON");
+    await nextMillisecond();
+    await north.replica.modify(uuid, { name: "Tea" });
+    await meet(north.replica, south.replica);
+    for (const node of [north, south]) await node.load(text, { keepChanges: true }, "back");
+    await meet(north.replica, south.replica);
+    expect(await north.values("name", "stock")).toEqual(["Tea 15"]);
+  });
+
   test("does not affect the edits of the copy's own export", async () => {
     const { copy, modify } = await openCopy();
     await modify(copy, { price: 5 });
