@@ -343,3 +343,18 @@ it("a restored entry keeps its past if one transaction deletes the entry and cre
   expect(await a.replica.revert({ by: "app clerk" })).toMatchObject({ changed: 1, skipped: 0 });
   expect(await shown(a, tea)).toEqual({ name: "Tea", price: 1 });
 });
+
+it("two concurrent deletions can be reverted one by one, although a concurrent write has lost to them", async () => {
+  const [a, b, c] = await historyNodes(3);
+  const tea = await a.replica.create({ name: "Tea", price: 1 });
+  await heal([a, b, c]);
+  for (const [at, { clock }] of [a, b, c].entries()) clock.advance(1_000 * (at + 1));
+  await writeAs(a, "job", (tx) => tx.delete(tea));
+  await writeAs(b, "typo", (tx) => tx.delete(tea));
+  await writeAs(c, "clerk", (tx) => tx.modify(tea, { price: 2 }));
+  await heal([a, b, c]);
+
+  expect(await a.replica.revert({ by: "app typo" })).toMatchObject({ returned: 0 });
+  expect(await a.replica.revert(JOB)).toMatchObject({ returned: 1, skipped: 0 });
+  expect(await shown(a, tea)).toEqual({ name: "Tea", price: 2 });
+});

@@ -56,8 +56,11 @@ const hasKeptExistence = (
 ): boolean => {
   const own = earlier.filter((change) => !isRevert(change));
   if (!own.some((change) => marked.has(change) && change.action !== "changed")) return false;
-  // A write keeps the entry alive even if its creation is undone.
-  const last = own.findLast((change) => !wasUndone(change, micros));
+  // A write keeps the entry alive even if its creation is undone, but not if the write has lost to a deletion.
+  const birth = earlier.findLast(({ action }) => action === "created" || action === "returned");
+  const inForce = own.filter((change) => !wasUndone(change, micros));
+  const end = inForce.find((one) => one.action === "deleted" && microsOf(one) > (birth ? microsOf(birth) : 0));
+  const last = end ?? inForce.at(-1);
   const first = own.find(({ action }) => action !== "changed");
   const shouldExist = last ? last.action !== "deleted" : first?.action === "deleted";
   return shouldExist === isDeleted;
