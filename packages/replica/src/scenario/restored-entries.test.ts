@@ -358,3 +358,19 @@ it("two concurrent deletions can be reverted one by one, although a concurrent w
   expect(await a.replica.revert(JOB)).toMatchObject({ returned: 1, skipped: 0 });
   expect(await shown(a, tea)).toEqual({ name: "Tea", price: 2 });
 });
+
+it("an increment that was reverted in a deleted entry stays reverted if the restore is reverted too", async () => {
+  const [a, b] = await historyNodes(2);
+  const tea = await a.replica.create({ name: "Tea", hits: 6 });
+  await heal([a, b]);
+  await writeAs(a, "job", (tx) => tx.delete(tea));
+  b.clock.advance(1_000);
+  await writeAs(b, "typo", (tx) => tx.modify(tea, { hits: { increment: 2 } }));
+  await heal([a, b]);
+  await a.replica.revert({ by: "app typo" });
+  const { revert } = await a.replica.revert(JOB);
+  await writeAs(a, "clerk", (tx) => tx.modify(tea, { hits: { increment: 8 } }));
+
+  expect(await a.replica.revert({ transactions: [revert?.id ?? ""] })).toMatchObject({ skipped: 1 });
+  expect(await shown(a, tea)).toEqual({ name: "Tea", hits: 14 });
+});

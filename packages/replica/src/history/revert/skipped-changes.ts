@@ -34,9 +34,8 @@ export const withSkippedChanges = (entry: EntryLog<JudgedChange>): EntryLog<Judg
     const last = earlier.findLast(({ action }) => action !== "changed");
     const isDeleted = last?.action === "deleted";
     const next = changes.find((change) => microsOf(change) > micros && change.action !== "changed");
-    // Unlike a revert, a conflict resolution restores an entry without undoing the marked changes.
-    const isResolved = next?.isRestore && !isRevert(next);
-    const isHidden = isDeleted && (last.isUndone || isRevert(last)) && !isResolved;
+    // A revert undoes the marked changes when it restores an entry, but a conflict resolution does not.
+    const isHidden = isDeleted && (next?.isRestore ? isRevert(next) : last.isUndone || isRevert(last));
     const kept = keptRecreationIn(earlier, (change) => wasUndone(change, micros));
     const writing = new Set([...marked].filter((change) => change !== kept));
     const isSkipped =
