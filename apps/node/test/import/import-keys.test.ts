@@ -338,7 +338,8 @@ describe("imports on disconnected nodes", () => {
     const marks = [await a.put({ name: "za" }), await b.put({ name: "zb" })] as const;
     await Promise.all([a.resume(b), b.resume(a)]);
     await eventually(async () => (await b.has(marks[0])) && a.has(marks[1]), Boolean);
-    for (const node of [b, a]) expect(await new ImportingNode(node).undo()).toMatch(/removed 3|in 3 entries/);
+    for (const node of [b, a])
+      expect(await new ImportingNode(node).undo()).toMatch(/removed 3|incomplete for 3 entries/);
   });
 
   it.each([[[]], [BY_NUMBER]])(
