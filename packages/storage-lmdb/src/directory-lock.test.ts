@@ -15,12 +15,12 @@ beforeEach(async () => {
 afterEach(() => rm(directory, { recursive: true }));
 
 const holder = async (): Promise<{ readonly child: ChildProcess; readonly said: string }> => {
-  const child = spawn(process.execPath, ["test/lock-holder.mjs", directory], {
+  const child = spawn(process.execPath, ["--expose-gc", "test/lock-holder.mjs", directory], {
     cwd: new URL("..", import.meta.url),
     stdio: ["ignore", "pipe", "inherit"],
   });
-  const [said] = (await once(child.stdout, "data")) as [Buffer];
-  return { child, said: said.toString().trim() };
+  const [said] = (await Promise.race([once(child.stdout, "data"), once(child.stdout, "end")])) as [Buffer?];
+  return { child, said: said?.toString().trim() ?? "" };
 };
 
 const kill = async ({ child }: { readonly child: ChildProcess }): Promise<void> => {
