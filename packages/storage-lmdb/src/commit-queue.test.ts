@@ -113,17 +113,21 @@ describe("the write-ahead log", () => {
     },
   );
 
-  it("checkpoints immediately when the log is full, with a lower threshold for small commits", async () => {
+  it.each([
+    { size: "large", loggedBytes: 3 << 20, bytes: 1 << 20 },
+    { size: "small", loggedBytes: 1 << 20, bytes: SMALL_BYTES },
+  ])("checkpoints immediately when the log is too full for $size commits", async ({ loggedBytes, bytes }) => {
+    // Without the gate, the checkpoint could finish before the commit that started it.
+    const gate = Promise.withResolvers<void>();
+    queue = await openQueue(behind(gate.promise));
     isCurrent = true;
-    await commit("a", 3 << 20);
+    await commit("a", loggedBytes);
     expect(queue.memtable.older).toBeUndefined();
-    await commit("b", 1 << 20);
+    await commit("b", bytes);
     expect(queue.memtable.older).toBeDefined();
-    await vi.waitFor(() => expect(queue.memtable.isEmpty).toBe(true));
-    await commit("a", 1 << 20);
-    expect(queue.memtable.older).toBeUndefined();
-    await commit("b", SMALL_BYTES);
-    expect(queue.memtable.older).toBeDefined();
+    gate.resolve();
+    await vi.waitFor(() => expect(inFile("a")).toBe(loggedBytes));
+    await queue.close();
   });
 
   it("replays the log after a crash, and ignores it after the next LMDB transaction", async () => {
