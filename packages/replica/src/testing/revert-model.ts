@@ -142,11 +142,21 @@ const withStock = (values: FlatEntry, stock: number): FlatEntry => ({
 const lastEventOf = ({ writes }: ModelEntry): AppliedWrite | undefined =>
   writes.findLast(({ action, isUndone }) => action !== "changed" && !isUndone);
 
-/** Returns the reverted recreation whose values a live entry keeps, because the former entry is still deleted. */
+/**
+ * Returns the reverted recreation whose values an entry keeps, because the former entry is still deleted. The result is
+ * the first recreation that a later write keeps alive, or else the last recreation. Reverted deletions are ignored,
+ * because reverting a deletion restores the entry with the values that it had.
+ */
 const keptRecreationOf = (entry: ModelEntry): AppliedWrite | undefined => {
-  const last = entry.writes.findLast(({ action }) => action !== "changed");
-  const isReverted = last?.action === "created" && last.isUndone && last !== entry.writes[0];
-  return isReverted && lastEventOf(entry)?.action !== "created" ? last : undefined;
+  const { writes } = entry;
+  const last = lastEventOf(entry);
+  if (last?.action === "created") return undefined;
+  let kept: AppliedWrite | undefined;
+  for (const write of writes.slice(last ? writes.indexOf(last) : 0)) {
+    if (write.action === "created") kept = write;
+    else if (kept && !write.isUndone) break;
+  }
+  return kept === writes[0] ? undefined : kept;
 };
 
 const intentionFor = (entry: ModelEntry, meant: readonly AppliedWrite[], micros: number): Omit<Intention, "skip"> => {
