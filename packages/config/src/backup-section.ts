@@ -1,15 +1,13 @@
 import { join } from "node:path";
-import { bech32 } from "@scure/base";
+import { findInvalidRecipient, RECIPIENTS_MAX } from "./age-recipients.js";
 import type { BackupConfig } from "./config.js";
 import { type DurationResult, parseDuration } from "./duration.js";
 import { type PathBase, readPath } from "./path-setting.js";
-import { hasPrivateKey } from "./private-keys.js";
 import type { TableReader } from "./table-reader.js";
 
 export const BACKUP_DEFAULTS = { everyMs: 86_400_000, keepCount: 7 } as const;
 export const EVERY_MS_MIN = 60_000;
 export const KEEP_MAX = 1_000;
-export const RECIPIENTS_MAX = 16;
 
 /** Reads the `[backup]` table. Without this table, the node makes no automatic backups. */
 export const readBackup = (table: TableReader, base: PathBase): BackupConfig => {
@@ -30,30 +28,6 @@ export const readBackup = (table: TableReader, base: PathBase): BackupConfig => 
   };
 };
 
-/**
- * Returns whether `value` is an X25519 public key in age's format, with a valid checksum.
- *
- * @internal
- */
-export const isAgeRecipient = (value: unknown): value is string => {
-  const decoded = typeof value === "string" && /^age1[^1]{58}$/.test(value) && bech32.decodeUnsafe(value);
-  return Boolean(decoded && bech32.fromWordsUnsafe(decoded.words));
-};
-
-/** Explains why `value` cannot be a recipient, and what to use instead. The result never contains the value. */
-export const describeRecipient = (value: unknown): { readonly problem: string; readonly instead: string } => {
-  const text = typeof value === "string" ? value : "";
-  if (/^(?:age1pq1|AGE-SECRET-KEY-PQ-)/.test(text))
-    return {
-      problem: "a post-quantum key, which Concordat cannot encrypt for",
-      instead: "a public key from `age-keygen` without -pq",
-    };
-  return {
-    problem: hasPrivateKey(text) ? "a private key, not an age public key" : "not a valid age public key",
-    instead: "the output of `age-keygen -y KEY-FILE`, which starts with age1",
-  };
-};
-
 const readRecipients = (table: TableReader): readonly string[] | undefined => {
   const list = table.any("recipients");
   if (list === undefined) return undefined;
@@ -61,10 +35,10 @@ const readRecipients = (table: TableReader): readonly string[] | undefined => {
     return table.wrong("recipients", "invalid_value", `recipients must list 1 to ${RECIPIENTS_MAX} age public keys`, {
       help: 'write recipients = ["age1…"], or remove the line to make unencrypted backups',
     });
-  const invalid = list.findIndex((one) => !isAgeRecipient(one));
-  if (invalid === -1) return list;
-  const { problem, instead } = describeRecipient(list[invalid]);
-  return table.wrong(["recipients", invalid], "invalid_value", `this recipient is ${problem}`, {
+  const invalid = findInvalidRecipient(list);
+  if (invalid === undefined) return list;
+  const { index, problem, instead } = invalid;
+  return table.wrong(["recipients", index], "invalid_value", `this recipient is ${problem}`, {
     help: `use ${instead}`,
   });
 };

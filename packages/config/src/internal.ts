@@ -1,10 +1,4 @@
-export {
-  BACKUP_DEFAULTS,
-  describeRecipient,
-  EVERY_MS_MIN,
-  isAgeRecipient,
-  KEEP_MAX,
-  RECIPIENTS_MAX,
-} from "./backup-section.js";
+export { abbreviateRecipient, findInvalidRecipient, RECIPIENTS_MAX } from "./age-recipients.js";
+export { BACKUP_DEFAULTS, EVERY_MS_MIN, KEEP_MAX } from "./backup-section.js";
 export { isKeyFile, isSecureUrl, loginFaults, ruleFaults } from "./login-settings.js";
 export { starPrivateKeys } from "./private-keys.js";

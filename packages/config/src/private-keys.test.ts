@@ -35,7 +35,7 @@ describe.each([
 });
 
 it.each([
-  ['[backup]\nrecipients = ["age1pq1qqqq"]', "post-quantum"],
+  ['[backup]\nrecipients = ["age1pq1qqqq"]', "age-keygen -y"],
   ['[retention.order]\nby = "at"\nkeep = 400', "400d"],
   ['[retention.order]\nby = "at"\nkeep = "6M"', "minutes"],
 ])("the advice for %j mentions %s", (text, advice) => {

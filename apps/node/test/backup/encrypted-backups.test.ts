@@ -5,7 +5,7 @@ import { join } from "node:path";
 import type { BackupsAnswer } from "@concordat/daemon";
 import { lmdbStorage } from "@concordat/storage-lmdb";
 import { expect, it, onTestFinished } from "vitest";
-import { createKey } from "../testing/age-key.js";
+import { createKey, createKeyOfType } from "../testing/age-key.js";
 import { eventually } from "../testing/eventually.js";
 import { addFormerWriters } from "../testing/former-writers.js";
 import { TestNode } from "../testing/node.js";
@@ -112,9 +112,37 @@ it("an empty list of recipients and a mistyped recipient are rejected", async ()
   }
 });
 
-it("a replacement node inherits the recipients together with the backup schedule", async () => {
+it("a post-quantum key encrypts scheduled and manual backups, and restores them", async () => {
+  const { at, node, uuid } = await startNode();
+  const key = await createKeyOfType(node, "post-quantum");
+  await node.editConfig((text) => `${text}\n[backup]\nrecipients = ["${key.recipient}"]\n`);
+  await node.reload();
+  const { files } = await node.ask<BackupsAnswer>("POST", "/v1/admin/backups");
+  const { stderr } = await node.run("backup", at("manual"), "--recipient", key.recipient);
+  expect(stderr).toMatch(/^Encrypted for age1pq1\S{20,60}$/m);
+  for (const name of [`backups/${files[0]?.name}`, "manual"]) {
+    expect(await readFile(at(name), "latin1")).toMatch(/^age-encryption.*\n-> mlkem768x25519 /);
+    await node.remove(uuid);
+    await node.json("restore", at(name), "--key-file", key.file);
+    expect(await node.has(uuid)).toBe(true);
+  }
+});
+
+it("a classic key cannot be combined with a post-quantum key", async () => {
+  const { at, node } = await startNode();
+  const keys = await Promise.all([createKeyOfType(node, "classic"), createKeyOfType(node, "post-quantum")]);
+  expect(
+    await node.run("backup", at("file"), ...keys.flatMap(({ recipient }) => ["--recipient", recipient])),
+  ).toMatchObject({
+    exitCode: 2,
+    stderr: expect.stringContaining("Recipient 2 is a post-quantum key, which cannot be combined with a classic key."),
+  });
+});
+
+/** Replaces a node that encrypts its scheduled backups for a key of the given type. */
+const replaceEncryptingNode = async (type: "classic" | "post-quantum") => {
   const [a, b] = await createPair();
-  const line = `recipients = ["${createKey(a, "key").recipient}"]`;
+  const line = `recipients = ["${(await createKeyOfType(a, type)).recipient}"]`;
   await a.editConfig((text) => `${text}\n[backup]\n${line}\n`);
   await Promise.all([a.start(), b.start()]);
   const token = async (node: TestNode) => (await node.run("invite")).stdout.trim();
@@ -126,8 +154,19 @@ it("a replacement node inherits the recipients together with the backup schedule
   await a.stop();
   const successor = TestNode.inDirectory(await mkdtemp(join(tmpdir(), "concordat-test-")), a.port);
   onTestFinished(() => successor.destroy());
-  await successor.run("join", await token(b), "--origin", a.origin);
-  expect(await successor.config()).toContain(line);
+  const joined = await successor.run("join", await token(b), "--origin", a.origin);
+  return { line, joined, config: await successor.config() };
+};
+
+it("a replacement node inherits classic recipients together with the backup schedule", async () => {
+  const { line, config } = await replaceEncryptingNode("classic");
+  expect(config).toContain(line);
+});
+
+it("a replacement node asks for post-quantum recipients instead of making unencrypted backups", async () => {
+  const { joined, config } = await replaceEncryptingNode("post-quantum");
+  expect(joined).toMatchObject({ exitCode: 0, stderr: expect.stringMatching(/Add a \[backup\] table.*age1pq1/s) });
+  expect(config).not.toMatch(/^\[backup\]/m);
 });
 
 it("a backup uses the recipients of the last reload, and fails if the file makes them uncertain", async () => {
@@ -150,7 +189,7 @@ it("a backup uses the recipients of the last reload, and fails if the file makes
     await edit(`recipients = ["${recipient}"]`);
     await node.reload();
     await edit(`recipients = ["${recipient}"]\nkep = 3`);
-    expect(await node.json("backup", at(recipient))).toMatchObject({ recipients: [recipient] });
+    expect(await node.json("backup", at("certain"), "--force")).toMatchObject({ recipients: [recipient] });
   }
   for (const lines of [`recipients = ["${key.recipient}"]\nkep = 3`, ""]) {
     await edit(lines);
@@ -162,7 +201,7 @@ it("a key file may be in UTF-16, and no error repeats a private key that was typ
   const { at, key, node } = await startNode();
   await node.json("backup", at("whole"), "--recipient", key.recipient);
   const text = await readFile(key.file, "utf8");
-  const [secret = ""] = /AGE-SECRET-KEY-\w+/.exec(text) ?? [];
+  const [secret = ""] = /AGE-SECRET-KEY-[\w-]+/.exec(text) ?? [];
   for (const args of [["restore", at("whole"), "--key-file", secret], ["backup", "-", `--key=${secret}`], [secret]])
     expect(JSON.stringify(await node.run(...args))).not.toContain(secret.slice(20, 40));
   await writeFile(key.file, `\ufeff${text.replaceAll("\n", "\r\n")}`, "utf16le");

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
-import { isAgeRecipient, strictText } from "@concordat/config";
-import { describeRecipient } from "@concordat/config/internal";
+import { strictText } from "@concordat/config";
+import { findInvalidRecipient } from "@concordat/config/internal";
 import type { BackupsAnswer } from "@concordat/daemon";
 import { readConfigFile, readRunningConfig } from "@concordat/daemon/files";
 import { scheduledRecipients } from "@concordat/daemon/internal";
@@ -19,10 +19,9 @@ export const backupRecipients = async (
 ): Promise<Recipients> => {
   if (given === undefined) return encrypt ? configuredRecipients(context) : undefined;
   if (!encrypt) throw usageError("--recipient and --no-encrypt cannot be combined.", "Omit one of them.");
-  const invalid = given.findIndex((key) => !isAgeRecipient(key));
-  if (invalid === -1) return given;
-  const { problem, instead } = describeRecipient(given[invalid]);
-  throw usageError(`Recipient ${invalid + 1} is ${problem}.`, `Use ${instead}.`);
+  const invalid = findInvalidRecipient(given);
+  if (invalid === undefined) return given;
+  throw usageError(`Recipient ${invalid.index + 1} is ${invalid.problem}.`, `Use ${invalid.instead}.`);
 };
 
 const configuredRecipients = async (context: CommandContext): Promise<Recipients> => {

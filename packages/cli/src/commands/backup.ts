@@ -1,4 +1,5 @@
 import type { Command } from "@commander-js/extra-typings";
+import { abbreviateRecipient } from "@concordat/config/internal";
 import { writeEncrypted } from "@concordat/daemon/files";
 import type { BackupOptions, BackupSummary } from "@concordat/replica";
 import { CommandError, formatBytes, formatEntries } from "@concordat/system";
@@ -60,7 +61,7 @@ export const addBackup = (program: Command): void => {
         json: file === "-" ? [] : [{ file, ...summary, ...(recipients && { recipients }) }],
         says: [
           `Backed up ${what}${file === "-" ? "" : ` to ${file}`}, digest ${sha256}`,
-          ...(recipients ? [`Encrypted for ${recipients.join(", ")}`] : []),
+          ...(recipients ? [`Encrypted for ${recipients.map(abbreviateRecipient).join(", ")}`] : []),
           ...(withIdentity && !recipients ? [KEEP_PRIVATE] : []),
         ],
       };

@@ -2,9 +2,8 @@ import { resolve } from "node:path";
 import type { BackupConfig } from "@concordat/config";
 import {
   BACKUP_DEFAULTS,
-  describeRecipient,
   EVERY_MS_MIN,
-  isAgeRecipient,
+  findInvalidRecipient,
   KEEP_MAX,
   RECIPIENTS_MAX,
 } from "@concordat/config/internal";
@@ -82,10 +81,8 @@ export const parseBackup = (schedule: BackupSchedule): BackupConfig => {
 const expectRecipients = (recipients: readonly unknown[]): void => {
   if (!Array.isArray(recipients) || recipients.length === 0 || recipients.length > RECIPIENTS_MAX)
     throw invalid("backup.recipients", `an array of 1 to ${RECIPIENTS_MAX} age public keys`);
-  const at = recipients.findIndex((recipient) => !isAgeRecipient(recipient));
-  if (at === -1) return;
-  const { instead, problem } = describeRecipient(recipients[at]);
-  throw invalid(`backup.recipients[${at}]`, `${instead}. It is ${problem}`);
+  const found = findInvalidRecipient(recipients);
+  if (found) throw invalid(`backup.recipients[${found.index}]`, `${found.instead}. It is ${found.problem}`);
 };
 
 const invalid = (option: string, expected: string): ReplicaError =>

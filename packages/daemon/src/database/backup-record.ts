@@ -1,5 +1,6 @@
 import { dirname, join, resolve } from "node:path";
 import type { Logger } from "@concordat/cluster/node";
+import { abbreviateRecipient } from "@concordat/config/internal";
 import { latestBackups, type NodeBackup } from "@concordat/membership";
 import type { ServerUuid } from "@concordat/replica";
 import { readKeptFile, writeKeptFile } from "@concordat/system/files";
@@ -89,7 +90,13 @@ export class BackupRecord {
    */
   known(origin: string, reported: readonly NodeBackup[]): readonly NodeBackup[] {
     const { own } = this;
-    const shown = own && { ...own, directory: own.directory === this.usualDirectory ? "" : own.directory, origin };
+    const shown = own && {
+      ...own,
+      origin,
+      directory: own.directory === this.usualDirectory ? "" : own.directory,
+      // The reports of all members share one frame, which whole post-quantum keys would overflow in a large cluster.
+      ...(own.recipients && { recipients: own.recipients.map(abbreviateRecipient) }),
+    };
     const [newest] = latestBackups([...reported, ...(this.#kept.newest ? [this.#kept.newest] : [])].filter(isPast));
     return latestBackups([...(shown ? [shown] : []), ...(newest ? [newest] : [])]);
   }
