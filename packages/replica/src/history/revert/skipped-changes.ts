@@ -3,7 +3,7 @@ import { isRevert, microsOf } from "../read/counted-changes.js";
 import type { EntryLog } from "../read/entry-log.js";
 import { turnAfter } from "../read/history-log.js";
 import { type Timeline, timelineOf } from "../read/timeline.js";
-import { type JudgedChange, keptRecreationIn, wasUndone } from "./existence.js";
+import { isCreation, type JudgedChange, keptRecreationIn, wasUndone } from "./existence.js";
 import { wasCompensated } from "./plan-counts.js";
 
 /*
@@ -56,10 +56,11 @@ const hasKeptExistence = (
   const own = earlier.filter((change) => !isRevert(change));
   if (!own.some((change) => marked.has(change) && change.action !== "changed")) return false;
   // A write keeps the entry alive even if its creation is undone, but not if the write has lost to a deletion.
-  const birth = earlier.findLast(({ action }) => action === "created" || action === "returned");
   const inForce = own.filter((change) => !wasUndone(change, micros));
+  const latest = inForce.at(-1);
+  const birth = latest && earlier.findLast((change) => isCreation(change) && microsOf(change) <= microsOf(latest));
   const end = inForce.find((one) => one.action === "deleted" && microsOf(one) > (birth ? microsOf(birth) : 0));
-  const last = end ?? inForce.at(-1);
+  const last = end ?? latest;
   const first = own.find(({ action }) => action !== "changed");
   const shouldExist = last ? last.action !== "deleted" : first?.action === "deleted";
   return shouldExist === isDeleted;
