@@ -21,6 +21,18 @@ const operations = [{ key: Buffer.from("key"), value: Buffer.from("value") }];
 
 const rights = async (path: string): Promise<string> => ((await stat(path)).mode & 0o777).toString(8);
 
+it("can be closed twice at once, and is unlocked when either call resolves", async () => {
+  const storage = lmdbStorage(directory);
+  await storage.open();
+  await storage.openStore("main");
+  const closings = [storage.close(), storage.close()];
+  await Promise.race(closings);
+  await storage.open();
+  await Promise.all(closings);
+  await storage.close();
+  await expect(storage.names()).rejects.toMatchObject({ code: "store_closed" });
+});
+
 describe("files", () => {
   it.runIf(hasFileModes)("creates files that only their owner can read", async () => {
     const storage = lmdbStorage(directory);
