@@ -65,3 +65,29 @@ it("a write that has lost to a deletion does not keep a reverted creation in eff
   expect(await a.replica.revert({ by: "app bob" })).toMatchObject({ returned: 0 });
   expect(await a.replica.get(TEA)).toBeUndefined();
 });
+
+it("a restored entry does not get a value that an earlier revert took from a reverted recreation", async () => {
+  const [a] = await historyNodes(1);
+  await a.replica.create(OLD, { uuid: TEA });
+  await writeAs(a, "bob", (tx) => tx.delete(TEA));
+  await writeAs(a, "import", (tx) => tx.create(NEW, { uuid: TEA, again: true }));
+  await writeAs(a, "clerk", (tx) => tx.modify(TEA, { price: 3 }));
+  await a.replica.revert({ by: "app clerk" });
+  await a.replica.revert({ by: "app import" });
+
+  expect(await a.replica.revert({ by: "app bob" })).toMatchObject({ returned: 1, skipped: 0 });
+  expect((await a.replica.get(TEA))?.attributes).toEqual(OLD);
+});
+
+it("a write keeps the creation that its writer saw, even if a later creation exists", async () => {
+  const [a] = await historyNodes(1);
+  await writeAs(a, "import", (tx) => tx.create(OLD, { uuid: TEA }));
+  const { revert } = await a.replica.revert({ by: "app import" });
+  await writeAs(a, "job", (tx) => tx.create(NEW, { uuid: TEA, again: true }));
+  await a.replica.revert({ by: "app job" });
+  await a.replica.revert({ transactions: [revert?.id ?? ""] });
+  await writeAs(a, "clerk", (tx) => tx.modify(TEA, { price: 3 }));
+
+  expect(await a.replica.revert({ by: "app import" })).toMatchObject({ skipped: 1 });
+  expect((await a.replica.get(TEA))?.attributes).toEqual({ ...OLD, price: 3 });
+});

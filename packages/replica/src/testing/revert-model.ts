@@ -37,6 +37,8 @@ export interface ModelWrite {
 
 interface AppliedWrite extends ModelWrite {
   readonly of: ModelTransaction;
+  /** The last creation that was not undone when the write was made. */
+  readonly seen: AppliedWrite | undefined;
   isCounted: boolean;
   /** Whether the write is undone. It differs from its transaction if a revert had to skip the entry. */
   isUndone: boolean;
@@ -102,7 +104,8 @@ export class RevertModel {
         ([name, value]) => of.id === undefined || entry.values[name] !== value,
       );
       const values = { ...write.values, ...Object.fromEntries(counted) };
-      entry.writes.push({ ...write, values, of, isCounted: true, isUndone: false });
+      const seen = entry.writes.findLast(({ action, isUndone }) => action === "created" && !isUndone);
+      entry.writes.push({ ...write, values, of, seen, isCounted: true, isUndone: false });
       entry.values = { ...entry.values, ...values };
       entry.stock += write.amount;
       if (write.action !== "changed") entry.isLive = write.action === "created";
@@ -144,17 +147,21 @@ const lastEventOf = ({ writes }: ModelEntry): AppliedWrite | undefined =>
 
 /**
  * Returns the reverted recreation whose values an entry keeps, because the former entry is still deleted. The result is
- * the first recreation that a later write keeps alive, or else the last recreation. Reverted deletions are ignored,
+ * the recreation that the first later write has seen, or else the last recreation. Reverted deletions are ignored,
  * because reverting a deletion restores the entry with the values that it had.
  */
 const keptRecreationOf = (entry: ModelEntry): AppliedWrite | undefined => {
   const { writes } = entry;
   const last = lastEventOf(entry);
   if (last?.action === "created") return undefined;
+  const since = writes.slice(last ? writes.indexOf(last) : 0);
   let kept: AppliedWrite | undefined;
-  for (const write of writes.slice(last ? writes.indexOf(last) : 0)) {
+  for (const write of since) {
     if (write.action === "created") kept = write;
-    else if (kept && !write.isUndone) break;
+    else if (kept && !write.isUndone) {
+      if (write.seen && since.includes(write.seen)) kept = write.seen;
+      break;
+    }
   }
   return kept === writes[0] ? undefined : kept;
 };
