@@ -140,11 +140,15 @@ it("a classic key cannot be combined with a post-quantum key", async () => {
 });
 
 /** Replaces a node that encrypts its scheduled backups for a key of the given type. */
-const replaceEncryptingNode = async (type: "classic" | "post-quantum") => {
+const replaceEncryptingNode = async (type: "classic" | "post-quantum", { hasManualBackup = false } = {}) => {
   const [a, b] = await createPair();
   const line = `recipients = ["${(await createKeyOfType(a, type)).recipient}"]`;
   await a.editConfig((text) => `${text}\n[backup]\n${line}\n`);
   await Promise.all([a.start(), b.start()]);
+  if (hasManualBackup) {
+    await a.ask("POST", "/v1/admin/backups");
+    await a.json("backup", join(a.directory, "manual"));
+  }
   const token = async (node: TestNode) => (await node.run("invite")).stdout.trim();
   await b.json("join", await token(a));
   await eventually(
@@ -163,9 +167,15 @@ it("a replacement node inherits classic recipients together with the backup sche
   expect(config).toContain(line);
 });
 
+it("a replacement node inherits the recipients even if the last backup was manual", async () => {
+  const { line, config } = await replaceEncryptingNode("classic", { hasManualBackup: true });
+  expect(config).toContain(line);
+});
+
 it("a replacement node asks for post-quantum recipients instead of making unencrypted backups", async () => {
   const { joined, config } = await replaceEncryptingNode("post-quantum");
-  expect(joined).toMatchObject({ exitCode: 0, stderr: expect.stringMatching(/Add a \[backup\] table.*age1pq1/s) });
+  expect(joined.exitCode).toBe(0);
+  expect(joined.stderr).toMatch(/age1pq1.*not encrypted.*\[backup\]\s+every = "1d"\s+keep = 7\s+recipients = /s);
   expect(config).not.toMatch(/^\[backup\]/m);
 });
 

@@ -1,5 +1,6 @@
 import { dirname, join, resolve } from "node:path";
 import type { Logger } from "@concordat/cluster/node";
+import type { BackupConfig } from "@concordat/config";
 import { abbreviateRecipient } from "@concordat/config/internal";
 import { latestBackups, type NodeBackup } from "@concordat/membership";
 import type { ServerUuid } from "@concordat/replica";
@@ -30,6 +31,7 @@ export class BackupRecord {
   readonly #path: string;
   readonly #logger: Logger;
   #kept: Kept;
+  #schedule: Omit<OwnBackup, "atMs" | "entries"> | undefined;
 
   /** The default backup directory, which is next to the configuration file. */
   readonly usualDirectory: string;
@@ -78,6 +80,16 @@ export class BackupRecord {
     return this.#keep({ ...this.#kept, scheduled, memberKey, servers: withServer(this.#kept.servers, server) });
   }
 
+  /** Sets the schedule that is reported together with a manual backup. */
+  setSchedule(config: BackupConfig | undefined): void {
+    this.#schedule = config && {
+      everyMs: config.everyMs,
+      keepCount: config.keepCount,
+      directory: config.directory,
+      recipients: config.recipients,
+    };
+  }
+
   noteByHand(byHand: OwnBackup): Promise<void> {
     return this.#keep({ ...this.#kept, byHand });
   }
@@ -89,7 +101,8 @@ export class BackupRecord {
    * @param reported the backups that other members have reported
    */
   known(origin: string, reported: readonly NodeBackup[]): readonly NodeBackup[] {
-    const { own } = this;
+    // A manual backup must not hide the schedule from a node that replaces this node.
+    const own = this.own?.everyMs === 0 ? { ...this.own, ...this.#schedule } : this.own;
     const shown = own && {
       ...own,
       origin,
