@@ -175,9 +175,10 @@ const intentionFor = (entry: ModelEntry, meant: readonly AppliedWrite[], micros:
   const inForce = writes.filter((one, index) => index === 0 || isInForce(one));
   let replayed: FlatEntry = {};
   for (const write of inForce) replayed = { ...(write.action === "created" ? {} : replayed), ...write.values };
+  // A recreation replaces every field, including those of the writes that were reapplied while it hid them.
   const written = meant
     .filter((write) => write !== writes[0] && write !== kept)
-    .flatMap(({ values }) => Object.keys(values));
+    .flatMap(({ action, values }) => Object.keys(action === "created" ? { ...replayed, ...values } : values));
   const values = entry.isLive
     ? { ...entry.values, ...Object.fromEntries(written.map((name) => [name, replayed[name]])) }
     : replayed;
