@@ -278,7 +278,7 @@ describe("the supplier's certificate", () => {
   });
 
   it("rejects a certificate that has expired according to the system clock or the caller's clock", async () => {
-    const expired = fixture.certificates.make({ days: -1 });
+    const expired = fixture.certificates.make({ isExpired: true });
     const gone = await fakeSupplier(expired);
     const error = await failureOf(fixture.connect(gone.port, { pins: [expired.der] }));
     expect(error).toMatchObject({ code: "certificate_expired", blame: "peer" });
@@ -295,7 +295,7 @@ describe("the supplier's certificate", () => {
   });
 
   it("does not connect if this node's own certificate has expired", async () => {
-    const identity = fixture.certificates.make({ days: -1 });
+    const identity = fixture.certificates.make({ isExpired: true });
     const error = await failureOf(fixture.connect(1, { identity }));
     expect(error).toMatchObject({ code: "certificate_expired", blame: "us" });
   });

@@ -245,7 +245,7 @@ describe("partners", () => {
   });
 
   it("rejects and identifies a partner whose certificate has expired according to the system or caller's clock", async () => {
-    const expired = fixture.certificates.make({ days: -1 });
+    const expired = fixture.certificates.make({ isExpired: true });
     const bySystem = await fixture.listen({ partners: new Map([[CONSUMER, [expired.der]]]) });
     await connectAs(bySystem, expired);
     expect(await bySystem.refusals.next()).toMatchObject({

@@ -15,8 +15,10 @@ export interface CertificateOptions {
   /** The common name. Defaults to a unique name. */
   readonly subject?: string;
   readonly isAuthority?: boolean;
-  /** The number of days until expiry. A negative number creates an expired certificate. */
+  /** The number of days until expiry. */
   readonly days?: number;
+  /** Creates a self-signed certificate that expired in 2021. */
+  readonly isExpired?: boolean;
   readonly subjectAltName?: string;
   readonly usage?: string;
   /** An additional line for the OpenSSL extension file. */
@@ -43,10 +45,8 @@ export class CertificateMaker {
     const subject = `/CN=${options.subject ?? `test-${this.#count}`}`;
     openssl("req", "-new", "-key", file("key"), "-subj", subject, "-out", file("csr"));
     openssl(
-      ..."x509 -req -set_serial".split(" "),
-      String(this.#count),
-      ...["-in", file("csr"), "-days", String(options.days ?? 30), "-extfile", file("extensions"), "-out", file("pem")],
-      ...this.#signer(options.issuer, file("key")),
+      ...(options.isExpired ? this.#expiredCommand(file) : this.#validCommand(options, file("key"))),
+      ...["-in", file("csr"), "-extfile", file("extensions"), "-out", file("pem")],
     );
     const certificatePem = readFileSync(file("pem"), "utf8");
     const certificate = new X509Certificate(certificatePem);
@@ -69,6 +69,31 @@ export class CertificateMaker {
 
   dispose(): void {
     rmSync(this.#directory, { recursive: true, force: true });
+  }
+
+  #validCommand({ days = 30, issuer }: CertificateOptions, keyFile: string): string[] {
+    return [
+      "x509",
+      "-req",
+      "-set_serial",
+      String(this.#count),
+      "-days",
+      String(days),
+      ...this.#signer(issuer, keyFile),
+    ];
+  }
+
+  /** `openssl x509` accepts no dates before version 3.4, and no negative number of days in version 3.5. */
+  #expiredCommand(file: (suffix: string) => string): string[] {
+    writeFileSync(file("index"), "");
+    writeFileSync(file("serial"), "01");
+    const settings = [`database=${file("index")}`, `serial=${file("serial")}`, "policy=any", "[any]", "CN=supplied"];
+    // A backslash is an escape character in this file.
+    writeFileSync(file("config"), ["[own]", ...settings].join("\n").replaceAll("\\", "/"));
+    return [
+      ..."ca -batch -notext -selfsign -name own -md sha256 -startdate 200101000000Z -enddate 210101000000Z".split(" "),
+      ...["-config", file("config"), "-keyfile", file("key"), "-outdir", this.#directory],
+    ];
   }
 
   #signer(issuer: MadeCertificate | undefined, keyFile: string): string[] {
