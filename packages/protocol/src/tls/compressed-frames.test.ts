@@ -9,7 +9,7 @@ const fixture = new TlsFixture();
 afterEach(() => fixture.closeAll());
 afterAll(() => fixture.dispose());
 
-const FRAMES = 60;
+const FRAMES = 120;
 const FRAME = new TextEncoder().encode("amber basalt cedar delta ember fjord garnet ".repeat(6_000));
 
 /** Sends all frames, and resolves to the bytes on the wire. */
@@ -25,9 +25,9 @@ const transfer = async (from: Channel, to: Channel): Promise<number> => {
   return to.traffic.bytesReceived;
 };
 
-const slowPair = async (): Promise<{ supplier: Channel; consumer: Channel }> => {
+const slowPair = async (bytesPerSecond: number): Promise<{ supplier: Channel; consumer: Channel }> => {
   const served = await fixture.listen();
-  const proxy = await throttledProxy(served.listener.address.port, 5_000_000);
+  const proxy = await throttledProxy(served.listener.address.port, bytesPerSecond);
   fixture.onDispose(() => proxy.close());
   const consumer = await fixture.connect(proxy.port);
   return { consumer, supplier: await served.channels.next() };
@@ -35,13 +35,14 @@ const slowPair = async (): Promise<{ supplier: Channel; consumer: Channel }> => 
 
 describe("compression on a TLS channel", () => {
   it("compresses large frames on a slow link", async () => {
-    const { supplier, consumer } = await slowPair();
+    // The socket buffers take several megabytes at once, which makes the link look faster during the first second.
+    const { supplier, consumer } = await slowPair(1_000_000);
     supplier.compress?.();
     expect(await transfer(supplier, consumer)).toBeLessThan((FRAMES * FRAME.length) / 2);
   });
 
   it("does not compress frames for a partner that has not announced support", async () => {
-    const { supplier, consumer } = await slowPair();
+    const { supplier, consumer } = await slowPair(5_000_000);
     expect(await transfer(supplier, consumer)).toBeGreaterThan(FRAMES * FRAME.length);
   });
 
