@@ -44,7 +44,7 @@ export const findInvalidRecipient = (values: readonly unknown[]): InvalidRecipie
   return undefined;
 };
 
-/** Shortens a post-quantum key, which has 1,959 characters, to its start and its checksum. A classic key is unchanged. */
+/** Shortens a post-quantum key of 1,959 characters to its start and its checksum. A classic key is unchanged. */
 export const abbreviateRecipient = (key: string): string => key.replace(/^(age1pq1.{16}).+(.{6})$/, "$1...$2");
 
 const keyTypeOf = (text: string): KeyType | undefined => {

@@ -52,7 +52,7 @@ const configuredRecipients = async (context: CommandContext): Promise<Recipients
   return recipients;
 };
 
-/** Searches the text of a file that cannot be parsed, because the faulty edit may be one that changes the recipients. */
+/** Searches the text of a file that cannot be parsed, because the faulty edit may have changed the recipients. */
 const mentionsExactly = async (file: string, recipients: Recipients): Promise<boolean> => {
   const text = strictText(await readInput(file)).replace(/(^|\s)#.*/g, "");
   const keys = new Set(text.match(/\b(?:age1|AGE-SECRET-KEY-)[\w-]{20,}/gi));

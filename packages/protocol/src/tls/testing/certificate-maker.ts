@@ -83,7 +83,7 @@ export class CertificateMaker {
     ];
   }
 
-  /** `openssl x509` accepts no dates before version 3.4, and no negative number of days in version 3.5. */
+  /** Uses `openssl ca`, because `openssl x509` has no way to set a past date that works in both 3.0 and 3.5. */
   #expiredCommand(file: (suffix: string) => string): string[] {
     writeFileSync(file("index"), "");
     writeFileSync(file("serial"), "01");
