@@ -32,12 +32,12 @@ const REASONS = ["supplier-lags", "critical", "no-overlap", "refreshing", "empty
 export const message = (type, ...fields) => array(integer(type), ...fields);
 
 /** The minor version of the protocol (section 12). */
-export const MINOR = 1;
+export const MINOR = 2;
 
 export const hello = ({ domain, server }) =>
   message(
     TYPE.hello,
-    integer(isWrong("minor-0") ? 0 : MINOR),
+    integer(isWrong("earlier-minor") ? MINOR - 1 : MINOR),
     text("minimal-peer"),
     uuid(domain),
     uuid(server),

@@ -6,8 +6,8 @@
 export const WRONGS = {
   "any-certificate": "accepts any certificate",
   "waits-for-hello": "waits for the peer's Hello before sending its own",
-  "minor-0": "announces minor version 0",
-  "any-minor": "replicates with a partner of minor version 0",
+  "earlier-minor": "announces the previous minor version",
+  "any-minor": "replicates with a partner of an earlier minor version",
   "strict-fields": "rejects message fields that a later protocol version has added",
   "accepts-extensions": "skips extension types instead of rejecting them",
   "wrong-stream-digest": "sends a digest in End that does not match the records",

@@ -39,7 +39,7 @@ export const failuresOf = async (wrong, only) => {
 export const BREAKS = {
   "any-certificate": "transport.certificate-pinned",
   "waits-for-hello": "hello.first",
-  "minor-0": "hello.minor",
+  "earlier-minor": "hello.minor",
   "any-minor": "hello.outdated",
   "strict-fields": "messages.later-fields",
   "accepts-extensions": "encoding.extensions",

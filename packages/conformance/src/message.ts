@@ -33,7 +33,7 @@ export const TYPE = {
 } as const;
 
 /** The minor version of the protocol, from section 12. */
-export const MINOR = 1;
+export const MINOR = 2;
 
 /** The features that a `Hello` can announce, from section 13 of the protocol. */
 export const FEATURE = {

@@ -45,8 +45,10 @@ export const messageRequirements: readonly Requirement[] = [
       must(hello.minor >= MINOR, `the peer announces minor version ${hello.minor}`),
     ),
   ),
-  versions("hello.outdated", "rejects a partner with minor version 0 with `version`", (trial) =>
-    withAsking(trial, (asking) => asking.expectRefusal("a Hello with minor version 0", "version"), { minor: 0 }),
+  versions("hello.outdated", `rejects a partner with minor version ${MINOR - 1} with \`version\``, (trial) =>
+    withAsking(trial, (asking) => asking.expectRefusal("a Hello with an earlier minor version", "version"), {
+      minor: MINOR - 1,
+    }),
   ),
   session("hello.once", "rejects a second Hello with `unexpected_message`", async (trial) => {
     const { runner } = trial;

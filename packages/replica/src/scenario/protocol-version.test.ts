@@ -27,11 +27,11 @@ const open = async () => {
   return { current, nodes, other };
 };
 
-const UPGRADE = expect.stringContaining("Upgrade repl://other to Concordat 2.0");
+const UPGRADE = expect.stringContaining("Upgrade repl://other to Concordat 3.0");
 
-test("a node neither pulls nor refreshes from a supplier with protocol 1.0, and its status says what to do", async () => {
+test("a node neither pulls nor refreshes from a supplier with protocol 1.1, and its status says what to do", async () => {
   const { current, nodes, other } = await open();
-  const connect = () => tampered(dial(current, other), withMinor(0));
+  const connect = () => tampered(dial(current, other), withMinor(1));
   const refusal = { code: "version", message: UPGRADE };
   await expect(current.replica.pullFrom(connect())).rejects.toMatchObject(refusal);
   await expect(refreshFrom(current, other, { over: connect(), discardLocalChanges: true })).rejects.toMatchObject(
@@ -47,12 +47,12 @@ test("a node neither pulls nor refreshes from a supplier with protocol 1.0, and 
   await expectConverged(nodes);
 });
 
-test("a node supplies nothing to a consumer with protocol 1.0, and tells it what to do", async () => {
+test("a node supplies nothing to a consumer with protocol 1.1, and tells it what to do", async () => {
   const { current, other } = await open();
   const channel = dial(other, current);
   const outdated = wrapped(channel, {
     send: (parts) =>
-      channel.send(encodeMessage(withMinor(0)(decodeMessage(Buffer.concat(parts), "request", DEFAULT_LIMITS)))),
+      channel.send(encodeMessage(withMinor(1)(decodeMessage(Buffer.concat(parts), "request", DEFAULT_LIMITS)))),
   });
   await expect(other.replica.pullFrom(outdated)).rejects.toMatchObject({ code: "peer_error", message: UPGRADE });
   expect(await other.replica.count()).toBe(1);
