@@ -220,13 +220,13 @@ describe("concordat doctor --upgrade", () => {
     const before = await ask();
     expect(before).toMatchObject({
       exitCode: 6,
-      stdout: expect.stringMatching(/^Not ready to upgrade from 1\.5\.0/),
+      stdout: expect.stringMatching(/^Not ready to upgrade from 2\.0\.0/),
     });
     const [, command = ""] = /\$ concordat (backup .*)/.exec(before.stdout) ?? [];
     expect(await runCommand(command.split(" "), { cwd: node.directory })).toMatchObject({ exitCode: 0 });
     expect(await ask()).toMatchObject({
       exitCode: 0,
-      stdout: expect.stringMatching(/^Ready to upgrade from 1\.5\.0/),
+      stdout: expect.stringMatching(/^Ready to upgrade from 2\.0\.0/),
     });
   });
 });

@@ -5,11 +5,11 @@ import { findUnannouncedRemovals, type Names, readNames } from "../released/docu
 
 const ROOT = new URL("../../../../", import.meta.url);
 
-it("every name that the manual of 1.5.0 shows still exists, or the changelog names it", () => {
+it("every name that the manual of 2.0.0 shows still exists, or the changelog names it", () => {
   const documented: Names = JSON.parse(
-    readFileSync(new URL("../released/bbf25d1/documented-names.json", import.meta.url), "utf8"),
+    readFileSync(new URL("../released/88e72a6/documented-names.json", import.meta.url), "utf8"),
   );
-  const [laterChanges = ""] = readFileSync(new URL("CHANGELOG.md", ROOT), "utf8").split(/^## 1\.5\.0 /m);
+  const [laterChanges = ""] = readFileSync(new URL("CHANGELOG.md", ROOT), "utf8").split(/^## 2\.0\.0 /m);
   expect(findUnannouncedRemovals(documented, readNames(fileURLToPath(ROOT)), laterChanges)).toEqual([]);
 });
 

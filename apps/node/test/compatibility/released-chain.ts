@@ -29,7 +29,7 @@ export interface Sales {
   readonly sold: unknown;
 }
 
-/** Two full nodes, a site and the site's device, all of which version 1.5.0 has set up. Each of them can sell. */
+/** Two full nodes, a site and the site's device, all of which version 2.0.0 has set up. Each of them can sell. */
 export class ReleasedChain {
   device!: Client<typeof KINDS>;
   readonly #receipts: string[] = [];
@@ -41,7 +41,7 @@ export class ReleasedChain {
     private readonly route: Awaited<ReturnType<typeof configureSync>>,
   ) {}
 
-  /** @param program The path to the `concordat` script of 1.5.0. */
+  /** @param program The path to the `concordat` script of 2.0.0. */
   static async start(program: string, open: typeof openClient): Promise<ReleasedChain> {
     const [first, second] = await Promise.all([startFullNode(program), startFullNode(program)]);
     await applyKinds(first, KINDS);

@@ -1,4 +1,4 @@
-// Converts the LMDB directory of every fixture, and compares its rows with those that version 1.5.0 reads from it.
+// Converts the LMDB directory of every fixture, and compares its rows with those that version 2.0.0 reads from it.
 // The killed nodes and the rotated logs have commits that are only in the write-ahead log.
 import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
@@ -9,7 +9,7 @@ import { openReplica } from "@concordat/replica";
 import type { Storage } from "@concordat/storage";
 import { lmdbStorage } from "@concordat/storage-lmdb";
 import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
-import { PREVIOUS_RELEASE, RELEASES } from "../released/releases.js";
+import { RELEASES } from "../released/releases.js";
 import { databaseFile, dataOf } from "../testing/damaged-files.js";
 import { unpackReleased, useReleasedFolder, useReleasedNode } from "../testing/released-node.js";
 import { type ReleasedSyncLibrary, syncLibraryOf, unpackProgram } from "../testing/released-program.js";
@@ -17,6 +17,10 @@ import { type ReleasedSyncLibrary, syncLibraryOf, unpackProgram } from "../testi
 const KILLED_CONVERSION = fileURLToPath(new URL("killed-conversion.mjs", import.meta.url));
 /** A commit that starts the conversion, and changes no row. */
 const REMOVAL = { operations: [{ key: Buffer.from([0xff, 0xff, 0xff]), value: undefined }] };
+
+/** Version 1.5.0 is the last release whose files need the conversion. */
+const LAST_UNCONVERTED = "bbf25d1";
+const UNCONVERTED = RELEASES.slice(0, RELEASES.indexOf(LAST_UNCONVERTED) + 1);
 
 let program: string;
 let previous: ReleasedSyncLibrary;
@@ -30,7 +34,7 @@ afterAll(() => rmSync(program, { recursive: true }));
 
 const fixturesOf = (release: string): string[] =>
   readdirSync(new URL(`../released/${release}`, import.meta.url))
-    .filter((file) => file.endsWith(".br") && !["program.br", "declarations.br"].includes(file))
+    .filter((file) => file.endsWith(".br"))
     .map((file) => file.slice(0, -".br".length));
 
 /** Unpacks a fixture, and returns its LMDB directories, without the originals that a salvage has kept. */
@@ -68,7 +72,7 @@ const hashRows = async (storage: Storage, commitsFirst = false): Promise<string>
   }
 };
 
-it.each(RELEASES)("converts every fixture of release %s, which version 1.5.0 then rejects", async (release) => {
+it.each(UNCONVERTED)("converts every fixture of release %s", async (release) => {
   let count = 0;
   for (const fixture of fixturesOf(release))
     for (const directory of await directoriesOf(release, fixture)) {
@@ -77,14 +81,15 @@ it.each(RELEASES)("converts every fixture of release %s, which version 1.5.0 the
       expect(await hashRows(lmdbStorage(directory), true), `${fixture}, converted`).toBe(expected);
       expect(await hashRows(lmdbStorage(directory)), `${fixture}, reopened`).toBe(expected);
       if (!existsSync(join(directory, "CURRENT"))) continue;
-      await expect(hashRows(previous.lmdb.lmdbStorage(directory)), fixture).rejects.toMatchObject({ isNewer: true });
+      // This line makes version 1.5.0 reject the directory.
+      expect(readFileSync(join(directory, "CURRENT"), "utf8"), fixture).toContain("lmdb 2.9");
       count += 1;
     }
   expect(count).toBeGreaterThan(1);
 });
 
 it.each(
-  [RELEASES[0], PREVIOUS_RELEASE].flatMap(
+  [RELEASES[0], LAST_UNCONVERTED].flatMap(
     (release) =>
       [
         [release, "killed-node"],
@@ -114,7 +119,7 @@ it.each(
   120_000,
 );
 
-it.each(RELEASES)("loses no logged commit of release %s if its conversion is killed", async (release) => {
+it.each(UNCONVERTED)("loses no logged commit of release %s if its conversion is killed", async (release) => {
   for (const [at, fixture] of ["killed-node", "rotated-log"].entries()) {
     const [directory = ""] = await directoriesOf(release, fixture);
     const expected = await hashRows(previous.lmdb.lmdbStorage(copyOf(directory)));
@@ -139,7 +144,7 @@ it("gives a database without checksums the spare copy of its identity", async ()
   expect(hasSpareIdentity()).toBe(true);
 });
 
-it.each([RELEASES[0], PREVIOUS_RELEASE])(
+it.each([RELEASES[0], LAST_UNCONVERTED])(
   "doctor, configtest and backup leave the stopped node of %s as it was",
   async (release) => {
     const node = await useReleasedNode(release, "killed-node");
@@ -148,6 +153,7 @@ it.each([RELEASES[0], PREVIOUS_RELEASE])(
     const backup = join(node.directory, "unconverted.concordat");
     await node.run("backup", backup);
     expect(await hashRows(previous.lmdb.lmdbStorage(copyOf(dataOf(node))))).toBe(expected);
+    expect(readFileSync(join(dataOf(node), "CURRENT"), "utf8")).not.toContain("lmdb 2.9");
     await node.run("restore", backup, "--discard-local-changes");
     await node.start();
     expect((await node.verify()).problems).toEqual([]);

@@ -76,7 +76,7 @@ describe.each(SHOP_RELEASES)("a shop stored by release %s", (release) => {
     }
   });
 
-  const pages = release === PREVIOUS_RELEASE ? ["a new page", "a page of 1.5.0"] : ["a new page"];
+  const pages = release === PREVIOUS_RELEASE ? ["a new page", "a page of 2.0.0"] : ["a new page"];
   it.for(pages)("%s keeps the device's cache, and counts its queued and its retried sale once", async (page) => {
     const open = page === "a new page" ? openClient : (await loadRelease<ReleasedSyncLibrary>()).client.openClient;
     const { hub, shop } = await openNodes();

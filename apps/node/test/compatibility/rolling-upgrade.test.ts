@@ -1,4 +1,4 @@
-// Upgrades a chain from the recorded program of 1.5.0, one node at a time, while the other nodes and the device keep
+// Upgrades a chain from the recorded program of 2.0.0, one node at a time, while the other nodes and the device keep
 // selling. The first full node is killed in the middle of its migration. In the end, every sale must count once
 // everywhere.
 import { createHash } from "node:crypto";
@@ -85,7 +85,7 @@ const upgrade = async (node: TestNode, isKilled: boolean): Promise<void> => {
 
 /** Waits until both ends of a link between the two versions tell their operator which node to upgrade. */
 const expectRefusedLink = async (...ends: readonly TestNode[]): Promise<void> => {
-  const advice = `Upgrade ${ends.find(({ program }) => program !== CLI)?.origin} to Concordat 2.0`;
+  const advice = `Upgrade ${ends.find(({ program }) => program !== CLI)?.origin} to Concordat 3.0`;
   for (const { daemon } of ends) await eventually(() => daemon.log().some(({ msg }) => msg.includes(advice)), Boolean);
 };
 
@@ -93,7 +93,7 @@ it.for<{ order: readonly NodeName[] }>([
   { order: ["first", "second", "site"] },
   { order: ["site", "second", "first"] },
 ])(
-  "every sale arrives once after an upgrade from 1.5.0 in the order $order",
+  "every sale arrives once after an upgrade from 2.0.0 in the order $order",
   { timeout: 400_000 },
   async ({ order }) => {
     const chain = await ReleasedChain.start(commandLineOf(released), (await syncLibraryOf(released)).client.openClient);
@@ -108,7 +108,7 @@ it.for<{ order: readonly NodeName[] }>([
         if (first.program !== second.program) await expectRefusedLink(first, second);
       });
     }
-    // The page of 1.5.0 has delivered its sales to the upgraded site, and has received all others.
+    // The page of 2.0.0 has delivered its sales to the upgraded site, and has received all others.
     await expectAllSales(chain);
 
     await chain.sellOnDevice();

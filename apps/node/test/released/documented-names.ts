@@ -107,15 +107,15 @@ const findInPackages = (root: string, name: string): string[] =>
     .map((folder) => `packages/${folder}/${name}`)
     .filter((path) => existsSync(join(root, path)));
 
-/** The pages that describe the implementation, earlier versions or the benchmarks, in any release. */
-const OTHER_PAGES = /\/(internals\/|upgrading-|performance\.md)/;
+/** This page describes the benchmarks, and promises no names. */
+const PERFORMANCE_PAGE = "docs/reference/performance.md";
 
 const readManual = (root: string): Page[] =>
   [
     "README.md",
-    ...listFiles(root, "docs").filter((path) => path.endsWith(".md") && !OTHER_PAGES.test(path)),
-    // The client protocol is part of the manual. Version 1.5.0 has it in docs/.
-    ...["spec/client-protocol.md"].filter((path) => existsSync(join(root, path))),
+    ...listFiles(root, "docs").filter((path) => path.endsWith(".md") && path !== PERFORMANCE_PAGE),
+    // The client protocol is part of the manual.
+    "spec/client-protocol.md",
     ...findInPackages(root, "README.md"),
   ].map((path) => ({ path, text: readText(root, path) }));
 

@@ -16,7 +16,9 @@ export const makeCluster = async (directory: string): Promise<ShownCluster> => {
   const hqServer = await startServer(hq);
   await concordat(hq, ["schema", "set", "product.price", "type=number", "required"]);
   await concordat(hq, ["schema", "set", "product.sku", "unique"]);
+  await concordat(hq, ["schema", "set", "product.area", "type=string"]);
   await concordat(hq, ["schema", "set", "sold", "merge=counter"]);
+  await concordat(hq, ["schema", "set", "parcel.area", "type=string", "fixed=false"]);
 
   await joinWith(laptop, hq, ["--name", "laptop"]);
   await joinWith(shop, hq, ["--name", "shop", "--reads", "all,shop", "--writes", "shop"]);
@@ -26,7 +28,7 @@ export const makeCluster = async (directory: string): Promise<ShownCluster> => {
   await importCsv(hq, "prices.csv", ["product,all,tea,490", "product,all,cocoa,520"]);
   const salaries = await put(hq, { title: "salaries" });
   const order = await put(shop, { title: "order", sold: 2 });
-  const transferred = await put(shop, { title: "transferred" });
+  const transferred = await put(shop, { kind: "parcel", title: "transferred" });
   await arrives(transferred, hq);
   await concordat(hq, ["entry", "patch", transferred, '{"area":"elsewhere"}']);
   const notice = await put(hq, { title: "notice", area: "all" });

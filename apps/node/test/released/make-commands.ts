@@ -1,5 +1,8 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
+import { request } from "node:http";
+import { join } from "node:path";
+import { text as readText } from "node:stream/consumers";
 
 const CLI = `${process.argv[2]}/dist/cli.mjs`;
 
@@ -53,6 +56,15 @@ export const stopServer = async (server: ChildProcess): Promise<void> => {
   server.kill("SIGTERM");
   await exited;
 };
+
+/** Returns the answer to a GET request on the admin socket of the node in `directory`. */
+export const readAdminRoute = (directory: string, path: string): Promise<string> =>
+  new Promise((resolve, reject) => {
+    const socketPath = join(directory, "data/concordat.sock");
+    request({ socketPath, path, agent: false }, (response) => resolve(readText(response)))
+      .on("error", reject)
+      .end();
+  });
 
 export const until = async <T>(what: string, read: () => Promise<T | undefined>): Promise<T> => {
   for (const deadline = performance.now() + 60_000; performance.now() < deadline;) {

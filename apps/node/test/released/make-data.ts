@@ -1,7 +1,6 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { cpSync, mkdirSync, mkdtempSync, readdirSync, writeFileSync } from "node:fs";
-import { request } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
@@ -12,18 +11,21 @@ import { makeArchive } from "./make-archive.js";
 import { makeBridge, makeStampedBridge } from "./make-bridge.js";
 import { makeClosedClientId } from "./make-closed.js";
 import { makeCluster } from "./make-cluster.js";
-import { concordat, startServer, stopServer } from "./make-commands.js";
+import { concordat, readAdminRoute, startServer, stopServer } from "./make-commands.js";
 import type { MadeDatabase } from "./make-database.js";
 import { makeErasedTombstone } from "./make-erased.js";
 import { makeExpiredSale } from "./make-expired.js";
 import { makeFiles } from "./make-files.js";
 import { makeFixedAreas } from "./make-fixed-areas.js";
 import { makeHistory } from "./make-history.js";
+import { makeImports } from "./make-imports.js";
 import { makeKeptSales } from "./make-kept.js";
 import { makeMovedEntry } from "./make-moved.js";
 import { makeNodeFiles } from "./make-node-files.js";
 import { makeOutbox } from "./make-outbox.js";
+import { makePagedDevice } from "./make-paged.js";
 import { makePostgresNode } from "./make-postgres.js";
+import { makeRestoredEntries } from "./make-restored.js";
 import { makeRevocation } from "./make-revoked.js";
 import { makeShop } from "./make-shop.js";
 import { makeSync } from "./make-sync.js";
@@ -54,13 +56,6 @@ const runKilled = async <T>(name: string, directory: string): Promise<T> => {
   return JSON.parse(said);
 };
 
-const get = (socketPath: string, path: string): Promise<string> =>
-  new Promise((resolve, reject) => {
-    request({ socketPath, path, agent: false }, (response) => resolve(text(response)))
-      .on("error", reject)
-      .end();
-  });
-
 const acknowledged = await runKilled<number>("make-rotated-log.mjs", folder("rotated-log"));
 writeFileSync(join(folder("rotated-log"), "acknowledged"), String(acknowledged));
 archive("rotated-log");
@@ -69,11 +64,20 @@ archive("rotated-log");
 const showNode = async (directory: string, deleted: readonly string[]): Promise<unknown> => {
   const server = await startServer(directory);
   try {
-    return await shownNode((path) => get(join(directory, "data/concordat.sock"), path), deleted);
+    return await shownNode((path) => readAdminRoute(directory, path), deleted);
   } finally {
     await stopServer(server);
   }
 };
+
+write("restored.json", await makeRestoredEntries(folder("restored-nodes")));
+archive("restored-nodes");
+
+write("imports.json", await makeImports(folder("imports-node")));
+archive("imports-node");
+
+await makePagedDevice(folder("paged-node"));
+archive("paged-node");
 
 write("shop.json", await makeShop(folder("shop-nodes")));
 archive("shop-nodes");

@@ -67,7 +67,7 @@ const bundle = (entryPoints, outdir, options) =>
     bundle: true,
     format: "esm",
     platform: "node",
-    target: "node20",
+    target: "node26",
     external: ["lmdb", "pg", "readline/promises"],
     banner: { js: 'import{createRequire as $require}from"node:module";const require=$require(import.meta.url);' },
     plugins: [releasedPackages],

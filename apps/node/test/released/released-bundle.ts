@@ -9,10 +9,10 @@ import { PREVIOUS_RELEASE } from "./releases.js";
 /** A bundle that contains this module must be as deep in the repository as this file. */
 const ROOT = fileURLToPath(new URL("../../../../", import.meta.url));
 
-/** The dependencies that are not bundled, and where they are installed. Version 1.5.0 needs lmdb 3. */
-const INSTALLED = { lmdb: "storage-lmdb/node_modules/lmdb-3", pg: "storage-postgres/node_modules/pg" };
+/** The dependencies that are not bundled, and where they are installed. */
+const INSTALLED = { lmdb: "storage-lmdb/node_modules/lmdb", pg: "storage-postgres/node_modules/pg" };
 
-/** Unpacks the command and the libraries of version 1.5.0 into a temporary directory, which the caller must remove. */
+/** Unpacks the command and the libraries of version 2.0.0 into a temporary directory, which the caller must remove. */
 export const unpackProgram = async (): Promise<string> => {
   const directory = await mkdtemp(join(tmpdir(), "concordat-test-"));
   unpackFolder(join(ROOT, "apps/node/test/released", PREVIOUS_RELEASE, "program.br"), directory);
@@ -28,7 +28,7 @@ export const importLibraries = <Libraries>(program: string): Promise<Libraries> 
 
 let sharedProgram: Promise<string> | undefined;
 
-/** Loads the libraries of version 1.5.0, once for each process. */
+/** Loads the libraries of version 2.0.0, once for each process. */
 export const loadRelease = async <Libraries>(): Promise<Libraries> => {
   sharedProgram ??= unpackUntilExit();
   return importLibraries(await sharedProgram);

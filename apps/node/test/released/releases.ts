@@ -16,10 +16,11 @@ export const RELEASES = [
   "861bdba",
   "2f61733",
   "bbf25d1",
+  "88e72a6",
 ] as const;
 
-/** Version 1.5.0, the only release whose program is recorded. */
-export const PREVIOUS_RELEASE = "bbf25d1";
+/** Version 2.0.0, the only release whose program is recorded. */
+export const PREVIOUS_RELEASE = "88e72a6";
 
 /**
  * The releases that support sites, outbound-only nodes and a shared schema. Each of these releases has a cluster
@@ -62,3 +63,6 @@ export const CLOSED_ID_RELEASES = RELEASES.slice(RELEASES.indexOf("2f61733"));
 
 /** The releases with a fixture of a shop: two full nodes, a site and a device in the middle of their work. */
 export const SHOP_RELEASES = RELEASES.slice(RELEASES.indexOf("bbf25d1"));
+
+/** The releases with fixtures of restored entries, of imported and exported files, and of a device with pages. */
+export const PAGED_RELEASES = RELEASES.slice(RELEASES.indexOf("88e72a6"));

@@ -3,7 +3,7 @@ import { defineKinds } from "@concordat/replica";
 
 export const MOVED_KINDS = defineKinds({
   stock: { area: { type: "string" }, quantity: { merge: "counter" } },
-  order: { area: { type: "string" }, status: { type: "string" } },
+  order: { area: { type: "string", fixed: false }, status: { type: "string" } },
 });
 
 export const MOVED_UUIDS = {

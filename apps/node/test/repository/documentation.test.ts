@@ -116,10 +116,10 @@ const namesInCode = new Set([
   ...findNames("docs/reference/metrics.md").filter((name) => name.startsWith("concordat_")),
 ]);
 
-/** The names in the manual and the program of 1.5.0. The changelog names those that have been removed. */
+/** The names in the manual and the program of 2.0.0. The changelog names those that have been removed. */
 const formerNames = new Set([
-  ...findNames("apps/node/test/released/bbf25d1/documented-names.json"),
-  ...brotliDecompressSync(readFileSync(new URL("../released/bbf25d1/program.br", import.meta.url)))
+  ...findNames("apps/node/test/released/88e72a6/documented-names.json"),
+  ...brotliDecompressSync(readFileSync(new URL("../released/88e72a6/program.br", import.meta.url)))
     .toString("latin1")
     .split(/\W+/),
 ]);
@@ -172,7 +172,9 @@ describe.each(pages)("$name", ({ name, text }) => {
   });
 
   it("mentions only functions, options, fields and keys that exist in the code", () => {
-    const names = [...text.matchAll(/`(?:\w+\.)?([a-z]+[A-Z_]\w+)[`(]/g)].map(([, one = ""]) => one);
+    // The notes of a release name what that release has removed.
+    const [current = ""] = name === "../CHANGELOG.md" ? text.split(/^## 2\.0\.0 /m) : [text];
+    const names = [...current.matchAll(/`(?:\w+\.)?([a-z]+[A-Z_]\w+)[`(]/g)].map(([, one = ""]) => one);
     const isKnown = (one: string): boolean =>
       namesInCode.has(one) || EXTERNAL_NAMES.includes(one) || (name === "../CHANGELOG.md" && formerNames.has(one));
     expect(names.filter((one) => !isKnown(one))).toEqual([]);

@@ -3,7 +3,7 @@ import { importLibraries } from "../released/released-bundle.js";
 
 export { unpackProgram } from "../released/released-bundle.js";
 
-/** The libraries of version 1.5.0. */
+/** The libraries of version 2.0.0. */
 export interface ReleasedSyncLibrary {
   readonly replica: typeof import("@concordat/replica");
   readonly client: typeof import("@concordat/client");

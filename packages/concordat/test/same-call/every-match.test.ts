@@ -121,7 +121,7 @@ const expectPages = async (topic: string, read: ReadPage, query: Query, expected
   }
 };
 
-/** Set this variable to see the test fail on the release 1.5.0. */
+/** Set this variable to see the test fail on the last release. */
 const { CONCORDAT_EVERY_MATCH_RELEASE: RELEASE } = process.env;
 
 it.each([1, 2, 3, 4, 5, 6])("seed %i: the pages of every query are those of a plain array", async (seed) => {

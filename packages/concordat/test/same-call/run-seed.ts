@@ -4,7 +4,6 @@ import { join } from "node:path";
 import { loadRelease } from "../../../../apps/node/test/released/released-bundle.js";
 import { Difference, Divergence, expectSame } from "./difference.js";
 import { drawSchema } from "./draw/draw-schema.js";
-import type { Schema } from "./model/schema.js";
 import { canonical, mapValues } from "./model/values.js";
 import { type Product, THIS_BUILD } from "./product.js";
 import { everyInterface } from "./scenarios/every-interface.js";
@@ -30,9 +29,6 @@ const SCENARIOS: Readonly<Record<string, Scenario>> = {
   "probable mistake": probableMistake,
 };
 
-/** Version 1.5 accepts the calls of these scenarios with a warning. */
-const CHANGED: readonly Scenario[] = [tightenedSchema, probableMistake];
-
 export interface Failure {
   /** Failures with the same topic probably have one cause. */
   readonly topic: string;
@@ -55,11 +51,6 @@ export const runSeed = async (seed: number, options: SeedOptions = {}): Promise<
   const { onCorrection } = options;
   const released = await loadRelease<Product>();
   const schema = drawSchema(seed);
-  // Version 1.5 stores no defaults. The calls are drawn from the stored values, so they can then differ too.
-  const releasedSchema = mapValues({ ...schema }, (kind) =>
-    mapValues(kind, ({ storedDefault: _, ...attribute }) => attribute),
-  ) as Schema;
-  const hasSameCalls = Object.values(schema.item).every(({ storedDefault }) => storedDefault === undefined);
   const describeSchema = () =>
     Object.values(schema.item).map(({ indexRules, name, rules, typeName }) => {
       const named = mapValues({ ...rules }, (rule, key) => (key === "type" || key === "validate" ? typeName : rule));
@@ -71,13 +62,7 @@ export const runSeed = async (seed: number, options: SeedOptions = {}): Promise<
   const run = async (name: string, scenario: Scenario, product: Product, expected?: readonly string[]) => {
     const title = product === THIS_BUILD ? name : `${name} on the last release`;
     const lines: (() => string)[] = [];
-    const world = new World(
-      `${seed} ${name}`,
-      product === THIS_BUILD ? schema : releasedSchema,
-      folder,
-      (line) => lines.push(line),
-      product,
-    );
+    const world = new World(`${seed} ${name}`, schema, folder, (line) => lines.push(line), product);
     try {
       await scenario(world).catch((error: unknown) => {
         if (!(error instanceof Divergence)) throw error;
@@ -107,8 +92,7 @@ export const runSeed = async (seed: number, options: SeedOptions = {}): Promise<
   for (const [name, scenario] of Object.entries(SCENARIOS)) {
     const outcomes = await run(name, scenario, THIS_BUILD);
     // This build has agreed with the model, so the release differs from the build wherever it differs from the model.
-    if (outcomes && !CHANGED.includes(scenario))
-      await run(name, scenario, released, hasSameCalls ? outcomes : undefined);
+    if (outcomes) await run(name, scenario, released, outcomes);
   }
   rmSync(folder, { recursive: true });
   return failures;

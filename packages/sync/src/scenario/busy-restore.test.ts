@@ -29,9 +29,9 @@ const restore = async (options: TeamOptions, absentCount = 0) => {
 
 test.for([
   { deviceCount: 30, writeCount: 300 },
-  { deviceCount: 30, writeCount: 300, version: "1.5.0" as const },
+  { deviceCount: 30, writeCount: 300, version: "2.0.0" as const },
   { deviceCount: 15, writeCount: 150, photoShare: 0.5 },
-  { deviceCount: 15, writeCount: 150, photoShare: 0.5, version: "1.5.0" as const },
+  { deviceCount: 15, writeCount: 150, photoShare: 0.5, version: "2.0.0" as const },
   { deviceCount: 15, writeCount: 150, photoShare: 0.5, sync: { longPollMs: 1_500 } },
 ])("connected devices resend everything in order, and in time: %j", async ({ version, ...options }) => {
   const library = await loadClient(version ?? "current");

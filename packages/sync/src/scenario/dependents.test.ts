@@ -123,7 +123,7 @@ describe.for(["lose-request", "lose-response", "delay"] as const)("after the fau
     expect((await node.db.get(id))?.attributes).toMatchObject({ votes: 55, status: "open" });
   });
 
-  test.for(["retry", "discard"] as const)("%s works on the writes of version 1.5.0", async (choice) => {
+  test.for(["retry", "discard"] as const)("%s works on the writes of version 2.0.0", async (choice) => {
     const { device, id, onServer, rejectNext } = await strictServer();
     const released = await device.withNewStorage().openTab({}, await loadClient());
     await released.sync();

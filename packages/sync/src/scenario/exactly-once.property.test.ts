@@ -36,8 +36,8 @@ const PROFILES: Readonly<Record<string, Profile>> = {
   "nodes in turn": { steps: nodesInTurn, nodes, percent: 1 },
   sites: { steps: daysApart, nodes: sites, percent: 4 },
   "a revert": { steps: withRevert, nodes, percent: 3 },
-  "1.5.0 as the client": { steps: daysApart, nodes, library: released, percent: 3 },
-  "an upgrade from 1.5.0": { steps: daysApart, nodes, library: released, upgrades: true, percent: 4 },
+  "2.0.0 as the client": { steps: daysApart, nodes, library: released, percent: 3 },
+  "an upgrade from 2.0.0": { steps: daysApart, nodes, library: released, upgrades: true, percent: 4 },
 };
 
 test.for(Object.entries(PROFILES))(

@@ -308,7 +308,7 @@ describe("an upload", () => {
     expect(earlier?.modifiedAt.ts).toBeLessThan(later?.modifiedAt.ts as number);
   });
 
-  test("of a client of version 1.5.0 precedes a later deletion", async () => {
+  test("of a client of version 2.0.0 precedes a later deletion", async () => {
     const { world, id, addDevice, node } = await photoWorld();
     const [camera, other] = [addDevice(), await addDevice().open()];
     const db = await camera.open({}, await loadClient());

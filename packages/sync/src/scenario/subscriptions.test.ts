@@ -206,7 +206,7 @@ test("subscribed entries follow a restore and a change of the schema", async () 
   expect(await held()).toEqual([issue]);
 });
 
-test("a client of version 1.5.0 receives and loses subscribed entries", async () => {
+test("a client of version 2.0.0 receives and loses subscribed entries", async () => {
   const { createIssue, lists, openDevice, server, world } = await open();
   const [own, other] = [await createIssue("north"), await createIssue("south")];
   const recent = await server().kinds.issue.create({ area: "north", activeAt: new Date(world.nowMs) });

@@ -326,7 +326,7 @@ test("a cached file stays on the device while any entry has it", async () => {
   }
 });
 
-test("a client of version 1.5.0 leaves unsent writes in order, and a newer client sends them", async () => {
+test("a client of version 2.0.0 leaves unsent writes in order, and a newer client sends them", async () => {
   const { counts, device, id, onNode } = await reportWorld();
   const released = await device.withNewStorage().open({}, await loadClient());
   await released.sync();

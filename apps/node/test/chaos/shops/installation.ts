@@ -29,7 +29,7 @@ export const installCurrent = async (directory: string): Promise<Installation> =
   return { command: join(installed, "dist/cli.cjs"), client: await import(join(installed, "dist/client/index.js")) };
 };
 
-/** Installs version 1.5.0, and returns its client. */
+/** Installs version 2.0.0, and returns its client. */
 export const installReleasedClient = async (directory: string): Promise<Installation["client"]> => {
   const installed = join(directory, "node_modules/released");
   await rename(await unpackProgram(), installed);
