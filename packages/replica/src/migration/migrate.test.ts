@@ -137,7 +137,9 @@ test("names only the storage's disk space if the storage needs more than the ste
   const { storage } = await oldNode();
   const full = new StorageError("store_full", "Not enough disk space: the copy needs 900 MiB.");
   const steps = [{ name: "one", run: () => Promise.reject(full) }];
-  const migrated = withDatabase(storage, (database) => migrate(database, { log: SILENT_LOG, steps }));
+  const migrated = withDatabase(storage, (database) =>
+    migrate(database, { log: SILENT_LOG, migrations: [{ format: 6, steps }] }),
+  );
   await expect(migrated).rejects.toThrow(`before it accepts writes. ${full.message}`);
 });
 
@@ -195,7 +197,8 @@ test("an interrupted step repeats only its last page, and the steps before it do
     { name: "first", run: first },
     { name: "scan", run: scan },
   ];
-  const run = () => withDatabase(storage, (database) => migrate(database, { log: SILENT_LOG, steps }));
+  const run = () =>
+    withDatabase(storage, (database) => migrate(database, { log: SILENT_LOG, migrations: [{ format: 6, steps }] }));
   await expect(run()).rejects.toMatchObject({ code: "store_io" });
   await run();
   await run();
@@ -203,11 +206,34 @@ test("an interrupted step repeats only its last page, and the steps before it do
   expect(first).toHaveBeenCalledOnce();
 });
 
+test.for([
+  { stored: "format 4", format: 4, step: undefined, expected: ["a", "b", "c"] },
+  { stored: "format 5", format: 5, step: undefined, expected: ["c"] },
+  { stored: "an interrupted conversion to format 5", format: 5, step: "b", expected: ["b", "c"] },
+  { stored: "an interrupted conversion to format 6", format: 6, step: "b", expected: ["b", "c"] },
+])("runs only the steps that $stored lacks", async ({ expected, format, step }) => {
+  const { storage } = await oldNode();
+  const ran: string[] = [];
+  const named = (name: string): MigrationStep => ({ name, run: async () => void ran.push(name) });
+  const migrations = [
+    { format: 5, steps: [named("a"), named("b")] },
+    { format: 6, steps: [named("c")] },
+  ];
+  await withDatabase(storage, async (database) => {
+    await database.store.commit({ operations: [FORMAT.write(format), MIGRATION.write(step ? { step } : undefined)] });
+    await migrate(database, { log: SILENT_LOG, migrations });
+    expect(await FORMAT.read(database.store)).toBe(FORMAT_VERSION);
+  });
+  expect(ran).toEqual(expected);
+});
+
 test("checks the space for all steps before it runs the first", async () => {
   const { room, storage } = await oldNode();
   const run = vi.fn(async () => undefined);
   const steps = ["one", "two"].map((name) => ({ name, run, estimateBytes: () => 0.6 * room.diskBytes }));
-  const migrated = withDatabase(storage, (database) => migrate(database, { log: SILENT_LOG, steps }));
+  const migrated = withDatabase(storage, (database) =>
+    migrate(database, { log: SILENT_LOG, migrations: [{ format: 6, steps }] }),
+  );
   await expect(migrated).rejects.toMatchObject({ code: "store_full" });
   expect(run).not.toHaveBeenCalled();
 });

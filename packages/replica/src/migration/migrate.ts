@@ -4,8 +4,8 @@ import { messageOf, ReplicaError } from "../api/replica-error.js";
 import { NO_INDEX } from "../database/constraint-index.js";
 import type { Database } from "../database/database.js";
 import { FORMAT, FORMAT_VERSION, jsonRow } from "../database/meta.js";
-import type { MigrationStep } from "./migration-step.js";
-import { MIGRATION_STEPS } from "./steps.js";
+import type { Migration, MigrationStep } from "./migration-step.js";
+import { MIGRATIONS } from "./steps.js";
 
 /** The progress of a migration. The row exists from the migration's first commit to its last. */
 export const MIGRATION = jsonRow<{ readonly step?: string | undefined; readonly position?: string | undefined }>(
@@ -15,7 +15,7 @@ export const MIGRATION = jsonRow<{ readonly step?: string | undefined; readonly 
 export interface MigrateOptions {
   readonly log: Log;
   readonly signal?: AbortSignal | undefined;
-  readonly steps?: readonly MigrationStep[];
+  readonly migrations?: readonly Migration[];
 }
 
 /** The disk space for the metadata rows, which the steps do not estimate. */
@@ -30,16 +30,11 @@ const METADATA_BYTES = 64 * 1024;
  * @throws StorageError `store_full`, with the required disk space in its message.
  */
 export const migrate = async (database: Database, options: MigrateOptions): Promise<void> => {
-  const { log, steps = MIGRATION_STEPS } = options;
+  const { log, migrations = MIGRATIONS } = options;
   try {
     if (await isConverted(database)) return database.rejectCommits(undefined);
     const progress = await MIGRATION.read(database.store);
-    const remaining = steps.slice(
-      Math.max(
-        0,
-        steps.findIndex(({ name }) => name === progress?.step),
-      ),
-    );
+    const remaining = remainingSteps(migrations, (await FORMAT.read(database.store)) ?? 0, progress?.step);
     let neededBytes = METADATA_BYTES;
     for (const step of remaining) neededBytes += (await step.estimateBytes?.(database)) ?? 0;
     await expectRoom(database.store, neededBytes, "the conversion", true);
@@ -77,6 +72,19 @@ export const leaveUnconverted = async (database: Database): Promise<void> => {
 const isConverted = async ({ store }: Database): Promise<boolean> =>
   (await FORMAT.read(store)) === FORMAT_VERSION && (await MIGRATION.read(store)) === undefined;
 
+/** An interrupted migration has already stored its target format, so only its step says where to continue. */
+const remainingSteps = (
+  migrations: readonly Migration[],
+  storedFormat: number,
+  interruptedStep: string | undefined,
+): readonly MigrationStep[] => {
+  if (interruptedStep === undefined)
+    return migrations.flatMap(({ format, steps }) => (format > storedFormat ? steps : []));
+  const all = migrations.flatMap(({ steps }) => steps);
+  const position = all.findIndex(({ name }) => name === interruptedStep);
+  return all.slice(Math.max(0, position));
+};
+
 const runSteps = async (
   database: Database,
   steps: readonly MigrationStep[],
@@ -95,7 +103,7 @@ const runSteps = async (
       if (database.index !== NO_INDEX) database.indexBy({ ...database.index, rows: "being-made" });
       position = await step.run(database, { log, position });
     } while (position !== undefined);
-  await database.store.commit({ operations: [MIGRATION.write(undefined)] });
+  await database.store.commit({ operations: [FORMAT.write(FORMAT_VERSION), MIGRATION.write(undefined)] });
 };
 
 /** The cause states the disk space, because the storage may need far more than the steps do. */

@@ -1,6 +1,12 @@
 import type { Log } from "../api/ports.js";
 import type { Database } from "../database/database.js";
 
+/** The conversion of a database to `format`, from the format before it. */
+export interface Migration {
+  readonly format: number;
+  readonly steps: readonly MigrationStep[];
+}
+
 /**
  * One step of the migration to the current format. The folder's README has the rules for writing a step.
  */
