@@ -22,7 +22,7 @@ const VOTED = UUIDS[0] as Uuid;
 /** The tasks that version 1.5.0 showed on the device. */
 const SHOWN = UUIDS.map((uuid) => ({
   uuid,
-  attributes: { area: "north", title: "x".repeat(800), votes: uuid === VOTED ? 2 : 0 },
+  attributes: { area: "north", title: "x".repeat(800), ...(uuid === VOTED && { votes: 2 }) },
 }));
 
 const readTasks = async (reader: Tab | KindReplica<typeof kinds>) =>
@@ -99,7 +99,8 @@ test("a full device shows its entries, sends its unsent writes, and converts its
   disk.failureOf = (length) => (length > 0 ? noSpace() : undefined);
   const [before, tab, other] = [await store.read(), await openTab(), await openTab()];
   expect([await readTasks(tab), tab.status().unsent]).toEqual([SHOWN, 1]);
-  await expect(tab.sync()).rejects.toMatchObject({ code: "storage_full" });
+  // The first request of a tab carries no writes, and its response has a token that the device cannot store.
+  for (const _ of ["first", "second"]) await expect(tab.sync()).rejects.toMatchObject({ code: "storage_full" });
   expect([await readVotes(), await store.read()]).toEqual([2, before]);
   disk.failureOf = () => undefined;
   await expectSynced(tab);

@@ -1,22 +1,19 @@
 // Converts the LMDB directory of every fixture, and compares its rows with those that version 2.0.0 reads from it.
 // The killed nodes and the rotated logs have commits that are only in the write-ahead log.
 import { spawnSync } from "node:child_process";
-import { createHash } from "node:crypto";
 import { cpSync, existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { openReplica } from "@concordat/replica";
-import type { Storage } from "@concordat/storage";
 import { lmdbStorage } from "@concordat/storage-lmdb";
 import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
 import { RELEASES } from "../released/releases.js";
 import { databaseFile, dataOf } from "../testing/damaged-files.js";
 import { unpackReleased, useReleasedFolder, useReleasedNode } from "../testing/released-node.js";
 import { type ReleasedSyncLibrary, syncLibraryOf, unpackProgram } from "../testing/released-program.js";
+import { hashRows } from "./row-hash.js";
 
 const KILLED_CONVERSION = fileURLToPath(new URL("killed-conversion.mjs", import.meta.url));
-/** A commit that starts the conversion, and changes no row. */
-const REMOVAL = { operations: [{ key: Buffer.from([0xff, 0xff, 0xff]), value: undefined }] };
 
 /** Version 1.5.0 is the last release whose files need the conversion. */
 const LAST_UNCONVERTED = "bbf25d1";
@@ -52,24 +49,6 @@ const copyOf = (directory: string): string => {
   rmSync(copy, { recursive: true, force: true });
   cpSync(directory, copy, { recursive: true });
   return copy;
-};
-
-/** Returns a hash of the rows of all databases, and closes the storage. */
-const hashRows = async (storage: Storage, commitsFirst = false): Promise<string> => {
-  const hash = createHash("sha256");
-  try {
-    await storage.open();
-    for (const name of [...(await storage.names())].sort()) {
-      const store = await storage.openStore(name);
-      if (commitsFirst) await store.commit(REMOVAL);
-      await store.integrity?.check();
-      const { rows } = await (await store.snapshot()).scan({ from: Buffer.alloc(0) }, { rowsMax: 1e9, bytesMax: 1e9 });
-      for (const { key, value } of rows) hash.update(`${key.length} ${value.length} `).update(key).update(value);
-    }
-    return hash.digest("hex");
-  } finally {
-    await storage.close();
-  }
 };
 
 it.each(UNCONVERTED)("converts every fixture of release %s", async (release) => {

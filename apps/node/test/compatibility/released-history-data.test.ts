@@ -3,7 +3,7 @@ import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import type { EntryJson } from "@concordat/http-api/json";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { HISTORY_RELEASES } from "../released/releases.js";
+import { HISTORY_RELEASES, PAGED_RELEASES } from "../released/releases.js";
 import { HISTORY_PORT, type StoredHistory, shownHistory } from "../released/shown-history.js";
 import { withApiPort } from "../testing/api-port.js";
 import { advanceClock } from "../testing/clock-shift.js";
@@ -34,11 +34,13 @@ describe.each(HISTORY_RELEASES)("a node with history stored by version %s", (rel
   });
 
   /**
-   * The release returned the time of the revert as the `createdAt` of a restored entry. The first release with a
-   * history did not store which entry it had restored, so that time is all that its data has.
+   * Releases before 2.0 returned the time of the revert as the `createdAt` of a restored entry. The first release with
+   * a history did not store which entry it had restored, so that time is all that its data has.
    */
   const withOriginalCreation = (entry: EntryJson): object =>
-    release !== HISTORY_RELEASES[0] && (entry.uuid === order || entry.uuid === line)
+    release !== HISTORY_RELEASES[0] &&
+    !PAGED_RELEASES.includes(release) &&
+    (entry.uuid === order || entry.uuid === line)
       ? { ...entry, createdAt: expect.toSatisfy((time: string) => time < entry.createdAt) }
       : entry;
 

@@ -29,7 +29,7 @@ it.for(PAGED_RELEASES)("a device of release %s answers offline, and then deliver
       count: await product.count(),
       sold: (await product.first({ where: { sku: "P0" } }))?.attributes.sold,
       cheapest: (await product.first({ orderBy: "price" }))?.attributes.sku,
-      onShelf: await product.count({ where: { category: "shelf 3" } }),
+      onShelf: await product.count({ category: "shelf 3" }),
       found: (await product.query({ search: "cocoa" })).entries.length,
     }).toEqual({ count: PAGED_PRODUCT_COUNT + 1, sold: 11, cheapest: "P1", onShelf: 214, found: 300 });
   };

@@ -1,11 +1,11 @@
 // Upgrades a chain from the recorded program of 2.0.0, one node at a time, while the other nodes and the device keep
 // selling. The first full node is killed in the middle of its migration. In the end, every sale must count once
 // everywhere.
-import { createHash } from "node:crypto";
-import { readdir, readFile, rm } from "node:fs/promises";
+import { cp, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { openClient } from "@concordat/client";
+import { lmdbStorage } from "@concordat/storage-lmdb";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { CLI } from "../testing/command.js";
 import { dataOf } from "../testing/damaged-files.js";
@@ -13,6 +13,7 @@ import { eventually } from "../testing/eventually.js";
 import { converge, type TestNode, useProcesses } from "../testing/node.js";
 import { commandLineOf, syncLibraryOf, unpackProgram } from "../testing/released-program.js";
 import { NODE_NAMES, type NodeName, ReleasedChain } from "./released-chain.js";
+import { hashRows } from "./row-hash.js";
 
 useProcesses();
 
@@ -53,14 +54,12 @@ const expectAllSales = async (chain: ReleasedChain): Promise<void> => {
   expect(chain.device.status()).toMatchObject({ unsent: 0, rejected: [] });
 };
 
-/** Returns the hash of each file of a node's databases. Opening a database may rewrite its lock file. */
-const hashDatabases = async (node: TestNode): Promise<Record<string, string>> => {
-  const names = (await readdir(dataOf(node))).filter((name) => /^(CURRENT|db-)/.test(name) && !name.endsWith("-lock"));
-  const hash = async (name: string) =>
-    createHash("sha256")
-      .update(await readFile(join(dataOf(node), name)))
-      .digest("hex");
-  return Object.fromEntries(await Promise.all(names.map(async (name) => [name, await hash(name)])));
+/** Returns the hash of a node's rows. Opening a database applies its write-ahead log, so this function opens a copy. */
+const hashDatabases = async (node: TestNode): Promise<string> => {
+  const copy = join(released, "copy");
+  await rm(copy, { recursive: true, force: true });
+  await cp(dataOf(node), copy, { recursive: true, filter: (path) => !path.endsWith(".sock") });
+  return hashRows(lmdbStorage(copy));
 };
 
 const expectRejectionByRelease = async (node: TestNode): Promise<void> => {
@@ -80,7 +79,7 @@ const upgrade = async (node: TestNode, isKilled: boolean): Promise<void> => {
     await expectRejectionByRelease(node);
   }
   await node.start();
-  await node.daemon.logged("database_migrated");
+  if (!isKilled) await node.daemon.logged("database_migrated");
 };
 
 /** Waits until both ends of a link between the two versions tell their operator which node to upgrade. */

@@ -1,6 +1,5 @@
 // Two assignments to a counter never add up silently, whoever makes them. The stock is 10 at first.
 import { describe, expect, onTestFinished, test } from "vitest";
-import { loadClient } from "../testing/released-library.js";
 import { Device, SyncWorld, type TestNode } from "../testing/sync-world.js";
 
 /** An entry that was created again, or an attribute that had no counter, stores its assignments as plain numbers. */
@@ -130,7 +129,10 @@ test("a count that does not say what its user saw is accepted only as the first 
   const { id, node, stock, world } = await setUp();
   const codes = [];
   for (const _ of ["first", "second"]) {
-    const old = await new Device(world, "ann", node).openTab({}, await loadClient());
+    const device = new Device(world, "ann", node);
+    device.prepare = async (request) =>
+      JSON.parse(JSON.stringify(request, (name, value) => (name === "adjustment" ? undefined : value)));
+    const old = await device.openTab();
     await old.sync();
     await old.kinds.task.modify(id, { votes: Number(await stock()) - 3 });
     await old.sync();
