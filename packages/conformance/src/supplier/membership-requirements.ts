@@ -7,7 +7,7 @@ import { type Connection, HandshakeRefused } from "../wire.js";
 
 const membership = requirementsOf("supplier", "17. Membership");
 
-const PROTOCOL = "concordat-membership/2";
+const PROTOCOL = "concordat-membership/3";
 
 /** A key and its signed profile, from `packages/protocol/vectors/membership.json`. */
 const KEY = hexToBytes("8139770ea87d175f56a35466c34c7ecccb8d8a91b4ee37a25df60f5b8fc9b394");

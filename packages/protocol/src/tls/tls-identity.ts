@@ -14,7 +14,7 @@ export const SUPPLY_PROTOCOL = "concordat-supply/1";
  *
  * @internal
  */
-export const MEETING_PROTOCOL = "concordat-membership/2";
+export const MEETING_PROTOCOL = "concordat-membership/3";
 
 /** A node's self-signed Ed25519 certificate and its PKCS#8 private key, both in PEM format. */
 export interface TlsIdentity {
