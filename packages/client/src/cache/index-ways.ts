@@ -6,9 +6,9 @@ import {
   type MemorySearch,
   MISSING,
   mayBeTruncated,
-  rangeOf,
   soughtValues,
   truncatedKey,
+  valueRangesOf,
 } from "@concordat/replica/portable/internal";
 import { ALL_KEYS, type KeyRange, LAST_KEY } from "./page-tree.js";
 import type { PageRef } from "./pages.js";
@@ -61,13 +61,13 @@ export const wayThrough = (
 
 /** Returns ranges that together contain all matches. */
 export const rangesOf = ({ bound, prefixes }: IndexWay): KeyRange[] =>
-  prefixes.map((prefix) => within(prefix, bound ? rangeOfCondition(bound) : ALL_KEYS));
+  prefixes.flatMap((prefix) => (bound ? rangesOfCondition(bound) : [ALL_KEYS]).map((range) => within(prefix, range)));
 
 /** Returns whether the ranges of a way contain nothing but the keys that meet its conditions. */
 export const isExact = ({ bound, used }: IndexWay): boolean =>
   used.every((condition) => {
     const { attribute: _, ...operands } = condition;
-    if (condition === bound) return isRangeExact(condition) && !condition.prefixes;
+    if (condition === bound) return isRangeExact(condition);
     return Object.keys(operands).length === 1 && soughtValues(condition)?.every((eq) => isRangeExact({ eq }));
   });
 
@@ -103,14 +103,15 @@ export const orderedRangesOf = (way: IndexWay, prefix: string, page: Page): KeyR
     return rangeAfter(range, range.reverse ? start + LAST_KEY : start);
   };
   const missingKey = textOfSortKey(MISSING);
-  const valued = { ...(way.bound ? rangeOfCondition(way.bound) : { from: "", to: missingKey }), reverse };
-  const valueless = { from: missingKey, to: LAST_KEY, reverse: isBackward };
+  const ascending = way.bound ? rangesOfCondition(way.bound) : [{ from: "", to: missingKey }];
+  const valued = (reverse ? ascending.reverse() : ascending).map((range) => ({ ...range, reverse }));
+  const valueless = [{ from: missingKey, to: LAST_KEY, reverse: isBackward }];
   // Entries without a value come last in both directions, and therefore first on the way back.
-  const all: KeyRange[] = isBackward ? [valueless, valued] : [valued, valueless];
+  const all: KeyRange[][] = isBackward ? [valueless, valued] : [valued, valueless];
   const first = after ? all.indexOf(isMissing(after.value) ? valueless : valued) : 0;
-  return all.slice(first).flatMap((range, at) => {
-    if (range === valueless && (way.bound || missing === "omit")) return [];
-    return within(prefix, at === 0 ? cut(range) : range);
+  return all.slice(first).flatMap((ranges, at) => {
+    if (ranges === valueless && (way.bound || missing === "omit")) return [];
+    return ranges.map((range) => within(prefix, at === 0 ? cut(range) : range));
   });
 };
 
@@ -121,10 +122,11 @@ export const rangeAfter = (range: KeyRange, key: string | undefined): KeyRange =
   return key > range.from ? { ...range, from: key } : range;
 };
 
-const rangeOfCondition = (condition: Condition): KeyRange => {
-  const { from, to } = rangeOf(condition);
-  return { from: textOfSortKey(from), to: textOfSortKey(to) };
-};
+/** Returns disjoint ranges in ascending order. */
+const rangesOfCondition = (condition: Condition): KeyRange[] =>
+  valueRangesOf(condition, condition.prefixes?.length ?? 0)
+    .map(({ from, to }) => ({ from: textOfSortKey(from), to: textOfSortKey(to) }))
+    .sort((one, other) => (one.from < other.from ? -1 : 1));
 
 const within = (prefix: string, range: KeyRange): KeyRange => ({
   ...range,

@@ -37,8 +37,7 @@ export interface Key {
 }
 
 /**
- * HTTP differs from the library in three ways. It sees values of the wrong type, treats Unicode forms as equal, and
- * compares ranges by UTF-16 code units.
+ * HTTP differs from the library in two ways. It sees values of the wrong type, and compares ranges by UTF-16 code units.
  */
 export type Interface = "library" | "http";
 
@@ -58,7 +57,7 @@ const holds = (value: Scalar, { name, operator, operand: given }: Comparison, th
   if (operator === "present") return value !== "";
   const operand = name === DATE && String(given).includes("T") ? new Date(given).toISOString() : given;
   if (typeof value !== typeof operand) return false;
-  const [text, part] = [value, operand].map((one) => (through === "http" ? String(one).normalize() : String(one)));
+  const [text, part] = [value, operand].map((one) => String(one).normalize());
   if (operator === "eq" || operator === "ne") return text === part;
   if (operator === "startsWith" || operator === "contains")
     return text?.[operator === "contains" ? "includes" : operator](part ?? "") === true;

@@ -117,6 +117,7 @@ describe.each<[string, Kinds | undefined]>([
     ["7.0", "comma", "7", ["70"]],
     ["7.0", undefined, '"7"', []],
     ["007", undefined, '"007"', ["7"]],
+    ["Caf\u00e9", undefined, '"Cafe\u0301"', []],
     ["1234567890123456789", undefined, "1234567890123456789", ["1234567890123456788"]],
     ["-1234567890123456789.0", undefined, "-1234567890123456789", []],
   ] as const)("reads %s with the decimal separator %s as %s", async (cell, decimal, expected, others) => {
@@ -130,7 +131,6 @@ describe.each<[string, Kinds | undefined]>([
     ["1.000", undefined, ["1"], "--decimal"],
     ["1.001", undefined, ["1.001", "1001"], "--decimal"],
     ["1.000", "comma", ["1", '"1"'], "missing"],
-    ["Caf\u00e9", undefined, ['"Cafe\u0301"'], "Unicode"],
     ["0", undefined, ["1"], "--null to=0"],
   ] as const)("rejects %s with the decimal separator %s among %j", async (cell, decimal, ids, remedy) => {
     const { load } = await withCustomers(...ids);

@@ -73,8 +73,6 @@ export const unmatchedWords = ({ reference, key, isAmbiguous, cause, duplicates 
   const { column, kind, attribute } = reference;
   const subject = `${column} is ${JSON.stringify(key.slice(0, 60))}`;
   if (cause === "decimal") return `${subject}, whose value depends on the decimal separator.`;
-  if (cause === "unicode")
-    return `${subject}, which differs from an existing ${kind}.${attribute} only in its Unicode normalization (NFC or NFD).`;
   const entries = duplicates ? `: ${duplicates.join(", ")}` : "";
   return `${subject}, but ${isAmbiguous ? "more than one" : "no"} ${kind} has that ${attribute}${entries}.`;
 };

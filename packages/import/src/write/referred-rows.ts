@@ -25,4 +25,4 @@ export const referredRows = <Row extends KeyedRow>(
   return (row) => finders.flatMap((find) => find(row));
 };
 
-const looseKey = (json: Json): string => parseUuid(keyText(json)) ?? keyText(json);
+const looseKey = (json: Json): string => parseUuid(keyText(json)) ?? keyText(json).normalize();

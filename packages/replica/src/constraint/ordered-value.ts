@@ -101,7 +101,10 @@ const int32At = (bytes: Uint8Array, at: number): number =>
   ((bytes[at + 2] as number) << 8) |
   (bytes[at + 3] as number);
 
-type Comparison = ValueComparison<Value>;
+interface Comparison extends ValueComparison<Value> {
+  /** The stored prefixes that stand for `startsWith`, if that operand has other Unicode spellings. */
+  readonly prefixes?: readonly string[] | undefined;
+}
 
 /** A range of sort keys that includes `from` and excludes `to`. */
 export interface ValueRange {
@@ -113,18 +116,23 @@ export interface ValueRange {
  * Returns the range of sort keys for a comparison. It contains every match, and possibly some long values with the same
  * prefix.
  */
-export const rangeOf = ({ eq, gt, gte, lt, lte, startsWith }: Comparison): ValueRange => {
+export const rangeOf = ({ eq, gt, gte, lt, lte, startsWith, prefixes }: Comparison): ValueRange => {
   const bounds: ValueRange[] = [];
   if (eq !== undefined) bounds.push(equalTo(eq));
   if (gte !== undefined) bounds.push({ ...sameKind(gte), from: orderedValue(gte) });
   if (gt !== undefined) bounds.push({ ...sameKind(gt), from: isWholeInOrder(gt) ? equalTo(gt).to : orderedValue(gt) });
   if (lte !== undefined) bounds.push({ ...sameKind(lte), to: equalTo(lte).to });
   if (lt !== undefined) bounds.push({ ...sameKind(lt), to: isWholeInOrder(lt) ? orderedValue(lt) : equalTo(lt).to });
-  if (startsWith !== undefined) bounds.push(beginningWith(orderedValue(startsWith).subarray(0, -END.length)));
+  if (startsWith !== undefined) bounds.push((prefixes ?? [startsWith]).map(startingWith).reduce(widened));
   return bounds.reduce(narrowed, { from: NOTHING, to: Uint8Array.of(0xff) });
 };
 
-export const isRangeExact = ({ eq, in: some, gt, gte, lt, lte, startsWith, contains }: Comparison): boolean =>
+/** Matches a prefix whose last character stays the same if an accent follows. "Café" does not start with "Cafe". */
+const TAKES_NO_ACCENT = /(?:^|[ -;?@[-`{-~])$/;
+
+export const isRangeExact = ({ eq, in: some, gt, gte, lt, lte, startsWith, prefixes, contains }: Comparison): boolean =>
+  prefixes === undefined &&
+  (startsWith === undefined || TAKES_NO_ACCENT.test(startsWith)) &&
   some === undefined &&
   contains === undefined &&
   [eq, gt, gte, lt, lte, startsWith].every((operand) => operand === undefined || isWholeInOrder(operand));
@@ -134,11 +142,17 @@ export const isRangeExact = ({ eq, in: some, gt, gte, lt, lte, startsWith, conta
  */
 const beginningWith = (prefix: Uint8Array): ValueRange => prefixRange(prefix) as ValueRange;
 const equalTo = (value: Value): ValueRange => beginningWith(orderedValue(value));
+const startingWith = (text: string): ValueRange => beginningWith(orderedValue(text).subarray(0, -END.length));
 const sameKind = (value: Value): ValueRange => beginningWith(orderedValue(value).slice(0, 1));
 
 const narrowed = (left: ValueRange, right: ValueRange): ValueRange => ({
   from: compareKeys(left.from, right.from) < 0 ? right.from : left.from,
   to: compareKeys(left.to, right.to) < 0 ? left.to : right.to,
+});
+
+const widened = (left: ValueRange, right: ValueRange): ValueRange => ({
+  from: compareKeys(left.from, right.from) < 0 ? left.from : right.from,
+  to: compareKeys(left.to, right.to) < 0 ? right.to : left.to,
 });
 
 const isWholeInOrder = (value: Value): boolean => {

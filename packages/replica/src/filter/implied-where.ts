@@ -1,14 +1,15 @@
 import type { Value } from "@concordat/crdt";
 import type { EntryKind } from "../api/entry-kinds.js";
+import { spellingsOf } from "../constraint/unicode-spellings.js";
 import type { Constraints } from "../database/constraint-index.js";
 import { metaOperand } from "../query/entry-meta.js";
+import { inAllSpellings } from "../query/normal-forms.js";
 import { type ParsedCondition, type ParsedWhere, soughtValues, uuidTest } from "../query/parsed-where.js";
 import { hasOneValue } from "../query/single-values.js";
 import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
 import type { FilterComparison, FilterCondition } from "./filter-condition.js";
 import { timeOperand } from "./filter-predicate.js";
 import { kindsOf, queriedAttribute, timeTypeOf } from "./named-values.js";
-import { prefixesOf, spellingsOf } from "./unicode-spellings.js";
 
 export const ANY_ENTRY: ParsedWhere = { conditions: [], tests: [] };
 
@@ -70,8 +71,8 @@ const comparisonOperands = (
     return spellings && amongValues(spellings);
   }
   if (operator !== "startsWith") return textBound(operator, operand);
-  const prefixes = prefixesOf(operand, most);
-  return prefixes && (prefixes.length === 1 ? { startsWith: prefixes[0] as string } : { prefixes });
+  const { attribute: _, ...operands } = inAllSpellings({ attribute: "", startsWith: operand });
+  return operands;
 };
 
 const amongValues = (values: readonly Value[]): Operands =>
@@ -106,7 +107,8 @@ const allOf = (parts: readonly ParsedWhere[], of: EntryKind | undefined): Parsed
     const earlier = conditions.get(attribute);
     // In an array, each comparison may be satisfied by a different element, so combine two comparisons only for a
     // single-valued attribute.
-    if (earlier === undefined || hasOneValue(of, attribute)) conditions.set(attribute, { ...condition, ...earlier });
+    if (earlier === undefined || hasOneValue(of, attribute))
+      conditions.set(attribute, earlier?.startsWith === undefined ? { ...condition, ...earlier } : earlier);
     else if (soughtValues(condition) && !soughtValues(earlier)) conditions.set(attribute, condition);
   }
   return { conditions: [...conditions.values()], tests: parts.flatMap(({ tests }) => tests) };

@@ -9,12 +9,13 @@ import { orderedEnd, orderedValue } from "../constraint/ordered-value.js";
 import type { Constraints } from "../database/constraint-index.js";
 import { behind, NOTHING, orderedKey } from "../database/key-space.js";
 import { pageOf } from "../database/snapshot-reads.js";
+import { combinationCount, combinationsOf } from "../runtime/combinations.js";
 import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
 import { type CompoundRows, prefixSource, type Way } from "./candidates.js";
 import type { ParsedQuery } from "./parsed-query.js";
 import { hasRange, type ParsedCondition, soughtValues } from "./parsed-where.js";
 import { type Candidate, type CandidateSource, compareUuids, mergedSource, resumingSource } from "./sorted-source.js";
-import { combinationCount, combinationsOf, distinctBy, rangesOf } from "./value-ranges.js";
+import { distinctBy, rangesOf } from "./value-ranges.js";
 
 export interface CompoundWay extends Way {
   readonly attributes: readonly string[];

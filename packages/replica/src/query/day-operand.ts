@@ -11,7 +11,7 @@ const PREFIX = /^(?:\d{0,4}|\d{4}-(?:[01]?|\d\d(?:-(?:[0-3]?|\d\dT?))?))(?:([^\d
 /** Matches a timestamp in ISO 8601 or SQL format. Captures the day and the time. */
 const TIMESTAMP = /^(\d{4}-\d\d-\d\d)[T ](\d[\d:.]*) ?(?:Z|UTC|[+-][\d:]+)?$/i;
 
-const BOUNDS: readonly string[] = ["gt", "gte", "lt", "lte"];
+export const isBound = (operator: string): boolean => ["gt", "gte", "lt", "lte"].includes(operator);
 
 /** Returns the day of a timestamp at midnight, or `undefined` for any other value. */
 export const dayOfMidnight = (operand: unknown): string | undefined => {
@@ -19,14 +19,23 @@ export const dayOfMidnight = (operand: unknown): string | undefined => {
   return /[1-9]/.test(time) ? undefined : day;
 };
 
+/** Matches the prefixes of YYYY-MM-DD. */
+const DAY_START = /^(?:\d{0,4}|\d{4}-(?:[01]?|\d\d(?:-\d{0,2})?))$/;
+
+const suitsDays = (operator: string, operand: string): boolean => {
+  if (isBound(operator)) return PREFIX.test(operand) || TIMESTAMP.test(operand);
+  if (operator === "startsWith") return DAY_START.test(operand);
+  if (operator === "contains" || operator === "endsWith") return /^[\d-]*$/.test(operand);
+  return isDayText(dayOfMidnight(operand) ?? operand);
+};
+
 /**
- * Rejects a range bound that would select the wrong days, because days are compared as strings.
+ * Rejects an operand that would select the wrong days or no day at all, because days are compared as strings.
  *
  * @throws ReplicaError `invalid_argument`.
  */
-export const expectDayBound = (attribute: string, operator: string, operand: unknown): void => {
-  if (!BOUNDS.includes(operator) || (typeof operand === "string" && (PREFIX.test(operand) || TIMESTAMP.test(operand))))
-    return;
+export const expectDayOperand = (attribute: string, operator: string, operand: unknown): void => {
+  if (typeof operand === "string" && suitsDays(operator, operand)) return;
   throw new ReplicaError(
     "invalid_argument",
     `Invalid condition on ${JSON.stringify(attribute)}: The value ${dayProblem(operand as string)}.`,
@@ -39,7 +48,7 @@ export const expectDayBound = (attribute: string, operator: string, operand: unk
  * @throws ReplicaError `invalid_argument`.
  */
 export const expectDateOperand = (attribute: string, operator: string, operand: unknown): void => {
-  if (BOUNDS.includes(operator) ? isDateBound(operator, operand) : !isImpossibleDate(operand)) return;
+  if (isBound(operator) ? isDateBound(operator, operand) : !isImpossibleDate(operand)) return;
   throw new ReplicaError(
     "invalid_argument",
     `Invalid condition on ${JSON.stringify(attribute)}: "${String(operand).slice(0, 60)}" is not a date. Use a Date, or a string such as "2026-01-31" or "2026-01-31T09:00:00Z".`,

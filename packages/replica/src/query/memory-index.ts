@@ -5,6 +5,7 @@ import type { EntryAttribute, EntryKind } from "../api/entry-kinds.js";
 import { storedValue } from "../api/given-value.js";
 import { elementsOf } from "../constraint/indexed-values.js";
 import { longSortKey } from "../constraint/ordered-value.js";
+import { normalForm } from "../constraint/unicode-spellings.js";
 import { firstIndex } from "../runtime/first-index.js";
 import { conditionOn, sortValue } from "./matching.js";
 import { compareInOrder, isMissing, type OrderPosition } from "./order-position.js";
@@ -87,7 +88,7 @@ export class MemoryIndex<Row> {
     const choices = [
       ...conditions.flatMap((condition) => {
         const keys = soughtValues(condition)?.map(keyOf);
-        return keys ? [keys.flatMap((key) => this.#groupsOf(condition.attribute).get(key) ?? [])] : [];
+        return keys ? [[...new Set(keys)].flatMap((key) => this.#groupsOf(condition.attribute).get(key) ?? [])] : [];
       }),
       ...tests.flatMap((test) => (test.kind === "or" ? [test.branches.flatMap((one) => this.#groupsFor(one))] : [])),
     ];
@@ -165,8 +166,10 @@ export class MemoryIndex<Row> {
 }
 
 /** Returns a map key that equal values share. All objects and byte arrays share one key. */
-const keyOf = (value: Value): unknown =>
-  typeof value === "object" ? null : typeof value === "bigint" ? Number(value) : value;
+const keyOf = (value: Value): unknown => {
+  if (typeof value === "string") return normalForm(value);
+  return typeof value === "object" ? null : typeof value === "bigint" ? Number(value) : value;
+};
 
 const groupAt = (groups: Map<unknown, Set<Uuid>>, key: unknown): Set<Uuid> =>
   groups.get(key) ?? (groups.set(key, new Set()).get(key) as Set<Uuid>);
@@ -196,7 +199,8 @@ const visitPage = (positions: readonly OrderPosition[], query: ParsedQuery, visi
 /** Returns a function that tells whether a position is before (-1), within (0) or after (1) the range of the matches. */
 const rangeTestOf = ({ conditions, isBackward, keys: [key], missing }: ParsedQuery) => {
   const condition = key && conditionOn(key, conditions);
-  const { eq, gt, gte = gt, lt, lte = lt, startsWith } = (!key?.collation && condition) || {};
+  const { eq, gt, gte = gt, lt, lte = lt, prefixes, startsWith: prefix } = (!key?.collation && condition) || {};
+  const startsWith = prefixes ? undefined : prefix;
   const [from, last] = [eq ?? gte ?? startsWith, eq ?? lte].map((one) => (one === undefined ? one : longSortKey(one)));
   // Without its two terminating bytes, the encoding of a string starts the encodings of all its continuations.
   const to = last ?? (startsWith === undefined ? undefined : longSortKey(startsWith).subarray(0, -2));

@@ -1,5 +1,6 @@
 import type { Value } from "@concordat/crdt";
 import { storedValue } from "../api/given-value.js";
+import { isRecord } from "../api/is-record.js";
 import { ReplicaError } from "../api/replica-error.js";
 import type { AttributeSchema } from "../api/schema.js";
 import { issuesOf } from "../api/standard-schema.js";
@@ -8,6 +9,7 @@ import { isValueType } from "../api/value-type.js";
 import { elementsOf } from "../constraint/indexed-values.js";
 import { actualValue } from "../view/kind-view.js";
 import { kindOf } from "./order-position.js";
+import type { ParsedCondition } from "./parsed-where.js";
 import type { PredicateTest } from "./predicate-test.js";
 
 /**
@@ -26,6 +28,24 @@ export const operandTypeTests = (attribute: string, operand: Value, rules: Attri
     return true;
   };
   return [{ kind: "predicate", names: [attribute], accepts }];
+};
+
+/**
+ * Makes `contains` and `startsWith` throw when they meet a valid object, unless the validator also accepts the operand.
+ * Such a condition could never match, but only a value reveals the validator's type.
+ */
+export const withObjectCheck = (condition: ParsedCondition, rules: AttributeSchema): ParsedCondition => {
+  const { attribute, startsWith, contains: part = startsWith } = condition;
+  const type = part === undefined ? undefined : typeOrValidatorOf(rules);
+  if (type === undefined || isValueType(type) || issuesOf(type, part).length === 0) return condition;
+  const observe = (value: Value): void => {
+    if (!isRecord(value) || issuesOf(type, value).length > 0) return;
+    throw new ReplicaError(
+      "invalid_argument",
+      `Invalid condition on ${JSON.stringify(attribute)}: The values are objects, so no value can contain ${JSON.stringify(part?.slice(0, 60))}. Use search and searchIn to find a word in an object.`,
+    );
+  };
+  return { ...condition, observe };
 };
 
 /** Returns whether `value` is a string, a number or a boolean, and `operand` has another type. */

@@ -7,7 +7,7 @@ import { FollowedTotals } from "./followed-totals.js";
 import type { GroupTotals } from "./group-totals.js";
 import { isMetByNone } from "./matching.js";
 import { hasOwnFilter, nameOfQuery, nameOfSearch, type ParsedQuery } from "./parsed-query.js";
-import { hasTest, soughtValues } from "./parsed-where.js";
+import { soughtValues } from "./parsed-where.js";
 
 type States = ReadonlyMap<Uuid, EntryState | undefined>;
 
@@ -102,11 +102,12 @@ export class WrittenEntries extends Map<Uuid, EntryState> {
 
   #follow<T extends FollowedQuery | FollowedTotals>(query: ParsedQuery, use: string, start: () => T): T | undefined {
     // The result of a function may depend on anything.
-    if (this.uncommittedCount <= FEW_CANDIDATES || hasOwnFilter(query) || hasTest(query, "predicate")) return undefined;
-    if (query.keys.some(({ read }) => read) || hasTest(query, "reference")) return undefined;
+    if (this.uncommittedCount <= FEW_CANDIDATES || hasOwnFilter(query)) return undefined;
+    if (query.keys.some(({ read }) => read)) return undefined;
     const groups = this.#narrowestGroups(query);
     if (groups && sizeOf(groups) <= FEW_CANDIDATES) return undefined;
     const asked = nameOfQuery({ ...query, include: [], limit: undefined, after: undefined, filter: undefined });
+    if (typeof asked !== "string") return undefined;
     const name = JSON.stringify([use, nameOfSearch(query), asked]);
     const known = this.#queries.get(name) as T | undefined;
     const followed = this.#queries.delete(name) ? (known ?? start()) : undefined;

@@ -7,6 +7,8 @@ export const QUERY_LIMITS = {
   whereBranchesMax: 1_000,
   /** The number of conditions on referenced entries in one query. Each of these conditions runs as a subquery. */
   whereReferencesMax: 16,
+  /** The number of equivalent Unicode spellings of one string that an index looks up. Each of them costs a read. */
+  spellingsMax: 128,
   sortKeysMax: 8,
   /**
    * The number of groups that one entry can belong to. When totals are grouped by several set attributes, the number of

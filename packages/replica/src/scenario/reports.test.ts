@@ -197,7 +197,7 @@ describe("a compound index", () => {
       orderBy: "at",
       sorts: false,
     });
-    expect(await readsOf(() => order.query(NEWEST))).toMatchObject({ entries: 20 });
+    expect(await readsOf(() => order.query(NEWEST))).toMatchObject({ entries: 21 });
     const where = { shop: "s1", at: { gte: hour(2_000) } };
     expect(await readsOf(() => order.sum("cents", { where }))).toEqual({ entries: 0, others: 100 });
     expect(await readsOf(() => order.count(where))).toEqual({ entries: 0, others: 100 });

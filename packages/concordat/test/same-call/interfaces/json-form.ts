@@ -33,9 +33,8 @@ export const toMergePatch = (current: unknown, wanted: unknown): unknown => {
   );
 };
 
-/** Filters have no operand for bytes, and treat the Unicode forms of a string as equal. */
-export const hasFilterForm = (where: Where): boolean =>
-  leavesOf(where).every((leaf) => !(leaf instanceof Uint8Array) && String(leaf).normalize() !== "\u00e9");
+/** Filters have no operand for bytes. */
+export const hasFilterForm = (where: Where): boolean => leavesOf(where).every((leaf) => !(leaf instanceof Uint8Array));
 
 const OPERATORS: Readonly<Record<string, string>> = { gte: "ge", lte: "le", startsWith: "sw", contains: "co" };
 

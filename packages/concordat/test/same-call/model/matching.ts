@@ -33,7 +33,8 @@ const matchesWhere = (attributes: Attributes, values: Values, where: Where): boo
 
 const matchesOperator = (attribute: Attribute, value: unknown, operator: string, operand: unknown): boolean => {
   const parts = partsOf(attribute, value);
-  const has = (sought: unknown): boolean => parts.some((part) => isSame(part, attribute.convert(sought)));
+  const has = (sought: unknown): boolean =>
+    parts.some((part) => isSame(normalized(part), normalized(attribute.convert(sought))));
   const differences = () => parts.map((part) => compare(part, operand));
   const tests: Record<string, () => boolean> = {
     eq: () => has(operand),
@@ -43,13 +44,15 @@ const matchesOperator = (attribute: Attribute, value: unknown, operator: string,
     gte: () => differences().some((difference) => difference >= 0),
     lt: () => differences().some((difference) => difference < 0),
     lte: () => differences().some((difference) => difference <= 0),
-    startsWith: () => parts.some((part) => String(part).startsWith(String(operand))),
-    contains: () => parts.some((part) => String(part).includes(String(operand))),
+    startsWith: () => parts.some((part) => String(part).normalize().startsWith(String(operand).normalize())),
+    contains: () => parts.some((part) => String(part).normalize().includes(String(operand).normalize())),
     present: () => operand !== (Array.isArray(value) ? value : [value]).every(isEmpty),
     where: () => parts.some((part) => isSame({ name: { eq: GROUPS.get(part as Uuid) } }, operand)),
   };
   return (tests[operator] as () => boolean)();
 };
+
+const normalized = (value: unknown): unknown => (typeof value === "string" ? value.normalize() : value);
 
 const isEmpty = (value: unknown): boolean => {
   if (value === undefined || value === null || value === "") return true;

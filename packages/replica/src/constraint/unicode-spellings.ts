@@ -1,14 +1,35 @@
-import { combinationCount, combinationsOf } from "../query/value-ranges.js";
+import { combinationCount, combinationsOf } from "../runtime/combinations.js";
+import { QUERY_LIMITS } from "../runtime/query-limits.js";
 
 /*
- * An index stores strings as they were written, whereas a filter treats canonically equivalent strings as equal. NFC
- * and NFD are not the only equivalent forms: each letter can be composed or decomposed, and "K" is equivalent to the
- * Kelvin sign. This file lists all equivalent spellings, so that a lookup in an index finds exactly what a scan finds.
+ * Two strings are equal if they have the same Unicode normal form (https://unicode.org/reports/tr15). An index stores
+ * strings as they were written, and NFC and NFD are not the only equivalent forms: each letter can be composed or
+ * decomposed, and "K" is equivalent to the Kelvin sign. This file lists the spellings that an index has to look up.
  */
 
+/** Returns the form in which strings are compared. No character before the combining accents has another form. */
+export const normalForm = (text: string): string => (/[^\0-\u02ff]/.test(text) ? text.normalize() : text);
+
+/**
+ * Returns the keys under which an index may have a string. If the string has too many spellings, the result has only
+ * those that do not mix composed and separate accents, and the string itself.
+ */
+export const indexedSpellingsOf = (text: string): readonly string[] =>
+  spellingsOf(text, QUERY_LIMITS.spellingsMax) ?? [...new Set([text, text.normalize(), text.normalize("NFD")])];
+
+/** Like `prefixesOf`, but shortens `text` until the list is short enough. */
+export const indexedPrefixesOf = (text: string): readonly string[] => {
+  const prefixes = prefixesOf(text, QUERY_LIMITS.spellingsMax);
+  if (prefixes) return prefixes;
+  const characters = [...text.normalize()];
+  return indexedPrefixesOf(characters.slice(0, Math.floor(0.75 * characters.length)).join(""));
+};
+
 /** Returns all strings that have the same normal form as `text`, or `undefined` if there are more than `most`. */
-export const spellingsOf = (text: string, most: number): readonly string[] | undefined =>
-  HAS_ONE_SPELLING.test(text) ? [text] : joined(segmentsOf(text), [""], most);
+export const spellingsOf = (text: string, most: number): readonly string[] | undefined => {
+  if (HAS_ONE_SPELLING.test(text)) return [text];
+  return isAscii(text) ? asciiSpellings(text, most) : joined(segmentsOf(text), [""], most);
+};
 
 /**
  * Returns a list of prefixes. If a string starts with `text` after NFC normalization of both, then its original form
@@ -16,6 +37,7 @@ export const spellingsOf = (text: string, most: number): readonly string[] | und
  */
 export const prefixesOf = (text: string, most: number): readonly string[] | undefined => {
   if (HAS_ONE_SPELLING.test(text)) return [text];
+  if (isAscii(text)) return asciiSpellings(text, most);
   const segments = segmentsOf(text);
   const last = segments.pop() as string;
   const [base = ""] = last;
@@ -32,6 +54,23 @@ export const prefixesOf = (text: string, most: number): readonly string[] | unde
  */
 const HAS_ONE_SPELLING = /^[^K;`\x80-\uffff]*$/;
 
+/** Like `HAS_ONE_SPELLING`, but tests one byte of UTF-8, and has the opposite result. */
+export const mayHaveOtherSpelling = (byte: number): boolean =>
+  byte > 0x7f || byte === 0x4b || byte === 0x3b || byte === 0x60;
+
+const isAscii = (text: string): boolean => !/[^\0-\x7f]/.test(text);
+
+const ASCII_EQUIVALENTS: Readonly<Record<string, string>> = { K: "\u212a", ";": "\u037e", "`": "\u1fef" };
+
+/** Codes such as "SKU-1" are looked up often, and do not need the table of decompositions. */
+const asciiSpellings = (text: string, most: number): string[] | undefined => {
+  const lists = text.split(/([K;`])/).map((part, at) => (at % 2 ? [part, ASCII_EQUIVALENTS[part] as string] : [part]));
+  return concatenations(lists, most);
+};
+
+const concatenations = (lists: readonly (readonly string[])[], most: number): string[] | undefined =>
+  combinationCount(lists) > most ? undefined : combinationsOf(lists).map((parts) => parts.join(""));
+
 const MARK = /\p{M}/u;
 
 /**
@@ -43,9 +82,8 @@ const joined = (segments: readonly string[], ends: readonly string[], most: numb
   const lists: (readonly string[])[] = [];
   let count = ends.length;
   for (const segment of segments) {
-    const characters = [...segment];
-    if (characters.length > SEGMENT_LENGTH_MAX) return undefined;
-    const spellings = [...new Set(arrangements(characters))].filter((one) => one.normalize("NFD") === segment);
+    const spellings = spellingsOfSegment(segment);
+    if (spellings === undefined) return undefined;
     count *= spellings.length;
     if (count > most) return undefined;
     // Concatenate the letters that have only one spelling, to keep the number of lists small.
@@ -53,7 +91,22 @@ const joined = (segments: readonly string[], ends: readonly string[], most: numb
     lists.push(previous?.map((start) => start + segment) ?? spellings);
   }
   lists.push(ends);
-  return combinationCount(lists) > most ? undefined : combinationsOf(lists).map((parts) => parts.join(""));
+  return concatenations(lists, most);
+};
+
+/** A language has few letters with marks, and even Korean has only about 11,000 syllables. */
+const REMEMBERED_SEGMENTS_MAX = 16_384;
+
+const SPELLINGS_BY_SEGMENT = /* @__PURE__ */ new Map<string, readonly string[]>();
+
+const spellingsOfSegment = (segment: string): readonly string[] | undefined => {
+  const remembered = SPELLINGS_BY_SEGMENT.get(segment);
+  if (remembered) return remembered;
+  const characters = [...segment];
+  if (characters.length > SEGMENT_LENGTH_MAX) return undefined;
+  const spellings = [...new Set(arrangements(characters))].filter((one) => one.normalize("NFD") === segment);
+  if (SPELLINGS_BY_SEGMENT.size < REMEMBERED_SEGMENTS_MAX) SPELLINGS_BY_SEGMENT.set(segment, spellings);
+  return spellings;
 };
 
 /** Splits the decomposed text into letters with their combining marks. Normalization never crosses these boundaries. */
