@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { reportStock } from "../server/stock-report.ts";
-import { countStock, readShelf } from "../shared/stock.ts";
+import { adjustStock, countStock, readShelf } from "../shared/stock.ts";
 import { describeRejection } from "../till/describe-rejection.ts";
 import { openTestShop, TEA } from "./test-shop.ts";
 
@@ -22,6 +22,19 @@ test("the same count on two tills gives that count, and includes the goods of tr
   expect((await reportStock(node, ["north"], "tea")).products).toEqual([
     { uuid: tea, name: "Tea", quantities: { north: 35 } },
   ]);
+});
+
+test("a count that confirms a delivery keeps another till's count from adding that delivery again", async () => {
+  const { tea, ann, bob, syncTills, stockIn } = await openTestShop();
+  await syncTills();
+  const count = (await stockIn("north")) + 10;
+  const save = await beginCount(bob, tea);
+  await ann.db.transact((tx) => adjustStock(tx, "north", tea, 10));
+  await (await beginCount(ann, tea))(count);
+  await syncTills();
+  await save(count);
+  await syncTills();
+  expect([await stockIn("north"), bob.rejectionCodes()]).toEqual([count, []]);
 });
 
 test.for(["first", "second"])("a %s count keeps an equal count and a sale that arrive meanwhile", async (which) => {

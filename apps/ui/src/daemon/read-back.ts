@@ -1,4 +1,5 @@
 import type { SchemaJson } from "@concordat/http-api/json";
+import { stampOfAssignments } from "@concordat/replica/portable/internal";
 import type { EntryChange, EntryContent } from "../model/data/entry-change.js";
 import { type SentChange, withStoredValues } from "../model/data/stored-change.js";
 import { isEqual } from "../model/data/value.js";
@@ -40,8 +41,11 @@ export const readBack = async (
 /** Keeps only the adjustments that the change explains, because somebody else may have assigned a counter since. */
 const withOwnAdjustments = (entry: EntryContent, { change, current }: SentChange): EntryContent => {
   const countIn = (content: EntryContent | undefined, name: string): number => Number(content?.attributes[name] ?? 0);
-  const isOwn = ([name, adjustment]: [string, number]): boolean =>
-    adjustment - (current?.adjustments?.[name] ?? 0) === countIn(change.after, name) - countIn(change.before, name);
+  const isOwn = ([name, stamp]: [string, number]): boolean => {
+    const adjustment = countIn(change.after, name) - countIn(change.before, name);
+    const own = stampOfAssignments({ adjustment, assignments: adjustment === 0 ? 0 : 1 });
+    return stamp - (current?.adjustments?.[name] ?? 0) === own;
+  };
   if (entry.adjustments === undefined) return entry;
   return { ...entry, adjustments: Object.fromEntries(Object.entries(entry.adjustments).filter(isOwn)) };
 };

@@ -1,14 +1,20 @@
+import { useLiveQuery } from "concordat/client/react";
 import { useState } from "react";
-import { countStock, quantityOf, type Shelf } from "../../shared/stock.ts";
+import { countStock, quantityOf, type Shelf, shelfOf } from "../../shared/stock.ts";
 import { Action, Actions } from "../../ui/actions.tsx";
 import { Dialog } from "../../ui/dialog.tsx";
 import { useStatus } from "../queries.ts";
 import { useSession } from "../session.ts";
 
-export const CountDialog = ({ name, shelf, onClose }: { name: string; shelf: Shelf; onClose: () => void }) => {
+export const CountDialog = ({ name, initial, onClose }: { name: string; initial: Shelf; onClose: () => void }) => {
   const { db } = useSession();
   const { hasSyncFailed } = useStatus();
-  const [text, setText] = useState("");
+  const { area, product } = initial.counted.attributes;
+  const live = useLiveQuery(() => db.kinds.stock.live({ where: { area, product } }), [db, area, product]);
+  // The expected number follows the stock until the cashier types. Later sales are subtracted from the count.
+  const [typed, setTyped] = useState<{ text: string; shelf: Shelf }>();
+  const text = typed?.text ?? "";
+  const shelf = typed?.shelf ?? (live?.entries.length ? shelfOf(live.entries, initial.counted.uuid) : initial);
 
   const save = async (): Promise<void> => {
     if (!/^\d{1,6}$/.test(text)) throw new Error("Enter the count as a whole number, such as 12.");
@@ -22,7 +28,12 @@ export const CountDialog = ({ name, shelf, onClose }: { name: string; shelf: She
           <b>On the shelf</b>
           <small>Expected: {quantityOf(shelf)}</small>
         </span>
-        <input inputMode="numeric" size={7} value={text} onChange={(event) => setText(event.target.value)} />
+        <input
+          inputMode="numeric"
+          size={7}
+          value={text}
+          onChange={(event) => setTyped({ text: event.target.value, shelf })}
+        />
       </label>
       <p>Count the shelf now. The sales that this till has not heard of yet are subtracted from your count.</p>
       {hasSyncFailed && <p role="alert">This till is offline. If another till has sold some meanwhile, count later.</p>}

@@ -54,7 +54,7 @@ const ChangeStock = ({ product, onClose }: { product: Entry<"product">; onClose:
 
   const beginCount = async () => setShelf((await db.transact((tx) => readShelf(tx, shop.code, product.uuid))).result);
 
-  if (shelf) return <CountDialog name={product.attributes.name} shelf={shelf} onClose={onClose} />;
+  if (shelf) return <CountDialog name={product.attributes.name} initial={shelf} onClose={onClose} />;
   return (
     <Dialog title={product.attributes.name} onClose={onClose}>
       <div className="row">

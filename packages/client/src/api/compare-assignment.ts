@@ -14,11 +14,14 @@ interface Assignment {
   readonly increment: number;
   readonly value?: number | undefined;
   readonly adjustment?: number | undefined;
+  readonly assignments?: number | undefined;
+  readonly repeats?: readonly unknown[] | undefined;
 }
 
 export interface CounterState {
   readonly value: number;
   readonly adjustment: number;
+  readonly assignments?: number | undefined;
   /** The part of the assignment's increment that the counter already has, because the assignment is a retry. */
   readonly included: number;
 }
@@ -30,14 +33,18 @@ export interface CounterState {
  * - `equal`: Somebody else has made the same assignment, so the counter stays as it is.
  * - `mismatch`: Somebody else has assigned another number, or the assignment does not say what its user saw.
  */
-export const compareAssignment = (
-  { adjustment: seen, increment, value }: Assignment,
-  now: CounterState,
-): "apply" | "equal" | "mismatch" => {
-  if ([now.adjustment, now.adjustment - now.included].includes(seen ?? 0)) return "apply";
+export const compareAssignment = (assignment: Assignment, now: CounterState): "apply" | "equal" | "mismatch" => {
+  const { adjustment: seen, increment, value } = assignment;
+  const isSameAmount = [now.adjustment, now.adjustment - now.included].includes(seen ?? 0);
+  // Two confirmations agree, and add nothing.
+  if (isSameAmount && (increment === 0 || !hasMissedAssignment(assignment, now))) return "apply";
   if (seen === undefined) return "mismatch";
   return seen + increment === now.adjustment || value === now.value ? "equal" : "mismatch";
 };
+
+/** The originals that a retry repeats may be among the counter's assignments. */
+const hasMissedAssignment = ({ adjustment, assignments, repeats = [] }: Assignment, now: CounterState): boolean =>
+  (now.assignments ?? 0) > (assignments ?? (adjustment === undefined ? 0 : Infinity)) + repeats.length;
 
 /**
  * Returns whether a transaction creates an entry or increments a counter. Such a write may record the difference of the

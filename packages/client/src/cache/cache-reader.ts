@@ -43,7 +43,9 @@ export class CacheReader {
     });
     const duplicates = row.duplicates && mapMembers(row.duplicates, (values) => values.map(decodeValue));
     if (duplicates) DUPLICATES.set(entry, duplicates);
-    const adjustments = row.adjustments && mapMembers(row.adjustments, (adjustment) => ({ adjustment }));
+    const adjustments =
+      row.adjustments &&
+      mapMembers(row.adjustments, (adjustment, stored) => ({ adjustment, assignments: row.assignments?.[stored] }));
     setReadings(entry, this.kinds.byName.get(kind), adjustments && new Map(Object.entries(adjustments)));
     return entry;
   };

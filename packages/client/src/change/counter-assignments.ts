@@ -12,8 +12,8 @@ import {
 import type { Operation, ValueChange } from "../api/messages.js";
 
 export const counterStateOf = ({ attributes }: Entry, stored: string, included = 0): CounterState => {
-  const adjustment = COUNTER_READINGS.get(attributes)?.get(stored)?.adjustment ?? 0;
-  return { value: numberOf(attributes[stored]), adjustment, included };
+  const { adjustment, assignments } = COUNTER_READINGS.get(attributes)?.get(stored) ?? UNASSIGNED;
+  return { value: numberOf(attributes[stored]), adjustment, assignments, included };
 };
 
 type Adjustment = Omit<CounterReading, "value">;
@@ -35,13 +35,14 @@ export const setReadings = ({ attributes }: Entry, kind: EntryKind | undefined, 
   if (readings) COUNTER_READINGS.set(attributes, readings);
 };
 
-const UNASSIGNED: Adjustment = { adjustment: 0, isUnassigned: true };
+const UNASSIGNED: Adjustment = { adjustment: 0, assignments: 0, isUnassigned: true };
 
 /** Returns a counter's adjustment after a change that no node has confirmed yet. */
 export const withPending = (before = UNASSIGNED, change: CounterChange, madeMicros: number): Adjustment => {
   const pendingMicros = Math.min(before.pendingMicros ?? madeMicros, madeMicros);
   if (!change.isAssigned) return { ...before, pendingMicros };
-  return { adjustment: before.adjustment + change.increment, pendingMicros };
+  const assignments = before.assignments === undefined ? undefined : before.assignments + 1;
+  return { adjustment: before.adjustment + change.increment, assignments, pendingMicros };
 };
 
 /**
@@ -73,5 +74,5 @@ export const rebaseAssignment = (change: CounterChange, now: CounterState): Coun
   if (compareAdjustments(change, now) === "apply") return change;
   const others = now.adjustment - adjustment;
   const difference = Math.abs(others) < ADJUSTMENT_STEP / 2 ? increment - others : value - now.value;
-  return { ...change, increment: now.included + difference, adjustment: now.adjustment };
+  return { ...change, increment: now.included + difference, adjustment: now.adjustment, assignments: now.assignments };
 };

@@ -46,7 +46,8 @@ export const valueChangeOf = (
   const operation = isNew ? undefined : (operationOf(change, merge) ?? operationOf(given, merge));
   const before = merge === "set" ? elementsOf(had) : merge === "counter" && typeof had !== "number" ? 0 : had;
   const parts = operation ?? differenceOf(before, change ?? EMPTY[merge], merge);
-  if (parts === undefined || ("increment" in parts && !Number.isSafeInteger(parts.increment)))
+  // The caller has converted a count to its number.
+  if (parts === undefined || "count" in parts || ("increment" in parts && !Number.isSafeInteger(parts.increment)))
     throw invalid(WRONG_SHAPE[merge]);
   if ("add" in parts) return { merge: "set", add: parts.add.map(valueToJson), remove: parts.remove.map(valueToJson) };
   if ("set" in parts) return withSeen({ merge: "map", set: jsonOf(parts.set), remove: parts.remove, seen: {} }, had);
@@ -67,7 +68,7 @@ const EMPTY = { set: [], map: {}, counter: 0 };
 const WRONG_SHAPE = {
   set: "A set must be written as an array. modify also accepts { add, remove }.",
   map: "A map must be written as an object. modify also accepts { set, remove }.",
-  counter: "A counter must be written as an integer. modify also accepts { increment: n }.",
+  counter: "A counter must be written as an integer. modify also accepts { increment: n } and { count: n }.",
 };
 
 /**
@@ -104,6 +105,7 @@ export const combinedChange = (earlier: ValueChange, later: ValueChange): ValueC
     const assignment = earlier.value !== undefined && {
       value: later.value ?? earlier.value + later.increment,
       adjustment: earlier.adjustment,
+      assignments: earlier.assignments,
     };
     return { ...earlier, ...later, ...repeats, ...assignment, increment: earlier.increment + later.increment };
   }

@@ -1,6 +1,6 @@
 import { type EntryJson, entryToJson } from "@concordat/json";
 import type { Attributes, Entry } from "@concordat/replica";
-import { COUNTER_READINGS } from "@concordat/replica/portable/internal";
+import { COUNTER_READINGS, stampOfAssignments } from "@concordat/replica/portable/internal";
 
 export type Adjustments = NonNullable<EntryJson["adjustments"]>;
 
@@ -8,7 +8,7 @@ export type Adjustments = NonNullable<EntryJson["adjustments"]>;
 export const editableToJson = (entry: Entry): EntryJson => {
   const readings = COUNTER_READINGS.get(entry.attributes);
   if (readings === undefined) return entryToJson(entry);
-  const adjustments = Object.fromEntries([...readings].map(([name, { adjustment }]) => [name, adjustment]));
+  const adjustments = Object.fromEntries([...readings].map(([name, reading]) => [name, stampOfAssignments(reading)]));
   return { ...entryToJson(entry), adjustments };
 };
 

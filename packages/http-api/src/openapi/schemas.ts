@@ -160,6 +160,10 @@ export const schemas: OpenapiObject = {
       }),
       members({ increment: { type: "integer" } }, "increment"),
       {
+        description: "A stocktake. It is stored even if it confirms the counter's value.",
+        ...members({ count: { type: "integer" } }, "count"),
+      },
+      {
         description:
           "An idempotent counter update. `by` is a unique client ID, and `total` is that client's running total. " +
           "The update may arrive late, twice, or at any node, because only the update with the highest `step` from " +

@@ -112,6 +112,19 @@ describe("a transaction over HTTP", () => {
     expect(await (await send("GET", `/v1/entries/${uuid}`)).json()).toMatchObject({ attributes: { stock: 6 } });
   });
 
+  it("a form's count notices a count that has only confirmed the stock", async () => {
+    const { send, create } = await openApi({ attributes: { stock: { merge: "counter" } } });
+    const { uuid } = await create({ stock: 3 });
+    const modify = (stock: unknown, form = {}) =>
+      send("POST", `/v1/entries/${uuid}/modify`, { attributes: { stock }, ...form });
+    const { adjustments, attributes: seen } = (await (await modify({ count: 4 })).json()) as EntryJson;
+    for (const stock of [{ increment: 5 }, { count: 9 }]) await modify(stock);
+    expect((await modify({ count: 8 }, { seen, adjustments })).status).toBe(412);
+    expect(await (await modify({ count: 9 }, { seen, adjustments })).json()).toMatchObject({
+      attributes: { stock: 9 },
+    });
+  });
+
   it("a put with `seen` creates a missing entry, and does not double-count a repeated request", async () => {
     const nodes = await Promise.all([0, 1].map(() => openApi({ attributes: { stock: { merge: "counter" } } })));
     const uuid = randomUUID();

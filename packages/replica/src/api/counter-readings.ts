@@ -1,10 +1,16 @@
 import { hiddenProperty } from "@concordat/storage/internal";
 
-/** A counter as somebody has read it. */
-export interface CounterReading {
-  readonly value: number;
-  /** The net amount by which assignments have changed the counter. Increments do not affect it. */
+/** Summarizes the assignments that a counter has received. Increments do not affect it. */
+interface Assignments {
+  /** The net amount by which assignments have changed the counter. */
   readonly adjustment: number;
+  /** The number of assignments, if it is known. It also reveals those whose amounts are 0, or cancel each other. */
+  readonly assignments?: number | undefined;
+}
+
+/** A counter as somebody has read it. */
+export interface CounterReading extends Assignments {
+  readonly value: number;
   /** Whether the counter has never been assigned. Only a client records such a reading. */
   readonly isUnassigned?: boolean;
   /** When a client made the oldest of its unconfirmed changes that the value includes. */
@@ -34,14 +40,21 @@ export const keepReadings = <T extends object>(source: object, target: T): T => 
 export const ADJUSTMENT_STEP = 2 ** 32;
 
 /**
- * Returns a counter's adjustment at the time when a user saw the number `seen`. If that is unknown, the whole change
- * since then is attributed to an assignment, so that the user's number is never added to somebody else's.
+ * Returns the assignments that a counter had received when a user saw the number `seen`. If that is unknown, the whole
+ * change since then is attributed to an assignment, so that the user's number is never added to somebody else's.
  *
  * @param then the reading that came with the seen values, if any.
  * @param now the current reading. It may be missing if the counter has never been assigned.
  */
-export const adjustmentAt = (seen: number, then?: CounterReading, now?: CounterReading): number => {
-  if (seen === now?.value) return now.adjustment;
-  if (seen === then?.value) return then.adjustment;
-  return now && !now.isUnassigned ? now.adjustment - (now.value - seen) : 0;
+export const assignmentsAt = (seen: number, then?: CounterReading, now?: CounterReading): Assignments => {
+  const known = [now, then].find((reading) => reading?.value === seen);
+  if (known) return { adjustment: known.adjustment, assignments: known.assignments };
+  return { adjustment: now && !now.isUnassigned ? now.adjustment - (now.value - seen) : 0, assignments: 0 };
 };
+
+/** Returns one number that changes with every assignment to a counter, and with nothing else. */
+export const stampOfAssignments = ({ adjustment, assignments = 0 }: Assignments): number =>
+  adjustment + (assignments % ASSIGNMENTS_MODULUS) * ADJUSTMENT_STEP;
+
+/** Keeps a stamp within the range of exact integers. */
+const ASSIGNMENTS_MODULUS = 2 ** 16;

@@ -79,7 +79,7 @@ export type Lookup<A = Attributes> =
 
 /** A change to one attribute. A plain value replaces the current value, and `undefined` removes it. */
 export type AttributeChange =
-  Value | GivenValue | undefined | ElementsChange | KeysChange | CounterChange | ClientCount;
+  Value | GivenValue | undefined | ElementsChange | KeysChange | CounterChange | CounterCount | ClientCount;
 
 /** Adds and removes elements of a set. Removals are applied before additions. */
 export interface ElementsChange {
@@ -96,6 +96,17 @@ export interface KeysChange {
 /** Adds to a counter. The increment may be negative. */
 export interface CounterChange {
   readonly increment: number;
+}
+
+/**
+ * Sets a counter to a number that somebody has counted, as in a stocktake. Concurrent increments still apply. A count
+ * is stored even if it confirms the current value, so that another count never adds to it unnoticed.
+ *
+ * @example
+ * await product.modify(tea, { stock: { count: 50 } });
+ */
+export interface CounterCount {
+  readonly count: number;
 }
 
 /**

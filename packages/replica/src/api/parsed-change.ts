@@ -8,7 +8,8 @@ import { keyOfGiven, without } from "./same-given.js";
 export type ParsedChange =
   | { readonly add: readonly Value[]; readonly remove: readonly Value[] }
   | { readonly set: Attributes; readonly remove: readonly string[] }
-  | { readonly increment: number };
+  | { readonly increment: number }
+  | { readonly count: number };
 
 /**
  * Returns the operation that a `modify` describes, or `undefined` if `change` is a complete value. Members that are
@@ -28,9 +29,29 @@ export const operationOf = (change: unknown, merge: unknown): ParsedChange | und
     if (isRecord(set) && areKeys) return { set: set as Attributes, remove };
     throw invalid("`set` must be an object, and `remove` must be an array of keys.");
   }
-  if (merge !== "counter" || !isOnly(change, "increment")) return undefined;
-  if (Number.isSafeInteger(change.increment)) return { increment: change.increment as number };
-  throw invalid("The increment of a counter must be an integer.");
+  if (merge !== "counter" || !isOnly(change, "increment", "count")) return undefined;
+  const { count, increment } = change;
+  if (count !== undefined && increment !== undefined)
+    throw invalid("Pass either `count` or `increment`, but not both.");
+  if (Number.isSafeInteger(increment)) return { increment: increment as number };
+  if (Number.isSafeInteger(count)) return { count: count as number };
+  throw invalid(`The ${Object.hasOwn(change, "count") ? "count" : "increment"} of a counter must be an integer.`);
+};
+
+/**
+ * Returns the number in `{ count }`, or `undefined` for any other change to a counter.
+ *
+ * @throws ReplicaError `invalid_change` for a malformed operation.
+ */
+export const countIn = (change: unknown): number | undefined => {
+  const operation = operationOf(change, "counter");
+  return operation && "count" in operation ? operation.count : undefined;
+};
+
+/** Returns whether a call names one number and nothing else. For a counter, that number is a count. */
+export const isLoneNumber = (changes: object): boolean => {
+  const values = Object.values(changes);
+  return values.length === 1 && typeof values[0] === "number";
 };
 
 /**

@@ -17,7 +17,7 @@ import { encodeValue, readValue } from "@concordat/protocol";
 import { ADJUSTMENT_STEP } from "../api/counter-readings.js";
 import type { ClientCount } from "../api/entry.js";
 import { firstCreationOf } from "../database/line-note.js";
-import { encodeRows, mergedRows, type Rows, sumOfRows } from "./client-counts.js";
+import { countedRowsOf, encodeRows, mergedRows, type Rows, sumOfRows } from "./client-counts.js";
 import { isSeenRow, missedCompensations, seenRowsOf } from "./compensations.js";
 
 /*
@@ -26,6 +26,9 @@ import { isSeenRow, missedCompensations, seenRowsOf } from "./compensations.js";
  * writing plain numbers. Only the latest plain number applies. A client sends an assignment as a part of its running
  * total, so its assignments have the row `+CLIENT`, whose step is the number of its transaction. The edits in the
  * copies of an export share a running total, which the row `=CLIENT` repeats. Its step is the time of the import.
+ *
+ * An assignment whose amount is 0 must be noticed too. The step of a server's row is the number of its assignments, and
+ * the row `*CLIENT` has that number for a client. The row `#STATE` describes the counter as the last count has left it.
  */
 
 const notesOf = ({ named }: AttributeState): readonly Version[] => {
@@ -37,6 +40,8 @@ const rowsIn = (notes: readonly Version[]): Rows => mergedRows(notes.map(({ valu
 
 const CLIENT_PREFIX = "+";
 const SHEET_PREFIX = "=";
+const TALLY_PREFIX = "*";
+const LAST_COUNT_PREFIX = "#";
 
 /** A prime that keeps the contribution of a timestamp to an adjustment within the range of exact integers. */
 const TIME_MODULUS = 999_983;
@@ -45,10 +50,24 @@ const TIME_MODULUS = 999_983;
  * Returns a counter's adjustment, which is the net amount by which assignments have changed the counter. Increments do
  * not affect it. A plain number may have no note, so it contributes an arbitrary amount that is derived from its time.
  */
-export const adjustmentOf = (state: AttributeState, createdAt: ChangeId): number => {
-  const note = state.named?.get(COMBINED_ADJUSTMENT)?.value;
-  const correction = note && readValue(note);
-  return ownAdjustmentOf(state, createdAt) + (typeof correction === "number" ? correction : 0);
+export const adjustmentOf = (state: AttributeState, createdAt: ChangeId): number =>
+  ownAdjustmentOf(state, createdAt) + correctionIn(state, 0);
+
+/** Returns the number of a counter's assignments. It omits plain numbers, which always change the adjustment. */
+export const countAssignments = (state: AttributeState): number => countIn(notesOf(state)) + correctionIn(state, 1);
+
+const countIn = (notes: readonly Version[]): number => {
+  let count = 0;
+  for (const [key, [step]] of amountsIn(notes))
+    if (key !== "" && !key.startsWith(CLIENT_PREFIX) && !key.startsWith(SHEET_PREFIX)) count += step;
+  return count;
+};
+
+/** The note of a combined entry corrects the adjustment, and optionally the number of assignments. */
+const correctionIn = ({ named }: AttributeState, at: 0 | 1): number => {
+  const note = named?.get(COMBINED_ADJUSTMENT)?.value;
+  const correction = note && [readValue(note)].flat()[at];
+  return typeof correction === "number" ? correction : 0;
 };
 
 const ownAdjustmentOf = (state: AttributeState, createdAt: ChangeId): number => {
@@ -73,10 +92,13 @@ export const withAdjustments = (combined: LiveEntry, creations: readonly LiveEnt
     const state = attributes.get(name) ?? {};
     const adjustment = adjustmentAmong(creations, name, createdAt);
     const correction = adjustment - ownAdjustmentOf(state, createdAt);
+    const missing = countIn(notesAmong(creations, name)) - countIn(notesOf(state));
     // If the combined attribute has no counter, readers need the note to recognize that it has an adjustment.
-    if (!Number.isFinite(correction) || (correction === 0 && (state.counter || adjustment === 0))) continue;
+    const isNeeded = correction !== 0 || missing !== 0 || (!state.counter && adjustment !== 0);
+    if (!isNeeded || !Number.isFinite(correction)) continue;
+    const value = encodeValue(missing === 0 ? correction : [correction, missing]);
     // The note has the earliest time, so that it never wins over a value.
-    const note = writtenRegister(undefined, { ...createdAt, ts: DEFAULT_MICROS }, encodeValue(correction));
+    const note = writtenRegister(undefined, { ...createdAt, ts: DEFAULT_MICROS }, value);
     attributes.set(name, { ...state, named: new Map(state.named).set(COMBINED_ADJUSTMENT, note) });
   }
   return { ...combined, attributes };
@@ -92,33 +114,61 @@ const adjustmentAmong = (creations: readonly LiveEntry[], name: string, createdA
     // The purge drops a removal that has no counter, and a creation's own removal has replaced nothing.
     else if (counter && micros !== creation.createdAt.ts) removalMicros = Math.max(removalMicros, micros);
   }
-  const notes = creations.flatMap(({ attributes }) => notesOf(attributes.get(name) ?? {}));
-  return plainAmount(numberMicros, createdAt) + plainAmount(removalMicros, createdAt) + sumOfRows(amountsIn(notes));
+  const noted = sumOfRows(amountsIn(notesAmong(creations, name)));
+  return plainAmount(numberMicros, createdAt) + plainAmount(removalMicros, createdAt) + noted;
 };
 
-const amountsIn = (notes: readonly Version[]): Rows => new Map([...rowsIn(notes)].filter(([key]) => !isSeenRow(key)));
+const notesAmong = (creations: readonly LiveEntry[], name: string): Version[] =>
+  creations.flatMap(({ attributes }) => notesOf(attributes.get(name) ?? {}));
+
+/** Returns the rows that the next note inherits. */
+const amountsIn = (notes: readonly Version[]): Rows =>
+  new Map([...rowsIn(notes)].filter(([key]) => !isSeenRow(key) && !key.startsWith(LAST_COUNT_PREFIX)));
+
+/** Returns whether a count has set the counter to `value`, and nothing has changed the counter since. */
+export const isLastCount = (state: AttributeState, value: number): boolean =>
+  state.named?.has(ASSIGNED) === true && rowsIn(notesOf(state)).has(lastCountKey(state, value));
+
+/**
+ * Describes a counter by its value, and by a sum that grows with every increment. A node's confirmation changes
+ * neither, so two nodes that confirm the value at once do not provoke each other to confirm it again.
+ */
+const lastCountKey = (state: AttributeState, value: number): string => {
+  const amounts = [...(state.counter?.totals.values() ?? [])].flatMap((one) => [one.increments, one.decrements]);
+  for (const [key, [step]] of countedRowsOf(state)) if (key.startsWith(CLIENT_PREFIX)) amounts.push(step + 1);
+  const activity = amounts.reduce((sum, amount) => sum + BigInt(Math.trunc(amount)), 0n);
+  return `${LAST_COUNT_PREFIX}${value} ${activity}`;
+};
 
 /** The amount by which one transaction of a client has changed a counter through an assignment. */
 export interface ClientAssignment {
   readonly by: string;
   readonly number: number;
   readonly increment: number;
+  /** Set if the amount belongs to a count that the counter has already, and so is no further assignment. */
+  readonly isRepeat?: boolean;
 }
 
-/** Returns the note that adds the assignments of clients, or `undefined` if the counter's note already has them. */
+/**
+ * Returns the note that adds the assignments of clients, or `undefined` if the counter's note already has them.
+ *
+ * @param value the counter's value, which includes the assignments.
+ */
 export const clientAssignmentNote = (
   state: AttributeState,
+  value: number,
   assignments: readonly ClientAssignment[],
 ): ValueBytes | undefined => {
   const rows = amountsIn(notesOf(state));
   let hasNews = false;
-  for (const { by, increment, number } of assignments) {
+  for (const { by, increment, isRepeat, number } of assignments) {
     const [step, amount] = rows.get(CLIENT_PREFIX + by) ?? [0, 0];
     if (number <= step) continue;
     rows.set(CLIENT_PREFIX + by, [number, amount + increment]);
+    if (!isRepeat) rows.set(TALLY_PREFIX + by, [(rows.get(TALLY_PREFIX + by)?.[0] ?? 0) + 1, 0]);
     hasNews = true;
   }
-  return hasNews ? encodeRows(rows) : undefined;
+  return hasNews ? encodeRows(rows.set(lastCountKey(state, value), [0, 0])) : undefined;
 };
 
 /** Returns the note for an import that has advanced the running total of a sheet. */
@@ -134,7 +184,8 @@ export const isEditedTotal = (note: Version): boolean =>
 const distinctNotesOf = (state: AttributeState): readonly Version[] => {
   const notes = notesOf(state);
   if (notes.length < 2) return notes;
-  const rows = notes.map((note) => amountsIn([note]));
+  // Two nodes can disagree about whether a client's count has only repeated an earlier one.
+  const rows = notes.map((note) => new Map([...amountsIn([note])].filter(([key]) => !key.startsWith(TALLY_PREFIX))));
   const includes = (whole: Rows, part: Rows): boolean =>
     [...part].every(([key, [step, amount]]) => {
       const [known = 0, knownAmount] = whole.get(key) ?? [];
@@ -147,6 +198,8 @@ const distinctNotesOf = (state: AttributeState): readonly Version[] => {
 
 export interface Assignment {
   readonly changeId: ChangeId;
+  /** For a count, the counter afterwards, and its value. */
+  readonly counted?: readonly [state: AttributeState, value: number] | undefined;
   readonly difference: number;
   /** Whether the write stores a plain number instead of changing the writer's total. */
   readonly isPlain: boolean;
@@ -160,10 +213,11 @@ export interface Assignment {
 /** Returns the note for an assignment to the counter in `state`. */
 export const assignmentNote = (
   state: AttributeState,
-  { changeId, difference, isPlain, tracksReverts }: Assignment,
+  { changeId, counted, difference, isPlain, tracksReverts }: Assignment,
 ): ValueBytes => {
   const { server, ts } = changeId;
   const rows: Rows = new Map([...amountsIn(notesOf(state)), ...(tracksReverts ? seenRowsOf(state, changeId) : [])]);
+  if (counted) rows.set(lastCountKey(...counted), [0, 0]);
   const key = isPlain ? "" : server;
   const [step, amount] = rows.get(key) ?? [0, 0];
   return encodeRows(rows.set(key, [isPlain ? Math.max(ts, step + 1) : step + 1, amount + difference]));
@@ -176,21 +230,16 @@ export const assignmentNote = (
  */
 export const concurrentAssignments = (state: AttributeState, visible: number): readonly Version[] => {
   const notes = distinctNotesOf(state);
-  if (notes.length < 2 || notes.every((note) => isTrackedNumber(state, note))) return [];
+  if (notes.length < 2) return [];
   const incremented = visible - sumOfRows(rowsIn(notes));
   const values = notes.map((note) => incremented + sumOfRows(rowsIn([note])));
   if (values.every((value) => value === visible)) return [];
   return notes.map(({ changeId }, at) => ({ changeId, context: NO_CONTEXT, value: encodeValue(values[at] as number) }));
 };
 
-/**
- * Returns whether `note` accompanies a plain number and exists only to support reverts. Concurrent plain numbers in one
- * register are an ordinary conflict, even if they have such notes.
- */
-const isTrackedNumber = ({ register }: AttributeState, note: Version): boolean =>
-  register !== undefined &&
-  versionsOf(register).some(({ changeId }) => compareChangeIds(changeId, note.changeId) === 0) &&
-  [...rowsIn([note]).keys()].some(isSeenRow);
+/** Returns whether the attribute's plain value was written as an assignment to a counter. */
+export const isAssignedNumber = (state: AttributeState): boolean =>
+  notesOf(state).some(({ changeId }) => state.register && compareChangeIds(changeId, state.register.changeId) === 0);
 
 /**
  * Returns the value that a counter would have without the reverts that were concurrent with its assignment, or

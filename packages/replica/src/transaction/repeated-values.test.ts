@@ -81,7 +81,7 @@ describe("modify", () => {
     { tags: ["x"] },
     { tags: { add: [] } },
     { settings: { k: 1 } },
-    { hits: 1 },
+    { hits: 1, tags: ["x"] },
     { hits: { increment: 0 } },
     { score: 1 },
   ])("stores nothing for %o", async (changes) => {

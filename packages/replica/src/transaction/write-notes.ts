@@ -87,20 +87,17 @@ export const withAssignment = (
   after: AttributeState,
   changeId: ChangeId,
   hasHistory: boolean,
+  isCount = false,
 ): AttributeState => {
   const numberIn = (state: AttributeState): number => Number(visibleValue(state, "counter") ?? 0);
-  const difference = numberIn(after) - numberIn(before);
+  const value = numberIn(after);
+  const difference = value - numberIn(before);
   const isPlain = after.register !== before.register;
   // Restoring an entry again overwrites the numbers that were assigned to its counters, so only the assignment metadata
   // can reveal a conflict between those assignments.
   const isRestored = newestCopyIn(countedRowsOf(before).keys()) !== "";
   const tracksReverts = before.counter !== undefined && (hasHistory || isRestored);
-  // Concurrent writes of plain numbers cause an ordinary conflict, which needs no extra metadata.
-  if (!before.named?.has(ASSIGNED) && !tracksReverts && (isPlain || difference === 0)) return after;
-  return writeNamed(
-    after,
-    ASSIGNED,
-    assignmentNote(before, { changeId, difference, isPlain, tracksReverts }),
-    changeId,
-  );
+  const counted = isCount ? ([after, value] as const) : undefined;
+  const note = assignmentNote(before, { changeId, counted, difference, isPlain, tracksReverts });
+  return writeNamed(after, ASSIGNED, note, changeId);
 };

@@ -1,15 +1,23 @@
 import { ASSIGNED, type AttributeState, type ChangeId, COMBINED_ADJUSTMENT } from "@concordat/crdt";
 import { COUNTER_READINGS, type CounterReading } from "../api/counter-readings.js";
 import type { Entry } from "../api/entry.js";
-import { adjustmentOf } from "../merge-type/counter-assignments.js";
+import { adjustmentOf, countAssignments, isLastCount } from "../merge-type/counter-assignments.js";
 import { visibleValue } from "../merge-type/visible-value.js";
+import { hasLostValues } from "./visible-conflicts.js";
 
 /** Returns the reading of a counter, or `undefined` if the counter has never been assigned. */
 export const readAssigned = (state: AttributeState, createdAt: ChangeId): CounterReading | undefined => {
   const adjustment = adjustmentOf(state, createdAt);
-  if (adjustment === 0 && !state.named?.has(ASSIGNED)) return undefined;
-  return { value: countOf(state), adjustment };
+  if (adjustment === 0 && !hasNotes(state)) return undefined;
+  return { value: countOf(state), adjustment, assignments: countAssignments(state) };
 };
+
+const hasNotes = ({ named }: AttributeState): boolean =>
+  named !== undefined && (named.has(ASSIGNED) || named.has(COMBINED_ADJUSTMENT));
+
+/** Returns whether a counter is as its last count has left it, so that confirming its value would add nothing. */
+export const isAsCounted = (state: AttributeState): boolean =>
+  isLastCount(state, countOf(state)) && !hasLostValues(state, "counter");
 
 /** Returns the value of a counter, which is 0 if it has no number. */
 export const countOf = (state: AttributeState): number => {
@@ -25,7 +33,7 @@ export const setReadings = (
 ): void => {
   let readings: Map<string, CounterReading> | undefined;
   for (const [name, state] of states) {
-    const isAssigned = state.named?.has(ASSIGNED) || adjustmentOf(state, createdAt) !== 0;
+    const isAssigned = hasNotes(state) || adjustmentOf(state, createdAt) !== 0;
     const hasCounter = state.counter || state.named?.has(COMBINED_ADJUSTMENT);
     const reading = isAssigned && (hasCounter || isCounter(name, state)) && readAssigned(state, createdAt);
     if (reading) readings = (readings ?? new Map()).set(name, reading);

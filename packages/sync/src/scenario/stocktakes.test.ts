@@ -28,7 +28,7 @@ const setUp = async (beginning: (typeof BEGINNINGS)[number] = "once") => {
   type Writer = { kinds: { task: Pick<typeof one.kinds.task, "modify"> } };
   return {
     ...{ world, node, far, id, one, other, open },
-    set: (db: Writer, votes: number | { increment: number }) => {
+    set: (db: Writer, votes: number | { increment: number } | { count: number }) => {
       world.nowMs += 1_000;
       return db.kinds.task.modify(id, { votes });
     },
@@ -67,6 +67,83 @@ describe.for(BEGINNINGS)("in an entry that was created %s", (beginning) => {
     for (const db of [node.db, other]) await set(db, { increment: -1 });
     for (const db of [other, one]) await db.sync();
     expect([await stock(), one.status().rejected]).toEqual([5, []]);
+  });
+
+  describe.for(["device", "server"])("after a %s has booked a delivery and has confirmed the stock", (first) => {
+    const confirm = async (votes: number | { count: number } = { count: 15 }) => {
+      const shop = await setUp(beginning);
+      const { far, node, one, open, set } = shop;
+      const remote = await open(far);
+      for (const change of [{ increment: 5 }, votes]) await set(first === "device" ? one : node.db, change);
+      await one.sync();
+      return { ...shop, remote };
+    };
+
+    test.for([15, { count: 15 }])("as %o, an equal count does not add the delivery again", async (votes) => {
+      const { other, set, stock } = await confirm(votes);
+      await set(other, { count: 15 });
+      await other.sync();
+      expect([await stock(), other.status().rejected]).toEqual([15, []]);
+    });
+
+    test("another count is rejected", async () => {
+      const { other, set, stock } = await confirm();
+      await set(other, { count: 14 });
+      await other.sync();
+      const mismatches = [{ seen: 10, written: 14, current: 15 }];
+      expect([await stock(), other.status().rejected]).toMatchObject([15, [{ code: "version_mismatch", mismatches }]]);
+    });
+
+    test("a device that has synced counts again, and later sales still count", async () => {
+      const { node, other, set, stock } = await confirm();
+      await other.sync();
+      for (const count of [15, 14, 13]) await set(other, { count });
+      await set(node.db, { increment: -1 });
+      await other.sync();
+      expect([await stock(), other.status().rejected]).toEqual([12, []]);
+    });
+
+    test.for(["device", "server"])("the count of a %s on a disconnected node is listed", async (second) => {
+      const { far, node, remote, set, world } = await confirm();
+      await set(second === "device" ? remote : far.db, { count: 15 });
+      await remote.sync();
+      await world.meet();
+      expect((await node.db.conflicts()).conflicts).toMatchObject([{ attribute: "votes" }]);
+    });
+  });
+
+  test("two devices confirm the stock, although one of them has sold since", async () => {
+    const { one, other, set, stock } = await setUp(beginning);
+    for (const db of [one, other]) await set(db, { count: 10 });
+    await set(one, { increment: -1 });
+    for (const db of [one, other]) await db.sync();
+    expect([await stock(), other.status().rejected]).toEqual([9, []]);
+  });
+
+  test("a device corrects its count after an equal count", async () => {
+    const { one, other, set, stock } = await setUp(beginning);
+    await set(one, { count: 7 });
+    for (const count of [7, 6]) await set(other, { count });
+    for (const db of [one, other]) await db.sync();
+    expect([await stock(), other.status().rejected]).toEqual([6, []]);
+  });
+
+  test("a count notices two counts that cancel each other", async () => {
+    const { one, other, set, stock } = await setUp(beginning);
+    for (const votes of [{ increment: 5 }, { count: 51 }, { count: 15 }]) await set(one, votes);
+    await set(other, { count: 14 });
+    for (const db of [one, other]) await db.sync();
+    expect([await stock(), other.status().rejected]).toMatchObject([15, [{ code: "version_mismatch" }]]);
+  });
+
+  test("a device sends no unchanged number that comes with other values, or with seen", async () => {
+    const { id, node, one, set } = await setUp(beginning);
+    await set(node.db, { count: 7 });
+    await one.kinds.task.modify(id, { votes: 10 }, { seen: { votes: 10 } });
+    expect(one.status().unsent).toBe(0);
+    await one.kinds.task.modify(id, { votes: 10, title: "Green tea" });
+    await one.sync();
+    expect(one.status().rejected).toEqual([]);
   });
 
   test("counts on two disconnected nodes are listed as a conflict", async () => {

@@ -42,7 +42,9 @@ export const cancelEqualCounts = async (
     const known = await clientCountOf(transaction, uuid, stored, EQUAL_COUNTS);
     const count = { by: EQUAL_COUNTS, step: Math.max(known.step, 0) + 1, total: known.total + increment };
     await writesOf(transaction, kind).modifyExactly(uuid, { [name]: count });
-    await recordAssignments(transaction, uuid, stored, [{ by: EQUAL_COUNTS, number: count.step, increment }]);
+    await recordAssignments(transaction, uuid, stored, [
+      { by: EQUAL_COUNTS, number: count.step, increment, isRepeat: true },
+    ]);
     // The counters of one entry have different steps, but `allows` must see their cancellations as one change.
     cancelled.push([stored, [{ by: EQUAL_COUNTS, number: 0, increment }]]);
   }

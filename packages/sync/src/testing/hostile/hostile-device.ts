@@ -174,6 +174,7 @@ export class HostileDevice {
       keepsDifference: undefined,
       value: this.#rareLie(() => values.amount(0.5)),
       adjustment: this.#rareLie(() => values.amount(0.5)),
+      assignments: this.#rareLie(() => values.amount(0.5)),
       repeats: dice.maybe(0.35, () => dice.list(1, dice.pick([1, 2, 4, 30]), repeat)),
     };
   }
