@@ -39,7 +39,7 @@ export const mutants = [
     suite: "packages/cluster/src/membership/leave-if-retired.test.ts",
     test: "a retired site leaves only after it has replaced its database",
     file: "packages/cluster/src/membership/leave-if-retired.ts",
-    find: "const { kind } = await replica.compact();",
+    find: "const { kind } = await outcomeOf(replica.compact());",
     replace: 'const kind = "compacted";',
   },
   {

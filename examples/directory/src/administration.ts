@@ -1,5 +1,5 @@
 import { randomUUID } from "node:crypto";
-import type { SentOutcome, Uuid } from "concordat";
+import type { Uuid } from "concordat";
 import { PARTNER_WAIT_MS, SESSION_MS } from "./authentication.js";
 import { type Database, sshKey } from "./kinds.js";
 import { hashPassword } from "./password-hash.js";
@@ -17,8 +17,8 @@ export const initialStatus = (disabled = false) => ({ disabled, sessionEpoch: ra
 /**
  * Grants and revokes rights. Every call works on any node, even on a stale one. The caller checks who may make it.
  *
- * A revocation takes effect on this node at once, and then waits until another node has stored it. After the outcome
- * `timeout`, it is sent later, but is lost if this node's disk fails first. Tell the administrator about that outcome.
+ * A revocation takes effect on this node at once, and then waits until another node has stored it. After the error
+ * `not_sent_yet`, it is sent later, but is lost if this node's disk fails first. Show that error to the administrator.
  */
 export class Administration {
   constructor(
@@ -38,11 +38,11 @@ export class Administration {
     return this.db.kinds.group.create({ name });
   }
 
-  deletePerson(person: Uuid): Promise<SentOutcome> {
+  deletePerson(person: Uuid): Promise<void> {
     return this.#revoke(this.db.kinds.person.delete(person));
   }
 
-  deleteGroup(group: Uuid): Promise<SentOutcome> {
+  deleteGroup(group: Uuid): Promise<void> {
     return this.#revoke(this.db.kinds.group.delete(group));
   }
 
@@ -50,7 +50,7 @@ export class Administration {
     await this.db.kinds.person.modify(person, { memberOf: { add: [group] } });
   }
 
-  removeMember(group: Uuid, person: Uuid): Promise<SentOutcome> {
+  removeMember(group: Uuid, person: Uuid): Promise<void> {
     return this.#revoke(this.db.kinds.person.modify(person, { memberOf: { remove: [group] } }));
   }
 
@@ -59,7 +59,7 @@ export class Administration {
     await this.db.kinds.group.modify(subgroup, { memberOf: { add: [group] } });
   }
 
-  removeSubgroup(group: Uuid, subgroup: Uuid): Promise<SentOutcome> {
+  removeSubgroup(group: Uuid, subgroup: Uuid): Promise<void> {
     return this.#revoke(this.db.kinds.group.modify(subgroup, { memberOf: { remove: [group] } }));
   }
 
@@ -77,7 +77,7 @@ export class Administration {
     });
   }
 
-  async removeSshKey(person: Uuid, label: string): Promise<SentOutcome> {
+  async removeSshKey(person: Uuid, label: string): Promise<void> {
     // The entry stores the label until the purge, even if no key has that label.
     if (label.length > LABEL_LENGTH_MAX) throw new RangeError(`A label can have ${LABEL_LENGTH_MAX} characters.`);
     return this.#revoke(this.db.kinds.person.modify(person, { sshKeys: { remove: [label] } }));
@@ -86,7 +86,7 @@ export class Administration {
   /**
    * Sets a password, which ends all sessions. It also lifts a lock-out, by deleting the attempts that this node has.
    */
-  async setPassword(person: Uuid, password: string): Promise<SentOutcome> {
+  async setPassword(person: Uuid, password: string): Promise<void> {
     if ([...password].length < PASSWORD_LENGTH_MIN)
       throw new RangeError(`A password must have at least ${PASSWORD_LENGTH_MIN} characters.`);
     const passwordHash = await hashPassword(password);
@@ -101,12 +101,12 @@ export class Administration {
   /**
    * Ends the person's session with the ID that `logIn` returned, even if this node has not received that session yet.
    */
-  endSession(person: Uuid, session: Uuid): Promise<SentOutcome> {
+  endSession(person: Uuid, session: Uuid): Promise<void> {
     return this.#revoke(this.db.kinds.logOut.create({ person, session, expiresAt: new Date(Date.now() + SESSION_MS) }));
   }
 
   /** Disables an account, and permanently ends its sessions, including those that this node has not received yet. */
-  disable(person: Uuid): Promise<SentOutcome> {
+  disable(person: Uuid): Promise<void> {
     return this.#revoke(this.db.kinds.person.modify(person, { disabled: true, sessionEpoch: randomUUID() }));
   }
 
@@ -114,8 +114,8 @@ export class Administration {
     await this.db.kinds.person.modify(person, { disabled: false });
   }
 
-  async #revoke(write: Promise<unknown>): Promise<SentOutcome> {
+  async #revoke(write: Promise<unknown>): Promise<void> {
     await write;
-    return this.db.waitUntilSent({ timeoutMs: this.partnerWaitMs });
+    await this.db.waitUntilSent({ timeoutMs: this.partnerWaitMs });
   }
 }

@@ -80,9 +80,10 @@ export class Authentication {
    */
   async #waitFor(written: string): Promise<boolean> {
     try {
-      return (await this.db.waitFor(written, { timeoutMs: this.partnerWaitMs })).kind === "seen";
+      await this.db.waitFor(written, { timeoutMs: this.partnerWaitMs });
+      return true;
     } catch (error) {
-      if (error instanceof ReplicaError && error.code === "invalid_token") return false;
+      if (error instanceof ReplicaError && ["not_seen_yet", "invalid_token"].includes(error.code)) return false;
       throw error;
     }
   }

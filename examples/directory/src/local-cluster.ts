@@ -38,10 +38,7 @@ export class LocalCluster {
       );
     }
     const [first, ...others] = cluster.nodes;
-    for (const { db, origin } of others) {
-      const { kind } = await db.refresh({ from: first.origin });
-      if (kind !== "refreshed") throw new Error(`The refresh of ${origin} ended with "${kind}".`);
-    }
+    for (const { db } of others) await db.refresh({ from: first.origin });
     await cluster.sync();
     return cluster;
   }
@@ -56,10 +53,8 @@ export class LocalCluster {
     for (const node of this.nodes) for (const { origin } of this.#partnersOf(node)) await node.db.resumePartner(origin);
     for (const node of this.nodes) {
       node.db.pullNow();
-      for (const partner of this.#partnersOf(node)) {
-        const { kind } = await node.db.waitFor(partner.db.token(), { timeoutMs: TIMEOUT_MS });
-        if (kind !== "seen") throw new Error(`${node.origin} has not received the writes of ${partner.origin}.`);
-      }
+      for (const partner of this.#partnersOf(node))
+        await node.db.waitFor(partner.db.token(), { timeoutMs: TIMEOUT_MS });
       await waitUntil(() => !node.db.status().isStale);
     }
   }

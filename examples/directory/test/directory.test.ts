@@ -144,8 +144,8 @@ test("a new session works at once on the other nodes, even if the password is ne
 test("a revocation says whether another node has stored it", async () => {
   const kim = await createPerson("kim");
   await cluster.isolate(c);
-  expect(await c.admin.disable(kim)).toEqual({ kind: "timeout" });
-  expect(await new Administration(a.db, PATIENT_MS).disable(kim)).toEqual({ kind: "sent" });
+  await expect(c.admin.disable(kim)).rejects.toMatchObject({ code: "not_sent_yet" });
+  await new Administration(a.db, PATIENT_MS).disable(kim);
   expect((await read(b, "kim")).status).toBe(404);
 });
 

@@ -1,6 +1,6 @@
 import { Readable } from "node:stream";
 import { buffer } from "node:stream/consumers";
-import { memoryStorage, openReplica } from "concordat";
+import { memoryStorage, openReplica, REMOVE } from "concordat";
 import { beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { startOfDay } from "../shared/days.ts";
 import { kinds } from "../shared/kinds.ts";
@@ -288,7 +288,7 @@ test("a discount is a row of its own, and times are in the shop's time zone", as
 
 test("a new tablet cannot vouch for the day of a page of version 1.0", async () => {
   const { node, order, bob, openTill, owner, closeDay } = await openAfterSale();
-  await node.kinds.order.modify(order, { paidOn: undefined });
+  await node.kinds.order.modify(order, { paidOn: REMOVE });
   await node.kinds.tablet.deleteAll({ till: "north-1" });
   vi.advanceTimersByTime(60_000);
   await closeDay(MONDAY, [await openTill("Ann", "north-1"), bob]);
@@ -315,7 +315,7 @@ test.each([
   ["2026-03-29T22:00:00.000Z", "2026-03-30"],
 ])("a sale that version 1.0 stored at %s counts only on %s", async (paidAt, expectedDay) => {
   const { node, order, owner } = await openAfterSale();
-  await node.kinds.order.modify(order, { paidAt: new Date(paidAt), paidOn: undefined });
+  await node.kinds.order.modify(order, { paidAt: new Date(paidAt), paidOn: REMOVE });
   for (const day of ["2026-03-28", "2026-03-29", "2026-03-30"])
     expect((await owner.read(day)).cents).toBe(day === expectedDay ? 600 : 0);
 });

@@ -15,6 +15,8 @@ export {
   type KindWhere,
   type NewKindAttributes,
   parseUuid,
+  REMOVE,
+  type Removal,
   ReplicaError,
   type TotalsRow,
   type UnreadAttribute,

@@ -1,5 +1,5 @@
 // Checks what the bridge does if the application deletes a mapped row, or if its trigger skips a write.
-import type { Archive } from "@concordat/replica";
+import { type Archive, REMOVE } from "@concordat/replica";
 import { afterAll, describe, expect, it } from "vitest";
 import { type PostgresBridge, postgresBridge } from "../src/index.js";
 import { MAPPING, OWN_LIBRARY } from "./databases/company-node.js";
@@ -135,7 +135,7 @@ describe.skipIf(!server)("a row that the application has deleted", () => {
   it("does not stop retention after the purge of a removed value", async () => {
     const { company, copy, db } = await startCleaningHub();
     const order = await sell(db, 0, OLD);
-    await db.kinds.order.modify(order, { remark: undefined, tags: { add: [1, 2] } });
+    await db.kinds.order.modify(order, { remark: REMOVE, tags: { add: [1, 2] } });
     await db.kinds.order.modify(order, { tags: { remove: [1] } });
     await db.delete(await sell(db, 0));
     await copy();

@@ -1,5 +1,5 @@
 // Checks that the bridge's deletion of one row never takes the row of another entry with it.
-import { connect, defineKinds, openReplica, type Uuid } from "@concordat/replica";
+import { connect, defineKinds, openReplica, REMOVE, type Uuid } from "@concordat/replica";
 import { memoryStorage } from "@concordat/storage";
 import { afterAll, describe, expect, it, onTestFinished } from "vitest";
 import { type PostgresBridgeOptions, postgresBridge } from "../src/index.js";
@@ -103,7 +103,7 @@ describe.skipIf(!server).for(["a foreign key", "a trigger"] as const)("a deletio
       for (const { id } of (await db.conflicts()).conflicts) await db.resolveConflict(id, { action: "bring-back" });
       expect(await copy()).toEqual({ rows: ALL, reasons });
     }
-    if (kind === "label") await db.kinds.label.modify(late, { box: undefined });
+    if (kind === "label") await db.kinds.label.modify(late, { box: REMOVE });
     await db.kinds.crate.modify(crate, { placedAt: new Date("2020-01-01") });
     await db.runRetention({ includeRecent: true });
     expect([await copy(), await db.kinds.crate.count()]).toEqual([{ rows: ALL, reasons: [] }, 0]);

@@ -1,5 +1,5 @@
 // PostgreSQL owns the published attributes, so their conflicts need no decision from an operator.
-import { connect, openReplica, type Uuid } from "@concordat/replica";
+import { connect, openReplica, REMOVE, type Uuid } from "@concordat/replica";
 import { afterAll, describe, expect, it, vi } from "vitest";
 import { postgresBridge } from "../src/index.js";
 import { KINDS, OWN_LIBRARY, openNode } from "./databases/company-node.js";
@@ -82,7 +82,7 @@ describe.skipIf(!server)("the bridge", () => {
   it("keeps a shop's value that arrives while the bridge decides on a deletion's conflict", async () => {
     const { bridge, db, meet, partner, publish, tea } = await startPair();
     await publish(VIEW_WITHOUT_SKU);
-    await db.kinds.product.modify(tea, { sku: undefined });
+    await db.kinds.product.modify(tea, { sku: REMOVE });
     await meet();
     const shop = await openNode();
     const meetShop = async (): Promise<void> => {

@@ -1,4 +1,4 @@
-import { defineKinds, type KindTransaction, type Uuid } from "@concordat/replica";
+import { defineKinds, type KindTransaction, REMOVE, type Uuid } from "@concordat/replica";
 import { expect, test } from "vitest";
 import { simulate, type Workload } from "./index.js";
 
@@ -52,7 +52,7 @@ const sell: Workload = async ({ writer, kinds, random, turn }) => {
     else if (isOld) {
       await before.kinds.product.modify(found, { title: `t${turn}`, stock: turn, tags: { add: [`${turn % 3}`] } });
     } else {
-      await after.kinds.product.modify(found, { stock: { increment: 1 }, vat: random.chance(0.5) ? undefined : turn });
+      await after.kinds.product.modify(found, { stock: { increment: 1 }, vat: random.chance(0.5) ? REMOVE : turn });
     }
   });
 };

@@ -2,6 +2,7 @@ import type { Uuid } from "@concordat/crdt";
 import {
   type AttributeChanges,
   type Kinds,
+  REMOVE,
   type Replica,
   ReplicaError,
   type Schema,
@@ -99,7 +100,7 @@ export const drawChanges = (random: SeededRandom, turn: number): AttributeChange
   const key = `k${random.below(3)}`;
   switch (random.below(13)) {
     case 0:
-      return { title: undefined };
+      return { title: REMOVE };
     case 1:
     case 2:
       return { tags: { add: [`t${random.below(4)}`] } };
@@ -116,7 +117,7 @@ export const drawChanges = (random: SeededRandom, turn: number): AttributeChange
     case 8:
       return { owner: uuidOf(random.below(ENTRIES)) };
     case 9:
-      return { mixed: random.chance(0.5) ? [`m${random.below(3)}`] : undefined };
+      return { mixed: random.chance(0.5) ? [`m${random.below(3)}`] : REMOVE };
     case 10:
       return { tags: [`t${random.below(4)}`, `t${random.below(4)}`], settings: { [key]: turn } };
     default:

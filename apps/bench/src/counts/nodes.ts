@@ -79,8 +79,7 @@ export const partnerOptions = (from: Node, to: Node): PartnerOptions => ({
 export const refresh = async (consumer: Node, supplier: Node): Promise<void> => {
   consumer.db.setPartners([partnerOptions(consumer, supplier)]);
   while (consumer.db.status().partners[0]?.state === "never-connected") await nextTurn();
-  const outcome = await consumer.db.refresh({ discardLocalChanges: true });
-  if (outcome.kind !== "refreshed") throw new Error(`The refresh did not complete: ${JSON.stringify(outcome)}`);
+  await consumer.db.refresh({ discardLocalChanges: true });
   consumer.db.setPartners([]);
 };
 

@@ -55,7 +55,7 @@ export const sell = async (boots: number, count: number): Promise<void> => {
   const shop = nodesByBoots.get(boots) as Replica;
   for (let left = count; left > 0; left -= 1) {
     await storeSale(shop);
-    if ((await shop.waitUntilSent(PATIENCE)).kind !== "sent") throw new Error("A sale has not reached the hub.");
+    await shop.waitUntilSent(PATIENCE);
   }
 };
 

@@ -59,8 +59,7 @@ export const untilSent = async (): Promise<void> => {
 };
 
 const untilAcknowledged = async (shop: Replica): Promise<void> => {
-  const { kind } = await shop.waitUntilSent(PATIENCE);
-  if (kind !== "sent") throw new Error(`A write has not reached the hub. ${JSON.stringify(shop.status().partners)}`);
+  await shop.waitUntilSent(PATIENCE);
 };
 
 const connectShop = async (replica: Replica, name: string, directory: string, token?: string): Promise<void> => {
@@ -83,8 +82,7 @@ export const sell = async (names: readonly string[]): Promise<void> => {
 };
 
 export const waitFor = async (name: string, token: string): Promise<void> => {
-  const { kind } = await (shops.get(name) as Replica).waitFor(token, PATIENCE);
-  if (kind !== "seen") throw new Error(`${name} has not caught up with the hub.`);
+  await (shops.get(name) as Replica).waitFor(token, PATIENCE);
 };
 
 /**

@@ -104,8 +104,7 @@ const scrapeUntilCounted = async (monitor: ReturnType<typeof createMonitoring>, 
 };
 
 const restore = async (db: Hub, file: string): Promise<void> => {
-  const outcome = await db.restore({ backup: createReadStream(file), discardLocalChanges: true });
-  if (outcome.kind !== "restored") throw new Error(`The restore ended with the outcome "${outcome.kind}".`);
+  await db.restore({ backup: createReadStream(file), discardLocalChanges: true });
 };
 
 /** Writes an order at intervals until `work` has ended, and returns the duration of each write. */

@@ -116,8 +116,7 @@ const bytesOfCopy = async (
     return near;
   };
   copy.setPartners([{ origin: "source", type: "pull", automaticRefresh: false, connect }]);
-  const outcome = await copy.refresh({ discardLocalChanges: true });
-  if (outcome.kind !== "refreshed") throw new Error(`The refresh did not complete: ${JSON.stringify(outcome)}`);
+  await copy.refresh({ discardLocalChanges: true });
   copy.setPartners([]);
   await prepare(copy);
   await copy.close();

@@ -32,8 +32,7 @@ export const diskSpace = async (): Promise<DiskSpace> => {
 export const residentBytes = (): number => process.memoryUsage.rss();
 
 export const compact = async (): Promise<void> => {
-  const outcome = await opened().replica.compact();
-  if (outcome.kind !== "compacted") throw new Error(`The compaction did not complete: ${outcome.reason}`);
+  await opened().replica.compact();
 };
 
 /** Overwrites one attribute of the first sample entry in `count` commits, so that only the commit history grows. */

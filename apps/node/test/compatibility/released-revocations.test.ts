@@ -2,6 +2,7 @@ import { readFileSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { connect, openReplica } from "@concordat/replica";
+import { outcomeOf } from "@concordat/replica/internal";
 import { lmdbStorage } from "@concordat/storage-lmdb";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { REVOCATION_RELEASES } from "../released/releases.js";
@@ -39,6 +40,8 @@ describe.each(REVOCATION_RELEASES)("a stored removal and a former server UUID fr
   it("does not report the write that the restore has lost as sent", async () => {
     const { revoker, lostToken } = await connectNodes();
     expect(await revoker.waitUntilSent()).toMatchObject({ kind: "sent" });
-    expect(await revoker.waitUntilSent({ token: lostToken, timeoutMs: 0 })).toMatchObject({ kind: "timeout" });
+    expect(await outcomeOf(revoker.waitUntilSent({ token: lostToken, timeoutMs: 0 }))).toMatchObject({
+      kind: "timeout",
+    });
   });
 });

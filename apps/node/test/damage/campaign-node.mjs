@@ -1,7 +1,9 @@
 // Runs one embedded node at a time for the damage campaign, and answers the calls of node-process.ts.
 // Usage: fork("campaign-node.mjs", PORTS)
+
 import { Socket } from "node:net";
 import { lmdbStorage, memoryStorage, openReplica, restoreStorage, serve } from "@concordat/concordat";
+import { outcomeOf } from "@concordat/replica/internal";
 
 // Damage can change an address in a node's files. The node must still reach only the other node of the campaign.
 const { connect } = Socket.prototype;
@@ -58,10 +60,10 @@ const calls = {
     const restored = await openReplica({ storage, attributes });
     return contentOf(await collect(restored.entries()).finally(() => restored.close()));
   },
-  refresh: () => replica.refresh(),
+  refresh: () => outcomeOf(replica.refresh()),
   pullNow: () => void replica.pullNow(),
   token: () => replica.token(),
-  hasSeen: async (token) => (await replica.waitFor(token, { timeoutMs: 1 })).kind === "seen",
+  hasSeen: async (token) => replica.hasSeen(token),
   verify: async () => (await replica.verify()).problems,
   status: () => replica.status(),
   warnings: () => warnings,

@@ -1,4 +1,5 @@
 import { defineKinds, liveRows, type Uuid, visitEntries } from "@concordat/replica";
+import { outcomeOf } from "@concordat/replica/internal";
 import { expect, it } from "vitest";
 import { damageMetadata, editDatabase, flipBitIn, offsetsOf, removeChecksums } from "../testing/damaged-files.js";
 import { CORRUPT, collect, DAY_MS, EmbeddedNode, expectSameEntries, meet, SHOP, until } from "./embedded-nodes.js";
@@ -50,7 +51,7 @@ it.each(["reopen", "manual"])("a damaged replica answers no reader, writer or pa
     hub.link(partner);
     partner.link(hub, { automaticRefresh: true });
     await until(() => partner.db.status().partners[0]?.message.includes("being refreshed"));
-    expect(await partner.db.refresh()).toMatchObject({ kind: "refused" });
+    expect(await outcomeOf(partner.db.refresh())).toMatchObject({ kind: "refused" });
     expect(await partner.db.count()).toBe(21);
     expect(await partner.db.unsent()).toMatchObject({ entries: 1 });
   }
@@ -125,7 +126,7 @@ it("a supplier stops checking its file when the consumer of a copy has gone", as
   const other = await new EmbeddedNode("other").open();
   await other.fill("own", 1);
   other.link(node);
-  expect(await other.db.refresh()).toMatchObject({ kind: "would-discard" });
+  expect(await outcomeOf(other.db.refresh())).toMatchObject({ kind: "would-discard" });
   await expect.poll(() => checks.map((signal) => signal?.aborted), { timeout: 10_000 }).toEqual([true]);
 });
 

@@ -3,6 +3,7 @@
 import { Readable } from "node:stream";
 import type { Uuid } from "@concordat/crdt";
 import { type DiscardedEntry, defineKinds, type KindReplica, type SiteOptions } from "@concordat/replica";
+import { outcomeOf } from "@concordat/replica/internal";
 import { memoryStorage, StorageError } from "@concordat/storage";
 import { expect, it } from "vitest";
 import { CORRUPT, collect, EmbeddedNode, expectSameEntries, meet, SHOP, until } from "./embedded-nodes.js";
@@ -215,9 +216,9 @@ it.each([
   node.link(hub);
   await until(() => /repair/.test(node.db.status().partners[0]?.message ?? ""));
   expect(await node.db.count()).toBe(site ? 21 : 20);
-  expect(await node.db.waitFor(token, { timeoutMs: 0 })).toMatchObject({ kind: "timeout" });
-  expect(await hub.db.waitUntilSent({ token, timeoutMs: 0 })).toEqual({ kind: "timeout" });
-  expect(await node.db.refresh()).toMatchObject({ kind: "refused" });
+  expect(await outcomeOf(node.db.waitFor(token, { timeoutMs: 0 }))).toMatchObject({ kind: "timeout" });
+  expect(await outcomeOf(hub.db.waitUntilSent({ token, timeoutMs: 0 }))).toEqual({ kind: "timeout" });
+  expect(await outcomeOf(node.db.refresh())).toMatchObject({ kind: "refused" });
   await expect(hub.db.get(shared[0])).rejects.toMatchObject(CORRUPT);
 });
 

@@ -2,6 +2,7 @@ import { cpSync, rmSync } from "node:fs";
 import { setImmediate } from "node:timers/promises";
 import { type Channel, channelPair } from "@concordat/protocol";
 import { systemClock } from "@concordat/replica";
+import { outcomeOf } from "@concordat/replica/internal";
 import { Random } from "../fuzz/random.js";
 import { editDatabase } from "../testing/damaged-files.js";
 import { EmbeddedNode } from "./embedded-nodes.js";
@@ -105,7 +106,7 @@ export class ManualCluster {
       if (outcome === "refresh-required" || outcome === "domain-mismatch") {
         await setImmediate();
         this.#isCopying = true;
-        outcome = (await db.refresh({ from: supplier.origin, localDeletions: "keep" })).kind;
+        outcome = (await outcomeOf(db.refresh({ from: supplier.origin, localDeletions: "keep" }))).kind;
       }
     } catch (error) {
       if (error !== INTERRUPTED && !/disk damage/.test(String(error))) throw error;

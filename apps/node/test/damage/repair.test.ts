@@ -3,6 +3,7 @@
 import { readdirSync, statSync } from "node:fs";
 import { Readable } from "node:stream";
 import { openUnmaintained, type SiteOptions, salvagedCopy, type Uuid } from "@concordat/replica";
+import { outcomeOf } from "@concordat/replica/internal";
 import { type Storage, StorageError } from "@concordat/storage";
 import { lmdbStorage } from "@concordat/storage-lmdb";
 import { describe, expect, it } from "vitest";
@@ -70,9 +71,9 @@ describe.each([
     expect(await totals(third)).toEqual({ entries: 37, sold: 25 });
     await expectSameEntries(hub, node, third);
     expect(await node.db.unsent()).toMatchObject({ entries: 0 });
-    expect(await node.db.waitUntilSent({ token, timeoutMs: 0 })).toEqual({ kind: "timeout" });
+    expect(await outcomeOf(node.db.waitUntilSent({ token, timeoutMs: 0 }))).toEqual({ kind: "timeout" });
     for (const { db } of [hub, node])
-      expect(await db.waitFor(token, { timeoutMs: 0 })).toMatchObject({ kind: "timeout" });
+      expect(await outcomeOf(db.waitFor(token, { timeoutMs: 0 }))).toMatchObject({ kind: "timeout" });
 
     await hub.db.delete(own[0]);
     for (const one of [hub, node, third]) one.aheadMs += 60 * DAY_MS;

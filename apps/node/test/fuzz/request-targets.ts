@@ -62,7 +62,7 @@ export const openRequestTargets = async (): Promise<readonly FuzzTarget[]> => {
 
 const readToken = async (replica: Replica, text: string): Promise<boolean> => {
   await replica.changes({ after: text })[Symbol.asyncIterator]().return?.();
-  return (await replica.waitFor(text, { timeoutMs: 0 })).kind === "seen";
+  return replica.hasSeen(text);
 };
 
 const aroundOf = (random: Random, replica: Replica): Around => {

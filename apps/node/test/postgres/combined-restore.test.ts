@@ -98,7 +98,7 @@ const exchange = async (hub: Node, site: Node): Promise<void> => {
     const marker = await from.create({ area: "north" });
     const hasArrived = async (): Promise<boolean> => {
       to.pullNow();
-      return (await to.get(marker)) !== undefined && (await site.waitUntilSent({ timeoutMs: 100 })).kind === "sent";
+      return (await to.get(marker)) !== undefined && site.isSent();
     };
     await expect.poll(hasArrived).toBe(true);
   }

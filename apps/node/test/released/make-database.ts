@@ -191,6 +191,7 @@ await b.replica.delete(gone);
 await b.replica.delete(tombstone);
 await c.replica.create({ title: "has no class" });
 await sync(a, b, c);
+// @ts-expect-error: the releases before 3.0 remove a value with `undefined`.
 await a.replica.modify(whole, { tags: { remove: [1] }, settings: { remove: ["size"] }, text: undefined });
 await sync(a, b, c);
 

@@ -72,6 +72,7 @@ export const makeShop = async (directory: string): Promise<StoredShop> => {
   await second.waitFor(hub.token());
   link.disconnect();
 
+  // @ts-expect-error: the releases before 3.0 remove a value with `undefined`.
   await hub.kinds.product.modify(tea, { note: undefined, tags: { remove: ["offer"] }, prices: { remove: ["usd"] } });
   await hub.kinds.product.delete(deleted);
   await exchangeWithSite();

@@ -1,5 +1,6 @@
 import { Readable } from "node:stream";
 import type { Uuid } from "@concordat/crdt";
+import { outcomeOf } from "@concordat/replica/internal";
 import { type ArchivingCluster, type ClusterNode, NODE_NAMES, type NodeName } from "./archiving-cluster.js";
 import { seededFraction } from "./seeds.js";
 import { DAY_MS } from "./virtual-time.js";
@@ -148,7 +149,8 @@ export class RandomHistory {
     const { db } = this.cluster.nodes["hub-1"];
     const pieces = this.#backup;
     this.#backup = pieces ? undefined : [];
-    if (pieces) this.count((await db.restore({ backup: Readable.from(pieces), discardLocalChanges: true })).kind);
+    if (pieces)
+      this.count((await outcomeOf(db.restore({ backup: Readable.from(pieces), discardLocalChanges: true }))).kind);
     else for await (const piece of db.backup()) this.#backup?.push(piece.slice());
   }
 

@@ -1,4 +1,5 @@
 import { actingAs, defineKinds, memoryStorage, openReplica, type Uuid } from "@concordat/concordat";
+import { REMOVE } from "@concordat/replica";
 import type { Page } from "playwright-core";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { barriersOn, barriersOnAnyScreen } from "../testing/barriers.js";
@@ -101,7 +102,7 @@ describe.runIf(hasChromium)("the table of a declared kind", () => {
   it("shows all declared attributes in schema order with their defaults, and edits a map one key at a time", async () => {
     const { replica, uuids, valuesOf } = await openShop();
     // A creation stores its defaults. Without the stored value, the web UI must take the default from the schema.
-    await replica.modify(uuids[0] as Uuid, { state: undefined });
+    await replica.modify(uuids[0] as Uuid, { state: REMOVE });
     expect(await valuesOf("state")).toEqual([undefined, "draft", "draft"]);
     const page = await open(replica, "/data?kind=product");
     await cellOf(page, "Assam", "state").getByText("draft").waitFor();

@@ -1,4 +1,5 @@
 import type { Kinds } from "@concordat/replica";
+import { withRemovals } from "@concordat/replica/internal";
 import type { Rights } from "@concordat/sync";
 import { CATALOGUE } from "../model/rights.js";
 import { type Fields, findRow, type KindName, type Row } from "../model/row.js";
@@ -172,7 +173,7 @@ export class TeamWork {
   }
 
   async #set({ kinds }: Tablet, { kind, uuid }: Row, fields: Fields): Promise<Write[]> {
-    await kinds[kind].modify(uuid, fields);
+    await kinds[kind].modify(uuid, withRemovals(fields));
     return [{ ...NO_CHANGES, op: "modify", kind, uuid, fields }];
   }
 

@@ -1,5 +1,8 @@
 // Converts between the model's rows, writes and questions, and the arguments and results of the product.
+
 import { createHash } from "node:crypto";
+import type { AttributeChanges } from "@concordat/replica";
+import { withRemovals } from "@concordat/replica/internal";
 import type { Filter, Question, TotalsRow } from "../model/query-model.js";
 import { KINDS, type KindName, type Row, type Scalar } from "../model/row.js";
 import { type Write, withDefaults } from "../model/write.js";
@@ -62,7 +65,7 @@ export const changesOf = ({ addedTags, fields, increment, op, removedTags }: Wri
   if (addedTags.length + removedTags.length > 0)
     changes.tags = isNew ? addedTags : { add: addedTags, remove: removedTags };
   if (increment !== 0) changes.points = isNew ? increment : { increment };
-  return changes;
+  return isNew ? changes : withRemovals(changes as AttributeChanges);
 };
 
 export const whereOf = ({ conditions, or }: Filter): Values => {

@@ -1,6 +1,7 @@
 import type { Uuid, Value } from "@concordat/crdt";
 import type { DecimalSign } from "@concordat/import";
 import { tableOf, writeCell } from "@concordat/import";
+import { REMOVE } from "@concordat/replica";
 import { parse } from "csv-parse/sync";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
@@ -163,8 +164,7 @@ it("a map with different keys in each entry is exported as one column and round-
   for await (const piece of tableOf(lines, "point")) pieces.push(piece);
   const table = Buffer.concat(pieces);
   expect(table.toString().split("\r\n", 1)).toEqual(["\ufeffuuid,address,devices,home.town,home.zip,exported"]);
-  for (const { uuid } of (await replica.list()).entries.slice(0, 10))
-    await replica.modify(uuid, { devices: undefined });
+  for (const { uuid } of (await replica.list()).entries.slice(0, 10)) await replica.modify(uuid, { devices: REMOVE });
   expect((await importTable(table, { replaces: true })).failure).toBeUndefined();
   expect(await attributes()).toEqual(before);
 });

@@ -1,6 +1,6 @@
 import { type Json, type JsonObject, mapMembers, valueToJson } from "@concordat/json/portable";
 import {
-  type AttributeChange,
+  type AttributeEdit,
   type Attributes,
   type Entry,
   type EntryAttribute,
@@ -26,7 +26,7 @@ import { elementsOf } from "./prediction.js";
  * @throws ReplicaError `invalid_change`.
  */
 export const valueChangeOf = (
-  given: AttributeChange,
+  given: AttributeEdit,
   had: Value | undefined,
   { rules }: EntryAttribute,
   isNew: boolean,
@@ -55,7 +55,7 @@ export const valueChangeOf = (
 };
 
 /** `storable` drops `undefined`, so the key would silently keep its value. */
-const expectMapValues = (given: AttributeChange): void => {
+const expectMapValues = (given: AttributeEdit): void => {
   const operation = operationOf(given, "map");
   const members = operation && "set" in operation ? Object.entries(operation.set) : [];
   const [key] = members.find(([, value]) => value === undefined) ?? [];
@@ -130,7 +130,7 @@ export const combinedChange = (earlier: ValueChange, later: ValueChange): ValueC
   };
 };
 
-export const isSameValue = (value: Value | undefined, given: AttributeChange): boolean =>
+export const isSameValue = (value: Value | undefined, given: AttributeEdit): boolean =>
   value === given || isSameGiven(value, given);
 
 export const memberOf = <T>(members: Readonly<Record<string, T>> | undefined, name: string): T | undefined =>
@@ -140,7 +140,7 @@ export const storedValueOf = (entry: Entry | undefined, name: string): Value | u
   memberOf(entry?.attributes, name);
 
 /** Rejects values that a node cannot store, such as NaN, and drops properties that are `undefined`. */
-export const storable = (given: AttributeChange, rules: EntryAttribute["rules"]): Value | undefined => {
+export const storable = (given: AttributeEdit, rules: EntryAttribute["rules"]): Value | undefined => {
   if (given === undefined) return undefined;
   // Do not run validators here. The prediction and the server each run them, and must apply a transform only once.
   const change = storedChange(given, rules, untransformed);

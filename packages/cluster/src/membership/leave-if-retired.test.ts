@@ -1,5 +1,5 @@
 import { type MembershipService, RETIRED_RIGHTS } from "@concordat/membership";
-import { openReplica } from "@concordat/replica";
+import { openReplica, ReplicaError } from "@concordat/replica";
 import { memoryStorage } from "@concordat/storage";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { leaveIfRetired } from "./leave-if-retired.js";
@@ -15,7 +15,10 @@ test("a retired site leaves only after it has replaced its database", async () =
   const service = { site: RETIRED_RIGHTS, remove } as unknown as MembershipService;
   const [original] = await storage.names();
 
-  vi.spyOn(replica, "compact").mockResolvedValueOnce({ kind: "refused", reason: "Disk full.", remedy: "" });
+  const outcome = { kind: "refused", reason: "Disk full.", remedy: "" } as const;
+  vi.spyOn(replica, "compact").mockRejectedValueOnce(
+    new ReplicaError("replacement_refused", "Disk full.", { outcome }),
+  );
   expect(await leaveIfRetired(service, replica, "shop-7")).toBe(false);
   expect(remove).not.toHaveBeenCalled();
 

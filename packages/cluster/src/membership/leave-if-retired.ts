@@ -1,5 +1,6 @@
 import { isRetiring, type MembershipService } from "@concordat/membership";
 import { holdsValues, type Replica } from "@concordat/replica";
+import { outcomeOf } from "@concordat/replica/internal";
 
 /**
  * Completes the retirement of a site: erases its database files and removes it from the cluster. Does nothing on any
@@ -19,7 +20,7 @@ export const leaveIfRetired = async (service: MembershipService, replica: Replic
   const { damage, holes, losses } = replica.status();
   if (damage || holes || losses || (await holdsValues(replica))) return false;
   // The replica erases withdrawn areas in the background, but leaving tells the operator that the erasure is complete.
-  const { kind } = await replica.compact();
+  const { kind } = await outcomeOf(replica.compact());
   // Leave only while a full node is connected and can be notified, because members refuse connections from a node that
   // has already left.
   const isConnected = replica.status().partners.some(({ connected }) => connected);

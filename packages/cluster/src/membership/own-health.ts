@@ -66,7 +66,7 @@ export class OwnHealth {
   async #countUnsent(replica: Replica): Promise<number> {
     const [before, atMs] = [this.#unsent, performance.now()];
     const isKept = before !== undefined && before.entries > CHEAP_COUNT_MAX && atMs - before.atMs < RECOUNT_MS;
-    if (isKept && (await replica.waitUntilSent({ timeoutMs: 0 })).kind !== "sent") return before.entries;
+    if (isKept && !replica.isSent()) return before.entries;
     const { entries } = await replica.unsent();
     this.#unsent = { entries, atMs };
     return entries;

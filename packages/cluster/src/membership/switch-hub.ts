@@ -16,7 +16,7 @@ export const switchHub = async (
   if (damage || holes) return;
   const from = site?.follows;
   const failure = await replica.refresh({ from: origin, signal }).then(
-    (outcome) => (outcome.kind === "refreshed" ? undefined : outcome.kind),
+    () => undefined,
     (error: unknown) => (error instanceof Error ? error.message : String(error)),
   );
   if (failure === undefined)

@@ -5,6 +5,7 @@ import * as importFile from "@concordat/import/file";
 import * as replica from "@concordat/replica";
 import * as storage from "@concordat/storage";
 import * as sync from "@concordat/sync";
+import type { Values } from "./model/values.js";
 
 /** The packages of this build, under the names that the libraries of a released fixture have. */
 export const THIS_BUILD = { client, http, imports, importFile, replica, storage, sync };
@@ -18,3 +19,12 @@ export const rememberProduct = (node: object, product: Product): void => void pr
 
 /** Returns the version that has opened a node, because the HTTP API and the import accept only their own version. */
 export const productOf = (node: object): Product => productsByNode.get(node) ?? THIS_BUILD;
+
+/**
+ * Converts the model's changes, in which `undefined` removes a value, for a version. Version 2.0 has no `REMOVE`, and
+ * gets `undefined`.
+ */
+export const changesFor = ({ replica }: Product, values: Values = {}): Values =>
+  Object.fromEntries(
+    Object.entries(values).map(([name, value]) => [name, value === undefined ? replica.REMOVE : value]),
+  );

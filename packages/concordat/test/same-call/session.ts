@@ -39,7 +39,7 @@ export class Session {
     const before = this.model;
     let result: unknown;
     const rejection = await rejectionOf(async () => {
-      result = await makeCall(this.node, drawn);
+      result = await makeCall(this.world, this.node, drawn);
     });
     // The manual does not say how `save` derives a new UUID, but every other interface must derive the same one.
     const call = drawn.method === "save" ? { ...drawn, uuid: result as Uuid | undefined } : drawn;

@@ -210,10 +210,7 @@ export const membershipRoutes = (
   const siteAnswer = (name: string): SiteAnswer => ({ member: memberJson(service.member(name)) });
   app.post("/members/areas", async (c) => {
     const { name, ...areas } = await readBody(c.req.raw, AREAS, '{"name": "shop-7", "reads": ["all"], "writes": []}');
-    await asProblem(async () => {
-      const { reads, writes } = service.member(name).site ?? {};
-      await service.setAreas(name, { reads, writes, ...definedOf(areas) });
-    });
+    await asProblem(() => service.setAreas(name, areas));
     return c.json(siteAnswer(name));
   });
   app.post("/members/retire", async (c) => {

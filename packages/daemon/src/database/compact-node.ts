@@ -1,4 +1,5 @@
 import type { CompactOptions, CompactOutcome, Replica } from "@concordat/replica";
+import { outcomeOf } from "@concordat/replica/internal";
 import { CommandError } from "@concordat/system";
 import { isReadOnly } from "./database-copy.js";
 import type { DiscardedFile } from "./discarded-files.js";
@@ -26,7 +27,7 @@ export const compactNode = async (
   const clear = await formerContentOf({ ...places, replica });
   // Purge first, so that the compaction also removes data that has expired since the last hourly purge.
   await replica.purge();
-  const outcome = await replica.compact(options);
+  const outcome = await outcomeOf(replica.compact(options));
   if (outcome.kind === "refused") return outcome;
   const left = await clear();
   const discardedFiles = left.flatMap(({ path, entries }) => (entries === undefined ? [] : [{ path, entries }]));

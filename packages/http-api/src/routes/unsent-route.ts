@@ -1,4 +1,5 @@
 import { isoMicros } from "@concordat/json";
+import { outcomeOf } from "@concordat/replica/internal";
 import type { Hono } from "hono";
 import { queryOf } from "../request/query-parameters.js";
 import type { UnsentJson } from "../status/unsent-shape.js";
@@ -9,11 +10,9 @@ import { timeoutOf } from "./wait-for-token.js";
 export const registerUnsentRoute = (app: Hono, { replica }: ApiContext): void => {
   app.get("/v1/unsent", async (c) => {
     const { token, wait = "0" } = queryOf(c, "token", "wait");
-    const { kind } = await replica.waitUntilSent({
-      token,
-      timeoutMs: timeoutOf(wait, "wait"),
-      signal: c.req.raw.signal,
-    });
+    const { kind } = await outcomeOf(
+      replica.waitUntilSent({ token, timeoutMs: timeoutOf(wait, "wait"), signal: c.req.raw.signal }),
+    );
     const { entries, sinceMicros } = await replica.unsent();
     const unsent: UnsentJson = {
       isSent: kind === "sent",

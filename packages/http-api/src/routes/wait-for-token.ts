@@ -1,5 +1,6 @@
 import { isoMicros, Problem } from "@concordat/json";
 import type { Replica } from "@concordat/replica";
+import { outcomeOf } from "@concordat/replica/internal";
 import type { Context, Hono, Next } from "hono";
 import { HTTP_LIMITS } from "../request/http-limits.js";
 import type { ApiContext } from "./api-context.js";
@@ -20,7 +21,7 @@ export const registerTokenWait = (app: Hono, { replica }: ApiContext): void => {
 };
 
 const waitFor = async (replica: Replica, token: string, timeoutMs: number, signal: AbortSignal): Promise<void> => {
-  const outcome = await replica.waitFor(token, { timeoutMs, signal });
+  const outcome = await outcomeOf(replica.waitFor(token, { timeoutMs, signal }));
   if (outcome.kind === "seen") return;
   const missing = outcome.missing.map(({ server, seen }) => ({ server, seen: isoMicros(seen) }));
   const servers = missing.map(({ server, seen }) => `from server ${server} up to ${seen}`).join(", ");

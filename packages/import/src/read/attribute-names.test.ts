@@ -1,4 +1,4 @@
-import type { Kinds, Uuid } from "@concordat/replica";
+import { type Kinds, REMOVE, type Uuid } from "@concordat/replica";
 import { memoryStorage } from "@concordat/storage";
 import { describe, expect, it } from "vitest";
 import { undoImport } from "../write/undo-import.js";
@@ -138,7 +138,7 @@ describe("an undeclared column", () => {
     it("is imported as long as it is unedited", async () => {
       const [shop, empty] = [await openShop(STRAY), await openImporting(KINDS, memoryStorage(), { strict: true })];
       const file = await shop.exported(format);
-      await shop.replica.modify(shop.tea, { note: undefined, cents: undefined });
+      await shop.replica.modify(shop.tea, { note: REMOVE, cents: REMOVE });
       for (const { content, load } of [shop, empty]) {
         expect(await load(file, { replace: true })).not.toHaveProperty("warnings");
         expect(await content()).toEqual(shop.before);

@@ -1,4 +1,4 @@
-import type { Kinds, Uuid } from "@concordat/replica";
+import { type Kinds, REMOVE, type Uuid } from "@concordat/replica";
 import { describe, expect, it } from "vitest";
 import { withNotes } from "../write/import-notes.js";
 import { RowKey } from "../write/row-key.js";
@@ -92,7 +92,7 @@ describe("a known dn with another key", () => {
       remedy: expect.stringMatching(/same person.*employeeNumber.*\n.*different person/),
     });
     expect(await values("password")).toEqual([]);
-    await replica.modify(first, { employeeNumber: undefined });
+    await replica.modify(first, { employeeNumber: REMOVE });
     expect(await load(text, { key })).toMatchObject({ created: 1, updated: 1 });
   });
 

@@ -1,4 +1,4 @@
-import type { Kinds, Replica, Uuid } from "@concordat/replica";
+import { type Kinds, REMOVE, type Replica, type Uuid } from "@concordat/replica";
 import { memoryStorage } from "@concordat/storage";
 import { describe, expect, it } from "vitest";
 import { rowHashesOf } from "../write/cells.js";
@@ -76,7 +76,7 @@ describe.for(["CSV", "NDJSON"] as const)("an export as %s", (format) => {
   it("reverts its entries to the stored values", async () => {
     const { before, content, exported, load, replica, tea } = await openShop();
     const file = await exported(format);
-    await replica.modify(tea, { price: 9, kilos: 9_000, tags: ["x"], prices: { small: 1 }, offer: undefined });
+    await replica.modify(tea, { price: 9, kilos: 9_000, tags: ["x"], prices: { small: 1 }, offer: REMOVE });
     await load(file, { replace: true });
     expect(await content()).toEqual(before);
   });
@@ -183,7 +183,7 @@ describe.for(["this version", "version 1.0"])("a list that was imported by %s", 
 
   it("does not overwrite the changes in the database", async () => {
     const { content, load, replica, uuid } = await openImported();
-    await replica.modify(uuid, { price: 7, email: undefined, tags: [] });
+    await replica.modify(uuid, { price: 7, email: REMOVE, tags: [] });
     const edited = await content();
     expect(await load(FIRST, BY_SKU)).toMatchObject({ skipped: { changed: 1 } });
     expect(await content()).toEqual(edited);
@@ -267,7 +267,7 @@ describe("0 for a counter without a value", () => {
   it("is not stored again by an unchanged cell after somebody has removed the counter", async () => {
     const { content, load, replica } = await openImporting(kinds);
     await load("sku,stock\nT1,0\n", BY_SKU);
-    for await (const { uuid } of replica.entries()) await replica.modify(uuid, { stock: undefined });
+    for await (const { uuid } of replica.entries()) await replica.modify(uuid, { stock: REMOVE });
     const before = await content();
     expect((await load("sku,stock\nT1,0\n", BY_SKU)).id).toBeUndefined();
     expect(await content()).toEqual(before);

@@ -1,5 +1,7 @@
 // The import of an NDJSON export stops before it overwrites a change that was made in only one of two databases.
+
 import { connect, defineKinds, type Replica } from "@concordat/replica";
+import { withRemovals } from "@concordat/replica/internal";
 import { memoryStorage } from "@concordat/storage";
 import { describe, expect, test, vi } from "vitest";
 import { forgetImports } from "../write/import-runs.js";
@@ -26,7 +28,7 @@ describe("a later NDJSON export of another database", () => {
     const transfer = async (options = {}) => copy.load(await source.exported("NDJSON"), options, "export");
     const modify = async ({ replica }: typeof copy, changes: Record<string, number | string | undefined>) => {
       await nextMillisecond();
-      await replica.modify(uuid, changes);
+      await replica.modify(uuid, withRemovals(changes));
     };
     await transfer();
     return { copy, modify, source, transfer };

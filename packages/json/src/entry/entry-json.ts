@@ -7,6 +7,7 @@ import type {
   EntryContent,
   UnreadAttribute,
 } from "@concordat/replica";
+import { REMOVE } from "@concordat/replica/portable";
 import type * as v from "valibot";
 import { isoMicros } from "../value/iso-micros.js";
 import type { Json, JsonObject } from "../value/json.js";
@@ -98,5 +99,5 @@ export const hasOnlyPlainValues = (json: JsonObject): json is Readonly<Record<st
  */
 export const changesFromJson = (json: JsonObject, pointer: string): AttributeChanges =>
   mapMembers<Json, AttributeChange>(json, (change, name) =>
-    change === null ? undefined : valueFromJson(change, pointerTo(pointer, name)),
+    change === null ? REMOVE : valueFromJson(change, pointerTo(pointer, name)),
   );

@@ -73,7 +73,7 @@ test("a site contacts its hub in every round if the hub sends no digest or the l
 });
 
 test.each<[string, (hub: ServiceNode) => Promise<unknown>]>([
-  ["its areas change", (hub) => hub.service.setAreas("shop", { reads: ["all"] })],
+  ["its areas change", (hub) => hub.service.setAreas("shop", { reads: ["all"], writes: [] })],
   ["a full node is removed", (hub) => hub.service.remove("repl://b:1")],
   ["the hub restarts", async (hub) => hub.start()],
 ])("an idle site contacts its hub once when %s", async (_, change) => {

@@ -143,10 +143,19 @@ describe("setAreas", () => {
 
   test("lets full nodes pull from a site that no longer writes", async () => {
     const { a, one } = await chain();
-    await a.service.setAreas("shop-1", { reads: ["all"] });
+    await a.service.setAreas("shop-1", { reads: ["all"], writes: [] });
     await meet(a, one);
     expect(partnerAt(a, "shop-1")).toMatchObject({ type: "mutual-pull", site: { writes: [], was: ["shop-1"] } });
     expect(partnersAt(one)).toMatchObject([{ type: "mutual-pull" }]);
+  });
+
+  test("keeps the readable and the writable areas if they are omitted", async () => {
+    const { a } = await chain();
+    await a.service.setAreas("shop-1", { reads: ["all", "east", "shop-1"] });
+    expect(partnerAt(a, "shop-1")?.site).toMatchObject({ reads: ["all", "east", "shop-1"], writes: ["shop-1"] });
+    await a.service.setAreas("shop-1", { writes: ["east"] });
+    expect(partnerAt(a, "shop-1")?.site).toMatchObject({ reads: ["all", "east", "shop-1"], writes: ["east"] });
+    await expect(a.service.setAreas("shop-1", { reads: ["all"] })).rejects.toMatchObject({ code: "areas_invalid" });
   });
 
   test("keeps `gives` if the option is omitted, and does not record those areas as previously writable", async () => {
@@ -163,9 +172,9 @@ describe("setAreas", () => {
     const many = Array.from({ length: 99 }, (_, index) => `area-${index}`);
     for (const [name, areas] of [
       [b.origin as string, { reads: ["all"] }],
-      ["shop-1", {}],
+      ["shop-1", { reads: [], writes: [] }],
       ["shop-1", { reads: ["all"], writes: ["all"], gives: many }],
-      ["shop-1", { reads: ["all"], gives: ["x".repeat(255)] }],
+      ["shop-1", { gives: ["x".repeat(255)] }],
     ] as const)
       await expect(a.service.setAreas(name, areas)).rejects.toMatchObject({ code: "areas_invalid" });
   });

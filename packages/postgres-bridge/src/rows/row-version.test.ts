@@ -1,5 +1,5 @@
 import { Readable } from "node:stream";
-import { type AttributeChanges, openReplica } from "@concordat/replica";
+import { type AttributeChanges, openReplica, REMOVE } from "@concordat/replica";
 import { internalsOf, withEntrySnapshot } from "@concordat/replica/internal";
 import { memoryStorage } from "@concordat/storage";
 import { expect, it, onTestFinished } from "vitest";
@@ -13,10 +13,10 @@ const total = (by: string, step: number, sum: number): AttributeChanges => ({ pa
 
 it.for<[string, AttributeChanges, AttributeChanges, boolean]>([
   ["a value, and nothing follows", { note: "b" }, {}, true],
-  ["a removal, and nothing follows", { note: undefined }, {}, true],
+  ["a removal, and nothing follows", { note: REMOVE }, {}, true],
   ["a value, and another attribute is edited", { note: "b" }, { paid: { increment: 1 } }, true],
   ["a value, which is then replaced", { note: "b" }, { note: "c" }, false],
-  ["a value, which is then removed", { note: "b" }, { note: undefined }, false],
+  ["a value, which is then removed", { note: "b" }, { note: REMOVE }, false],
   ["an increment, and another follows", { paid: { increment: 2 } }, { paid: { increment: 1 } }, true],
   ["an increment, which is repeated", { paid: { increment: 2 } }, { paid: { increment: 2 }, note: "c" }, false],
   ["an element, and another is added", { tags: { add: ["b"] } }, { tags: { add: ["c"] } }, true],

@@ -1,5 +1,6 @@
 import type { ChangeId, NamedKind, Uuid, Value } from "@concordat/crdt";
 import type { GivenValue } from "./given-value.js";
+import type { Removal } from "./removal.js";
 
 /** The values of an entry, by attribute name. */
 export type Attributes = Readonly<Record<string, Value>>;
@@ -77,9 +78,13 @@ export type Lookup<A = Attributes> =
   | { readonly kind: "tombstone"; readonly deletedAt: ChangeId }
   | { readonly kind: "absent" };
 
-/** A change to one attribute. A plain value replaces the current value, and `undefined` removes it. */
-export type AttributeChange =
-  Value | GivenValue | undefined | ElementsChange | KeysChange | CounterChange | CounterCount | ClientCount;
+/** A change to one attribute. A plain value replaces the current value, and `REMOVE` removes it. */
+export type AttributeChange = ValueOrOperation | Removal;
+
+/** A change after `parseChanges`. `undefined` removes the value. */
+export type AttributeEdit = ValueOrOperation | undefined;
+
+type ValueOrOperation = Value | GivenValue | ElementsChange | KeysChange | CounterChange | CounterCount | ClientCount;
 
 /** Adds and removes elements of a set. Removals are applied before additions. */
 export interface ElementsChange {
@@ -123,6 +128,8 @@ export interface ClientCount {
 
 /** The changes to pass to `modify`, by attribute name. */
 export type AttributeChanges = Readonly<Record<string, AttributeChange>>;
+
+export type AttributeEdits = Readonly<Record<string, AttributeEdit>>;
 
 /** Attribute changes that are not typed by a specific schema. `null` is allowed for attributes with `type: "json"`. */
 export type AnyChanges = Readonly<Record<string, AttributeChange | null>>;

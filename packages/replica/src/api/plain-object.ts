@@ -26,24 +26,6 @@ export const expectOwnKeys = (given: object, what: string, declared: Names): voi
   );
 };
 
-/**
- * Like `expectOwnKeys`, but also rejects `undefined` in an instance of a class. The value removes an attribute, and an
- * instance has that value in every field that nobody has set.
- *
- * @throws ReplicaError `invalid_argument`.
- */
-export const expectPlainChanges = (given: object, declared: Names): void => {
-  if (isLiteral(given)) return;
-  expectOwnKeys(given, "changes", declared);
-  if (isPlain(given)) return;
-  const [unset] = Object.entries(given).find(([, value]) => value === undefined) ?? [];
-  if (unset === undefined) return;
-  throw new ReplicaError(
-    "invalid_argument",
-    `The changes are an instance of a class whose field ${JSON.stringify(unset)} is undefined, which would remove the stored value. Pass a plain object with only the attributes to change.`,
-  );
-};
-
 /** Recognizes the usual argument, which needs no other check. */
 const isLiteral = (given: unknown): boolean => Boolean(given) && Object.getPrototypeOf(given) === Object.prototype;
 

@@ -73,7 +73,7 @@ export interface WaitOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** The result of `Replica.waitFor`. */
+/** The outcome of `Replica.waitFor`. A failed call throws, with its outcome in `ReplicaError.outcome`. */
 export type WaitOutcome =
   | { readonly kind: "seen" }
   /**

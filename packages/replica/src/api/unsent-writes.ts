@@ -20,8 +20,5 @@ export interface WaitUntilSentOptions extends WaitOptions {
   readonly token?: string | undefined;
 }
 
-/**
- * The result of `Replica.waitUntilSent`. After a timeout, the writes are sent later, unless a restore, a refresh or a
- * rolled-back disk has discarded them.
- */
+/** The outcome of `Replica.waitUntilSent`. A failed call throws, with its outcome in `ReplicaError.outcome`. */
 export type SentOutcome = { readonly kind: "sent" } | { readonly kind: "timeout" };

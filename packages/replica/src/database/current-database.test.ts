@@ -1,5 +1,6 @@
 import { memoryStorage, type Storage } from "@concordat/storage";
 import { beforeEach, describe, expect, test } from "vitest";
+import { outcomeOf } from "../api/failed-outcome.js";
 import type { Replica } from "../api/replica.js";
 import { hasReplica, openReplica } from "../open-replica.js";
 import { restoreStorage } from "../restore-storage.js";
@@ -89,7 +90,7 @@ describe("storage with no pointer to the current database", () => {
   });
 
   test("a backup can be restored into a storage in which no database is marked as current", async () => {
-    const outcome = await restoreStorage({ storage: forgetful(storage), backup: inPieces(backup) });
+    const outcome = await outcomeOf(restoreStorage({ storage: forgetful(storage), backup: inPieces(backup) }));
     expect(outcome).toMatchObject({ kind: "would-discard", entries: 1 });
   });
 });

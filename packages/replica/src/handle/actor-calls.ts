@@ -3,7 +3,7 @@ import { copying, copyOf, shallowCopyOf } from "../api/copy-of.js";
 import type { AttributeChanges, Attributes } from "../api/entry.js";
 import type { EntryKind, EntryKinds } from "../api/entry-kinds.js";
 import type { Replica } from "../api/replica.js";
-import type { TransactOptions } from "../api/transaction.js";
+import type { ModifyOptions, TransactOptions } from "../api/transaction.js";
 import { resolveConflict } from "../conflict/resolve-conflict.js";
 import { mapValues } from "../constraint/constraints.js";
 import { actorWith } from "../history/record/actor.js";
@@ -72,7 +72,7 @@ export const actorCalls = (services: ActorServices, actor: string): ActorCalls =
         ),
       ),
       modify: copying((uuid, changes, options) =>
-        write((transaction) => transaction.modify(uuid, changes as AttributeChanges, options)),
+        write((transaction) => transaction.modify(uuid, changes as AttributeChanges, options as ModifyOptions)),
       ),
       delete: copying((uuid, options) => write((transaction) => transaction.delete(uuid, options))),
       transact: async (work, given) => {

@@ -1,7 +1,7 @@
 import type { Uuid } from "@concordat/crdt";
 import { expectMembers } from "../api/arguments.js";
 import { copying } from "../api/copy-of.js";
-import type { AttributeChanges, Entry } from "../api/entry.js";
+import type { AttributeChanges, AttributeEdits, Entry } from "../api/entry.js";
 import type { EntryKind } from "../api/entry-kinds.js";
 import type {
   DeletedEntriesOptions,
@@ -12,6 +12,7 @@ import type {
   PastOptions,
 } from "../api/history.js";
 import type { LiveResult, QueryPage, QueryPlan, Where } from "../api/query.js";
+import { parseChanges } from "../api/removal.js";
 import { asksForPast, HistoryReads } from "../history/read/history-reads.js";
 import { IndexedKindReader } from "../query/indexed-kind-reader.js";
 import type { KindQueryOptions } from "../query/parsed-query.js";
@@ -47,7 +48,8 @@ export class KindCalls extends IndexedKindReader<Queries> {
   readonly modifyAll = copying(async (where: Where, changes: AttributeChanges, options?: unknown): Promise<number> => {
     const batchSize = batchSizeOf(options);
     if (batchSize === undefined) return this.#alone("modifyAll")(where, changes);
-    return this.#inBatches(where, batchSize, changes, (writer, uuid) => writer.modifyExactly(uuid, changes));
+    const edits = parseChanges(changes, this.kind.schema);
+    return this.#inBatches(where, batchSize, edits, (writer, uuid) => writer.modifyExactly(uuid, edits));
   });
 
   readonly deleteAll = async (where: Where, options?: unknown): Promise<number> => {
@@ -90,7 +92,7 @@ export class KindCalls extends IndexedKindReader<Queries> {
   #inBatches(
     where: Where,
     batchSize: number,
-    changes: AttributeChanges | undefined,
+    changes: AttributeEdits | undefined,
     writeEntry: (writer: EntryKindWriter, uuid: Uuid) => Eventual<void>,
   ): Promise<number> {
     expectMembers(where, "conditions");

@@ -2,7 +2,7 @@ import { randomUuid, type Uuid } from "@concordat/crdt";
 import type { Storage } from "@concordat/storage";
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
-import { type AttributeChanges, ReplicaError, type ReplicaOptions } from "../index.js";
+import { type AttributeChanges, REMOVE, ReplicaError, type ReplicaOptions } from "../index.js";
 import { backupOf, inPieces } from "../testing/backups.js";
 import { max } from "../testing/custom-merge-types.js";
 import { goBack, photographDisk } from "../testing/disks.js";
@@ -44,8 +44,8 @@ const SCHEMAS: readonly Pick<ReplicaOptions, "attributes" | "uniqueConflict">[] 
 const someone = fc.constantFrom(...UUIDS);
 const changes: fc.Arbitrary<AttributeChanges> = fc.record(
   {
-    email: fc.constantFrom("x", "y", undefined),
-    owner: fc.option(someone, { nil: undefined }),
+    email: fc.constantFrom("x", "y", REMOVE),
+    owner: fc.option(someone, { nil: REMOVE }),
     tags: fc.record({ add: fc.array(someone, { maxLength: 2 }), remove: fc.array(someone, { maxLength: 2 }) }),
     high: fc.nat(3),
   },
@@ -84,7 +84,7 @@ const AWAY_FOR_A_PURGE: Step[] = [
 /** After a purge, a reader that is up to date must receive the entry's new version instead of a reset. */
 const PURGED_MARK: Step[] = [
   { kind: "write", at: 0, entry: 0, changes: { email: "x" } },
-  { kind: "write", at: 0, entry: 0, changes: { email: undefined } },
+  { kind: "write", at: 0, entry: 0, changes: { email: REMOVE } },
   { kind: "write", at: 0, entry: 1, changes: {} },
   { kind: "delete", at: 0, entry: 1 },
   follow,
@@ -240,6 +240,6 @@ class Followed {
 const write = ({ replica }: TestNode, uuid: Uuid, changes: AttributeChanges): Promise<unknown> =>
   replica.transact(async (transaction) => {
     if ((await transaction.lookup(uuid)).kind === "absent") await transaction.create({}, { uuid });
-    const known = replica.schema.high ? changes : { ...changes, high: undefined };
+    const known = replica.schema.high ? changes : { ...changes, high: REMOVE };
     await transaction.modify(uuid, known);
   });

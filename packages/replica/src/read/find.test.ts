@@ -1,7 +1,7 @@
 import type { Uuid, Value } from "@concordat/crdt";
 import { faultyStorage, memoryStorage } from "@concordat/storage";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import type { Schema } from "../index.js";
+import { REMOVE, type Schema } from "../index.js";
 import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
 import { Gate } from "../testing/gate.js";
 import { gatedCommits } from "../testing/gated-commits.js";
@@ -69,7 +69,7 @@ describe("find", () => {
     expect([await found("name", "x"), await found("name", "y")]).toEqual([[], [uuid]]);
     expect([await found("tags", "a"), await found("tags", "b")]).toEqual([[], [uuid]]);
     expect((await rawRows(storage.store)).i).toHaveLength(2);
-    await node.replica.modify(uuid, { name: undefined });
+    await node.replica.modify(uuid, { name: REMOVE });
     expect(await found("name", "y")).toEqual([]);
     await node.replica.delete(uuid);
     expect(await found("tags", "b")).toEqual([]);

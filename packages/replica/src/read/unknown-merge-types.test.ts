@@ -16,7 +16,7 @@ import {
 import { encodeValue } from "@concordat/protocol";
 import { memoryStorage } from "@concordat/storage";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { restoreStorage } from "../index.js";
+import { REMOVE, restoreStorage } from "../index.js";
 import { claimOf, dialLiar, LIAR } from "../testing/lying-partner.js";
 import {
   closeAll,
@@ -168,7 +168,7 @@ describe("a write to an attribute of an unknown merge type", () => {
   });
 
   test("an attribute of an unknown merge type can be removed, and then written with another type", async () => {
-    await near.replica.modify(uuid, { high: undefined });
+    await near.replica.modify(uuid, { high: REMOVE });
     expect(await shown(near)).toEqual({ attributes: { title: "x" }, unread: {} });
     await near.replica.modify(uuid, { high: 10 });
     await pullOnce(far, near);
@@ -176,7 +176,7 @@ describe("a write to an attribute of an unknown merge type", () => {
   });
 
   test("removing an attribute of an unknown merge type keeps concurrently written versions", async () => {
-    await near.replica.modify(uuid, { high: undefined });
+    await near.replica.modify(uuid, { high: REMOVE });
     await supply(entryOf({ high: high(version(at(9, OTHER), 12, version(at(2, OTHER), { a: [1, 2.5] }))) }));
     expect((await shown(near))?.unread).toEqual({ high: { merge: MAX, versions: [12] } });
   });

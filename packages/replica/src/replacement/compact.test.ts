@@ -1,6 +1,7 @@
 import { setImmediate } from "node:timers/promises";
 import { copyBatch, memoryStorage, type Storage } from "@concordat/storage";
 import { afterEach, beforeEach, expect, test } from "vitest";
+import { outcomeOf } from "../api/failed-outcome.js";
 import {
   closeAll,
   createEntries,
@@ -126,11 +127,13 @@ test("a failed compaction changes nothing, and leaves no copy behind", async () 
 test("compaction fails if the schema changes while it is running", async () => {
   await createEntries(a, 50);
   let changed: Promise<void> | undefined;
-  const outcome = await a.replica.compact({
-    onProgress: () => {
-      changed ??= a.replica.setSchema({ ...a.replica.schema, text: { type: "string", ordered: true } });
-    },
-  });
+  const outcome = await outcomeOf(
+    a.replica.compact({
+      onProgress: () => {
+        changed ??= a.replica.setSchema({ ...a.replica.schema, text: { type: "string", ordered: true } });
+      },
+    }),
+  );
   await changed;
   expect(outcome).toMatchObject({ kind: "refused" });
   expect(await storage.names()).toHaveLength(1);

@@ -1,6 +1,7 @@
 import type { Uuid } from "@concordat/crdt";
 import { memoryStorage, type Snapshot } from "@concordat/storage";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { REMOVE } from "../api/removal.js";
 import { SPACES } from "../database/key-space.js";
 import { Mutex } from "../runtime/mutex.js";
 import { backupOf, inPieces } from "../testing/backups.js";
@@ -122,7 +123,7 @@ describe.each(["restore", "refresh"] as const)("a %s", (how) => {
     await a.replica.modify(uuids[0], { title: "early" });
     afterScan(async () => {
       await a.replica.modify(uuids[0], { title: "late" });
-      await a.replica.modify(uuids[1], { title: undefined });
+      await a.replica.modify(uuids[1], { title: REMOVE });
       await a.replica.delete(uuids[2]);
       expected.push(await a.replica.create({}));
       if (isPurged) expect(await purge()).toMatchObject({ entries: 1 });

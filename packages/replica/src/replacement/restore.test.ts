@@ -1,6 +1,7 @@
 import { sameBytes, type Uuid } from "@concordat/crdt";
 import { faultyStorage, memoryStorage, type Storage, StorageError } from "@concordat/storage";
 import { afterEach, beforeEach, expect, test } from "vitest";
+import { outcomeOf } from "../api/failed-outcome.js";
 import { checkBackup, restoreStorage } from "../index.js";
 import { backupOf, inPieces, madeUpBackup, rowsOfBackup } from "../testing/backups.js";
 import {
@@ -66,7 +67,7 @@ test("a restore is aborted if it would discard changes", async () => {
   const [late] = await createEntries(a, 1, "late");
   const digest = await a.replica.digest();
   const { serverUuid } = a.replica;
-  expect(await a.replica.restore({ backup: inPieces(backup) })).toEqual({
+  expect(await outcomeOf(a.replica.restore({ backup: inPieces(backup) }))).toEqual({
     kind: "would-discard",
     entries: 1,
     sample: [late],
@@ -90,7 +91,7 @@ test("a restore detects concurrent writes, and passes the discarded writes to on
       await createEntries(a, 1, "meanwhile");
     }
   };
-  expect(await a.replica.restore({ backup: writing() })).toMatchObject({ kind: "would-discard" });
+  expect(await outcomeOf(a.replica.restore({ backup: writing() }))).toMatchObject({ kind: "would-discard" });
   const { liveEntries } = await a.replica.digest();
   expect(await a.replica.restore({ backup: writing(), discardLocalChanges: true })).toMatchObject({
     kind: "restored",
@@ -112,7 +113,7 @@ test("a restore requires confirmation to undo deletions that were purged after t
   await a.replica.delete(gone);
   a.clock.advance(8 * 86_400_000);
   await a.replica.purge();
-  const outcome = await a.replica.restore({ backup: inPieces(backup) });
+  const outcome = await outcomeOf(a.replica.restore({ backup: inPieces(backup) }));
   expect(outcome).toEqual({ kind: "would-discard", entries: 1, sample: [gone] });
   expect((await a.replica.lookup(gone)).kind).toBe("absent");
   const restored = await a.replica.restore({ backup: inPieces(backup), discardLocalChanges: true });
@@ -174,7 +175,7 @@ test("only one restore runs at a time, and it can be cancelled", async () => {
     signal: cancelled.signal,
     onProgress: () => cancelled.abort(),
   });
-  expect(await a.replica.restore({ backup: inPieces(backup) })).toMatchObject({ kind: "refused" });
+  expect(await outcomeOf(a.replica.restore({ backup: inPieces(backup) }))).toMatchObject({ kind: "refused" });
   await expect(first).rejects.toThrow();
   expect(await a.options.storage.names()).toHaveLength(1);
   expect(await a.replica.restore({ backup: inPieces(backup) })).toMatchObject({ kind: "restored" });
@@ -252,7 +253,9 @@ test("restoreStorage restores into an empty or unreadable storage", async () => 
   await store.commit({ operations: [{ key: new TextEncoder().encode("mformat"), value: new Uint8Array(8).fill(9) }] });
   await broken.makeCurrent("db-broken");
   await broken.close();
-  expect(await restoreStorage({ storage: broken, backup: inPieces(backup) })).toMatchObject({ kind: "unreadable" });
+  expect(await outcomeOf(restoreStorage({ storage: broken, backup: inPieces(backup) }))).toMatchObject({
+    kind: "unreadable",
+  });
   expect(await restoreStorage({ storage: broken, backup: inPieces(backup), discardLocalChanges: true })).toMatchObject({
     kind: "restored",
   });

@@ -10,7 +10,7 @@ import { AREA_ROWS, metaKey } from "../database/key-space.js";
 import { storedEntryLimits } from "../database/rows.js";
 import { firstPageOf, removalsOf } from "../database/snapshot-reads.js";
 import { withStatedSnapshot } from "../database/stated-snapshot.js";
-import { defineKinds } from "../index.js";
+import { defineKinds, REMOVE } from "../index.js";
 import { feedChunks } from "../replication/supplier/feed-stream.js";
 import { siteFeed } from "../replication/supplier/site-feed.js";
 import { areaFeedBuilt } from "../testing/area-feed.js";
@@ -73,7 +73,7 @@ const write = async ({ replica }: TestNode, { action, area, item }: Step): Promi
     await replica.create({ kind: "order", area, note: area }, { uuid, again: true });
   else if (action === "delete") await replica.delete(uuid);
   else if (action === "child") await replica.create({ kind: "line", parent: uuid });
-  else if (action === "unset") await replica.modify(uuid, { [area === "all" ? "area" : "note"]: undefined });
+  else if (action === "unset") await replica.modify(uuid, { [area === "all" ? "area" : "note"]: REMOVE });
   else await replica.modify(uuid, action === "write" ? { note: area } : { area });
 };
 

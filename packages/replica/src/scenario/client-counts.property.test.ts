@@ -2,7 +2,7 @@ import { parseUuid, type Uuid } from "@concordat/crdt";
 import { memoryStorage } from "@concordat/storage";
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
-import { type ClientCount, connect, openReplica, type Replica, type Schema } from "../index.js";
+import { type ClientCount, connect, openReplica, REMOVE, type Replica, type Schema } from "../index.js";
 
 const attributes: Schema = { votes: { merge: "counter" } };
 const ID = parseUuid("7f0e8c1e-52f6-4a8a-9f5e-0d5e6c1f2a3b") as Uuid;
@@ -97,7 +97,7 @@ test("assigning a counter replaces the client totals so far, and later totals ad
   await right.modify(ID, { votes: { by: "ann", step: 1, total: 2 } });
   await meet(left, right);
   for (const one of nodes) expect((await one.get(ID))?.attributes.votes).toBe(6);
-  await left.modify(ID, { votes: undefined });
+  await left.modify(ID, { votes: REMOVE });
   await left.modify(ID, { votes: { by: "ann", step: 3, total: 4 } });
   await meet(left, right);
   for (const one of nodes) expect((await one.get(ID))?.attributes.votes).toBe(1);

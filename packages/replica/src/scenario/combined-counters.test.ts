@@ -1,6 +1,6 @@
 // These tests assign and remove a counter in an entry that two nodes have created.
 import { describe, expect, onTestFinished, test } from "vitest";
-import { defineKinds, type KindReplica } from "../index.js";
+import { defineKinds, type KindReplica, REMOVE } from "../index.js";
 import { historyNodes } from "../testing/history-nodes.js";
 import { writeNotedTotal } from "../testing/noted-total.js";
 import { closeAll, expectConverged, heal, pullOnce, type TestNode, topology } from "../testing/test-topology.js";
@@ -42,7 +42,7 @@ describe.each(["note", "row"])("an entry that was created twice (totals in the %
     "has the value %s after that write, and then counts only later sales",
     async (quantity) => {
       const { a, b, expectStock, sell, uuid } = await createTwice();
-      await stockOf(a).modify(uuid, { quantity });
+      await stockOf(a).modify(uuid, { quantity: quantity ?? REMOVE });
       await expectStock(quantity);
       await sell(b, 6);
       await expectStock(quantity);
@@ -64,7 +64,7 @@ describe.each(["note", "row"])("an entry that was created twice (totals in the %
     const { a, b, expectStock, sell, uuid } = await createTwice();
     await sell(b, 6 + missed);
     a.clock.advance(1_000);
-    await stockOf(a).modify(uuid, { quantity: undefined });
+    await stockOf(a).modify(uuid, { quantity: REMOVE });
     await heal([a, b]);
     const { transactionId } = await a.replica.transact((transaction) => transaction.delete(uuid));
     await a.replica.revert({ transactions: [transactionId as typeof uuid] });
@@ -101,7 +101,9 @@ describe.each(["note", "row", "note, and then row"])("concurrent stocktakes (tot
     await heal(nodes);
     const sell = (node: TestNode, count: number, isNoted = form === "note") => {
       const quantity = { by: node.name, step: count, total: -count };
-      return isNoted ? writeNotedTotal(node, uuid, "quantity", quantity) : stockOf(node).modify(uuid, { quantity });
+      return isNoted
+        ? writeNotedTotal(node, uuid, "quantity", quantity)
+        : stockOf(node).modify(uuid, { quantity: quantity ?? REMOVE });
     };
     const quantities = () =>
       Promise.all(nodes.map(async (node) => (await stockOf(node).get(uuid))?.attributes.quantity));
@@ -125,7 +127,7 @@ describe.each(["note", "row", "note, and then row"])("concurrent stocktakes (tot
     await sell(b, 11);
     a.clock.advance(1_000);
     b.clock.advance(1_000 + laterMs);
-    for (const node of nodes) await stockOf(node).modify(uuid, { quantity });
+    for (const node of nodes) await stockOf(node).modify(uuid, { quantity: quantity ?? REMOVE });
     await heal(nodes);
     await sell(a, 101);
     await heal(nodes);

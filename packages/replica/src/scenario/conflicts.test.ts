@@ -6,7 +6,7 @@
 
 import type { Uuid } from "@concordat/crdt";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import type { Conflict } from "../index.js";
+import { type Conflict, REMOVE } from "../index.js";
 import {
   closeAll,
   expectConverged,
@@ -60,7 +60,7 @@ const apart = async (...work: readonly [TestNode, (node: TestNode) => Promise<un
 const titled =
   (uuid: Uuid, title: string | undefined) =>
   ({ replica }: TestNode) =>
-    replica.modify(uuid, { title });
+    replica.modify(uuid, { title: title ?? REMOVE });
 
 const only = (conflicts: readonly Conflict[]): Conflict => {
   expect(conflicts).toHaveLength(1);

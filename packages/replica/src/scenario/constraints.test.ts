@@ -9,7 +9,7 @@ import { type } from "arktype";
 import * as valibot from "valibot";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { z } from "zod";
-import type { Schema, StandardResult, StandardSchema } from "../index.js";
+import { REMOVE, type Schema, type StandardResult, type StandardSchema } from "../index.js";
 import {
   closeAll,
   createEntries,
@@ -182,7 +182,7 @@ describe("a local write that violates the schema", () => {
       message: expect.stringMatching(/Invalid entry \S+: "email" is no address/),
     });
     const uuid = await a.replica.create({ tags: ["x"], email: "some@body" });
-    for (const change of [{ tags: undefined }, { tags: { remove: ["x"] } }, { email: "nobody" }])
+    for (const change of [{ tags: REMOVE }, { tags: { remove: ["x"] } }, { email: "nobody" }])
       await expect(a.replica.modify(uuid, change)).rejects.toMatchObject(invalid);
     expect(await shown(a, uuid)).toEqual({ tags: ["x"], email: "some@body" });
   });

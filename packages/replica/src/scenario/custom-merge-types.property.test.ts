@@ -1,7 +1,7 @@
 import type { Uuid } from "@concordat/crdt";
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
-import type { Schema } from "../index.js";
+import { REMOVE, type Schema } from "../index.js";
 import { words, wordsIn } from "../testing/custom-merge-types.js";
 import {
   closeAll,
@@ -150,7 +150,7 @@ const play = async (history: History, item: Step, word: string): Promise<void> =
     case "remove": {
       const uuid = history.uuids[item.entry] as Uuid;
       for (const one of wordsIn(await replica.get(uuid))) history.removed[item.entry]?.add(one);
-      return replica.modify(uuid, { words: undefined });
+      return replica.modify(uuid, { words: REMOVE });
     }
     case "pull": {
       if (item.at === item.from) return;

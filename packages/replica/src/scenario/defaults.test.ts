@@ -1,6 +1,6 @@
 import { parseUuid, type Uuid } from "@concordat/crdt";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { type Attributes, defineMergeKind } from "../index.js";
+import { type Attributes, defineMergeKind, REMOVE } from "../index.js";
 import { closeAll, expectConverged, heal, refreshFrom, type TestNode, topology } from "../testing/test-topology.js";
 import { apart, conflictsOf, duplicates, expectSameViews, shown, viewsOf } from "../testing/views.js";
 
@@ -68,7 +68,7 @@ test("an explicit value is kept when another node writes the defaults later", as
 
 test("a default value that was removed does not reappear", async () => {
   await start(a);
-  await a.replica.modify(SETTINGS, { note: undefined, columns: { remove: ["town"] }, sizes: { remove: ["margin"] } });
+  await a.replica.modify(SETTINGS, { note: REMOVE, columns: { remove: ["town"] }, sizes: { remove: ["margin"] } });
   for (const { clock } of nodes) clock.advance(8 * 86_400_000);
   await a.replica.purge();
   await start(b);

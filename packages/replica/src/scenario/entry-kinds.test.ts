@@ -14,6 +14,7 @@ import {
   type KindReplica,
   type Kinds,
   openReplica,
+  REMOVE,
   type Uuid,
 } from "../index.js";
 import { exposedStorage } from "../testing/raw-rows.js";
@@ -102,7 +103,7 @@ describe("kinds of entries", () => {
     expect(await order.count({ placedAt: { gte: at(2) } })).toBe(1);
     expect((await shop.get(first))?.attributes).toMatchObject({ kind: "order", number: "1" });
     expect(await product.get(first)).toBeUndefined();
-    await order.modify(first, { state: undefined });
+    await order.modify(first, { state: REMOVE });
     expect(await order.count({ state: "open" })).toBe(2);
   });
 
@@ -303,7 +304,7 @@ describe("kinds of entries", () => {
     const replica = await openReplica({ storage: memoryStorage(), kinds: users });
     const { user } = replica.kinds;
     const uuid = await user.create({ name: "Ada" });
-    await user.modify(uuid, { name: undefined });
+    await user.modify(uuid, { name: REMOVE });
     expect((await user.get(uuid))?.attributes).toEqual({});
     await replica.close();
   });
@@ -404,7 +405,7 @@ describe("kinds of entries", () => {
     await replica.transact((tx) => tx.put(uuid, { kind: "file", reads: 3 }));
     expect((await replica.kinds.file.get(uuid))?.attributes).toEqual({ reads: 3 });
     // If the entry has no kind, the attribute's stored merge type decides how a change is applied.
-    await replica.modify(uuid, { kind: undefined, tags: { add: ["b"] } });
+    await replica.modify(uuid, { kind: REMOVE, tags: { add: ["b"] } });
     expect((await replica.get(uuid))?.attributes.tags).toEqual(["b"]);
     await expect(replica.modify(uuid, { labels: { add: ["b"] } })).rejects.toThrow("is a register");
     await replica.close();

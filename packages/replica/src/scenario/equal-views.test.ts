@@ -1,5 +1,6 @@
 import type { Uuid } from "@concordat/crdt";
 import { afterEach, expect, test } from "vitest";
+import { REMOVE } from "../api/removal.js";
 import {
   closeAll,
   expectConverged,
@@ -46,10 +47,10 @@ test("a purge has no visible effect on any node, or on a copy of any node", asyn
   const [a, b] = nodes as [TestNode, TestNode];
   const create = () => a.replica.create({ title: "stays", note: "goes", tags: ["x", "y"], settings: { k: 1, l: 2 } });
   const removals = [
-    { note: undefined },
+    { note: REMOVE },
     { tags: { remove: ["x"] } },
     { settings: { remove: ["k"] } },
-    { tags: undefined, settings: undefined },
+    { tags: REMOVE, settings: REMOVE },
   ];
   const changed: Uuid[] = [];
   for (const removal of removals) {
@@ -61,8 +62,8 @@ test("a purge has no visible effect on any node, or on a copy of any node", asyn
   const [lost, updated] = [await create(), await create()] as [Uuid, Uuid];
   await heal(nodes);
   await a.replica.delete(lost);
-  await b.replica.modify(lost, { title: "changed", note: undefined });
-  await b.replica.modify(updated, { note: undefined });
+  await b.replica.modify(lost, { title: "changed", note: REMOVE });
+  await b.replica.modify(updated, { note: REMOVE });
   await a.replica.modify(updated, { title: "changed after that" });
   await heal(nodes);
   const before = await shownBy(a);

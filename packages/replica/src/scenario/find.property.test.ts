@@ -1,6 +1,7 @@
 import { randomUuid, type Uuid, type Value } from "@concordat/crdt";
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
+import { withRemovals } from "../api/removal.js";
 import { type Entry, ReplicaError, type Schema } from "../index.js";
 import { type ExposedStorage, exposedStorage, rawRows } from "../testing/raw-rows.js";
 import {
@@ -162,7 +163,7 @@ const writeAll = async (
       const { kind } = await transaction.lookup(uuid);
       if (kind === "absent") await transaction.create({}, { uuid });
       const isSet = replica.schema[attribute]?.merge === "set" && value !== undefined;
-      if (kind !== "tombstone") await transaction.modify(uuid, { [attribute]: isSet ? [value] : value });
+      if (kind !== "tombstone") await transaction.modify(uuid, withRemovals({ [attribute]: isSet ? [value] : value }));
     }
   });
 };

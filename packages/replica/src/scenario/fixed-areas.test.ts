@@ -1,6 +1,6 @@
 import { memoryStorage } from "@concordat/storage";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { type Kinds, openReplica, type Replica, type Transaction, type Uuid } from "../index.js";
+import { type Kinds, openReplica, REMOVE, type Replica, type Transaction, type Uuid } from "../index.js";
 import { FIXED_KINDS } from "../testing/fixed-kinds.js";
 
 const open = async (kinds: Kinds = FIXED_KINDS, options: { area?: string; unnamed?: string } = {}) => {
@@ -53,13 +53,13 @@ describe("a local write", () => {
 
   it.each<[string, (db: Replica, entries: Entries) => Promise<unknown>]>([
     ["modify the area", (db, { order }) => db.modify(order, { area: "south" })],
-    ["remove the area", (db, { order }) => db.modify(order, { area: undefined })],
+    ["remove the area", (db, { order }) => db.modify(order, { area: REMOVE })],
     ["put another area", (db, { order }) => put(db, order, inSouth)],
     ["give a child a parent in another area", (db, { line, other }) => db.modify(line, { order: other })],
-    ["detach and move a child", (db, { line }) => db.modify(line, { order: undefined, area: "south" })],
+    ["detach and move a child", (db, { line }) => db.modify(line, { order: REMOVE, area: "south" })],
     ["move the parent of a fixed child", (db, { note }) => db.modify(note, { area: "south" })],
     ["change to a kind that can move", (db, { order }) => db.modify(order, { kind: "note" })],
-    ["remove the kind", (db, { order }) => db.modify(order, { kind: undefined })],
+    ["remove the kind", (db, { order }) => db.modify(order, { kind: REMOVE })],
     ["give a fixed kind to a moved entry", (db, { movedNote }) => db.modify(movedNote, { kind: "order" })],
     ["create a deleted UUID elsewhere", (db, { deleted }) => db.create(inSouth, { uuid: deleted, again: true })],
     [

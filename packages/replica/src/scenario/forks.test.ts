@@ -12,7 +12,7 @@ import type { ServerUuid, Uuid } from "@concordat/crdt";
 import { faultyStorage, memoryStorage, type Storage } from "@concordat/storage";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { seededRandom } from "../../../../scripts/testing/seeded-random.js";
-import type { PullOutcome } from "../index.js";
+import { type PullOutcome, REMOVE } from "../index.js";
 import { cloneOf, goBack, photographDisk } from "../testing/disks.js";
 import { becomes, eventually, statusOf } from "../testing/links.js";
 import { nextSeed } from "../testing/node-seeds.js";
@@ -496,7 +496,7 @@ describe("a disk that was rolled back", () => {
     await pullOnce(a, c);
     await a.replica.transact(async (transaction) => {
       for (const uuid of ofC) await transaction.modify(uuid, { note: "forgotten" });
-      await transaction.modify(shared, { title: undefined });
+      await transaction.modify(shared, { title: REMOVE });
     });
     expect(await pullOnce(c, a, { afterFrames: 4 })).toBe("cut");
     await forgetAfter(() => createEntries(a, 1, "forgotten"));
@@ -701,8 +701,8 @@ describe("a disk that was rolled back", () => {
     await a.replica.modify(entry, { note: "unknown to C" });
     pass(1_000);
     await c.replica.modify(entry, {
-      title: undefined,
-      note: undefined,
+      title: REMOVE,
+      note: REMOVE,
       tags: { remove: ["x"] },
       settings: { remove: ["k"] },
     });
@@ -883,7 +883,7 @@ describe("a disk that was cloned", () => {
     await pullOnce(b, a);
     const twin = await cloneOf(await photographDisk(a), a, "twin");
     expect(kindOf(await pullOnce(a, twin))).toBe("forked");
-    await b.replica.modify(entry, { title: undefined });
+    await b.replica.modify(entry, { title: REMOVE });
     await heal([a, b, c, twin]);
     for (const node of [a, b, c, twin]) expect(await shown(node, entry), node.name).toEqual({ hits: 3 });
     await closeAll([twin]);

@@ -2,7 +2,8 @@ import type { Uuid } from "@concordat/crdt";
 import { DEFAULT_LIMITS } from "@concordat/protocol";
 import { memoryStorage } from "@concordat/storage";
 import { describe, expect, it } from "vitest";
-import { actingAs, type Change, defineKinds, openReplica, type RecordedTransaction } from "../index.js";
+import { outcomeOf } from "../api/failed-outcome.js";
+import { actingAs, type Change, defineKinds, openReplica, REMOVE, type RecordedTransaction } from "../index.js";
 import { backupOf, inPieces } from "../testing/backups.js";
 import { actorsAt, DAY_MS, historyNodes, purgeAfter, writeAs } from "../testing/history-nodes.js";
 import { exposedStorage, rawRows } from "../testing/raw-rows.js";
@@ -251,7 +252,7 @@ describe("a point-in-time read", () => {
     const unborn = moment();
     const tea = await a.replica.create({ price: 480, tags: ["new"], hits: 3 });
     const created = moment();
-    await a.replica.modify(tea, { price: undefined, tags: ["old"], hits: { increment: 4 }, note: "x" });
+    await a.replica.modify(tea, { price: REMOVE, tags: ["old"], hits: { increment: 4 }, note: "x" });
     const changed = moment();
     await a.replica.delete(tea);
     expect(await a.replica.lookup(tea, unborn)).toEqual({ kind: "absent", isComplete: true });
@@ -408,7 +409,10 @@ describe("records", () => {
     await refreshFrom(b, a);
     await b.replica.compact();
     await a.replica.modify(tea, { note: "after the backup" });
-    expect(await a.replica.restore({ backup: inPieces(backup) })).toMatchObject({ kind: "would-discard", entries: 1 });
+    expect(await outcomeOf(a.replica.restore({ backup: inPieces(backup) }))).toMatchObject({
+      kind: "would-discard",
+      entries: 1,
+    });
     expect(await a.replica.restore({ backup: inPieces(backup), discardLocalChanges: true })).toMatchObject({
       discarded: 1,
     });

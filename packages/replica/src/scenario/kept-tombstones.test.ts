@@ -2,8 +2,10 @@
  * A hub is restored from a backup, and gets a later change back from a site. No version vector covers that change, so
  * the entry's tombstone can never be purged. The tombstone must lose its values, and the entry must stay deleted.
  */
+
 import type { Uuid } from "@concordat/crdt";
 import { describe, expect, it, onTestFinished } from "vitest";
+import { REMOVE } from "../api/removal.js";
 import { backupOf, inPieces } from "../testing/backups.js";
 import { admit, follow, give } from "../testing/sites.js";
 import {
@@ -151,7 +153,7 @@ describe("an erased entry", () => {
     { how: "a restore", hasArea: false },
   ])("stays deleted after $how of a full node (with an area: $hasArea)", async ({ how, hasArea }) => {
     const { hub, second, uuid, pass } = await openChain("creation");
-    if (!hasArea) await hub.replica.modify(uuid, { area: undefined });
+    if (!hasArea) await hub.replica.modify(uuid, { area: REMOVE });
     await refreshFrom(second, hub);
     const backup = await backupOf(second);
     await hub.replica.delete(uuid);

@@ -8,7 +8,7 @@
 import type { Uuid } from "@concordat/crdt";
 import { faultyStorage, memoryStorage } from "@concordat/storage";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import type { PullOutcome } from "../index.js";
+import { type PullOutcome, REMOVE } from "../index.js";
 import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
 import { Gate } from "../testing/gate.js";
 import { becomes, eventually, statusOf } from "../testing/links.js";
@@ -90,7 +90,7 @@ describe("a purge", () => {
   test("a purge removes the tombstones of elements and keys, without moving the entry in the feed", async () => {
     const [x, k] = ["x".repeat(100), "k".repeat(100)];
     const uuid = await a.replica.create({ title: "stays", note: "goes", tags: [x, "y"], settings: { [k]: 1, l: 2 } });
-    await a.replica.modify(uuid, { note: undefined, tags: { remove: [x] }, settings: { remove: [k] } });
+    await a.replica.modify(uuid, { note: REMOVE, tags: { remove: [x] }, settings: { remove: [k] } });
     await heal([a, b, c]);
     const before = await a.replica.get(uuid);
     const { recordBytes } = a.replica.status().totals;
@@ -165,7 +165,7 @@ describe("a purge", () => {
     expect(await pullOnce(c, a, { afterFrames: 5 })).toBe("cut");
     const [early] = (await c.replica.list()).entries;
     if (early === undefined) throw new Error("nothing came before the cut");
-    await c.replica.modify(early.uuid, { title: undefined, note: "new", tags: ["x"] });
+    await c.replica.modify(early.uuid, { title: REMOVE, note: "new", tags: ["x"] });
     await c.replica.modify(early.uuid, { tags: [] });
     pass(WEEK_MS + 1);
     expect(await purged(c)).toBe(0);
@@ -279,7 +279,7 @@ describe("a node that was offline for longer than the retention period", () => {
     await heal([a, b, c]);
     await without(async () => {
       await a.replica.delete(uuid);
-      await a.replica.modify(other, { note: undefined });
+      await a.replica.modify(other, { note: REMOVE });
     });
     const [own] = (await createEntries(c, 1, "only here")) as [Uuid];
     const server = c.replica.serverUuid;
@@ -328,7 +328,7 @@ describe("a node that was offline for longer than the retention period", () => {
     await heal([a, b, c]);
     await without(async () => {
       for (const uuid of [gone, updated]) await a.replica.delete(uuid);
-      await a.replica.modify(changed, { title: undefined, tags: { remove: ["x"] } });
+      await a.replica.modify(changed, { title: REMOVE, tags: { remove: ["x"] } });
     });
     a.replica.setPartners([partner(a, c, { type: "pull" })]);
     await c.replica.modify(changed, { tags: { add: ["z"] } });
@@ -489,7 +489,7 @@ test("a pull during a purge does not revive the entry, even if the supplier has 
   await both(a, b);
   await both(a, b);
   await a.replica.delete(deleted);
-  await a.replica.modify(kept, { note: undefined });
+  await a.replica.modify(kept, { note: REMOVE });
   for (const uuid of [deleted, kept]) await b.replica.modify(uuid, { title: "late" });
   const gate = new Gate();
   const over = held(dial(a, b), ({ type }) => (type === "begin" ? gate.pass() : undefined));

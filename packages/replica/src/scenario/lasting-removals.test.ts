@@ -3,7 +3,7 @@
 import { elementKey, TRACES, traceByteOf, type Uuid } from "@concordat/crdt";
 import { encodeValue } from "@concordat/protocol";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { type AttributeChanges, type Attributes, type DiscardedEntry, recoverDiscarded } from "../index.js";
+import { type AttributeChanges, type Attributes, type DiscardedEntry, REMOVE, recoverDiscarded } from "../index.js";
 import { backupOf } from "../testing/backups.js";
 import {
   closeAll,
@@ -85,7 +85,7 @@ const RIGHTS = [
     value: 7,
     granted: { settings: { door: 7 } },
   },
-  { field: "a register", grant: { admin: true }, revoke: { admin: undefined }, value: true, granted: { admin: true } },
+  { field: "a register", grant: { admin: true }, revoke: { admin: REMOVE }, value: true, granted: { admin: true } },
 ];
 
 describe.each(RIGHTS)("the removal of $field", ({ grant, granted, revoke, value }) => {

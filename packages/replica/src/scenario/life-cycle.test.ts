@@ -1,5 +1,6 @@
 import type { Uuid } from "@concordat/crdt";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { REMOVE } from "../api/removal.js";
 import {
   closeAll,
   expectConverged,
@@ -136,7 +137,7 @@ describe("a removed attribute", () => {
   test("the removal of an attribute replicates", async () => {
     const uuid = await a.replica.create({ title: "kept", note: "goes" });
     await pullOnce(b, a);
-    await a.replica.modify(uuid, { note: undefined });
+    await a.replica.modify(uuid, { note: REMOVE });
     await pullOnce(b, a);
     await expectShown(uuid, { title: "kept" });
   });
@@ -144,7 +145,7 @@ describe("a removed attribute", () => {
   test("a removed attribute can be written again by a node that has seen the removal", async () => {
     const uuid = await a.replica.create({ title: "kept", note: "goes" });
     await pullOnce(b, a);
-    await a.replica.modify(uuid, { note: undefined });
+    await a.replica.modify(uuid, { note: REMOVE });
     await pullOnce(b, a);
     await b.replica.modify(uuid, { note: "back" });
     await both();
@@ -156,7 +157,7 @@ describe("a removed attribute", () => {
     await pullOnce(b, a);
     await b.replica.modify(uuid, { note: "second" });
     a.clock.micros += 1_000;
-    await a.replica.modify(uuid, { note: undefined });
+    await a.replica.modify(uuid, { note: REMOVE });
     await both();
     await expectShown(uuid, {});
   });

@@ -1,6 +1,8 @@
 // Tests the calls that refer to an earlier write of a node, after something has replaced the node's database.
+
 import { memoryStorage } from "@concordat/storage";
 import { describe, expect, onTestFinished, test } from "vitest";
+import { outcomeOf } from "../api/failed-outcome.js";
 import { type ChangeId, type KindReplica, openReplica } from "../index.js";
 import { internalsOf } from "../internals/internals-of.js";
 import { decodeToken, tokenOfChange } from "../read/ruv-token.js";
@@ -44,7 +46,7 @@ const restoreOnNewDisk = async (node: TestNode, backup: Uint8Array): Promise<voi
 };
 
 const answerOf = async ({ replica }: TestNode, token: string) =>
-  (await replica.waitUntilSent({ token, timeoutMs: 0, signal: AbortSignal.abort() })).kind;
+  (await outcomeOf(replica.waitUntilSent({ token, timeoutMs: 0, signal: AbortSignal.abort() }))).kind;
 
 /** Makes a write, and replicates until the partner has acknowledged it. */
 const writeAndSend = async (node: TestNode, partner: TestNode): Promise<void> => {

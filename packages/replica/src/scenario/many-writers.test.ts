@@ -1,7 +1,9 @@
 // These tests cover consistency tokens and entries in a cluster that has had a very large number of writers.
+
 import type { EntryState, LiveEntry, Uuid } from "@concordat/crdt";
 import { DEFAULT_LIMITS } from "@concordat/protocol";
 import { expect, onTestFinished, test } from "vitest";
+import { outcomeOf } from "../api/failed-outcome.js";
 import { WriteBatch } from "../batch/write-batch.js";
 import { Database } from "../database/database.js";
 import { storedEntryLimits } from "../database/rows.js";
@@ -28,7 +30,7 @@ test("a write's token fits in an HTTP header in a 2,000-node cluster, even if th
   await a.replica.transact((transaction) => transaction.get(uuid));
   const token = a.replica.token();
   expect([complete.length > 60_000, token.length < 100]).toEqual([true, true]);
-  expect(await b.replica.waitFor(token, { signal: AbortSignal.abort() })).toMatchObject({ kind: "timeout" });
+  expect(await outcomeOf(b.replica.waitFor(token, { signal: AbortSignal.abort() }))).toMatchObject({ kind: "timeout" });
   await pullOnce(b, a);
   for (const one of [token, complete]) expect(await b.replica.waitFor(one)).toEqual({ kind: "seen" });
 

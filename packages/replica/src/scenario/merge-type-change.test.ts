@@ -7,7 +7,7 @@
 import type { Uuid, Value } from "@concordat/crdt";
 import { memoryStorage } from "@concordat/storage";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { type AttributeChange, connect, defineMergeKind, openReplica, type Schema } from "../index.js";
+import { type AttributeChange, connect, defineMergeKind, openReplica, REMOVE, type Schema } from "../index.js";
 import { closeAll, expectConverged, heal, type TestNode, topology } from "../testing/test-topology.js";
 import { conflictsOf, expectSameViews, only, shown } from "../testing/views.js";
 
@@ -134,7 +134,7 @@ const apart: readonly (readonly [string, string, Value, readonly Write[], Value 
     "tags",
     ["a", "b"],
     [
-      [onA, undefined],
+      [onA, REMOVE],
       [onB, { add: ["d"] }],
     ],
     ["d"],
@@ -238,7 +238,7 @@ const inTurn: readonly (readonly [string, string, Value, readonly Write[], Value
     41,
     [
       [onA, { increment: 1 }],
-      [onOld, undefined],
+      [onOld, REMOVE],
       [onB, { increment: 1 }],
     ],
     1,
@@ -280,7 +280,7 @@ const inTurn: readonly (readonly [string, string, Value, readonly Write[], Value
     ["a"],
     [
       [onA, { add: ["b"] }],
-      [onOld, undefined],
+      [onOld, REMOVE],
     ],
     undefined,
   ],

@@ -3,7 +3,7 @@
 import { memoryStorage } from "@concordat/storage";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { z } from "zod";
-import { defineKinds, domainRules, openReplica } from "../index.js";
+import { defineKinds, domainRules, openReplica, REMOVE } from "../index.js";
 import { heal, topology } from "../testing/test-topology.js";
 
 const digits = z.string().transform(Number);
@@ -166,7 +166,7 @@ test("a put without a kind keeps the kind, and only an explicit removal drops it
   const { ann, customer, db } = await withAnn();
   await db.transact((tx: Untyped) => tx.put(ann, { name: "Anne" }));
   expect((await customer.get(ann)).attributes).toEqual({ name: "Anne" });
-  await db.modify(ann, { kind: undefined });
+  await db.modify(ann, { kind: REMOVE });
   expect(await customer.count()).toBe(0);
 });
 

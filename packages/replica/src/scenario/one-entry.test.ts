@@ -2,7 +2,7 @@ import type { Uuid } from "@concordat/crdt";
 import { memoryStorage, type Storage } from "@concordat/storage";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { ROWS_DESCRIPTION } from "../database/meta.js";
-import { declaredKinds, defineKinds, openReplica, type Schema, storedSchema } from "../index.js";
+import { declaredKinds, defineKinds, openReplica, REMOVE, type Schema, storedSchema } from "../index.js";
 import { closeAll, heal, type TestNode, topology } from "../testing/test-topology.js";
 
 const attributes: Schema = {
@@ -26,7 +26,7 @@ afterEach(() => closeAll(nodes));
 test("lookup reports when and where each value was written", async () => {
   const uuid = await a.replica.create({ title: "first", floor: 1, gone: true });
   await heal(nodes);
-  const { changeId: second } = await b.replica.transact((tx) => tx.modify(uuid, { floor: 2, gone: undefined }));
+  const { changeId: second } = await b.replica.transact((tx) => tx.modify(uuid, { floor: 2, gone: REMOVE }));
   await heal(nodes);
   const createdAt = (await a.replica.get(uuid))?.createdAt;
   for (const { replica } of nodes) {
@@ -55,7 +55,7 @@ test("conflicts({ uuid }) returns exactly the listed conflicts that involve the 
   ];
   await heal(nodes);
   await a.replica.modify(first, { email: "x@example.com", title: "by a" });
-  await b.replica.modify(first, { title: undefined }).catch(() => b.replica.modify(first, { title: "by b" }));
+  await b.replica.modify(first, { title: REMOVE }).catch(() => b.replica.modify(first, { title: "by b" }));
   await b.replica.modify(second, { email: "x@example.com" });
   await b.replica.modify(third, { floor: 1 });
   await a.replica.delete(third);

@@ -7,7 +7,7 @@
 import type { ChangeId, Ruv, Uuid } from "@concordat/crdt";
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
-import { type AttributeChange, type Lookup, type Replica, ReplicaError, type Schema } from "../index.js";
+import { type AttributeChange, type Lookup, REMOVE, type Replica, ReplicaError, type Schema } from "../index.js";
 import { wordsIn, words as wordsKind } from "../testing/custom-merge-types.js";
 import {
   closeAll,
@@ -38,14 +38,14 @@ type Change = (value: number) => Readonly<Record<string, AttributeChange>>;
 
 const CHANGES: readonly Change[] = [
   (value) => ({ title: value }),
-  () => ({ title: undefined }),
+  () => ({ title: REMOVE }),
   (value) => ({ tags: { add: [value % 3] } }),
   (value) => ({ tags: { remove: [value % 3] } }),
   (value) => ({ settings: { set: { k: value } } }),
   () => ({ settings: { remove: ["k"] } }),
 ];
 
-const USERS_CHANGES: readonly Change[] = [(value) => ({ words: `w${value}` }), () => ({ words: undefined })];
+const USERS_CHANGES: readonly Change[] = [(value) => ({ words: `w${value}` }), () => ({ words: REMOVE })];
 
 /** The schema with the custom merge type, which the last node does not have. */
 const KNOWN: Schema = { ...SCHEMA, words: { merge: wordsKind } };
@@ -279,7 +279,7 @@ const write = async (
   const born = found.kind === "live" ? Number(found.entry.attributes.born) : value;
   const changes = item.kind === "write" ? all[item.change % all.length]?.(value) : undefined;
   // A node that does not support the custom merge type would create the attribute with a different merge type.
-  if (changes?.words !== undefined && replica.schema !== KNOWN) return;
+  if (typeof changes?.words === "string" && replica.schema !== KNOWN) return;
   const replaced = await titlesInFront(replica, found);
   const { changeId } = await replica
     .transact(async (transaction) => {
@@ -291,7 +291,13 @@ const write = async (
   if (changeId === undefined) return;
   if (changes === undefined) deletions.push({ born, changeId });
   else if ("title" in changes)
-    titles.push({ uuid, born, value: changes.title as number | undefined, replaced, changeId });
+    titles.push({
+      uuid,
+      born,
+      value: changes.title === REMOVE ? undefined : (changes.title as number),
+      replaced,
+      changeId,
+    });
   else if (typeof changes.words === "string") words.push({ born, word: changes.words, changeId });
   else if ("words" in changes && found.kind === "live") for (const word of wordsIn(found.entry)) removedWords.add(word);
 };

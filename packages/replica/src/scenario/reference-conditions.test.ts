@@ -1,6 +1,6 @@
 // These tests cover conditions on referenced entries, in queries, totals, transactions and live queries.
 import { expect, onTestFinished, test } from "vitest";
-import { defineKinds, type KindWhere, openReplica } from "../index.js";
+import { defineKinds, type KindWhere, openReplica, REMOVE } from "../index.js";
 import { countingStorage, readsOf } from "../testing/counted-reads.js";
 
 const kinds = defineKinds({
@@ -66,7 +66,7 @@ test("a transaction sees its own changes to the referenced entries", async () =>
   const { db, bern, ann, bob } = await open();
   await db.transact(async ({ kinds: { customer, order } }) => {
     await customer.modify(bob, { town: bern });
-    await customer.modify(ann, { town: undefined });
+    await customer.modify(ann, { town: REMOVE });
     expect(await order.sum("cents", { where: IN_BERN })).toBe(20);
     expect(await order.deleteAll(IN_BERN)).toBe(1);
   });

@@ -1,6 +1,6 @@
 import type { Uuid } from "@concordat/crdt";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import type { Schema } from "../index.js";
+import { REMOVE, type Schema } from "../index.js";
 import {
   closeAll,
   expectConverged,
@@ -185,7 +185,7 @@ describe("a reference to a missing entry", () => {
     expect(await shown(a, referrer)).toEqual({ title: "referrer" });
     expect(await hidden(a, referrer)).toEqual(["parent"]);
     expect(only(await conflictsOf(a))).toMatchObject({ kind: "invalid", uuid: referrer });
-    await a.replica.modify(referrer, { parent: undefined });
+    await a.replica.modify(referrer, { parent: REMOVE });
     expect(await conflictsOf(a)).toEqual([]);
     await b.replica.setSchema(attributes);
   });

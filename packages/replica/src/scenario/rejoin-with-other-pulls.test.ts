@@ -6,6 +6,7 @@
 
 import type { Uuid } from "@concordat/crdt";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { REMOVE } from "../api/removal.js";
 import { Gate } from "../testing/gate.js";
 import { eventually } from "../testing/links.js";
 import {
@@ -92,7 +93,7 @@ describe.each([
 ])("a pull from an outdated partner while a rejoin %s", (_, pullFromOutdated) => {
   test.each([
     ["a deleted entry", () => supplier.replica.delete(DELETED)],
-    ["a removed value", () => supplier.replica.modify(EDITED, { title: undefined, settings: { remove: ["l"] } })],
+    ["a removed value", () => supplier.replica.modify(EDITED, { title: REMOVE, settings: { remove: ["l"] } })],
     ["a removed set element", () => supplier.replica.modify(EDITED, { tags: { remove: ["x"] } })],
     ["a removed map key", () => supplier.replica.modify(EDITED, { settings: { remove: ["k"] } })],
   ])("pulling from an outdated partner during a rejoin does not revive %s", async (_, remove) => {

@@ -7,6 +7,7 @@
 
 import type { Uuid } from "@concordat/crdt";
 import { afterEach, expect, test } from "vitest";
+import { REMOVE } from "../api/removal.js";
 import {
   closeAll,
   createEntries,
@@ -62,7 +63,7 @@ test("a node that was offline past the retention period rejoins without losing w
   await heal(nodes);
   const { serverUuid } = c.replica;
   for (const uuid of [gone, updated, ...uuids.slice(30)]) await a.replica.delete(uuid);
-  await a.replica.modify(removed, { tags: { remove: ["x"] }, settings: { remove: ["k"] }, title: undefined });
+  await a.replica.modify(removed, { tags: { remove: ["x"] }, settings: { remove: ["k"] }, title: REMOVE });
   await both(a, b);
   await c.replica.modify(updated, { title: "written while away" });
   await c.replica.modify(changed, { title: "changed while away" });
@@ -91,7 +92,7 @@ test("after a rejoin, an offline write loses on all nodes, even if only one node
   pass(1_000);
   await c.replica.modify(uuid, { tags: { add: ["x"] } });
   pass(1_000);
-  await a.replica.modify(uuid, { title: undefined, tags: { remove: ["x"] }, settings: { remove: ["k"] } });
+  await a.replica.modify(uuid, { title: REMOVE, tags: { remove: ["x"] }, settings: { remove: ["k"] } });
   await both(a, b);
   await both(a, b);
   await pullOnce(a, c);

@@ -1,6 +1,6 @@
 import { describe, expect, it, onTestFinished } from "vitest";
 import { purgeRowsThrough } from "../database/key-space.js";
-import type { AttributeChanges } from "../index.js";
+import { type AttributeChanges, REMOVE } from "../index.js";
 import { backupOf, inPieces, rowsOfBackup } from "../testing/backups.js";
 import { admit, follow, give } from "../testing/sites.js";
 import { closeAll, heal, pullOnce, type TestNode, testNode, topology } from "../testing/test-topology.js";
@@ -11,9 +11,9 @@ const OPTIONS = { attributes: { tags: { merge: "set" }, labels: { merge: "map" }
 
 /** Each case has the lost hub's write, and the writes that remove its value. */
 const CASES: Record<string, [AttributeChanges, ...AttributeChanges[]]> = {
-  "a register": [{ title: "lost" }, { title: undefined }],
-  "a register that was overwritten first": [{ title: "lost" }, { title: "other" }, { title: undefined }],
-  "a map key": [{ labels: { set: { de: "lost" } } }, { labels: undefined }],
+  "a register": [{ title: "lost" }, { title: REMOVE }],
+  "a register that was overwritten first": [{ title: "lost" }, { title: "other" }, { title: REMOVE }],
+  "a map key": [{ labels: { set: { de: "lost" } } }, { labels: REMOVE }],
   "a set element": [{ tags: { add: ["lost"] } }, { tags: { remove: ["lost"] } }],
   "a set element, next to another write": [{ tags: { add: ["lost"] } }, { tags: { add: ["new"], remove: ["lost"] } }],
 };

@@ -1,14 +1,14 @@
 /* A removal counts as a modification, and a purged removal no longer hides a late write. */
 
 import { expect, test } from "vitest";
-import type { AttributeChanges } from "../index.js";
+import { type AttributeChanges, REMOVE } from "../index.js";
 import { DAY_MS, elapseAndPurge, historyNodes, writeAs } from "../testing/history-nodes.js";
 import { expectSound, heal } from "../testing/test-topology.js";
 
 const GROUP = { name: "admins", note: "temporary", tags: ["u1", "u2"], settings: { size: 1, colour: "red" } };
 
 const REMOVALS: [string, AttributeChanges][] = [
-  ["an attribute", { note: undefined }],
+  ["an attribute", { note: REMOVE }],
   ["a set element", { tags: { remove: ["u2"] } }],
   ["a map key", { settings: { remove: ["size"] } }],
 ];
@@ -46,7 +46,7 @@ test("concurrent removals by put and modify advance modifiedAt without a conflic
   const [a, b] = await historyNodes(2);
   const uuid = await a.replica.create({ name: "admins", note: "temporary", phone: "111" });
   await heal([a, b]);
-  await a.replica.modify(uuid, { note: undefined });
+  await a.replica.modify(uuid, { note: REMOVE });
   b.clock.advance(1);
   const { changeId } = await b.replica.transact((tx) => tx.put(uuid, { name: "admins", note: "temporary" }));
   await heal([a, b]);
@@ -69,7 +69,7 @@ test("a late write loses to a removal and to a written value, even after the pur
   await heal([a, offline]);
   await offline.replica.modify(uuid, { phone: "222", role: "admin" });
   a.clock.advance(1_000);
-  await a.replica.modify(uuid, { phone: undefined, email: undefined, role: false });
+  await a.replica.modify(uuid, { phone: REMOVE, email: REMOVE, role: false });
   await elapseAndPurge([a, offline], 12 * DAY_MS);
   await heal([a, offline]);
   for (const { replica } of [a, offline]) expect((await replica.get(uuid))?.attributes).toEqual({ role: false });

@@ -3,7 +3,7 @@
 
 import type { Uuid } from "@concordat/crdt";
 import { describe, expect, it } from "vitest";
-import type { AttributeChanges, Attributes } from "../index.js";
+import { type AttributeChanges, type Attributes, REMOVE } from "../index.js";
 import { historyNodes } from "../testing/history-nodes.js";
 import { openShops } from "../testing/shops.js";
 import { heal, restart, SCHEMA, type TestNode } from "../testing/test-topology.js";
@@ -37,7 +37,7 @@ describe.each<[string, Attributes, other: AttributeChanges, repeat: AttributeCha
   ["a value", { price: 0 }, { price: 1 }, { price: 0 }],
   ["a unique value", { code: 0 }, { code: 1 }, { code: 0 }],
   ["a unique set element", { codes: [0] }, { codes: { remove: [0] } }, { codes: { add: [0] } }],
-  ["the removal of a value", {}, { price: 1 }, { price: undefined }],
+  ["the removal of a value", {}, { price: 1 }, { price: REMOVE }],
   ["the removal of a set element", { tags: ["a"] }, { tags: { add: ["b"] } }, { tags: { remove: ["b"] } }],
   [
     "the removal of a map key",

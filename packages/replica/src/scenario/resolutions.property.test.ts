@@ -7,6 +7,7 @@ import {
   type ConflictResolution,
   defineKinds,
   type Entry,
+  REMOVE,
   type Schema,
 } from "../index.js";
 import { closeAll, expectConverged, heal, pullOnce, type TestNode, topology } from "../testing/test-topology.js";
@@ -53,7 +54,7 @@ const change: fc.Arbitrary<AttributeChanges> = fc.oneof(
   { weight: 2, arbitrary: text.map((title) => ({ title })) },
   { weight: 2, arbitrary: text.map((one) => ({ options: { set: { k: one } } })) },
   { weight: 1, arbitrary: text.map((one) => ({ tags: { add: [one] }, hits: { increment: 1 } })) },
-  { weight: 1, arbitrary: fc.constantFrom("name", "title", "parent").map((name) => ({ [name]: undefined })) },
+  { weight: 1, arbitrary: fc.constantFrom("name", "title", "parent").map((name) => ({ [name]: REMOVE })) },
 );
 const step: fc.Arbitrary<Step> = fc.oneof(
   { weight: 12, arbitrary: fc.record({ kind: fc.constant("write" as const), at, entry, changes: change }) },

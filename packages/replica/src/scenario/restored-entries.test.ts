@@ -4,7 +4,7 @@
 import { LINE, type Uuid } from "@concordat/crdt";
 import { describe, expect, it } from "vitest";
 import { writtenLineNote } from "../database/line-note.js";
-import { defineKinds } from "../index.js";
+import { defineKinds, REMOVE } from "../index.js";
 import { goBack, photographDisk } from "../testing/disks.js";
 import { DAY_MS, historyNodes, purgeAfter, writeAs } from "../testing/history-nodes.js";
 import { openShops } from "../testing/shops.js";
@@ -36,7 +36,7 @@ describe("an entry that two nodes restore", () => {
     const [a, b] = await historyNodes(2);
     const user = await a.replica.create({ phone: "555", tags: ["admin", "staff"], settings: { beta: true }, hits: 1 });
     await restoreTwice(a, b, user);
-    await a.replica.modify(user, { phone: undefined, tags: { remove: ["admin"] }, settings: { remove: ["beta"] } });
+    await a.replica.modify(user, { phone: REMOVE, tags: { remove: ["admin"] }, settings: { remove: ["beta"] } });
     await heal([a, b]);
     expect([await shown(b, user), await conflictsAt(b)]).toEqual([{ tags: ["staff"], hits: 1 }, []]);
     await expectConverged([a, b]);

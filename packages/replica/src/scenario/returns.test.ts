@@ -1,7 +1,7 @@
 import { parseUuid, type Uuid } from "@concordat/crdt";
 import { memoryStorage } from "@concordat/storage";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { defineKinds, openReplica } from "../index.js";
+import { defineKinds, openReplica, REMOVE } from "../index.js";
 import { closeAll, expectConverged, heal, type TestNode, topology } from "../testing/test-topology.js";
 import { conflictsOf, expectSameViews, shown } from "../testing/views.js";
 
@@ -125,7 +125,7 @@ test.each([
 ])("one transaction applies $writes to the counter of a recreated entry", async ({ writes, sales }) => {
   await a.replica.create({ name: "Anna", sales: 2 }, { uuid: ONE, again: true });
   await a.replica.transact(async (transaction) => {
-    for (const write of writes) await transaction.modify(ONE, { sales: write });
+    for (const write of writes) await transaction.modify(ONE, { sales: write ?? REMOVE });
   });
   expect(await shown(a, ONE)).toEqual({ name: "Anna", sales });
 });
@@ -134,7 +134,7 @@ test("one transaction removes a recreated entry's value of a former merge type, 
   await a.replica.create({ name: "Anna", tags: ["old"] }, { uuid: ONE, again: true });
   for (const { replica } of [a, b]) await replica.setSchema({ tags: { merge: "set" } });
   await a.replica.transact(async (transaction) => {
-    await transaction.modify(ONE, { tags: undefined });
+    await transaction.modify(ONE, { tags: REMOVE });
     await transaction.modify(ONE, { tags: { add: ["new"] } });
   });
   expect(await shown(a, ONE)).toEqual({ name: "Anna", tags: ["new"] });

@@ -9,6 +9,7 @@ import {
   defineKinds,
   type HistoryFilter,
   type KindTransaction,
+  REMOVE,
   ReplicaError,
   type RevertOutcome,
   type Transaction,
@@ -310,10 +311,10 @@ class World {
   #changes(node: TestNode): AttributeChanges {
     return this.#pick<AttributeChanges>([
       { price: this.#below(9) },
-      { note: this.#pick(["x", "y", undefined]) },
-      { code: this.#pick([0, 1, 2, undefined]) },
-      { code: this.#pick([0, 1, 2, undefined]), price: this.#below(9) },
-      { similar: this.#pick([...this.#model.uuids, undefined]) },
+      { note: this.#pick(["x", "y", REMOVE]) },
+      { code: this.#pick([0, 1, 2, REMOVE]) },
+      { code: this.#pick([0, 1, 2, REMOVE]), price: this.#below(9) },
+      { similar: this.#pick([...this.#model.uuids, REMOVE]) },
       { tags: { [this.#pick(["add", "remove"])]: [this.#pick(["a", "b", "c"])] } },
       {
         size: this.#pick([{ set: { [this.#pick(["s", "m"])]: this.#below(9) } }, { remove: [this.#pick(["s", "m"])] }]),

@@ -1,7 +1,7 @@
 import { randomUuid, type Uuid } from "@concordat/crdt";
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
-import type { AttributeChanges, Entry, Schema } from "../index.js";
+import { type AttributeChanges, type Entry, REMOVE, type Schema } from "../index.js";
 import {
   closeAll,
   expectConverged,
@@ -161,7 +161,7 @@ interface Shown {
 }
 
 const changesOf = (place: Exclude<Place, "entry">, value: number | undefined): AttributeChanges => {
-  if (place === "title") return { title: value };
+  if (place === "title") return { title: value ?? REMOVE };
   if (place === "sales") return { sales: { increment: value as number } };
   if (place === "option") return { options: value === undefined ? { remove: ["k"] } : { set: { k: value } } };
   return { tags: { [value === undefined ? "remove" : "add"]: [place.slice(-1)] } };

@@ -6,7 +6,7 @@
 
 import { conflictUuid, type Uuid } from "@concordat/crdt";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import type { Attributes, Change, Entry, Schema } from "../index.js";
+import { type Attributes, type Change, type Entry, REMOVE, type Schema } from "../index.js";
 import {
   closeAll,
   expectConverged,
@@ -96,7 +96,7 @@ describe("a UUID that two nodes create", () => {
 
   test("values that are removed from a combined entry stay removed, even after a purge", async () => {
     await collide({ title: "a", tags: ["x"], sales: 1 }, { title: "b", tags: ["x", "y"], sales: 1 });
-    await c.replica.modify(ONE, { title: undefined, tags: { remove: ["x"] } });
+    await c.replica.modify(ONE, { title: REMOVE, tags: { remove: ["x"] } });
     await everywhere(ONE, { tags: ["y"], sales: 2 });
     for (const { clock } of nodes) clock.advance(8 * DAY_MS);
     for (const { replica } of nodes) await replica.purge();
@@ -283,7 +283,8 @@ test("a write to an entry that was created twice arrives atomically in the first
 test("a write to an entry that was created twice resolves a conflict in either instance", async () => {
   await apart([a, created({ note: "of a" }, ONE)], [b, created({ title: "first" }, ONE)]);
   await pullOnce(c, b);
-  const writes = (title: string | undefined) => (node: TestNode) => node.replica.modify(ONE, { title });
+  const writes = (title: string | undefined) => (node: TestNode) =>
+    node.replica.modify(ONE, { title: title ?? REMOVE });
   c.clock.micros += 1_000_000;
   await apart([b, writes("late")], [c, writes(undefined)]);
   await heal(nodes);
@@ -305,7 +306,7 @@ test("a removal from an entry that was created twice takes effect even if one in
   await heal([...nodes, older]);
   await b.replica.modify(other, { options: { remove: ["font"] }, tags: { remove: ["y"] } });
   await everywhere(other, { options: { size: "s", home: "h" }, tags: ["x", "z"], sales: 3 });
-  await c.replica.modify(other, { options: undefined, tags: undefined, sales: undefined });
+  await c.replica.modify(other, { options: REMOVE, tags: REMOVE, sales: REMOVE });
   await everywhere(other, { sales: 0 });
   await closeAll([older]);
 });

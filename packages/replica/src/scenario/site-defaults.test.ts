@@ -3,7 +3,7 @@ import { Readable } from "node:stream";
 import type { Uuid } from "@concordat/crdt";
 import { memoryStorage } from "@concordat/storage";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
-import { type Kinds, openReplica, type SiteOptions } from "../index.js";
+import { type Kinds, openReplica, REMOVE, type SiteOptions } from "../index.js";
 import { openFaultySite, valueAt } from "../testing/faulty-site.js";
 import { openShops } from "../testing/shops.js";
 import { admit, follow, give } from "../testing/sites.js";
@@ -34,7 +34,7 @@ describe("moves in a cluster with sites", () => {
     for (const { replica } of [hq, north])
       for (const uuid of [order, plain])
         for (const to of ["south", undefined])
-          await expect(replica.modify(uuid, { area: to })).rejects.toMatchObject(UNMOVABLE);
+          await expect(replica.modify(uuid, { area: to ?? REMOVE })).rejects.toMatchObject(UNMOVABLE);
     await expect(hq.replica.modify(line, { order: other })).rejects.toMatchObject(UNMOVABLE);
     const replaced = hq.replica.transact((transaction) => transaction.put(order, { kind: "order", area: "all" }));
     await expect(replaced).rejects.toMatchObject(UNMOVABLE);

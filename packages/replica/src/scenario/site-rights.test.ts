@@ -2,7 +2,7 @@
 // backups a node accepts. See packages/replica/src/replication/site/README.md.
 import type { Uuid } from "@concordat/crdt";
 import { describe, expect, test } from "vitest";
-import { defineKinds, defineMergeKind, type KindTransaction, type SiteOptions } from "../index.js";
+import { defineKinds, defineMergeKind, type KindTransaction, REMOVE, type SiteOptions } from "../index.js";
 import { backupOf, inPieces } from "../testing/backups.js";
 import { kindsAt } from "../testing/kinds.js";
 import { eventually } from "../testing/links.js";
@@ -209,7 +209,9 @@ describe("the `gives` option", () => {
     const { north, south, sync } = await openShops({ rights });
     const order = await north.replica.create({});
     for (const area of ["all", undefined])
-      await expect(north.replica.modify(order, { area })).rejects.toMatchObject({ code: "area_not_writable" });
+      await expect(north.replica.modify(order, { area: area ?? REMOVE })).rejects.toMatchObject({
+        code: "area_not_writable",
+      });
     await north.replica.modify(order, { area: "south" });
     await sync();
     expect(await attributesAt(south, order)).toEqual({ area: "south" });

@@ -2,7 +2,7 @@ import type { Uuid } from "@concordat/crdt";
 import { DEFAULT_LIMITS, ProtocolError } from "@concordat/protocol";
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
-import { type AttributeChanges, ReplicaError } from "../index.js";
+import { type AttributeChanges, REMOVE, ReplicaError } from "../index.js";
 import {
   closeAll,
   createEntries,
@@ -73,7 +73,7 @@ const changeOf = ({ kind, place, name, at }: Extract<Step, { readonly name: numb
     case "settings":
       return { settings: kind === "add" ? { set: { [`key ${name}`]: large } } : { remove: [`key ${name}`] } };
     case "text":
-      return { text: kind === "add" ? large.repeat(2) : undefined };
+      return { text: kind === "add" ? large.repeat(2) : REMOVE };
     case "hits":
       return { hits: { increment: kind === "add" ? 1 : -1 } };
   }

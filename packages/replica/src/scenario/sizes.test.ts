@@ -1,7 +1,7 @@
 import type { Uuid } from "@concordat/crdt";
 import { DEFAULT_LIMITS } from "@concordat/protocol";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import type { AttributeChanges } from "../index.js";
+import { type AttributeChanges, REMOVE } from "../index.js";
 import { backupOf, inPieces } from "../testing/backups.js";
 import {
   closeAll,
@@ -71,7 +71,7 @@ describe.each(Object.entries(FILLING))("an entry that merging makes too large by
     await heal([a, b]);
     expect((await a.replica.get(entry))?.attributes).toMatchObject({ title: "another title", hits: 1 });
     const [name] = Object.keys(attributes).filter((each) => each !== "title");
-    await a.replica.modify(entry, { [name as string]: undefined });
+    await a.replica.modify(entry, { [name as string]: REMOVE });
     await a.replica.delete(entry);
     await heal([a, b]);
     await expectConverged([a, b]);

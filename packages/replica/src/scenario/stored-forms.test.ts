@@ -3,7 +3,7 @@
 import { memoryStorage } from "@concordat/storage";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { z } from "zod";
-import { openReplica } from "../index.js";
+import { openReplica, REMOVE } from "../index.js";
 
 const cents = z.number().transform(Math.round);
 const line = z.object({ name: z.string().trim(), price: cents, quantity: z.number().default(1) });
@@ -53,7 +53,7 @@ describe("a map", () => {
     const id = await db.create({ kind: "basket", lines: { a: given } }, { transform: "none" });
     await db.transact(async ({ kinds: { basket } }) => {
       for (const { uuid, attributes } of (await basket.query()).entries) {
-        await basket.modify(uuid, { lines: undefined });
+        await basket.modify(uuid, { lines: REMOVE });
         await basket.modify(uuid, { lines: { set: attributes.lines ?? {} } });
       }
     });

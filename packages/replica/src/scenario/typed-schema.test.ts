@@ -16,6 +16,7 @@ import {
   type Entry,
   openReplica,
   parseUuid,
+  REMOVE,
   type Replica,
   type ReplicaOf,
   type Uuid,
@@ -111,7 +112,7 @@ describe("a schema with types", () => {
       // @ts-expect-error
       () => replica.create({ tags: [] }),
       // @ts-expect-error
-      () => replica.modify(id, { title: undefined }),
+      () => replica.modify(id, { title: REMOVE }),
       // @ts-expect-error
       () => replica.modify(id, { title: 4 }),
       // @ts-expect-error
@@ -175,7 +176,7 @@ describe("a schema with types", () => {
     expect(conflicts[0]?.violations?.map(({ attribute }) => attribute)).toContain("due");
     expect((await replica.get(id))?.attributes).toMatchObject({ due: 4 });
     // An attribute outside the schema can be removed.
-    await (replica as Replica).modify(id, { titel: undefined, due: undefined });
+    await (replica as Replica).modify(id, { titel: REMOVE, due: REMOVE });
     expect((await replica.get(id))?.attributes).toEqual({ title: "Emma", tags: ["novel"] });
     expect((await replica.conflicts()).conflicts).toEqual([]);
     await other.close();

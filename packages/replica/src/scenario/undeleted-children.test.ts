@@ -3,7 +3,7 @@
 import type { Uuid } from "@concordat/crdt";
 import { describe, expect, test } from "vitest";
 import { undelete } from "../conflict/undelete.js";
-import { defineKinds, type Replica } from "../index.js";
+import { defineKinds, REMOVE, type Replica } from "../index.js";
 import { prepareUndelete } from "../internals/prepare-undelete.js";
 import { DAY_MS, elapseAndPurge, historyNodes } from "../testing/history-nodes.js";
 import { openShops } from "../testing/shops.js";
@@ -28,7 +28,7 @@ test("keep-loser restores the descendants of each undeleted order, and no other 
   ];
   await a.replica.delete(await a.replica.create({ kind: "line", order: first[0] }));
   // The purge index lists this line under its removal, which is earlier than its deletion.
-  await a.replica.modify(first[1], { note: undefined });
+  await a.replica.modify(first[1], { note: REMOVE });
   await heal([a, b]);
   await a.replica.transact(async (tx) => {
     for (const [order] of [first, second, unpaid]) await tx.delete(order);

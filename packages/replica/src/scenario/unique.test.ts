@@ -7,7 +7,7 @@
 import type { Uuid } from "@concordat/crdt";
 import { DEFAULT_LIMITS } from "@concordat/protocol";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import type { Schema } from "../index.js";
+import { REMOVE, type Schema } from "../index.js";
 import {
   closeAll,
   expectConverged,
@@ -411,7 +411,7 @@ describe("writing a value that another entry already holds", () => {
 
   test("a unique value becomes available again when it is removed or its entry is deleted", async () => {
     const [first, second] = [await a.replica.create({ email: "x" }), await a.replica.create({ email: "y" })];
-    await a.replica.modify(first, { email: undefined });
+    await a.replica.modify(first, { email: REMOVE });
     await a.replica.delete(second);
     await a.replica.create({ email: "x" });
     await a.replica.create({ email: "y" });

@@ -1,4 +1,5 @@
 import { describe, expect, it, vi } from "vitest";
+import { outcomeOf } from "../api/failed-outcome.js";
 import { backupOf, inPieces } from "../testing/backups.js";
 import { admit, follow, give } from "../testing/sites.js";
 import {
@@ -146,7 +147,7 @@ describe("waitUntilSent", () => {
     expect(onSent).toHaveBeenCalledWith({ kind: "sent" });
     await laptop.replica.create({ visit: 2 });
     expect(await laptop.replica.waitUntilSent({ token, timeoutMs: 0 })).toEqual({ kind: "sent" });
-    expect(await laptop.replica.waitUntilSent({ signal: AbortSignal.abort() })).toEqual({ kind: "timeout" });
+    expect(await outcomeOf(laptop.replica.waitUntilSent({ signal: AbortSignal.abort() }))).toEqual({ kind: "timeout" });
     await closeAll([office, laptop]);
   });
 
@@ -156,7 +157,7 @@ describe("waitUntilSent", () => {
     await send(laptop, office);
     await laptop.replica.create({ visit: 2 });
     const stop = new AbortController();
-    const waiting = laptop.replica.waitUntilSent({ signal: stop.signal });
+    const waiting = outcomeOf(laptop.replica.waitUntilSent({ signal: stop.signal }));
     await refreshFrom(laptop, office, { discardLocalChanges: true });
     await send(laptop, office);
     stop.abort();

@@ -1,6 +1,6 @@
 import type { Uuid } from "@concordat/crdt";
 import { afterEach, expect, test } from "vitest";
-import { type Entry, ReplicaError, type Schema } from "../index.js";
+import { type Entry, REMOVE, ReplicaError, type Schema } from "../index.js";
 import { closeAll, expectSound, type TestNode, testNode } from "../testing/test-topology.js";
 
 const schema: Schema = { owner: { reference: true }, tags: { merge: "set" } };
@@ -51,7 +51,7 @@ test("an entry's version changes with its visible values, and a write based on a
 test("a purge does not change an entry's version, and causes no conditional write to fail", async () => {
   node = await testNode("a", { attributes: schema });
   const uuid = await node.replica.create({ title: "report", tags: ["a", "b"], text: "gone" });
-  await node.replica.modify(uuid, { tags: { remove: ["a"] }, text: undefined });
+  await node.replica.modify(uuid, { tags: { remove: ["a"] }, text: REMOVE });
   const { version } = await read(uuid);
   node.clock.micros += 8 * 86_400_000_000;
   await node.replica.purge();

@@ -1,7 +1,14 @@
 import { compareChangeIds, randomUuid, type Uuid } from "@concordat/crdt";
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
-import { type AttributeChanges, type ConflictResolution, type Entry, ReplicaError, type Schema } from "../index.js";
+import {
+  type AttributeChanges,
+  type ConflictResolution,
+  type Entry,
+  REMOVE,
+  ReplicaError,
+  type Schema,
+} from "../index.js";
 import { type ExposedStorage, exposedStorage, rawRows } from "../testing/raw-rows.js";
 import {
   closeAll,
@@ -61,9 +68,9 @@ const elements = <T>(one: fc.Arbitrary<T>) =>
 
 const changes: fc.Arbitrary<AttributeChanges> = fc.record(
   {
-    email: fc.option(address, { nil: undefined }),
+    email: fc.option(address, { nil: REMOVE }),
     aliases: elements(address),
-    parent: fc.option(fc.oneof(someone, fc.constant("no uuid")), { nil: undefined }),
+    parent: fc.option(fc.oneof(someone, fc.constant("no uuid")), { nil: REMOVE }),
     members: elements(someone),
     roles: elements(fc.constantFrom("r", "s")),
   },

@@ -4,12 +4,12 @@ import { isDeepStrictEqual } from "node:util";
 import type { Uuid } from "@concordat/crdt";
 import { memoryStorage } from "@concordat/storage";
 import { expect, onTestFinished, test } from "vitest";
-import { type AttributeChange, openReplica } from "../index.js";
+import { type AttributeChange, openReplica, REMOVE } from "../index.js";
 
 const TYPES = [
-  { merge: "set", first: ["old"], writes: [{ add: ["a"] }, { remove: ["a", "old"] }, ["a"], ["b"], undefined] },
-  { merge: "map", first: { old: 0 }, writes: [{ set: { a: 1 } }, { remove: ["a", "old"] }, { a: 2 }, undefined] },
-  { merge: "counter", first: 100, writes: [{ increment: 1 }, 10, 0, undefined] },
+  { merge: "set", first: ["old"], writes: [{ add: ["a"] }, { remove: ["a", "old"] }, ["a"], ["b"], REMOVE] },
+  { merge: "map", first: { old: 0 }, writes: [{ set: { a: 1 } }, { remove: ["a", "old"] }, { a: 2 }, REMOVE] },
+  { merge: "counter", first: 100, writes: [{ increment: 1 }, 10, 0, REMOVE] },
 ] as const;
 
 /** What happens to the attribute's merge type between its first value and the writes. */
@@ -37,7 +37,7 @@ for (const { entry, first, history, merge, writes } of cases)
     await db.setSchema(history.includes("new") ? {} : declared);
     const pairs = writes.flatMap((one) => writes.map((other): AttributeChange[] => [one, other]));
     const trials = [];
-    for (const sequence of [...pairs, ...pairs.map((pair) => [undefined, ...pair])])
+    for (const sequence of [...pairs, ...pairs.map((pair) => [REMOVE, ...pair])])
       trials.push({ sequence, together: await create(), apart: await create() });
     await db.setSchema(isRemoved ? {} : declared);
 

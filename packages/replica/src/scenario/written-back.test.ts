@@ -1,6 +1,6 @@
 import type { Uuid } from "@concordat/crdt";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import type { AttributeChanges, Attributes, Entry, Schema } from "../index.js";
+import { type AttributeChanges, type Attributes, type Entry, REMOVE, type Schema } from "../index.js";
 import { closeAll, expectConverged, heal, refreshFrom, type TestNode, topology } from "../testing/test-topology.js";
 import { apart, created, expectSameViews, shown } from "../testing/views.js";
 
@@ -70,8 +70,8 @@ test("writing an entry back preserves unique values that another entry holds", a
 
 describe("a hidden value", () => {
   const removals: readonly (readonly [string, AttributeChanges])[] = [
-    ["by name", { owner: undefined, members: { remove: [late] } }],
-    ["with the whole attribute", { owner: undefined, members: undefined }],
+    ["by name", { owner: REMOVE, members: { remove: [late] } }],
+    ["with the whole attribute", { owner: REMOVE, members: REMOVE }],
   ];
 
   test.each(removals)("a hidden value is removed when a write removes it %s", async (_, changes) => {

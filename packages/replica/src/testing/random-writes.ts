@@ -4,6 +4,7 @@ import { dateAt } from "../api/date-value.js";
 import type { Attributes } from "../api/entry.js";
 import type { Kinds } from "../api/entry-kinds.js";
 import type { Random } from "../api/ports.js";
+import { REMOVE } from "../api/removal.js";
 import type { Schema } from "../api/schema.js";
 import type { StandardSchema } from "../api/standard-schema.js";
 import type { ApplicationTransaction, EntryKindWriter } from "../transaction/kind-writer.js";
@@ -185,7 +186,7 @@ class RandomWrites {
     else if (dice < 10) created.push({ kind, uuid: await transaction.create({ kind, ...values(true) }) });
     else if (dice < 30) await writer.modify(uuid, values(false));
     else if (dice < 34) await transaction.modify(uuid, { ...values(false), ...(dice === 30 && { extra: dice }) });
-    else if (dice < 35) await transaction.modify(uuid, { kind: this.pick(["product", "unknown", undefined]) });
+    else if (dice < 35) await transaction.modify(uuid, { kind: this.pick(["product", "unknown", REMOVE]) });
     else if (dice < 37) await writer.put(uuid, values(this.below(4) > 0), { again: true });
     else if (dice < 38) await writer.delete(uuid);
     else this.outcomes.push(`${(await writer.get(uuid))?.version} ${await writer.count()}`);

@@ -3,6 +3,7 @@ import { type Channel, channelPair, ProtocolError } from "@concordat/protocol";
 import { memoryStorage, type Storage } from "@concordat/storage";
 import { expect } from "vitest";
 import { seededRandom } from "../../../../scripts/testing/seeded-random.js";
+import { outcomeOf } from "../api/failed-outcome.js";
 import type { Replica, ReplicaOptions, Schema } from "../index.js";
 import {
   openReplica,
@@ -91,7 +92,7 @@ export const refreshFrom = async (
   const connect = async (): Promise<Channel> => over ?? dial(consumer, supplier);
   consumer.replica.setPartners([{ origin, type: "pull", connect: neverOnItsOwn(connect), automaticRefresh: false }]);
   try {
-    return await consumer.replica.refresh({ from: origin, ...options });
+    return await outcomeOf(consumer.replica.refresh({ from: origin, ...options }));
   } finally {
     consumer.replica.setPartners([]);
   }

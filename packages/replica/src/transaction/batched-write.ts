@@ -1,5 +1,5 @@
 import type { Uuid } from "@concordat/crdt";
-import type { AttributeChanges } from "../api/entry.js";
+import type { AttributeEdits } from "../api/entry.js";
 import { EntrySelector } from "../query/entry-selector.js";
 import type { ParsedQuery } from "../query/parsed-query.js";
 import type { Queries } from "../query/queries.js";
@@ -16,7 +16,7 @@ export interface BatchedWrite {
   readonly query: ParsedQuery;
   readonly batchSize: number;
   /** The changes to each entry, or `undefined` if the entries are deleted. */
-  readonly changes: AttributeChanges | undefined;
+  readonly changes: AttributeEdits | undefined;
   readonly transact: <T>(work: (transaction: ApplicationTransaction) => Promise<T>) => Promise<T>;
   readonly writeEntry: (transaction: ApplicationTransaction, uuid: Uuid) => Eventual<void>;
 }

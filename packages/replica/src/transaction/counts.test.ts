@@ -1,7 +1,7 @@
 import type { EntryState, Uuid } from "@concordat/crdt";
 import { encodeEntry } from "@concordat/protocol";
 import { describe, expect, it, onTestFinished } from "vitest";
-import type { AttributeChanges, Replica, ReplicaOptions } from "../index.js";
+import { type AttributeChanges, REMOVE, type Replica, type ReplicaOptions } from "../index.js";
 import { closeAll, expectConverged, heal, type TestNode, topology } from "../testing/test-topology.js";
 import { ownTransaction } from "./own-transaction.js";
 
@@ -26,7 +26,7 @@ const BEGINNINGS: Readonly<Record<string, (a: TestNode, b: TestNode) => Promise<
   "a removal in two creations": async (a, b) => {
     for (const { replica } of [a, b]) await replica.create({ kind: "page", hits: 7 }, { uuid: UUID, again: true });
     await heal([a, b]);
-    for (const hits of [undefined, { increment: 40 }]) await a.replica.modify(UUID, { hits });
+    for (const hits of [REMOVE, { increment: 40 }]) await a.replica.modify(UUID, { hits });
   },
 };
 

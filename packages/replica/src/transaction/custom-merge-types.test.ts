@@ -2,7 +2,8 @@ import type { ChangeId, Uuid, Value } from "@concordat/crdt";
 import { memoryStorage } from "@concordat/storage";
 import * as v from "valibot";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { defineMergeKind, openReplica, type Schema } from "../index.js";
+import { withRemovals } from "../api/removal.js";
+import { defineMergeKind, openReplica, REMOVE, type Schema } from "../index.js";
 import { max, words } from "../testing/custom-merge-types.js";
 import {
   closeAll,
@@ -37,7 +38,7 @@ afterEach(async () => {
 
 const shown = async ({ replica }: TestNode, uuid: Uuid) => (await replica.get(uuid))?.attributes;
 const write = ({ replica }: TestNode, uuid: Uuid, changes: Record<string, Value | undefined>) =>
-  replica.transact((tx) => tx.modify(uuid, changes));
+  replica.transact((tx) => tx.modify(uuid, withRemovals(changes)));
 
 describe("an attribute with a custom merge type", () => {
   test("a custom merge type returns the merged result of all writes, whichever nodes made or relayed them", async () => {
@@ -78,7 +79,7 @@ describe("an attribute with a custom merge type", () => {
     await write(near, uuid, { high: 3 });
     expect(await shown(near, uuid)).toEqual({ high: 3 });
     await near.replica.transact(async (tx) => {
-      await tx.modify(uuid, { high: undefined });
+      await tx.modify(uuid, { high: REMOVE });
       await tx.modify(uuid, { high: 1 });
       expect((await tx.get(uuid))?.attributes).toEqual({ high: 1 });
     });
@@ -186,7 +187,7 @@ describe("a schema with a custom merge type", () => {
     await near.replica.setSchema({ high: { merge: max, required: true, validate } });
     const uuid = await near.replica.create({ high: 5 });
     await expect(near.replica.modify(uuid, { high: 9 })).rejects.toMatchObject({ code: "entry_invalid" });
-    await expect(near.replica.modify(uuid, { high: undefined })).rejects.toMatchObject({ code: "entry_invalid" });
+    await expect(near.replica.modify(uuid, { high: REMOVE })).rejects.toMatchObject({ code: "entry_invalid" });
     await pullOnce(far, near);
     await write(far, uuid, { high: 9 });
     await pullOnce(near, far);

@@ -1,6 +1,6 @@
 import { type EntryState, type RegisterState, type Uuid, valuesIn, withoutMarks } from "@concordat/crdt";
 import { mergedEntryBytesMax, type ProtocolLimits, recordsBytesMax } from "@concordat/protocol";
-import type { AttributeChanges } from "../api/entry.js";
+import type { AttributeEdits } from "../api/entry.js";
 import { ReplicaError } from "../api/replica-error.js";
 import { mergeKindOf, type Schema } from "../api/schema.js";
 import type { WriteBatch } from "../batch/write-batch.js";
@@ -53,7 +53,7 @@ const FRAME_BYTES_MIN = 16;
  * Returns whether a new entry is certain to exceed `bytesMax`. The function only counts the attributes, because
  * encoding hundreds of thousands of them would take seconds.
  */
-export const isSurelyOver = (attributes: AttributeChanges, schema: Schema, bytesMax: number): boolean => {
+export const isSurelyOver = (attributes: AttributeEdits, schema: Schema, bytesMax: number): boolean => {
   const names = Object.keys(attributes);
   const countMax = bytesMax / FRAME_BYTES_MIN;
   const isStored = (name: string): boolean => isScalar(attributes[name]) && mergeKindOf(schema, name) !== "counter";
@@ -65,7 +65,7 @@ export const isSurelyOver = (attributes: AttributeChanges, schema: Schema, bytes
  *
  * @throws ReplicaError `entry_too_large`.
  */
-export const expectFitting = (uuid: Uuid, attributes: AttributeChanges, schema: Schema, bytesMax: number): void => {
+export const expectFitting = (uuid: Uuid, attributes: AttributeEdits, schema: Schema, bytesMax: number): void => {
   if (!isSurelyOver(attributes, schema, bytesMax)) return;
   const count = Object.keys(attributes).length;
   const message = `Entry ${uuid} would have ${count} attributes, which exceed the size limit of ${bytesMax} bytes.`;

@@ -1,6 +1,6 @@
 import type { Value } from "@concordat/crdt";
 import { expectMembers, ofAttribute } from "../api/arguments.js";
-import type { AttributeChanges, Entry } from "../api/entry.js";
+import type { AttributeEdits, Entry } from "../api/entry.js";
 import type { EntryAttribute, EntryKind } from "../api/entry-kinds.js";
 import { isRecord } from "../api/is-record.js";
 import { isDefinedKind } from "../api/merge-kind.js";
@@ -19,7 +19,7 @@ const EMPTY: Readonly<Record<string, Value>> = { set: [], map: {}, counter: 0 };
  * @param values the values as a read returns them, by declared name.
  * @throws ReplicaError `version_mismatch` or `invalid_change`.
  */
-export const expectValues = (entry: Entry, kind: EntryKind, values: AttributeChanges): void => {
+export const expectValues = (entry: Entry, kind: EntryKind, values: AttributeEdits): void => {
   expectMembers(values, "values");
   for (const [name, expected] of Object.entries(values)) {
     const attribute = kind.attributes.get(name);
@@ -55,7 +55,7 @@ export const expectAlone = (): Promise<never> =>
   );
 
 /** Returns a string that is equal for two values if a read cannot tell them apart. */
-const keyOf = (given: AttributeChanges[string], { absent, rules }: EntryAttribute): string => {
+const keyOf = (given: AttributeEdits[string], { absent, rules }: EntryAttribute): string => {
   const instead = absent === undefined ? EMPTY[rules.merge as string] : absent;
   // Validators do not run, because a value that a read has returned is already transformed.
   const value = given === undefined ? instead : storedWhole(given, rules, untransformed);

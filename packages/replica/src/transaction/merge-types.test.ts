@@ -1,6 +1,6 @@
 import type { Uuid, Value } from "@concordat/crdt";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import type { AttributeChange, Attributes, Schema } from "../index.js";
+import { type AttributeChange, type Attributes, REMOVE, type Schema } from "../index.js";
 import {
   closeAll,
   expectConverged,
@@ -38,7 +38,7 @@ const history = async (name: string, changes: readonly AttributeChange[]): Promi
 
 test("a register accepts any value, and can be removed", async () => {
   const values: Value[] = ["text", 5, -1.5, true, 2n ** 60n, Uint8Array.of(1, 2), [1, ["a"]], { k: { l: 1 } }, ""];
-  expect(await history("title", [...values, undefined, "back", undefined])).toEqual([
+  expect(await history("title", [...values, REMOVE, "back", REMOVE])).toEqual([
     ...values,
     undefined,
     "back",
@@ -53,7 +53,7 @@ test("a set accepts single elements or a whole array, and keeps an element that 
     { remove: ["a", "never there"] },
     { add: ["a"], remove: ["a", "b"] },
     ["d", "a"],
-    undefined,
+    REMOVE,
     { add: [{ k: 1 }, { k: 1 }, [2]] },
     [],
   ];
@@ -76,7 +76,7 @@ test("a map accepts single keys or a whole object", async () => {
     { remove: ["color", "never there"] },
     { set: { color: "blue" }, remove: ["color", "size"] },
     { shape: "round" },
-    undefined,
+    REMOVE,
     { set: { again: true } },
     {},
   ];
@@ -93,7 +93,7 @@ test("a map accepts single keys or a whole object", async () => {
 });
 
 test("a counter can be incremented, decremented, assigned and removed", async () => {
-  const changes: AttributeChange[] = [{ increment: 5 }, { increment: -7 }, 10, 3, undefined, { increment: 1 }];
+  const changes: AttributeChange[] = [{ increment: 5 }, { increment: -7 }, 10, 3, REMOVE, { increment: 1 }];
   expect(await history("hits", changes)).toEqual([5, -2, 10, 3, 0, 1]);
 });
 
@@ -208,10 +208,10 @@ describe("an attribute whose merge type changes", () => {
   });
 
   test("an attribute can be emptied after its merge type has changed", async () => {
-    expect(await redeclared(register, ["a"], set, undefined)).toEqual([["a"], undefined]);
+    expect(await redeclared(register, ["a"], set, REMOVE)).toEqual([["a"], undefined]);
     expect(await redeclared(register, ["a"], set, [])).toEqual([["a"], undefined]);
     expect(await redeclared(register, { k: 1 }, map, {})).toEqual([{ k: 1 }, undefined]);
-    expect(await redeclared(map, { k: 1 }, register, undefined)).toEqual([{ k: 1 }, undefined]);
+    expect(await redeclared(map, { k: 1 }, register, REMOVE)).toEqual([{ k: 1 }, undefined]);
   });
 
   test("the last write wins when the merge type changes and then changes back", async () => {

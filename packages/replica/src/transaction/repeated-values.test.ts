@@ -1,6 +1,6 @@
 import type { Uuid } from "@concordat/crdt";
 import { afterEach, describe, expect, it } from "vitest";
-import type { AttributeChanges, Attributes, Replica, ReplicaOptions } from "../index.js";
+import { type AttributeChanges, type Attributes, REMOVE, type Replica, type ReplicaOptions } from "../index.js";
 import { backupOf } from "../testing/backups.js";
 import { max } from "../testing/custom-merge-types.js";
 import { closeAll, expectConverged, heal, restart, SCHEMA, type TestNode, topology } from "../testing/test-topology.js";
@@ -28,7 +28,7 @@ const OPPOSITES: readonly (readonly [string, Attributes, earlier: AttributeChang
   ["removal of a key", { settings: { j: 1 } }, { settings: { set: { k: 1 } } }, { settings: { remove: ["k"] } }],
   ["assignment of a key", { settings: { k: 1 } }, { settings: { set: { k: 2 } } }, { settings: { set: { k: 1 } } }],
   ["assignment of a register", { disabled: true }, { disabled: false }, { disabled: true }],
-  ["removal of a register", {}, { hash: "old" }, { hash: undefined }],
+  ["removal of a register", {}, { hash: "old" }, { hash: REMOVE }],
 ];
 
 describe("modify", () => {
@@ -192,8 +192,8 @@ describe("a repeated value", () => {
 
 const DISPUTES: readonly (readonly [string, loser: AttributeChanges, winner: AttributeChanges])[] = [
   ["two values", { name: "bob" }, { name: "cy" }],
-  ["a removal that has lost", { name: undefined }, { name: "cy" }],
-  ["a removal that has won", { name: "bob" }, { name: undefined }],
+  ["a removal that has lost", { name: REMOVE }, { name: "cy" }],
+  ["a removal that has won", { name: "bob" }, { name: REMOVE }],
   ["two values of a key", { settings: { set: { k: "bob" } } }, { settings: { set: { k: "cy" } } }],
   ["the removal of a key that has won", { settings: { set: { k: "bob" } } }, { settings: { remove: ["k"] } }],
 ];

@@ -9,7 +9,7 @@ import {
   visibleKind,
 } from "@concordat/crdt";
 import { encodeValue } from "@concordat/protocol";
-import type { AttributeChange } from "../api/entry.js";
+import type { AttributeEdit } from "../api/entry.js";
 import { operationOf } from "../api/parsed-change.js";
 import type { AttributeWrite, WriteAttribute } from "../batch/write-attribute.js";
 import { asKeptLosers, keepLosers } from "../merge-type/kept-losers.js";
@@ -40,7 +40,7 @@ export const restating =
   };
 
 /** A whole set or map, a counter and a custom merge type name no part, and are compared with the stored value. */
-const partNamedBy = (change: AttributeChange, { merge, held = merge }: AttributeWrite): AttributePart | undefined => {
+const partNamedBy = (change: AttributeEdit, { merge, held = merge }: AttributeWrite): AttributePart | undefined => {
   const operation = operationOf(change, held);
   if (operation && "add" in operation) return { merge: "set", elements: [...operation.add, ...operation.remove] };
   if (operation && "set" in operation)

@@ -1,4 +1,4 @@
-import type { AttributeChange, Entry } from "../api/entry.js";
+import type { AttributeEdit, Entry } from "../api/entry.js";
 import type { EntryAttribute, EntryKind } from "../api/entry-kinds.js";
 import { isSameGiven } from "../api/same-given.js";
 import { acceptedOf, ownOf } from "../view/kind-view.js";
@@ -13,7 +13,7 @@ import { acceptedOf, ownOf } from "../view/kind-view.js";
  * @param given the written values, by their stored names.
  * @param read returns the entry. It is called only if a written value equals a substitute.
  */
-export const withoutSubstitutes = <Given extends Readonly<Record<string, AttributeChange>>>(
+export const withoutSubstitutes = <Given extends Readonly<Record<string, AttributeEdit>>>(
   given: Given,
   kind: EntryKind,
   read: () => Entry,
@@ -45,6 +45,6 @@ const isSubstituted = (entry: Entry, attribute: EntryAttribute | undefined): boo
 const ORDINARY_PLACEHOLDERS: readonly unknown[] = [undefined, "", 0, false];
 
 /** Returns whether `given` is what a read returns for an attribute without a readable value. */
-const equalsAbsent = (given: AttributeChange, attribute: EntryAttribute | undefined): boolean =>
+const equalsAbsent = (given: AttributeEdit, attribute: EntryAttribute | undefined): boolean =>
   attribute !== undefined &&
   (given === attribute.absent || (typeof given === "object" && isSameGiven(attribute.absent, given)));

@@ -1,14 +1,14 @@
 import type { Uuid } from "@concordat/crdt";
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
-import type { AttributeChanges } from "../index.js";
+import { type AttributeChanges, REMOVE } from "../index.js";
 import { closeAll, expectSound, pullOnce, type TestNode, topology } from "../testing/test-topology.js";
 
 const UUID = "66666666-6666-4666-8666-666666666666" as Uuid;
 const letter = fc.constantFrom("a", "b", "c");
 
 const change: fc.Arbitrary<AttributeChanges> = fc.oneof(
-  fc.record({ title: fc.option(letter, { nil: undefined }) }),
+  fc.record({ title: fc.option(letter, { nil: REMOVE }) }),
   fc.record({
     tags: fc.record({ add: fc.array(letter, { maxLength: 2 }), remove: fc.array(letter, { maxLength: 2 }) }),
   }),

@@ -1,4 +1,11 @@
-import type { AttributeChange, AttributeChanges, Entry, Kinds, Schema } from "@concordat/replica";
+import {
+  type AttributeChange,
+  type AttributeChanges,
+  type Entry,
+  type Kinds,
+  REMOVE,
+  type Schema,
+} from "@concordat/replica";
 
 type Kind = Kinds[string];
 
@@ -38,11 +45,11 @@ export const storedChangesOf = (
   for (const [name, { stored = name, type, default: absent }] of Object.entries(kind)) {
     const isMissing = before !== undefined && !Object.hasOwn(before.attributes, stored);
     if (!Object.hasOwn(given, name)) {
-      if (isPut && before && !isMissing) changes[stored] = undefined;
-    } else if (!UNCONVERTED_TYPES.includes(type)) changes[stored] = after.attributes[stored];
+      if (isPut && before && !isMissing) changes[stored] = REMOVE;
+    } else if (!UNCONVERTED_TYPES.includes(type)) changes[stored] = after.attributes[stored] ?? REMOVE;
     // A put does not store a default in an attribute that has no value.
     else if (!(isPut && isMissing && JSON.stringify(given[name]) === JSON.stringify(absent)))
-      changes[stored] = given[name];
+      changes[stored] = given[name] ?? REMOVE;
   }
   return changes;
 };

@@ -1,5 +1,12 @@
 import type { Uuid } from "@concordat/crdt";
-import type { AttributeChanges, Entry, KindReplica, Kinds, Replica } from "@concordat/replica";
+import {
+  type AttributeChanges,
+  type Entry,
+  type KindReplica,
+  type Kinds,
+  REMOVE,
+  type Replica,
+} from "@concordat/replica";
 import type { ActionOf } from "../schedule/action.js";
 import type { SiteFeatures } from "../schedule/plan.js";
 import type { SeededRandom } from "../seeded-random.js";
@@ -124,12 +131,12 @@ export class SiteWrites {
     if (draw < 0.3) return tallied(item.counts, modify({ hits: { increment: 1 } }));
     if (draw < 0.42) {
       item.notes.add(turn);
-      return modify({ note: random.chance(0.3) ? undefined : turn });
+      return modify({ note: random.chance(0.3) ? REMOVE : turn });
     }
     if (draw < 0.68) return this.ledger.tagged(item, turn, () => modify({ tags: { add: [turn] } }));
     const area = this.#drawArea(random);
     if (!this.features.fixesAreas) item.areas.add(area);
-    return modify({ area: area === NO_AREA ? undefined : area });
+    return modify({ area: area === NO_AREA ? REMOVE : area });
   }
 }
 

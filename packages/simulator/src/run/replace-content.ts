@@ -1,4 +1,5 @@
 import type { Replica } from "@concordat/replica";
+import { outcomeOf } from "@concordat/replica/internal";
 import { isOfDisk } from "../disk/disk-error.js";
 import type { KeptBackup, SimulatedNode } from "../node/simulated-node.js";
 import type { World } from "./world.js";
@@ -11,14 +12,14 @@ import type { World } from "./world.js";
  */
 export const refreshNode = (world: World, node: SimulatedNode, from: string, isAgreed = true): Promise<boolean> =>
   replaceContent(world, node, isAgreed, async (replica) => {
-    const { kind } = await replica.refresh({ from, discardLocalChanges: isAgreed });
+    const { kind } = await outcomeOf(replica.refresh({ from, discardLocalChanges: isAgreed }));
     return kind === "refreshed";
   });
 
 /** Refreshes `node` from a partner in another domain, and keeps the changes that only `node` has. */
 export const joinDomain = (world: World, node: SimulatedNode, from: string): Promise<boolean> =>
   replaceContent(world, node, false, async (replica) => {
-    const { kind } = await replica.refresh({ from, keepLocalChanges: true });
+    const { kind } = await outcomeOf(replica.refresh({ from, keepLocalChanges: true }));
     return kind === "refreshed";
   });
 
@@ -30,7 +31,7 @@ export const restoreBackup = (
   isAgreed: boolean,
 ): Promise<boolean> =>
   replaceContent(world, node, isAgreed, async (replica) => {
-    const { kind } = await replica.restore({ backup: readParts(parts), discardLocalChanges: isAgreed });
+    const { kind } = await outcomeOf(replica.restore({ backup: readParts(parts), discardLocalChanges: isAgreed }));
     return kind === "restored";
   });
 

@@ -1,4 +1,5 @@
 // Two nodes have created an entry again, so readers see a combination of both creations. A device counts 7 offline.
+import { REMOVE } from "@concordat/replica";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { Device, SyncWorld } from "../testing/sync-world.js";
 
@@ -28,7 +29,7 @@ describe.for(WORLDS)("with the initial values $created and history $history", ({
     return {
       set: (votes: number | { increment: number } | undefined) => {
         world.nowMs += 1_000;
-        return node.db.kinds.task.modify(id, { votes });
+        return node.db.kinds.task.modify(id, { votes: votes ?? REMOVE });
       },
       count: async () => {
         await device.sync();

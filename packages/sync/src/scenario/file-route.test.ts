@@ -1,4 +1,5 @@
 // Tests the file requests of the sync route with handcrafted requests.
+import { REMOVE } from "@concordat/replica";
 import { expect, test, vi } from "vitest";
 import { photoWorld, storedFile } from "../testing/photo-world.js";
 
@@ -120,7 +121,7 @@ test.for([
 test("a repeated request with a nonce does not restore a removed file", async () => {
   const { comments, id, onNode, statusOf } = await open();
   expect([await statusOf("PUT", {}, "tea", "&nonce=1"), await onNode()]).toEqual([200, "tea"]);
-  await comments.modify(id, { photo: undefined });
+  await comments.modify(id, { photo: REMOVE });
   expect([await statusOf("PUT", {}, "tea", "&nonce=1"), await onNode()]).toEqual([200, undefined]);
   expect([await statusOf("PUT", {}, "tea", "&nonce=2"), await onNode()]).toEqual([200, "tea"]);
 });

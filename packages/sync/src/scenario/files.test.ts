@@ -1,5 +1,7 @@
 // Tests the client's upload queue and its file store against the real route.
+
 import type { ClientStorage } from "@concordat/client";
+import { REMOVE } from "@concordat/replica";
 import { describe, expect, test } from "vitest";
 import { syncWithin } from "../testing/one-device.js";
 import { jpeg, photoWorld, storedFile } from "../testing/photo-world.js";
@@ -271,7 +273,7 @@ test("mistaken calls write nothing, and a form may save an unchanged descriptor"
   ]);
   await comment.putFile(id, "photo", jpeg("x"));
   const seen = (await comment.get(id))?.attributes;
-  await comment.modify(id, { photo: seen?.photo });
+  await comment.modify(id, { photo: seen?.photo ?? REMOVE });
   await comment.modify(id, { ...seen }, { seen });
   expect(db.status().unsent).toBe(1);
 });

@@ -1,5 +1,5 @@
 import { memoryClientStorage, openClient } from "@concordat/client";
-import { defineKinds, openReplica } from "@concordat/replica";
+import { defineKinds, openReplica, REMOVE } from "@concordat/replica";
 import { memoryStorage } from "@concordat/storage";
 import { expect, onTestFinished, test } from "vitest";
 import { createSync } from "../index.js";
@@ -39,7 +39,7 @@ test("the client rejects a move without asking the server", async () => {
   const child = await line.create({ order: north });
   for (const move of [
     () => order.modify(north, { area: "south" }),
-    () => order.modify(north, { area: undefined }),
+    () => order.modify(north, { area: REMOVE }),
     () => order.modifyAll({}, { area: "south" }),
     () => line.modify(child, { order: south }),
   ])

@@ -1,6 +1,7 @@
 // An entry leaves a site, whose database is then replaced, which erases the entry. The site switches to a hub that
 // lacks both the move and the tablet's writes to that entry. The tablet must resend those writes, and the site must
 // repeat nothing else.
+import { REMOVE } from "@concordat/replica";
 import { expect, test } from "vitest";
 import { oneDevice, syncWithin } from "../testing/one-device.js";
 import { jpeg, photoWorld } from "../testing/photo-world.js";
@@ -127,7 +128,7 @@ test("a file that is removed between the switch and the resend stays removed", a
   await db.sync();
   await world.pull(hub, site);
   for (const next of [hub, lagging]) await world.copy(site, next);
-  await site.db.modify(id, { image: undefined });
+  await site.db.modify(id, { image: REMOVE });
   await syncWithin(db, 3);
   expect([await onNode(id, site), db.status().rejected]).toEqual([undefined, []]);
 });

@@ -1,6 +1,6 @@
 // Tests a device that stays off until the operator has imported the entries which a restore has discarded.
 import type { Client } from "@concordat/client";
-import { recoverDiscarded, type Uuid } from "@concordat/replica";
+import { REMOVE, recoverDiscarded, type Uuid } from "@concordat/replica";
 import { describe, expect, test } from "vitest";
 import { oneDevice } from "../testing/one-device.js";
 import type { Board, WorldOptions } from "../testing/sync-world.js";
@@ -15,7 +15,7 @@ const EDITS: Record<string, (tasks: Tasks, id: Uuid) => Promise<unknown>> = {
     await tasks.expect(id, { status: "draft" });
     await tasks.modify(id, { status: "paid" });
   },
-  "the removal of a value": (tasks, id) => tasks.modify(id, { status: undefined }),
+  "the removal of a value": (tasks, id) => tasks.modify(id, { status: REMOVE }),
   "map keys": (tasks, id) => tasks.modify(id, { notes: { set: { en: "paid" }, remove: ["de"] } }),
   "set elements": (tasks, id) => tasks.modify(id, { tags: { add: ["paid"], remove: ["new"] } }),
 };

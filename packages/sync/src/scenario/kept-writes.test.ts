@@ -1,5 +1,6 @@
 // Tests that the writes which a device keeps for six days bring no data back: after a purge, and in the runbooks for a
 // rollback and for an erasure.
+import { REMOVE } from "@concordat/replica";
 import { describe, expect, test } from "vitest";
 import { oneDevice } from "../testing/one-device.js";
 import { jpeg, photoWorld } from "../testing/photo-world.js";
@@ -74,7 +75,7 @@ test("a replacement does not restore a removed file whose upload was confirmed a
   await node.db.kinds.task.create(TASK);
   await db.sync();
   expect(await onNode(id, spare)).toBe("tea");
-  await spare.db.modify(id, { image: undefined });
+  await spare.db.modify(id, { image: REMOVE });
 
   device.node = spare;
   await db.sync();

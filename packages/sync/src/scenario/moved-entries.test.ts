@@ -1,6 +1,6 @@
 // A task leaves the site of `north`. The site keeps the task hidden until the purge, so that the task survives the
 // restore of its hub and a switch of hubs. See packages/replica/src/replication/site/README.md.
-import type { Uuid } from "@concordat/replica";
+import { REMOVE, type Uuid } from "@concordat/replica";
 import { describe, expect, test } from "vitest";
 import { KINDS } from "../testing/board-kinds.js";
 import { copyWithoutPull, movingWorld, NORTH, stores } from "../testing/moving-world.js";
@@ -256,7 +256,7 @@ test("a relayed reassignment that has resolved itself does not bring a purged re
   const { addHub, exchange, follow, hub, purgeAfter, site, world } = await movingWorld();
   const id = await hub.db.kinds.task.create({ ...TASK, area: "south", code: "A" });
   const lagging = await addHub();
-  await hub.db.kinds.task.modify(id, { area: "north", code: undefined });
+  await hub.db.kinds.task.modify(id, { area: "north", code: REMOVE });
   await exchange();
   await follow(lagging);
   const meet = () => world.pull(lagging, hub).then(() => world.pull(hub, lagging));

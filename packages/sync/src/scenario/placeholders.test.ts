@@ -2,7 +2,7 @@
 // placeholder or the default. Saving the form must not store that substitute, unless it is a plausible value such as 0
 // and replaces nothing.
 
-import { defineKinds, type KindReplica, type Kinds, type Uuid } from "@concordat/replica";
+import { defineKinds, type KindReplica, type Kinds, REMOVE, type Uuid } from "@concordat/replica";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { Device, SyncWorld } from "../testing/sync-world.js";
 
@@ -48,14 +48,14 @@ const setUp = async (side: "replica" | "client", values: Partial<typeof STORED> 
     const { kind: _, ...attributes } = (await node.db.get(id))?.attributes ?? {};
     return attributes;
   };
-  const form = { ...(await old.get(id))?.attributes, height: undefined } as never as Parameters<OldKind["save"]>[0];
+  const form = { ...(await old.get(id))?.attributes, height: REMOVE } as never as Parameters<OldKind["save"]>[0];
   return { world, client, node, id, old, form, stored };
 };
 
 type Write = (old: OldKind, id: Uuid, form: Parameters<OldKind["save"]>[0]) => Promise<unknown>;
 
 const WRITES: readonly (readonly ["replica" | "client", string, Write])[] = [
-  ["replica", "put", (old, id, form) => old.put(id, form)],
+  ["replica", "put", (old, id, form) => old.put(id, { ...form, height: undefined } as never)],
   ["replica", "save", (old, _, form) => old.save(form)],
   ["replica", "modify", (old, id, form) => old.modify(id, form)],
   ["client", "modify", (old, id, form) => old.modify(id, form)],
@@ -97,7 +97,7 @@ test.for(["replica", "client"] as const)("modifyAll on a %s stores a placeholder
   expect(await stored()).toHaveProperty("due");
 });
 
-test.for([{ quantity: 3, note: "more" }, { quantity: 0 }, { weight: 2 }, { height: undefined }, { sizes: [2] }])(
+test.for([{ quantity: 3, note: "more" }, { quantity: 0 }, { weight: 2 }, { height: REMOVE }, { sizes: [2] }])(
   "a client's edit %j of a value that it cannot read is rejected",
   async (edit) => {
     const { client, id, old, stored } = await setUp("client");

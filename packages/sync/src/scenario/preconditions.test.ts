@@ -1,6 +1,8 @@
 // Tests that a client's write states what it depended on: conditions, deletions, and the reads of `allows`.
+
 import type { Client, ClientTransaction, Uuid } from "@concordat/client";
-import { defineKinds } from "@concordat/replica";
+import { defineKinds, REMOVE } from "@concordat/replica";
+import { withRemovals } from "@concordat/replica/internal";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { KINDS } from "../testing/board-kinds.js";
 import { syncWithin } from "../testing/one-device.js";
@@ -172,10 +174,10 @@ describe("a deletion", () => {
     ["", undefined],
   ])("notices a change from %o to %o", async ([before, after]) => {
     const { a, id, db } = await setUp({ kinds });
-    await a.db.kinds.task.modify(id, { tip: before } as never);
+    await a.db.kinds.task.modify(id, withRemovals({ tip: before } as never));
     await db.sync();
     await db.kinds.task.delete(id);
-    await a.db.kinds.task.modify(id, { tip: after } as never);
+    await a.db.kinds.task.modify(id, withRemovals({ tip: after } as never));
     await db.sync();
     expect(db.status().rejected).toMatchObject([{ code: "version_mismatch", entry: id }]);
   });
@@ -190,7 +192,7 @@ describe("a deletion", () => {
       { due: new Date(5), tip: { b: new Uint8Array(1), a: [null, 0.5] } },
       { tags: { add: ["c"] }, notes: { set: { a: 0 } } },
     ],
-    [{ status: "paid" }, { status: undefined, votes: { increment: 0 }, tags: { remove: ["c"] } }],
+    [{ status: "paid" }, { status: REMOVE, votes: { increment: 0 }, tags: { remove: ["c"] } }],
   ])("accepts the user's own writes, whether sent or not (%#)", async ([created, changes]) => {
     const { a, db } = await setUp({ kinds });
     for (const sentSteps of [0, 1, 2]) {

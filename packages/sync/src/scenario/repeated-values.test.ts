@@ -1,5 +1,5 @@
 // A device writes a value that it already shows, while an earlier write from another node has yet to arrive.
-import { defineKinds, type KindReplica } from "@concordat/replica";
+import { defineKinds, type KindReplica, REMOVE } from "@concordat/replica";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { oneDevice } from "../testing/one-device.js";
 import { Device, SyncWorld } from "../testing/sync-world.js";
@@ -133,7 +133,7 @@ describe.each(["has never had a value", "has lost its value"])("clearing an attr
   const setUp = async () => {
     const nodes = await twoNodes(["north"], true);
     const { client, far, id, near, world } = nodes;
-    const changes = history === "has lost its value" ? [{ owner: "ann" }, { owner: undefined }] : [];
+    const changes = history === "has lost its value" ? [{ owner: "ann" }, { owner: REMOVE }] : [];
     for (const change of changes) await near.kinds.task.modify(id, change);
     await world.meet();
     await client.sync();
@@ -149,7 +149,7 @@ describe.each(["has never had a value", "has lost its value"])("clearing an attr
   test("is listed if it loses to an earlier write", async () => {
     const { far, id, listed, onDevice, settled } = await setUp();
     await far.kinds.task.modify(id, { owner: "bob" });
-    await onDevice({ owner: undefined });
+    await onDevice({ owner: REMOVE });
     expect(await settled()).toEqual({ ...START, owner: "bob" });
     expect(await listed()).toEqual([1, 1]);
     const [conflict] = (await far.conflicts()).conflicts;
@@ -159,7 +159,7 @@ describe.each(["has never had a value", "has lost its value"])("clearing an attr
 
   test("changes nothing alone, and causes no conflict with a write that has seen it", async () => {
     const { far, id, listed, onDevice, settled } = await setUp();
-    await onDevice({ owner: undefined });
+    await onDevice({ owner: REMOVE });
     expect(await settled()).toEqual(START);
     expect(await listed()).toEqual([0, 0]);
     await far.kinds.task.modify(id, { owner: "bob" });

@@ -1,6 +1,8 @@
 // Tests devices that set the same values back and forth, and then resend their writes to a restored node in any order.
+
 import type { Client, Uuid } from "@concordat/client";
 import type { SyncRequest, ValueChange } from "@concordat/client/protocol";
+import { REMOVE } from "@concordat/replica";
 import { describe, expect, test } from "vitest";
 import type { Rights } from "../index.js";
 import { ClientToken, encodeContent } from "../request/client-token.js";
@@ -431,7 +433,7 @@ describe("a finding", () => {
     await ann.db.kinds.task.delete(id);
     await ann.db.sync();
     await restore();
-    for (const code of ["A", undefined]) await home().db.kinds.task.modify(id, { code });
+    for (const code of ["A", REMOVE]) await home().db.kinds.task.modify(id, { code });
     await resend(ann);
     expect(findingsOf(home())).toEqual([{ uuid: id, attribute: "code", user: "ann" }]);
   });

@@ -1,4 +1,5 @@
 // Tests two devices that write the same file attribute, and then resend their writes to a restored node in any order.
+import { REMOVE } from "@concordat/replica";
 import { expect, test } from "vitest";
 import { jpeg, photoWorld, storedFile } from "../testing/photo-world.js";
 import type { SyncWorld } from "../testing/sync-world.js";
@@ -45,8 +46,7 @@ test.for(HISTORIES)("the last write holds without a finding: %o", async ({ last,
 test.for(["the server", "an offline device"])("a removal by %s holds, with a finding", async (writer) => {
   const { id, first, second, restore, findings, comments, onNode } = await setUp();
   await restore();
-  if (writer === "the server")
-    for (const photo of [storedFile("other"), undefined]) await comments.modify(id, { photo });
+  if (writer === "the server") for (const photo of [storedFile("other"), REMOVE]) await comments.modify(id, { photo });
   else await second.kinds.comment.deleteFile(id, "photo");
   for (const db of [second, first]) await db.sync();
   expect([await onNode(), findings()]).toEqual([undefined, [{ uuid: id, attribute: "image", user: "ann" }]]);

@@ -1,5 +1,6 @@
 // A task moves from the north shop to the south shop. North's site, which does not remember the task, saves its key again
 // and derives the same UUID. The hub must keep south's task unchanged.
+import { REMOVE } from "@concordat/replica";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { SyncWorld, type TestNode } from "../testing/sync-world.js";
 
@@ -91,7 +92,7 @@ test("a reused key inherits no reference once the references that the hub lists 
   await hub.db.delete(first);
   const { conflicts } = await hub.db.conflicts();
   expect(conflicts).toMatchObject([{ kind: "reference", uuid: referrer }]);
-  await hub.db.kinds.task.modify(referrer, { blockedBy: undefined });
+  await hub.db.kinds.task.modify(referrer, { blockedBy: REMOVE });
   const north = await world.addNode({ site: { reads: ["north"], writes: ["north"] } });
   expect(await save(north, "second")).toBe(first);
   await world.meet();

@@ -1,5 +1,7 @@
 // A device loses a response, and retries on a node that cannot reach the first node and is not its partner.
+
 import type { Client, Uuid } from "@concordat/client";
+import { REMOVE } from "@concordat/replica";
 import { reportUnordered, undelete } from "@concordat/replica/internal";
 import { describe, expect, test } from "vitest";
 import { oneDevice, syncWithin } from "../testing/one-device.js";
@@ -179,7 +181,7 @@ test("a removed file that a retry brings back is listed as a conflict", async ()
   device.intercept = (deliver) => deliver().then(() => Promise.reject(new TypeError("The response was lost.")));
   await expect(db.sync()).rejects.toThrow();
   world.nowMs += 1_000;
-  await commentsOf(first).modify(id, { photo: undefined });
+  await commentsOf(first).modify(id, { photo: REMOVE });
   world.nowMs += 1_000;
   [device.node, device.intercept] = [second, (deliver) => deliver()];
   await syncWithin(db, 4);

@@ -1,5 +1,7 @@
 // The same calls through a replica and through a lone client must leave the same stored values, even across an upgrade.
+
 import type { Kinds, Uuid } from "@concordat/replica";
+import { withRemovals } from "@concordat/replica/internal";
 import * as fc from "fast-check";
 import { expect, onTestFinished, test } from "vitest";
 import { retryAll, strictServer } from "../testing/strict-server.js";
@@ -46,9 +48,11 @@ const call = fc.record({ method: fc.constantFrom("modify", "modifyAll", "form", 
 const perform = async (owner: object, uuid: Uuid, method: string, values: object): Promise<unknown> => {
   const { task } = Object(owner).kinds;
   const seen = (await task.get(uuid)).attributes;
-  if (method === "modifyAll") return task.modifyAll({ copy: seen.copy }, values);
-  if (method === "modify") return task.modify(uuid, values);
-  return task.modify(uuid, { ...seen, ...values }, method === "form" ? {} : { seen });
+  const changes = withRemovals({ ...values });
+  if (method === "modifyAll") return task.modifyAll({ copy: seen.copy }, changes);
+  if (method === "modify") return task.modify(uuid, changes);
+  if (method === "form") return task.modify(uuid, { ...seen, ...changes }, {});
+  return task.modify(uuid, { ...seen, ...values }, { seen });
 };
 
 /** Creates two equal entries, and lets each side write `queued` with the old schema. The new page starts offline. */

@@ -1,5 +1,6 @@
 // Two nodes apply the same `create` of a client. The two creations (twins) must behave as one entry, but a site's twin
 // must never change an entry that has left the site's areas.
+import { REMOVE } from "@concordat/replica";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { syncWithin } from "../testing/one-device.js";
 import { Device, type NodeOptions, SyncWorld, type TestNode } from "../testing/sync-world.js";
@@ -75,7 +76,7 @@ describe.for(["a full node", "a site"])("a creation that is resent to %s", (name
       };
       await modify(removing, write);
       if (last === "removal") await modify(other, write);
-      await modify(removing, { status: undefined, notes: { remove: ["lemon"] } });
+      await modify(removing, { status: REMOVE, notes: { remove: ["lemon"] } });
       if (last === "write") await modify(other, write);
       const removed = { ...initial, status: "open" };
       const written = { ...initial, status: "done", notes: { ...initial.notes, lemon: 1 } };

@@ -1,4 +1,5 @@
 // A node executes a resend while another node, which may have a later write, is unreachable.
+import { REMOVE } from "@concordat/replica";
 import { expect, test } from "vitest";
 import { oneDevice, syncWithin } from "../testing/one-device.js";
 import { jpeg, photoWorld } from "../testing/photo-world.js";
@@ -142,7 +143,7 @@ test("a resent upload is listed as a conflict with a partner's later removal", a
   await db.sync();
   await world.pull(partner, node);
   world.nowMs += 1_000;
-  await partner.db.modify(id, { image: undefined });
+  await partner.db.modify(id, { image: REMOVE });
   world.nowMs += 1_000;
   await restore();
   await db.sync();

@@ -1,5 +1,7 @@
 // Tests that files keep their place among transactions, through rejections, stalls and the loss of a node.
+
 import type { Client, Uuid } from "@concordat/client";
+import { REMOVE } from "@concordat/replica";
 import { StorageError } from "@concordat/storage";
 import { describe, expect, test } from "vitest";
 import { jpeg, photoWorld, storedFile } from "../testing/photo-world.js";
@@ -263,7 +265,7 @@ describe("a confirmed upload whose node is lost", () => {
     await comment.putFile(id, "photo", jpeg("removed"));
     await db.sync();
     await world.pull(other, node);
-    await other.db.kinds.comment.modify(id, { photo: undefined } as never);
+    await other.db.kinds.comment.modify(id, { photo: REMOVE } as never);
     await sell();
     await db.sync();
     device.node = other;

@@ -1,5 +1,5 @@
 // A node applies an upload whose response is lost, and somebody undoes the upload before the client repeats it.
-import type { Uuid } from "@concordat/replica";
+import { REMOVE, type Uuid } from "@concordat/replica";
 import { describe, expect, test } from "vitest";
 import { syncWithin } from "../testing/one-device.js";
 import { jpeg, photoWorld, storedFile } from "../testing/photo-world.js";
@@ -14,7 +14,7 @@ describe.each([
   const setUp = async () => {
     const shop = await photoWorld();
     const { comment, comments, db, device, id, node, onNode } = shop;
-    const undo = () => comments.modify(id, { photo: before === undefined ? undefined : storedFile(before) });
+    const undo = () => comments.modify(id, { photo: before === undefined ? REMOVE : storedFile(before) });
     const write = () => (after ? comment.putFile(id, "photo", jpeg(after)) : comment.deleteFile(id, "photo"));
     await undo();
     await db.sync();
@@ -82,7 +82,7 @@ describe("a removed file stays removed after an outage that outlasts the purge",
       await comment.putFile(id, "photo", jpeg("new"));
       await expect(db.sync()).rejects.toMatchObject({ code: "offline" });
       device.intercept = intercept;
-      await comments.modify(id, { photo: undefined });
+      await comments.modify(id, { photo: REMOVE });
       world.nowMs += 20 * DAY_MS;
       await node.db.purge();
     };

@@ -1,5 +1,6 @@
 import { channelPair } from "@concordat/protocol";
 import type { RefreshOptions, RefreshOutcome, SiteOptions, Uuid } from "@concordat/replica";
+import { outcomeOf } from "@concordat/replica/internal";
 import { expect, onTestFinished } from "vitest";
 import { DAY_MS, Device, SyncWorld, type TestNode, type WorldOptions } from "./sync-world.js";
 
@@ -77,7 +78,7 @@ export const copyWithoutPull = async (
   };
   const remove = site.db.addPartner({ origin: hub.origin, type: "pull", automaticRefresh: false, connect });
   await expect.poll(() => calls, { interval: 1 }).toBe(1);
-  return site.db.refresh({ from: hub.origin, ...options }).finally(remove);
+  return outcomeOf(site.db.refresh({ from: hub.origin, ...options })).finally(remove);
 };
 
 /** Returns whether a node's database contains `text`, even in a hidden entry. */

@@ -1,12 +1,12 @@
 import type { AttributeChanges, Transaction, Uuid } from "@concordat/replica";
-import type { EntryKind } from "@concordat/replica/portable";
+import type { AttributeEdits, EntryKind } from "@concordat/replica/portable";
 
 /** The write methods for one kind in a transaction, without the types inferred from an application's schema. */
 interface KindWrites {
-  create(attributes: AttributeChanges, options: { readonly uuid: Uuid }): Promise<Uuid>;
+  create(attributes: AttributeEdits, options: { readonly uuid: Uuid }): Promise<Uuid>;
   modify(uuid: Uuid, changes: AttributeChanges): Promise<void>;
   /** The client has already removed the placeholders that its own schema returned, so every change is meant. */
-  modifyExactly(uuid: Uuid, changes: AttributeChanges, options?: { readonly compares: true }): Promise<void>;
+  modifyExactly(uuid: Uuid, edits: AttributeEdits, options?: { readonly compares: true }): Promise<void>;
   delete(uuid: Uuid): Promise<void>;
 }
 

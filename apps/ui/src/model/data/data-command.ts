@@ -60,10 +60,10 @@ const programLine = (act: DataAct): string => {
 const changesIn = ({ attributes, values }: Extract<DataAct, { act: "patch" }>): JsonObject =>
   Object.fromEntries(Object.keys(attributes).map((name) => [name, values[name] ?? null]));
 
-/** Formats attributes as a JavaScript object literal, in which a removed attribute is `undefined`. */
+/** Formats attributes as a JavaScript object literal, in which a removed attribute is `REMOVE`. */
 const codeOf = (attributes: JsonObject): string => {
   const members = Object.entries(attributes).map(([name, value]) => `${JSON.stringify(name)}: ${valueCode(value)}`);
   return members.length === 0 ? "{}" : `{ ${members.join(", ")} }`;
 };
 
-const valueCode = (value: Json): string => (value === null ? "undefined" : JSON.stringify(value));
+const valueCode = (value: Json): string => (value === null ? "REMOVE" : JSON.stringify(value));

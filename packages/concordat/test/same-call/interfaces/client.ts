@@ -15,7 +15,7 @@ export const openClientCalls = async (world: World): Promise<Interface & { reado
     prepare: ({ call, isAccepted }) => {
       if (!isOfferedByClient(world.schema, call)) return undefined;
       return async (check) => {
-        await makeCall(device, call);
+        await makeCall(world, device, call);
         // Only the server finds a duplicate, so the client may show a write that is rejected later.
         if (isAccepted) await check("before the sync", device);
         await sendWrites(device);

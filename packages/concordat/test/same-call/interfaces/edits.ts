@@ -1,5 +1,6 @@
 import type { Kinds, Uuid } from "@concordat/replica";
 import type { Values } from "../model/values.js";
+import { changesFor } from "../product.js";
 import { asReplica, type Node, type World } from "../world.js";
 import { sendWrites } from "./client.js";
 import { httpClientOf } from "./http-client.js";
@@ -25,7 +26,7 @@ export const openEdits = async (world: World, node: Node, server: Node, kinds: K
     },
     client: async (uuid, name, value) => {
       await device.sync();
-      await device.kinds.item.modify(uuid, { [name]: value });
+      await device.kinds.item.modify(uuid, changesFor(world.product, { [name]: value }));
       await sendWrites(device);
     },
     HTTP: (uuid, name, value, seen) =>

@@ -19,7 +19,7 @@ export const openImports = async (world: World): Promise<Interface> => {
     node,
     prepare: (step) => {
       const { kind, uuid } = step.call;
-      if (removesCounter(step)) return () => resetCounters(node, step);
+      if (removesCounter(step)) return () => resetCounters(world, node, step);
       const files = (["csv", "json"] as const).flatMap((format) => {
         const row = rowOf(step, format);
         return row ? [{ format, row }] : [];
@@ -42,12 +42,12 @@ const removesCounter = ({ before, call: { method, values = {} } }: Step): boolea
  * Makes a call with 0 in place of each counter that it removes, because removing an imported counter may leave no
  * value. See "Update" in docs/guides/writing.md.
  */
-const resetCounters = async (node: Node, { after, before, call }: Step): Promise<void> => {
+const resetCounters = async (world: World, node: Node, { after, before, call }: Step): Promise<void> => {
   const { kind, method, values, where } = call;
   for (const uuid of where ? before.select(kind, { where }) : [call.uuid]) {
     const zeros = countersOf(before).filter((name) => after.stored(uuid)[name] === 0 && values?.[name] === undefined);
     const reset = { ...values, ...Object.fromEntries(zeros.map((name) => [name, 0])) };
-    await makeCall(node, { kind, method: where ? "modify" : method, uuid, values: reset });
+    await makeCall(world, node, { kind, method: where ? "modify" : method, uuid, values: reset });
   }
 };
 

@@ -13,7 +13,7 @@ export const openTransactions = async (world: World): Promise<Interface> => {
       ({ call, isAccepted }) =>
       (check) =>
         node.transact(async (transaction) => {
-          await makeCall(transaction, call);
+          await makeCall(world, transaction, call);
           if (isAccepted) await check("before the commit", transaction);
         }),
   };

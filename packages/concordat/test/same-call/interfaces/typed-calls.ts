@@ -1,9 +1,12 @@
 // A drawn schema has no static type, so the calls that the library and the client share are declared loosely here.
+
 import type { ClientStatus } from "@concordat/client";
 import type { Uuid } from "@concordat/replica";
 import type { Answer, Call, Query, Where } from "../model/calls.js";
 import type { KindName } from "../model/schema.js";
 import { canonical, isPlainObject, type Values } from "../model/values.js";
+import { changesFor } from "../product.js";
+import type { World } from "../world.js";
 
 export interface Entry {
   readonly uuid: Uuid;
@@ -54,19 +57,19 @@ export interface Device extends Database {
 }
 
 /** Makes a call, and destroys its arguments at once, because the manual promises that the call has copied them. */
-export const makeCall = ({ kinds }: HasKinds, call: Call): Promise<unknown> => {
+export const makeCall = ({ product }: World, { kinds }: HasKinds, call: Call): Promise<unknown> => {
   const { by, uuid, values, where } = structuredClone(call);
-  const kind = kinds[call.kind];
+  const [kind, changes] = [kinds[call.kind], changesFor(product, values)];
   const result = {
     create: () => kind.create(values, { uuid }),
     put: () => kind.put(uuid, values),
-    save: () => kind.save(values, { by }),
-    modify: () => kind.modify(uuid, values),
+    save: () => kind.save(changes, { by }),
+    modify: () => kind.modify(uuid, changes),
     delete: () => kind.delete(uuid),
-    modifyAll: () => kind.modifyAll(where, values),
+    modifyAll: () => kind.modifyAll(where, changes),
     deleteAll: () => kind.deleteAll(where),
   }[call.method]();
-  destroy([values, where]);
+  destroy([values, changes, where]);
   return result;
 };
 

@@ -51,7 +51,7 @@ const checkInterface = async (world: World, one: Interface, step: Step, query: Q
     const rejection = await rejectionOf(() => write(check));
     expectOutcome(one.name, step, rejection);
     world.observeOutcome(one.name, rejection);
-  } else if (step.isAccepted) await expectAccepted(`${topic} in the library`, () => makeCall(one.node, call));
+  } else if (step.isAccepted) await expectAccepted(`${topic} in the library`, () => makeCall(world, one.node, call));
   await one.settle?.();
 
   await expectEntries(topic, one.node, model);

@@ -1,4 +1,5 @@
 // Starts many calls on one transaction without awaiting any of them. They must take effect in the order of the calls.
+
 import type { Transaction, Uuid } from "@concordat/replica";
 import { expectEntries } from "../comparison.js";
 import { expectAccepted, expectSame, rejectionOf } from "../difference.js";
@@ -6,20 +7,21 @@ import { isOfferedByClient, sendWrites } from "../interfaces/client.js";
 import { type Database, destroy, type HasKinds, makeCall } from "../interfaces/typed-calls.js";
 import type { Call } from "../model/calls.js";
 import type { Model } from "../model/model.js";
-import { attributeOf, type Schema } from "../model/schema.js";
+import { attributeOf } from "../model/schema.js";
+import { changesFor } from "../product.js";
 import { Session, type Step } from "../session.js";
 import type { World } from "../world.js";
 
 const CALLS = 9;
 
 export const overlappingCallsOnNode = async (world: World): Promise<void> => {
-  const { dice, schema } = world;
+  const { dice } = world;
   const session = new Session(world, await world.openNode());
   const steps = await session.makeSeveral(CALLS);
   const node = await world.openNode();
   await runOverlapping("node", node, steps, (transaction, call) => {
-    const untyped = dice.chance(0.3) && makeUntypedCall(schema, transaction as unknown as Transaction, call);
-    return untyped || makeCall(transaction, call);
+    const untyped = dice.chance(0.3) && makeUntypedCall(world, transaction as unknown as Transaction, call);
+    return untyped || makeCall(world, transaction, call);
   });
   await expectEntries("node", node, session.model);
   await expectRollback("node", node, session.model);
@@ -32,8 +34,8 @@ export const overlappingCallsOnClient = async (world: World): Promise<void> => {
   const steps = await session.makeSeveral(CALLS, (call) => isOfferedByClient(world.schema, call));
   // The first calls wait in the outbox as separate transactions.
   const queued = steps.splice(0, world.dice.pick([0, 2, 4]));
-  for (const { call } of queued) await expectAccepted("offline client", () => makeCall(device, call));
-  await runOverlapping("client", device, steps, makeCall);
+  for (const { call } of queued) await expectAccepted("offline client", () => makeCall(world, device, call));
+  await runOverlapping("client", device, steps, (transaction, call) => makeCall(world, transaction, call));
   await expectRollback("client", device, session.model);
   await expectAccepted("client, sync", () => sendWrites(device));
   await expectEntries("client's server", node, session.model);
@@ -59,17 +61,22 @@ const runOverlapping = (
   );
 
 /** Makes a call without a kind, and therefore with stored names. Returns `undefined` if there is no such call. */
-const makeUntypedCall = (schema: Schema, transaction: Transaction, call: Call): Promise<unknown> | undefined => {
+const makeUntypedCall = (
+  { product, schema }: World,
+  transaction: Transaction,
+  call: Call,
+): Promise<unknown> | undefined => {
   const { kind, method, values = {} } = structuredClone(call);
   const uuid = call.uuid as Uuid;
   const stored = Object.fromEntries(
     Object.entries(values).map(([name, value]) => [attributeOf(schema, kind, name).storedName, value as never]),
   );
+  const changes = changesFor(product, stored);
   let result: Promise<unknown> | undefined;
   if (method === "create") result = transaction.create({ ...stored, kind }, { uuid });
-  if (method === "modify") result = transaction.modify(uuid, stored);
+  if (method === "modify") result = transaction.modify(uuid, changes as never);
   if (method === "delete") result = transaction.delete(uuid);
-  destroy(stored);
+  destroy([stored, changes]);
   return result;
 };
 

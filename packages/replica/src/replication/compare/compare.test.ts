@@ -2,7 +2,7 @@ import { type Uuid, uuidFromBytes } from "@concordat/crdt";
 import { type Channel, channelPair, DEFAULT_LIMITS, openConversation, PROTOCOL_MINOR } from "@concordat/protocol";
 import { afterEach, expect, test } from "vitest";
 import { entryKey } from "../../database/key-space.js";
-import type { ComparisonOutcome, ReplicaOptions } from "../../index.js";
+import { type ComparisonOutcome, REMOVE, type ReplicaOptions } from "../../index.js";
 import { type ExposedStorage, exposedStorage } from "../../testing/raw-rows.js";
 import {
   closeAll,
@@ -160,7 +160,7 @@ test("a comparison identifies differences that are caused by changes that have n
 test("a comparison ignores tombstones that only one side has purged", async () => {
   const [a, b, uuids] = await pair(20, { changelogMaxAgeMs: 1_000 });
   await a.node.replica.delete(uuids[3] as Uuid);
-  await a.node.replica.modify(uuids[4] as Uuid, { title: undefined } as never);
+  await a.node.replica.modify(uuids[4] as Uuid, { title: REMOVE });
   await a.node.replica.modify(uuids[5] as Uuid, { tags: ["x", "y"] });
   await a.node.replica.modify(uuids[5] as Uuid, { tags: { remove: ["x"] } });
   await a.node.replica.modify(uuids[5] as Uuid, { title: "later" });

@@ -1,5 +1,6 @@
 import { memoryStorage } from "@concordat/storage";
 import { afterEach, beforeEach, expect, test } from "vitest";
+import { outcomeOf } from "../../api/failed-outcome.js";
 import { connect, openReplica, type Replica } from "../../index.js";
 import { Gate } from "../../testing/gate.js";
 
@@ -79,7 +80,7 @@ test("disconnecting one pair of replicas leaves the other connections running", 
   await a.create({ title: "second" });
   expect(await b.waitFor(a.token())).toEqual({ kind: "seen" });
   expect(await d.waitFor(a.token())).toEqual({ kind: "seen" });
-  expect((await c.waitFor(a.token(), { timeoutMs: 0 })).kind).toBe("timeout");
+  expect((await outcomeOf(c.waitFor(a.token(), { timeoutMs: 0 }))).kind).toBe("timeout");
   expect(() => connect(a, a)).toThrow(/to itself/);
   await c.close();
   connection.disconnect();

@@ -1,4 +1,4 @@
-import { type Entry, mergeKindOf, type Transaction } from "@concordat/replica";
+import { type Entry, mergeKindOf, REMOVE, type Transaction } from "@concordat/replica";
 import { recordingWriter } from "../../model/recording-replica.js";
 import type { KeptBackup, SimulatedNode } from "../../node/simulated-node.js";
 import type { ActionOf } from "../../schedule/action.js";
@@ -77,7 +77,7 @@ export const deleteEntry = (world: World, node: SimulatedNode, { entry: at }: Ac
   });
 
 const GRANT = { tags: { add: ["role"] }, settings: { set: { key: "secret" } }, admin: true };
-const REVOCATION = { tags: { remove: ["role"] }, settings: { remove: ["key"] }, admin: undefined };
+const REVOCATION = { tags: { remove: ["role"] }, settings: { remove: ["key"] }, admin: REMOVE };
 
 export const writeEntry = (world: World, node: SimulatedNode, { entry, step }: ActionOf<"write-entry">): boolean => {
   if (!world.hasOwnWorkload) return false;

@@ -1,5 +1,5 @@
 import type { Replica } from "@concordat/replica";
-import { internalsOf } from "@concordat/replica/internal";
+import { internalsOf, outcomeOf } from "@concordat/replica/internal";
 import type { TokenContent } from "../../request/client-token.js";
 import { SyncProblem } from "../../request/sync-problem.js";
 import { isForeign } from "./domain-mark.js";
@@ -30,6 +30,6 @@ export const coversToken = async (
 
 /** Waits until another full node has stored this node's writes. */
 export const expectReplicated = async ({ replica, replicationTimeoutMs, signal }: WaitContext): Promise<void> => {
-  if ((await replica.waitUntilSent({ timeoutMs: replicationTimeoutMs, signal })).kind === "sent") return;
+  if ((await outcomeOf(replica.waitUntilSent({ timeoutMs: replicationTimeoutMs, signal }))).kind === "sent") return;
   throw new SyncProblem("not_replicated", "No other node has stored the writes yet. They will be sent again.");
 };

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import type { Random, Uuid } from "@concordat/replica";
+import { type Random, REMOVE, type Uuid } from "@concordat/replica";
 import type { TestNode } from "../sync-world.js";
 import { AREA, type Disk, databaseOf, type StockChain, type Till } from "./stock-chain.js";
 import { StockLedger } from "./stock-ledger.js";
@@ -231,7 +231,7 @@ export class StockHistory {
 
   async #write(node: TestNode, quantity: number | undefined | { increment: number }): Promise<Uuid> {
     const { result } = await databaseOf(node).transact(async ({ kinds }) => {
-      await kinds.stock.modify(STOCK, { quantity });
+      await kinds.stock.modify(STOCK, { quantity: quantity ?? REMOVE });
       return kinds.voucher.create({ area: AREA });
     });
     return result;
