@@ -125,6 +125,14 @@ export const CAMPAIGNS = {
     tests: ["@concordat/replica", "scenario/revocations"],
     env: ({ first, count }) => ({ CONCORDAT_REVOCATIONS_FIRST: first, CONCORDAT_REVOCATIONS_COUNT: count }),
   },
+  restores: {
+    about:
+      "Deletions and restores on three nodes against an oracle. A seed has 20 histories with long outages, and 20 without.",
+    count: 100,
+    builds: [],
+    tests: ["@concordat/replica", "scenario/restores.property"],
+    env: ({ first, count }) => ({ CONCORDAT_RESTORES_FIRST: first, CONCORDAT_RESTORES_COUNT: count }),
+  },
   directory: {
     about: "Log-ins, grants and revocations on three nodes of the directory example, against a ledger",
     count: 300,

@@ -79,13 +79,24 @@ const withoutUnknown = (attributes) =>
       .filter(([, kinds]) => kinds.size > 0),
   );
 
+export const RESTORED = "x.concordat/restored";
+
+/** Returns the latest restores in an entry's attributes. */
+export const restoresIn = (attributes) => attributes.get(RESTORED)?.get(RESTORED) ?? [];
+
+const undoes = (restore, deletion) =>
+  isWrong("latest-restore-wins")
+    ? compareChanges(restore, deletion) > 0
+    : compareChanges(restore, deletion) !== 0 && knows(restore, deletion);
+
 /** Merges two states that descend from the same creation of an entry. */
-const mergeStates = (left, right) => ({
-  ...left,
-  deletion:
-    left.deletion && right.deletion ? mergeRegisters(left.deletion, right.deletion) : (left.deletion ?? right.deletion),
-  attributes: mergeMaps(left.attributes, right.attributes, mergeKinds),
-});
+const mergeStates = (left, right) => {
+  const attributes = mergeMaps(left.attributes, right.attributes, mergeKinds);
+  const deletions = mergeRegisters(left.deletion ?? [], right.deletion ?? []).filter(
+    (deletion) => !restoresIn(attributes).some((restore) => undoes(restore, deletion)),
+  );
+  return { ...left, deletion: deletions.length > 0 ? deletions : undefined, attributes };
+};
 
 /** Moves the later of two creations with the same UUID to a conflict UUID, which every node derives in the same way. */
 export const asConflict = (entry) => {

@@ -1,5 +1,5 @@
 import { createHash, randomBytes } from "node:crypto";
-import { changesIn, compareChanges, isRemoval, mergeInto, purged } from "./merge.js";
+import { changesIn, compareChanges, isRemoval, mergeInto, purged, RESTORED } from "./merge.js";
 import { array, binary, bytesOf, hexOf, integer, uuid } from "./message-pack.js";
 import { applyOperation } from "./write.js";
 import { isWrong } from "./wrong.js";
@@ -179,9 +179,18 @@ export class Replica {
       return (isWrong("newest-only") ? changes.sort(compareChanges).slice(-1) : changes).some(isUnseen);
     };
     const behind = [...this.entries.values()].filter(({ uuid: id }) => this.feed.get(id) > after);
-    return behind.sort((left, right) => this.feed.get(left.uuid) - this.feed.get(right.uuid)).filter(lacks);
+    const entries = behind.sort((left, right) => this.feed.get(left.uuid) - this.feed.get(right.uuid)).filter(lacks);
+    if (!isWrong("partial-restores")) return entries;
+    return entries.map((entry) => (isUnseen(entry.created) ? entry : onlyRestores(entry)));
   }
 }
+
+/** Returns the part of a restored entry that a simulated bug supplies. */
+const onlyRestores = ({ attributes, ...entry }) => ({
+  ...entry,
+  attributes:
+    attributes.has(RESTORED) && !entry.deletion ? new Map([[RESTORED, attributes.get(RESTORED)]]) : attributes,
+});
 
 /** Returns whether a simulated bug makes the supplier overlook a change. */
 const isOverlooked = (entry, change) => {

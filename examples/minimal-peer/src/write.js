@@ -1,8 +1,8 @@
-import { changesIn, contextOver } from "./merge.js";
+import { changesIn, contextOver, RESTORED, restoresIn } from "./merge.js";
 import { hexOf, jsonValue } from "./message-pack.js";
 import { isWrong } from "./wrong.js";
 
-/* Local writes: spec/protocol.md, section 8.2. */
+/* Local writes: spec/protocol.md, sections 8.2 and 8.5. */
 
 const REMOVAL_STAMP = "x.concordat/removed";
 
@@ -13,6 +13,7 @@ const REMOVAL_STAMP = "x.concordat/removed";
 export const applyOperation = (entry, operation, own) => {
   const { type, attribute } = operation;
   if (type === "deletion") return { ...entry, deletion: overwrite(changesIn(entry), null, own) };
+  if (type === "restore") return restore(entry, own);
   const states = new Map(entry.attributes.get(attribute));
   states.set(type, WRITE[type](states.get(type), operation, own));
   const attributes = new Map(entry.attributes).set(attribute, states);
@@ -21,6 +22,12 @@ export const applyOperation = (entry, operation, own) => {
     attributes.set(REMOVAL_STAMP, new Map().set("register", removal).set(REMOVAL_STAMP, removal));
   }
   return { ...entry, attributes };
+};
+
+const restore = ({ deletion, attributes, ...entry }, own) => {
+  const seen = [...deletion, ...restoresIn(attributes)];
+  const note = new Map().set("register", overwrite(seen, null, own)).set(RESTORED, overwrite(seen, true, own));
+  return { ...entry, deletion: undefined, attributes: new Map(attributes).set(RESTORED, note) };
 };
 
 const WRITE = {

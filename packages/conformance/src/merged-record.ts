@@ -11,12 +11,20 @@ import {
 type Versions = readonly VersionText[];
 type ByKey<T> = Readonly<Record<string, T>>;
 
+/** The name of the attribute that holds the restores of an entry, and of its merge type. */
+export const RESTORED = "x.concordat/restored";
+
 /** Merges two records of one creation, as specified in section 8 of the protocol. The result is not in canonical order. */
-export const mergeRecords = (left: DescribedRecord, right: DescribedRecord): DescribedRecord => ({
-  ...right,
-  deletion: left.deletion ? mergeVersions(left.deletion, right.deletion ?? []) : right.deletion,
-  attributes: mergeByKey(left.attributes, right.attributes, (ours, theirs) => mergeByKey(ours, theirs, mergeStates)),
-});
+export const mergeRecords = (left: DescribedRecord, right: DescribedRecord): DescribedRecord => {
+  const attributes = mergeByKey(left.attributes, right.attributes, (ours, theirs) =>
+    mergeByKey(ours, theirs, mergeStates),
+  );
+  const restores = (attributes[RESTORED]?.[RESTORED] ?? []) as Versions;
+  const deletions = mergeVersions(left.deletion ?? [], right.deletion ?? []).filter(
+    ({ change }) => !restores.some((restore) => restore.change !== change && knows(restore, change)),
+  );
+  return { ...right, deletion: deletions.length > 0 ? deletions : null, attributes };
+};
 
 const mergeStates = (left: State, right: State, type: string): State => {
   if (type === "map") return mergeByKey(left as ByKey<Versions>, right as ByKey<Versions>, mergeVersions);

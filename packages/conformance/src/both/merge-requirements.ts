@@ -25,6 +25,7 @@ export const mergeRequirements: readonly Requirement[] = [
   merges("merge.kinds", "keeps the states of different merge types for the same attribute", ["kinds"]),
   merges("merge.users-kinds", "stores and supplies the states of unknown merge types unchanged", ["named"]),
   merges("merge.deletion", "lets a tombstone win, and keeps the changes that the deletion had not seen", ["deleted"]),
+  merges("merge.restores", "lets a restore undo the deletions that it has seen, and no others", ["restored"]),
   merges(
     "merge.creations",
     "assigns a duplicate UUID to the entry created first, and keeps the other entry under a derived UUID",

@@ -11,6 +11,7 @@ import {
   timeOf,
   type VersionText,
 } from "../described-record.js";
+import { RESTORED } from "../merged-record.js";
 import { rowAt } from "../message.js";
 import { Encoded, encoded, type Item } from "../message-pack.js";
 import { type Requirement, requirementsOf } from "../requirement.js";
@@ -116,8 +117,23 @@ export const mirrorRequirements: readonly Requirement[] = [
       [register(a(0), 1), deletion(a(1)), deletion(late(2), a(0))],
       [register(a(0), 1), deletion(b(1), a(0)), register(late(2), 2, a(0)), deletion(b(3), a(0), late(2))],
       [deletion(b(0), a(0))],
+      [register(a(0), 1), deletion(a(1)), restore(b(2), a(1)), deletion(late(3), a(0))],
     ],
   ),
+  stream("mirror.restores", "supplies the whole entry to a consumer that has not seen its restore", async (trial) => {
+    const { rows, end } = await findStart(trial);
+    const [writers, mirror] = [createWriters(trial), new Mirror(trial, rows, end)];
+    const { a, b } = writers;
+    const records = completeHistory(trial, writers, [register(a(0), 1), deletion(a(1)), restore(b(2), a(1))]);
+    let last: Stream | undefined;
+    for (const [batch, record] of records.entries()) {
+      await supplyBatch(trial, writers, batch, [record]);
+      last = await mirror.pull();
+    }
+    new Creations()
+      .merge(last?.records.values() ?? [])
+      .expectToContain(new Creations().merge(records), "a consumer that had purged the entry would lack a part of it");
+  }),
   mirrors("mirror.creations", "supplies both creations of a UUID in incremental pulls", ({ a, b, late }) => [
     [{ created: b(0) }, { created: late(1) }, { created: b(0), ...register(b(2), 1) }],
     [{}, deletion(a(1)), { created: b(2) }, { created: b(2), ...register(b(3), 1) }],
@@ -277,4 +293,10 @@ const clientTotal = (change: ChangeText, name: string, step: number, amount: num
 
 const deletion = (change: ChangeText, ...context: ChangeText[]): PartialRecord => ({
   deletion: versions(change, null, ...context),
+});
+
+const restore = (change: ChangeText, ...context: ChangeText[]): PartialRecord => ({
+  attributes: {
+    [RESTORED]: { register: versions(change, null, ...context), [RESTORED]: versions(change, true, ...context) },
+  },
 });

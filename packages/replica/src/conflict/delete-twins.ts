@@ -1,6 +1,6 @@
 import { type EntryState, sameCreation } from "@concordat/crdt";
 import { twinsAmong } from "../areas/twins.js";
-import { deletedTwin } from "../restored/join-twins.js";
+import { deletedTwin } from "../creations/join-twins.js";
 import type { EntryTransaction } from "../transaction/entry-transaction.js";
 
 /** Applies a deletion that an operator has confirmed to the other creations from the same `create` of a client. */

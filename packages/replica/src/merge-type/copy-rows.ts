@@ -2,8 +2,8 @@ import type { ServerUuid } from "@concordat/crdt";
 import type { CreationKey } from "../database/creation-key.js";
 
 /*
- * The counter of a restored entry has additional rows in its `COUNTED` note. See
- * packages/replica/src/restored/README.md.
+ * If version 2.0 or earlier has restored an entry as a copy, its counters have additional rows in their `COUNTED` notes.
+ * No node writes these rows any more.
  *
  *     =MEMBER SERVER   the total of a server in an earlier creation, with the time of its last change as the step
  *     =                the effect of the newest plain number, with the time of that number as the step
@@ -13,9 +13,7 @@ import type { CreationKey } from "../database/creation-key.js";
 
 export const NUMBER_ROW = "=";
 
-export const COPY_ROW = "~";
-
-export const memberRowKey = (member: CreationKey, server: ServerUuid): string => `=${member} ${server}`;
+const COPY_ROW = "~";
 
 export const parseMemberRowKey = (key: string): { member: CreationKey; server: ServerUuid } | undefined => {
   const [, member, server] = (key.startsWith("=") && /^=(\w+) ([0-9a-f-]{36})$/.exec(key)) || [];

@@ -238,16 +238,9 @@ describe("an entry that was restored many times", () => {
     },
   );
 
-  it.each([
-    ["restores", false, 9],
-    // The late write creates a copy of the entry that has no history record. The page ends before the copies that the
-    // write affects.
-    ["restores and a late write", true, 2],
-  ])("the number of reads per history page does not depend on the number of %s", async (_, hasLateWrite, limit) => {
-    const rowsAfter = async (restores: number) => {
-      const { uuid, pageOf } = await afterRestores(restores, hasLateWrite);
-      return [(await pageOf({ limit })).rows, (await pageOf({ limit, entry: uuid })).rows];
-    };
-    expect(await rowsAfter(20)).toEqual(await rowsAfter(10));
+  it("a history page reads the entry's records once, however many of its restores the page lists", async () => {
+    const { pageOf } = await afterRestores(20);
+    const [few, many] = [await pageOf({ limit: 3 }), await pageOf({ limit: 30 })];
+    expect(many.rows - few.rows).toBeLessThanOrEqual(2 * 27);
   });
 });

@@ -191,7 +191,7 @@ describe("an entry that was deleted while another node modified it", () => {
     expect(await conflictOf(c, "unique")).toMatchObject({ attribute: "code", losers: [{ uuid: printer }] });
   });
 
-  test("an entry that was created twice is restored as one entry", async () => {
+  test("an entry that was created twice is restored as one entry, with the conflicts that it had", async () => {
     await begin({ attributes: { visits: { merge: "counter" } } });
     const uuid = "3f2b8c1e-9d4a-4e6f-8a7b-5c0d1e2f3a4b" as Uuid;
     await apart(
@@ -199,6 +199,7 @@ describe("an entry that was deleted while another node modified it", () => {
       [b, created({ name: "Corner shop", phone: "555 0100", visits: 2 }, uuid)],
     );
     await heal(nodes);
+    const earlier = await conflictsOf(a);
     await apart<unknown>([a, deleting(uuid)], [c, modified(uuid, { note: "closed on Monday" })]);
     const seen = await shown(c, uuid);
     await heal(nodes);
@@ -208,7 +209,7 @@ describe("an entry that was deleted while another node modified it", () => {
     await restoring(id)(b);
     await heal(nodes);
     expect(await shown(a, uuid)).toEqual(seen);
-    expect(await conflictsOf(a)).toEqual([]);
+    expect(await conflictsOf(a)).toEqual(earlier);
   });
 });
 

@@ -1,16 +1,14 @@
 // A deleted entry keeps its identity when it is restored, no matter which nodes restore it or when its other writes
 // arrive.
 
-import { LINE, type Uuid } from "@concordat/crdt";
+import type { Uuid } from "@concordat/crdt";
 import { describe, expect, it } from "vitest";
-import { writtenLineNote } from "../database/line-note.js";
 import { defineKinds, REMOVE } from "../index.js";
 import { goBack, photographDisk } from "../testing/disks.js";
 import { DAY_MS, historyNodes, purgeAfter, writeAs } from "../testing/history-nodes.js";
 import { openShops } from "../testing/shops.js";
 import { follow, give } from "../testing/sites.js";
 import { expectConverged, heal, pullOnce, restart, SCHEMA, type TestNode } from "../testing/test-topology.js";
-import { ownTransaction } from "../transaction/own-transaction.js";
 
 const JOB = { by: "app job" };
 const YEAR_MICROS = 365 * DAY_MS * 1_000;
@@ -19,9 +17,6 @@ const FIXED = "00000000-0000-4000-8000-000000000001" as Uuid;
 const shown = async ({ replica }: TestNode, uuid: Uuid) => (await replica.get(uuid))?.attributes;
 
 const conflictsAt = async ({ replica }: TestNode) => (await replica.conflicts()).conflicts;
-
-const keepLoser = async (node: TestNode): Promise<unknown> =>
-  node.replica.resolveConflict((await conflictsAt(node))[0]?.id ?? "", { action: "keep-loser" });
 
 /** Deletes an entry by mistake, and restores it on two nodes concurrently. */
 const restoreTwice = async (a: TestNode, b: TestNode, uuid: Uuid): Promise<void> => {
@@ -65,6 +60,7 @@ describe("an entry that two nodes restore", () => {
       const user = await a.replica.create({ name: "Pat", hits: 3 });
       await restoreTwice(a, b, user);
       await pullOnce(nodes[2], b);
+      await pullOnce(a, b);
       await a.replica.delete(user);
       if (writer !== undefined) await nodes[writer]?.replica.modify(user, { name: "Sam" });
       await pullOnce(b, nodes[2]);
@@ -97,8 +93,8 @@ describe("an entry that two nodes restore", () => {
     b.clock.advance(1_000);
     await b.replica.modify(item, { hits: 30 });
     await heal([a, b]);
-    expect(await shown(a, item)).toEqual({ hits: 30 });
-    expect(await conflictsAt(a)).toMatchObject([{ attribute: "hits", winner: { value: 30 }, losers: [{ value: 20 }] }]);
+    expect(await shown(a, item)).toEqual({ hits: 40 });
+    expect(await conflictsAt(a)).toMatchObject([{ kind: "overwrite", attribute: "hits" }]);
   });
 });
 
@@ -130,26 +126,24 @@ describe("a late write to a restored entry", () => {
     await expectConverged([a, b]);
   });
 
-  it("a restored entry is not copied again for each late increment from a site that is catching up", async () => {
+  it("a restored entry counts each late increment from a site that is catching up", async () => {
     const { hq, north, sync } = await openShops({ attributes: SCHEMA, history: true });
     const stock = await north.replica.create({ hits: 100 }, { uuid: FIXED });
     await sync();
     await writeAs(hq, "job", (tx) => tx.delete(stock));
     await hq.replica.revert(JOB);
     const sell = () => north.replica.modify(stock, { hits: { increment: -1 } });
-    const creations = new Set<number | undefined>();
     for (let round = 0; round < 5; round += 1) {
       await sell();
       await give(north, hq);
       await sell();
       await follow(north, hq);
-      creations.add((await hq.replica.get(stock))?.createdAt.ts);
     }
     await sync();
-    expect([(await shown(north, stock))?.hits, await conflictsAt(hq), creations.size]).toEqual([90, [], 1]);
+    expect([(await shown(north, stock))?.hits, await conflictsAt(hq)]).toEqual([90, []]);
   });
 
-  it("a late write from a restored entry's previous area requires approval, and keep-loser applies only that write", async () => {
+  it("a late write from a restored entry's previous area is applied, and leaves the entry in its area", async () => {
     const { hq, north, sync } = await openShops({ attributes: SCHEMA, history: true });
     const order = await north.replica.create({ hits: 10, tags: ["urgent"] });
     await sync();
@@ -158,30 +152,21 @@ describe("a late write to a restored entry", () => {
     await hq.replica.modify(order, { area: "south", tags: [] });
     await north.replica.modify(order, { hits: { increment: -3 } });
     await sync();
-    expect(await shown(hq, order)).toEqual({ area: "south", hits: 10 });
-    await keepLoser(hq);
-    await sync();
+    expect(await conflictsAt(hq)).toEqual([]);
     expect([await shown(hq, order), await shown(north, order)]).toEqual([{ area: "south", hits: 7 }, undefined]);
   });
 
-  it.each(["keep-winner", "keep-loser"] as const)(
-    "a revert does not apply a late write from another area, and works again after %s",
-    async (action) => {
-      const { hq, hq2, sync } = await openShops({ attributes: SCHEMA, history: true });
-      const order = await hq.replica.create({ area: "north", hits: 10 });
-      await sync();
-      await hq.replica.revert({ transactions: [await writeAs(hq, "ann", (tx) => tx.delete(order))] });
-      await hq2.replica.modify(order, { area: "south" });
-      await sync();
-      await writeAs(hq, "job", (tx) => tx.modify(order, { hits: { increment: 5 } }));
-      expect(await hq.replica.revert(JOB)).toMatchObject({ changed: 0, skippedEntries: [{ uuid: order }] });
-      expect(await shown(hq, order)).toEqual({ area: "north", hits: 15 });
-
-      await hq.replica.resolveConflict((await conflictsAt(hq))[0]?.id ?? "", { action });
-      expect(await hq.replica.revert(JOB)).toMatchObject({ changed: 1, skipped: 0 });
-      expect(await shown(hq, order)).toEqual({ area: action === "keep-loser" ? "south" : "north", hits: 10 });
-    },
-  );
+  it("a concurrent move of a restored entry is applied, and does not block a revert", async () => {
+    const { hq, hq2, sync } = await openShops({ attributes: SCHEMA, history: true });
+    const order = await hq.replica.create({ area: "north", hits: 10 });
+    await sync();
+    await hq.replica.revert({ transactions: [await writeAs(hq, "ann", (tx) => tx.delete(order))] });
+    await hq2.replica.modify(order, { area: "south" });
+    await sync();
+    await writeAs(hq, "job", (tx) => tx.modify(order, { hits: { increment: 5 } }));
+    expect(await hq.replica.revert(JOB)).toMatchObject({ changed: 1, skipped: 0 });
+    expect([await shown(hq, order), await conflictsAt(hq)]).toEqual([{ area: "south", hits: 10 }, []]);
+  });
 
   it.each(["a timestamp correction", "a fork"])(
     "each increment in a restored entry is counted once after %s",
@@ -217,7 +202,6 @@ describe("a late write to a restored entry", () => {
       expect(b.replica.serverUuid).not.toBe(serverUuid);
       expect([(await shown(a, item))?.hits, (await shown(a, created))?.hits]).toEqual([1_111, 5]);
       expect(await conflictsAt(a)).toEqual([]);
-      // The history records still link the restored entries to their original creations.
       await a.replica.revert({ by: "app clerk" });
       expect([(await shown(a, item))?.hits, await shown(a, created)]).toEqual([1_011, undefined]);
     },
@@ -269,40 +253,14 @@ describe("a restore", () => {
       expect([(await shown(a, line))?.order, await conflictsAt(a)]).toEqual([order, []]);
     },
   );
-
-  it.each(["south", "a third area"])(
-    "a site cannot restore an entry that was deleted outside its areas (in %s)",
-    async (area) => {
-      const { hq, north, south, sync } = await openShops({ attributes: SCHEMA, history: true });
-      await south.replica.create({ secret: "south's" }, { uuid: FIXED });
-      const { createdAt } = (await south.replica.get(FIXED)) ?? expect.unreachable();
-      await sync();
-      if (area !== "south") await hq.replica.modify(FIXED, { area });
-      await writeAs(hq, "job", (tx) => tx.delete(FIXED));
-      await sync();
-      north.clock.advance(1_000);
-      await north.replica.transact(async (tx) => {
-        const own = ownTransaction(tx);
-        const blank = await own.stateOf(await tx.create({ area: "north" }));
-        const note = { role: "restore", isDeleted: false, sources: [{ createdAt, role: "original" }] } as const;
-        const attributes = new Map(blank?.attributes).set(LINE, writtenLineNote(undefined, note, tx.changeId));
-        await own.setCreation({ kind: "live", uuid: FIXED, createdAt: tx.changeId, conflictOf: undefined, attributes });
-      });
-      await give(north, hq);
-      expect(await conflictsAt(hq)).toMatchObject([{ kind: "waiting", uuid: FIXED }]);
-      await hq.replica.revert(JOB);
-      expect(await shown(hq, FIXED)).toEqual({ area, secret: "south's" });
-    },
-  );
 });
 
-it("a write to one of two concurrent copies survives when its writer then deletes both", async () => {
+it("a write to an entry that two nodes have restored survives further deletions and restores", async () => {
   const [a, b] = await historyNodes(2);
   const remove = (node: TestNode): Promise<string> => writeAs(node, "job", (tx) => tx.delete(uuid));
   const uuid = await a.replica.create({ tags: ["old"], hits: 1 });
   const first = await remove(a);
   await heal([a, b]);
-  // Node a makes the later copy, so its next write goes to the copy of node b.
   a.clock.advance(1);
   for (const { replica } of [b, a]) await replica.revert({ transactions: [first] });
   await heal([a, b]);

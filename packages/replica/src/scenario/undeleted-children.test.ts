@@ -213,11 +213,13 @@ describe("a child whose deletion is confirmed without a history record", () => {
     expect(await listUuids(a.replica)).toEqual([order, other].sort());
   });
 
-  test("is restored by a concurrent keep-loser", async () => {
+  test("stays deleted after a concurrent keep-loser, which is listed and can be repeated", async () => {
     const { a, b, id, line } = await confirmDeletion(true);
     await b.replica.resolveConflict(id, { action: "keep-loser" });
     await heal([a, b]);
     await expectConverged([a, b]);
+    expect(await a.replica.get(line)).toBeUndefined();
+    await a.replica.resolveConflict(id, { action: "keep-loser" });
     expect((await a.replica.get(line))?.attributes.note).toBe("wrapped");
   });
 });

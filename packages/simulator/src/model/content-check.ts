@@ -51,7 +51,7 @@ export const contentProblem = (
   const expected = {
     uuid,
     creations: history.creationsOf(uuid),
-    first: entry?.restoredAt ?? entry?.createdAt,
+    first: entry?.createdAt,
     history,
     claimed,
     conflicts,
@@ -96,7 +96,7 @@ const whyNotMissing = (expected: Expected): string | undefined => {
 
 const whyNotLive = (entry: Entry, expected: Expected): string | undefined => {
   const { creations, history, uuid } = expected;
-  const creation = nameOfCreation({ uuid: entry.uuid, ...(entry.restoredAt ?? entry.createdAt) });
+  const creation = nameOfCreation({ uuid: entry.uuid, ...entry.createdAt });
   const isRecorded = history.creations.has(creation);
   const exemption =
     entryExemption(history, uuid, creations) ?? (isRecorded ? undefined : entryExemption(history, uuid, []));

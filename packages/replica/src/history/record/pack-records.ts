@@ -81,7 +81,7 @@ const packEntries = (changes: AreaChanges["changes"], mayOmitCreations: boolean,
   const [created, written]: [Uuid[], Uuid[]] = [[], []];
   const items: Uint8Array[] = [];
   const attributes = new Set<string>();
-  const counts = { changed: 0, created: 0, returned: 0, deleted: 0 };
+  const counts = { changed: 0, created: 0, returned: 0, deleted: 0, restored: 0 };
   let bytes = 0;
   for (const [uuid, change] of changes) {
     if (change.action === "created" && mayOmitCreations) {
@@ -101,7 +101,7 @@ const packEntries = (changes: AreaChanges["changes"], mayOmitCreations: boolean,
     if (bytes > bytesMax / 3) break;
   }
   const details = encodeDetails({
-    created: counts.created + counts.returned,
+    created: counts.created + counts.returned + counts.restored,
     deleted: counts.deleted,
     attributes: [...attributes],
     items,

@@ -21,7 +21,7 @@ import type { AttributeType } from "./fields.js";
  * has one pair for each creation, and is empty if the item names only one creation.
  */
 
-const ACTIONS: readonly EntryAction[] = ["changed", "created", "returned", "deleted"];
+const ACTIONS: readonly EntryAction[] = ["changed", "created", "returned", "deleted", "restored"];
 const TYPES: readonly AttributeType[] = ["register", "set", "map", "counter", "custom"];
 const [FIELD_CELLS, COUNT_CELLS] = [8, 9];
 
@@ -29,7 +29,7 @@ const [FIELD_CELLS, COUNT_CELLS] = [8, 9];
 const UNRECORDED_CHILDREN = "x.concordat/children";
 
 export interface RecordDetails {
-  /** The number of items with the action `created` or `returned`. */
+  /** The number of items with the action `created`, `returned` or `restored`. */
   readonly created: number;
   readonly deleted: number;
   /** The attributes that the items with the action `changed` wrote. */

@@ -48,7 +48,6 @@ export class CreationAncestry {
    * recorded as `changed`.
    */
   isBirth(change: LoggedChange): boolean {
-    if (change.isRestore) return false;
     return (
       change.action === "created" ||
       change.action === "returned" ||

@@ -179,7 +179,7 @@ class Revert {
 
   #observe({ uuid, change, before, after }: WrittenChange, allRules: RecordRules): void {
     const { action } = change;
-    this.#counts[action === "created" ? "returned" : action] += 1;
+    this.#counts[action === "changed" || action === "deleted" ? action : "returned"] += 1;
     if (this.#entries.length >= this.entriesMax || this.budget.isSpent) return;
     const rules = allRules.forEntry(after);
     const whole =

@@ -35,7 +35,7 @@ export const withSkippedChanges = (entry: EntryLog<JudgedChange>): EntryLog<Judg
     const isDeleted = last?.action === "deleted";
     const next = changes.find((change) => microsOf(change) > micros && change.action !== "changed");
     // A revert undoes the marked changes when it restores an entry, but a conflict resolution does not.
-    const isHidden = isDeleted && (next?.isRestore ? isRevert(next) : last.isUndone || isRevert(last));
+    const isHidden = isDeleted && (next?.action === "restored" ? isRevert(next) : last.isUndone || isRevert(last));
     const kept = keptRecreationIn(earlier, (change) => wasUndone(change, micros));
     const writing = new Set([...marked].filter((change) => change !== kept));
     const isSkipped =

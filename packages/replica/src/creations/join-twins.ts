@@ -1,7 +1,10 @@
 import {
   deletedEntry,
   type EntryState,
+  hasUndone,
+  isRestoredBy,
   lostUpdates,
+  restoresOf,
   type Tombstone,
   type Uuid,
   type Version,
@@ -59,8 +62,8 @@ export const joinTwins = (
 };
 
 /**
- * Returns the tombstone for a twin of the `deleted` creations. If the twin has values that those creations lack, the
- * tombstone is listed as a conflict. Returns `undefined` if a partner has to make the deletion instead.
+ * Returns the tombstone for a twin of the `deleted` creations. If the twin has values or a restore that those creations
+ * lack, the tombstone is listed as a conflict. Returns `undefined` if a partner has to make the deletion instead.
  */
 export const deletedTwin = (
   batch: WriteBatch,
@@ -69,9 +72,11 @@ export const deletedTwin = (
   attribute: string | undefined,
   changes: RepairChanges,
 ): Tombstone | undefined => {
-  const tombstone = isMereRepeat(twin, deleted, { database: batch.database, attribute })
-    ? deletedEntry(twin, changes.ownChange())
-    : deletedWithConflict(batch, twin, [], changes);
+  const hasOwnRestore = restoresOf(twin).some(({ changeId }) => !deleted.some((one) => isRestoredBy(one, changeId)));
+  const tombstone =
+    !hasOwnRestore && isMereRepeat(twin, deleted, { database: batch.database, attribute })
+      ? deletedEntry(twin, changes.ownChange())
+      : deletedWithConflict(batch, twin, [], changes);
   return tombstone && withResentNote(tombstone, tombstone.deletion.changeId);
 };
 
@@ -82,7 +87,9 @@ const judgeDeletion = (
   { attribute, database }: TwinScope,
 ): "applies" | "disputed" | "none" => {
   if (source.kind === "live") return "none";
-  const deletions = versionsOf(source.deletion).filter(({ changeId }) => !isConfined(source, changeId));
+  const deletions = versionsOf(source.deletion).filter(
+    ({ changeId }) => !hasUndone(twin, changeId) && !isConfined(source, changeId),
+  );
   if (deletions.length === 0) return "none";
   if (attribute === undefined) return "applies";
   const placement = placementOf(twin, attribute);

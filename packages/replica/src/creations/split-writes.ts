@@ -2,7 +2,6 @@ import {
   type AttributeState,
   type ChangeId,
   type ElementKey,
-  type EntryState,
   isKnownTo,
   liveCreations,
   lostUpdates,
@@ -17,8 +16,6 @@ import { violationsOf } from "../constraint/violations.js";
 import { placementOf } from "../database/area.js";
 import { type KeyWrite, withElements, withKeys, withPlainValue } from "../merge-type/merge-type-writes.js";
 import { hasOtherTypes } from "../merge-type/visible-state.js";
-import { linesOf } from "./entry-line.js";
-import { stateOfLine } from "./line-state.js";
 
 /**
  * Completes the writes to the entry `uuid` that a deletion has split. A write stores its value in the first creation,
@@ -39,7 +36,7 @@ export const completeSplitWrites = (
   const [first, ...others] = liveCreations(creations);
   if (first === undefined || creations.every(({ kind }) => kind === "live")) return;
   const attributes = new Map(first.attributes);
-  for (const deleted of deletedLinesOf(creations)) {
+  for (const deleted of creations.filter((one) => one.kind === "tombstone")) {
     const updates = lostUpdates(deleted);
     if (!updates || (area && placementOf(deleted, area).area !== placementOf(first, area).area)) continue;
     const violations = violationsOf(batch.visible(uuid), batch.database.index.constraints);
@@ -54,12 +51,6 @@ export const completeSplitWrites = (
   if ([...attributes].some(([name, state]) => state !== first.attributes.get(name)))
     batch.stage({ ...first, attributes });
 };
-
-/** Returns the creations that are deleted together with all of their restored copies. */
-const deletedLinesOf = (creations: readonly EntryState[]): Tombstone[] =>
-  linesOf(creations)
-    .filter(({ members }) => members.every(({ kind }) => kind === "tombstone"))
-    .map((line) => stateOfLine(line) as Tombstone);
 
 interface SplitAttribute {
   /** The updates that lost to the deletion. */
