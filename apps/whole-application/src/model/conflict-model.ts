@@ -48,8 +48,8 @@ const fetchesEntry = (ledger: Ledger, { held, offered, site: { name, rights }, u
  * A site's creation that merely repeats a client's `create` is no reason, unless the hub cannot verify the move.
  */
 export const predictsSplit = (ledger: Ledger, uuid: string): boolean => {
-  const { createdOn, creations, hasRelayedMove, isSaved, modifiedOn, restoredOn } = ledger.entry(uuid);
-  if (creations + restoredOn.size < 2 || new Set(ledger.areasOf(uuid)).size < 2) return false;
+  const { createdOn, creations, hasRelayedMove, isSaved, modifiedOn } = ledger.entry(uuid);
+  if (creations < 2 || new Set(ledger.areasOf(uuid)).size < 2) return false;
   const sites = [...createdOn].filter((name) => name.startsWith("site"));
   return hasRelayedMove || sites.some((name) => isSaved || modifiedOn.has(name));
 };

@@ -1,6 +1,8 @@
 // The steps in which an operator reverts transactions and resolves conflicts.
-import type { Conflict, RevertOutcome } from "@concordat/replica";
+
+import type { Conflict, RevertOutcome, Uuid } from "@concordat/replica";
 import { contains } from "../checks/ledger-check.js";
+import { mayWrite } from "../model/rights.js";
 import {
   checkRows,
   describeRow,
@@ -13,9 +15,11 @@ import {
   type Row,
 } from "../model/row.js";
 import { check } from "../model/violation.js";
+import { NO_CHANGES, type Write } from "../model/write.js";
 import type { RunContext } from "../world/run-context.js";
 import type { TestNode } from "../world/test-node.js";
 import type { World } from "../world/world.js";
+import { commit } from "./sales.js";
 import { codeOf, writeTransaction } from "./write-transaction.js";
 
 const revert = async (run: RunContext, node: TestNode, transactionId: string): Promise<RevertOutcome> => {
@@ -92,7 +96,6 @@ export const revertAtOnce = async (world: World): Promise<void> => {
     const { facts, isRepaired } = run.ledger.entry(uuid);
     return node.role === "site" && isRepaired && facts.some(({ executions }) => executions > 1);
   });
-  const restored = before.filter(({ uuid }) => run.ledger.entry(uuid).restoredOn.size > 0);
   const deletions = before.map(({ uuid }) => run.ledger.entry(uuid).deletions);
   const transactionId = await writeTransaction(run, node);
   if (transactionId === undefined) return;
@@ -111,13 +114,9 @@ export const revertAtOnce = async (world: World): Promise<void> => {
   };
   const expected = node.role === "site" ? before.filter((row, at) => !isGivenAway(row, at)).map(caughtUp) : before;
   if (differenceOf(after, expected) === undefined) return;
-  // A site leaves it to its hub to merge the late writes to a restored entry, unless it reverts a write to that entry.
-  const isMerged = (row: Row): boolean =>
-    node.role === "site" && findRow(restored, row.uuid)?.fields.area === row.fields.area;
-  // A change that has lost a conflict against an earlier revert returns with the next revert. So does a late write
-  // from the former area of a restored entry.
+  // A change that has lost a conflict against an earlier revert returns with the next revert.
   const isContested = (row: Row): boolean => contested.some(({ uuid }) => uuid === row.uuid);
-  const mayDiffer = (row: Row): boolean => isMerged(row) || isContested(row) || findRow(resent, row.uuid) !== undefined;
+  const mayDiffer = (row: Row): boolean => isContested(row) || findRow(resent, row.uuid) !== undefined;
   // If such a change moves an entry, the entry's descendants follow.
   const followers = after.filter(mayDiffer).flatMap((row) => familyOf(after, row));
   const others = after.map((row): Row => {
@@ -127,6 +126,28 @@ export const revertAtOnce = async (world: World): Promise<void> => {
   });
   checkRows(others, expected, "a revert does not undo its transaction", node.name);
   run.exemptions.add("repaired-entry");
+};
+
+/** Deletes an order on one node and reverts the deletion. Another node, which has seen neither, then deletes it too. */
+export const raceRestore = async ({ nodes, run }: World): Promise<void> => {
+  const restorer = run.chance.pick(nodes);
+  const deleter = run.chance.pick(nodes.filter((node) => node !== restorer));
+  const [own, theirs] = [await restorer.rows(), await deleter.rows()];
+  const isShared = (row: Row): boolean => {
+    const other = findRow(theirs, row.uuid);
+    return other !== undefined && mayWrite(restorer.rights, row) && mayWrite(deleter.rights, other);
+  };
+  const order = run.chance.pickByUuid(own.filter((row) => row.kind === "order" && isShared(row)));
+  if (order === undefined) return;
+  const deletion: Write = { ...NO_CHANGES, op: "delete", kind: "order", uuid: order.uuid };
+  await commit(run, restorer, deletion);
+  const [last] = (await restorer.db.history({ entry: order.uuid as Uuid, limit: 1 })).transactions;
+  if (last?.entries.find(({ uuid }) => uuid === order.uuid)?.action !== "deleted") return;
+  run.log(() => `${restorer.name} reverts that deletion`);
+  await revert(run, restorer, last.id);
+  await commit(run, deleter, deletion);
+  run.ledger.entry(order.uuid).isDeletedAfterRestore = true;
+  run.events.add("restores that race with a deletion");
 };
 
 /** Resolves a conflict in one of the ways that it offers. */

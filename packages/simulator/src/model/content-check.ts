@@ -1,7 +1,7 @@
 import type { ChangeId, Ruv, Value } from "@concordat/crdt";
 import type { Conflict, Entry } from "@concordat/replica";
 import type { AttributeHistory, Claimed } from "./attribute-history.js";
-import { entryExemption, mayRepeatWrites } from "./entry-exemption.js";
+import { entryExemption, mayBeRestored, mayRepeatWrites } from "./entry-exemption.js";
 import { whyNotShown } from "./expected-content.js";
 import { withHiddenValues } from "./hidden-values.js";
 import {
@@ -13,6 +13,7 @@ import {
   kindsWritten,
   nameOfCreation,
   type RecordedChange,
+  restoresUndoing,
 } from "./history.js";
 import { traceOf } from "./traces.js";
 import { valueName } from "./value-name.js";
@@ -74,12 +75,10 @@ export const inventedValueProblem = (entry: Entry, history: History): string | u
   return why && `entry ${uuid} ${why}`;
 };
 
-const livenessOf = (
-  { creates, creation, deletes }: CreationHistory,
-  { claimed, first }: Expected,
-): AttributeHistory["liveness"] => {
+const livenessOf = (of: CreationHistory, { claimed, first }: Expected): AttributeHistory["liveness"] => {
+  const { creates, creation, deletes } = of;
   const isDue = (change: RecordedChange): boolean => claimed.isCertain(change) || claimed.hasRestamped(change);
-  if (deletes.some(isDue)) return "deleted";
+  if (deletes.some((one) => isDue(one) && restoresUndoing(one, of).length === 0)) return "deleted";
   if (deletes.length === 0 && creates.some(isDue)) return "live";
   if (first === undefined || isLater(creation, first)) return "uncertain";
   return isLater(first, creation) ? "deleted" : "live";
@@ -87,12 +86,22 @@ const livenessOf = (
 
 const whyNotMissing = (expected: Expected): string | undefined => {
   const { creations, history, uuid } = expected;
+  if (creations.some((one) => isRestoreLost(one, expected)))
+    return "is missing without a conflict, although the version vector covers a restore of each deletion";
   if (!creations.some((one) => livenessOf(one, expected) === "live")) return undefined;
   const exemption = entryExemption(history, uuid, creations);
   const mayBeDeleted = history.rewrites.reverted.has(uuid) || creations.some(({ deletes }) => deletes.length > 0);
   if (exemption && mayBeDeleted && history.exemptions.grant(exemption, uuid)) return undefined;
   return "is missing, although the version vector covers its creation and nobody deleted it";
 };
+
+/** After an outage beyond the purge, a node may delete a restored entry again, but must then list the restore. */
+const isRestoreLost = (of: CreationHistory, { claimed, conflicts, creations, history, uuid }: Expected): boolean =>
+  of.restores.length > 0 &&
+  of.deletes.every((one) => claimed.isCertain(one) && restoresUndoing(one, of).some(claimed.isCertain)) &&
+  !conflicts.some((one) => one.kind === "deletion" && one.uuid === uuid) &&
+  !history.rewrites.confirmedDeletions.has(uuid) &&
+  entryExemption(history, uuid, creations) === undefined;
 
 const whyNotLive = (entry: Entry, expected: Expected): string | undefined => {
   const { creations, history, uuid } = expected;
@@ -104,6 +113,7 @@ const whyNotLive = (entry: Entry, expected: Expected): string | undefined => {
   if (!isRecorded) return `is live, but the history has no creation ${creation}`;
   if (creations.every((one) => livenessOf(one, expected) === "deleted"))
     return "is live, although the version vector covers its deletion";
+  if (mayBeRestored(history, uuid, creations)) return whyNotAttributes(entry, expected, true);
   return whyNotAttributes(entry, expected, false) ?? whyNotModifiedAt(entry, expected);
 };
 

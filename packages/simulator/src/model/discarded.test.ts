@@ -59,7 +59,7 @@ test("a removal or a deletion counts as exported if the entry was exported", () 
 
 test("an increment does not count as lost if its server's total includes it", () => {
   const adding: RecordedChange = { ...change, node: 0, operations: [], status: "acknowledged", mayBeMissing: false };
-  const of: CreationHistory = { creation, creates: [], deletes: [], attributes: new Map() };
+  const of: CreationHistory = { creation, creates: [], deletes: [], restores: [], attributes: new Map() };
   const countedAt = (ts: number): EntryState => {
     const counter = { totals: new Map([[server, { ts, increments: 3, decrements: 0 }]]) };
     const attributes = new Map([["tags", { counter }]]);
@@ -72,7 +72,7 @@ test("an increment does not count as lost if its server's total includes it", ()
 
 test("a removal counts as lost only if the removed value is present", () => {
   const removing: RecordedChange = { ...change, node: 0, operations: [], status: "acknowledged", mayBeMissing: false };
-  const of: CreationHistory = { creation, creates: [], deletes: [], attributes: new Map() };
+  const of: CreationHistory = { creation, creates: [], deletes: [], restores: [], attributes: new Map() };
   const holding = (elements: readonly (readonly [name: string, ts: number, present: boolean])[]): EntryState => {
     const states = elements.map(
       ([name, ts, present]) => [elementKey(encodeValue(name)), { changeId: { ts, server }, present }] as const,
@@ -94,6 +94,7 @@ test("a value does not count as lost if the change that wrote it also deleted th
     creation,
     creates: [],
     deletes,
+    restores: [],
     attributes: new Map(),
   });
   expect(isGone(both, written, of([both]), undefined)).toBe(false);

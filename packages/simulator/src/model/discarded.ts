@@ -1,4 +1,4 @@
-import { type EntryState, type ServerUuid, UUID_BYTES, uuidFromBytes, type Value } from "@concordat/crdt";
+import { type EntryState, RESTORED, type ServerUuid, UUID_BYTES, uuidFromBytes, type Value } from "@concordat/crdt";
 import { readEntry } from "@concordat/protocol";
 import type { DiscardedEntry } from "@concordat/replica";
 import {
@@ -8,6 +8,7 @@ import {
   isKnownTo,
   type RecordedChange,
   type RecordedOperation,
+  restoresUndoing,
 } from "./history.js";
 import { COUNTER_PLACE, type PlaceWrite, writesOf } from "./places.js";
 import { changesIn, marksOf, type StoredMark } from "./stored-marks.js";
@@ -21,18 +22,19 @@ export type Exported = ReadonlyMap<string, readonly DiscardedEntry[]>;
 /**
  * Returns whether `operation` has left no trace in `state`, which is everything that a replica stores about the entry.
  *
- * A deletion is lost if the entry is live. A write is not lost if the entry was deleted by the same change, or by a
+ * A deletion is lost if the entry is live, and no restore has seen it. A write is not lost if the entry was deleted by the same change, or by a
  * change that had seen the write. If the deletion had not seen the write, the two are in conflict.
  */
 export const isGone = (
   change: RecordedChange,
   operation: RecordedOperation,
-  { deletes }: CreationHistory,
+  of: CreationHistory,
   state: EntryState | undefined,
 ): boolean => {
-  if (operation.kind === "delete") return state?.kind === "live";
-  if (deletes.some((deletion) => isSame(deletion, change) || isKnownTo(deletion, change))) return false;
+  if (operation.kind === "delete") return state?.kind === "live" && restoresUndoing(change, of).length === 0;
+  if (of.deletes.some((deletion) => isSame(deletion, change) || isKnownTo(deletion, change))) return false;
   if (operation.kind === "create") return state === undefined;
+  if (operation.kind === "restore") return !state?.attributes.has(RESTORED);
   const { attribute, effect } = operation;
   if (!changesAnything(effect)) return false;
   const marks = [...(state ? marksOf(state) : [])].filter((mark) => mark.attribute === attribute);

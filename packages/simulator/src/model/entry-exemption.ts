@@ -19,6 +19,13 @@ export const entryExemption = (
 };
 
 /**
+ * Returns whether somebody has restored an entry, and counts that. The model predicts whether such an entry exists, but
+ * not which of its concurrent values the restore has chosen.
+ */
+export const mayBeRestored = ({ exemptions }: History, uuid: string, creations: readonly CreationHistory[]): boolean =>
+  creations.some(({ restores }) => restores.length > 0) && exemptions.grant("rewritten-entry", uuid);
+
+/**
  * Returns whether a fork or a repeated timestamp correction may have duplicated writes to an entry, and counts that.
  */
 export const mayRepeatWrites = ({ exemptions, forkedEntries, restamps }: History, uuid: string): boolean =>

@@ -71,6 +71,7 @@ export const isKnownTo = (
 export type RecordedOperation =
   | { readonly kind: "create"; readonly creation: Creation }
   | { readonly kind: "delete"; readonly creation: Creation }
+  | { readonly kind: "restore"; readonly creation: Creation }
   | { readonly kind: "attribute"; readonly creation: Creation; readonly attribute: string; readonly effect: Effect };
 
 /**
@@ -105,7 +106,7 @@ export type Effect =
     }
   | { readonly kind: "map"; readonly values: Readonly<Record<string, Value>>; readonly removed: readonly string[] }
   /**
-   * `isStart` marks the initial value of a counter in a restored entry, which is stored as a register. If there are
+   * `isStart` marks the initial value of a counter in a recreated entry, which is stored as a register. If there are
    * several, the newest one wins. `isRemoval` marks the removal of a counter, which may empty that register.
    */
   | { readonly kind: "counter"; readonly amount: number; readonly isStart?: boolean; readonly isRemoval?: boolean }
@@ -123,8 +124,13 @@ export interface CreationHistory {
   readonly creation: Creation;
   readonly creates: RecordedChange[];
   readonly deletes: RecordedChange[];
+  readonly restores: RecordedChange[];
   readonly attributes: Map<string, AttributeOperation[]>;
 }
+
+/** Returns the restores of a creation whose writers had seen `deletion`. */
+export const restoresUndoing = (deletion: RecordedChange, { creation, restores }: CreationHistory): RecordedChange[] =>
+  restores.filter((restore) => isKnownTo(restore, deletion, creation));
 
 export class History {
   readonly exemptions = new Exemptions();
@@ -212,6 +218,7 @@ export class History {
       const of = this.#of(operation.creation);
       if (operation.kind === "create") of.creates.push(change);
       else if (operation.kind === "delete") of.deletes.push(change);
+      else if (operation.kind === "restore") of.restores.push(change);
       else {
         const all = of.attributes.get(operation.attribute) ?? [];
         all.push({ change, effect: operation.effect });
@@ -290,7 +297,7 @@ export class History {
     const name = nameOfCreation(creation);
     const known = this.creations.get(name);
     if (known) return known;
-    const made: CreationHistory = { creation, creates: [], deletes: [], attributes: new Map() };
+    const made: CreationHistory = { creation, creates: [], deletes: [], restores: [], attributes: new Map() };
     this.creations.set(name, made);
     return made;
   }
@@ -328,5 +335,5 @@ export const effectiveOperations = ({ operations }: RecordedChange): RecordedOpe
   operations.filter((one) => {
     const others = operations.filter((other) => other !== one && other.creation.uuid === one.creation.uuid);
     if (one.kind === "create") return others.every(({ kind }) => kind !== "delete");
-    return others.length === 0 && (one.kind === "delete" || changesAnything(one.effect));
+    return others.length === 0 && (one.kind !== "attribute" || changesAnything(one.effect));
   });

@@ -7,6 +7,7 @@ import {
   REMOVE,
   type Replica,
 } from "@concordat/replica";
+import { undelete } from "@concordat/replica/internal";
 import type { ActionOf } from "../schedule/action.js";
 import type { SiteFeatures } from "../schedule/plan.js";
 import type { SeededRandom } from "../seeded-random.js";
@@ -52,15 +53,27 @@ export class SiteWrites {
     return replica.modify(uuid, { parent });
   }
 
-  /** Creates, changes or deletes the item `uuid`, if the node may do so. Only a site creates the item. */
+  /** Creates, changes, deletes or restores the item `uuid`, if the node may do so. Only a site creates the item. */
   async writeItem(writer: Writer, uuid: Uuid, step: ActionOf<"write-entry">["step"]): Promise<void> {
     const { replica, node, turn } = writer;
     const item = this.ledger.item(uuid);
     const area = replica.status().site?.writes[0];
     if (step === "create") return item || area === undefined ? undefined : this.#create(writer, { area }, uuid);
-    if (item === undefined || this.#isAwaitingCopy(replica, node) || !(await replica.get(uuid))) return;
+    if (item === undefined || this.#isAwaitingCopy(replica, node)) return;
+    if (step === "restore") return this.#restore(replica, uuid, item);
+    if (!(await replica.get(uuid))) return;
     if (step === "delete") return tallied(item.deletions, replica.delete(uuid));
     return this.ledger.tagged(item, turn, () => replica.modify(uuid, { tags: { add: [turn] } }));
+  }
+
+  /** Restores an item that has had one deletion so far. The restore cannot have seen any later deletion. */
+  async #restore(replica: Replica, uuid: Uuid, { deletions }: WrittenItem): Promise<void> {
+    await replica.transact(async (transaction) => {
+      const isDeleted = (await transaction.lookup(uuid)).kind === "tombstone";
+      if (!isDeleted || deletions.begun !== 1 || deletions.acknowledged !== 1) return;
+      deletions.acknowledged = 0;
+      await undelete(transaction, uuid);
+    });
   }
 
   /** Deletes one of the items that the node may write, chosen by `number`. */

@@ -22,10 +22,11 @@ export const withDeletionRaces = (plan: Plan, isPlain: boolean, asked: number, r
   return { ...plan, faults: { ...plan.faults, "deletion-raced": probability } };
 };
 
-/** Generates a sequence in which one node deletes an entry while another node changes it. */
+/** Generates a sequence in which one node deletes an entry while another node changes or restores it. */
 export const drawDeletionRace = (plan: Plan, random: SeededRandom): readonly LaterAction[] => {
   const entry = random.word();
   const write: Write = (afterMs, node, step) => ({ afterMs, action: { kind: "write-entry", node, entry, step } });
+  if (entry % 2 === 1) return drawRestoreRace(plan, random, write);
   return plan.sites ? lateEdit(plan, random.pick(plan.sites), write) : drawSplitWrite(plan, random, write);
 };
 
@@ -51,12 +52,30 @@ const drawSplitWrite = (plan: Plan, random: SeededRandom, write: Write): readonl
   ];
 };
 
+/**
+ * One of two disconnected nodes deletes an entry and restores it. The other node usually deletes the entry, and often
+ * purges it before the nodes meet again.
+ */
+const drawRestoreRace = (plan: Plan, random: SeededRandom, write: Write): readonly LaterAction[] => {
+  const offline = plan.sites ? random.pick(plan.sites) : random.below(plan.nodes);
+  const partners = partnersOf(plan, offline);
+  const online = partners[0] ?? offline;
+  const [restorer, other] = random.chance(0.7) ? [offline, online] : [online, offline];
+  const offlineMs = random.chance(0.5) ? outageMsOf(plan) : 2 * DELIVERY_MS;
+  return [
+    write(0, offline, "create"),
+    partition(DELIVERY_MS, offline, offlineMs),
+    write(DELIVERY_MS + 1, restorer, "delete"),
+    write(DELIVERY_MS + 200, restorer, "restore"),
+    write(DELIVERY_MS + random.pick([100, 300, 300]), other, random.chance(0.75) ? "delete" : "change"),
+    ...partners.map((node): LaterAction => ({ afterMs: offlineMs, action: { kind: "purge", node } })),
+  ];
+};
+
 /** An offline site changes an entry that its hub deletes. The site often returns after the purge. */
 const lateEdit = (plan: Plan, site: number, write: Write): readonly LaterAction[] => {
   const hubs = partnersOf(plan, site);
-  // A hub without other full nodes purges its deletions only after twice `changelog_max_age`.
-  const purgeMs = 2 * plan.changelogMaxAgeMs;
-  const offlineMs = (purgeMs <= OFFLINE_MS_MAX ? purgeMs : 0) + 2 * DELIVERY_MS;
+  const offlineMs = outageMsOf(plan);
   return [
     write(0, site, "create"),
     partition(DELIVERY_MS, site, offlineMs),
@@ -65,6 +84,13 @@ const lateEdit = (plan: Plan, site: number, write: Write): readonly LaterAction[
     { afterMs: 2 * DELIVERY_MS, action: { kind: "outage", node: site, downMs: offlineMs } },
     ...hubs.map((node): LaterAction => ({ afterMs: offlineMs, action: { kind: "purge", node } })),
   ];
+};
+
+/** Returns the length of an outage that outlasts the purge, if the run is long enough for one. */
+const outageMsOf = ({ changelogMaxAgeMs }: Plan): number => {
+  // A node without other full nodes purges its deletions only after twice `changelog_max_age`.
+  const purgeMs = 2 * changelogMaxAgeMs;
+  return (purgeMs <= OFFLINE_MS_MAX ? purgeMs : 0) + 2 * DELIVERY_MS;
 };
 
 const partition = (afterMs: number, node: number, ms: number): LaterAction => ({

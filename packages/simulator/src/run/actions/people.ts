@@ -1,5 +1,5 @@
 import { type Entry, mergeKindOf, REMOVE, type Transaction } from "@concordat/replica";
-import { recordingWriter } from "../../model/recording-replica.js";
+import { type RecordingTransaction, recordingWriter } from "../../model/recording-replica.js";
 import type { KeptBackup, SimulatedNode } from "../../node/simulated-node.js";
 import type { ActionOf } from "../../schedule/action.js";
 import { SeededRandom } from "../../seeded-random.js";
@@ -89,6 +89,7 @@ export const writeEntry = (world: World, node: SimulatedNode, { entry, step }: A
     if (step === "change") return transaction.modify(uuid, values);
     if (step === "grant") return transaction.modify(uuid, GRANT);
     if (step === "revoke") return transaction.modify(uuid, REVOCATION).then(() => world.count("removal-raced"));
+    if (step === "restore") return (transaction as RecordingTransaction).restore(uuid);
     await transaction.delete(uuid);
     return world.count("deletion-raced");
   };
