@@ -80,6 +80,12 @@ describe.for(PAGED_RELEASES)("the restored entries of release %s", (release) => 
       expect(await readProduct(node, twoCopies)).toMatchObject({ stock: 7, tags: ["offer"] });
   });
 
+  it("let a revert undo a write from before the restore", async () => {
+    const { first } = await openNodes();
+    expect(await first.revert({ transactions: [stored.earlierTransaction] })).toMatchObject({ changed: 1, skipped: 0 });
+    expect(await readProduct(first, settled)).toMatchObject({ price: 480, stock: 9 });
+  });
+
   it("can be deleted and restored again", async () => {
     const { first, second } = await openNodes();
     await meet(first, second);

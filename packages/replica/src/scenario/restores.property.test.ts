@@ -77,7 +77,7 @@ const judge = (
   operations: readonly Operation[],
   entry: Attributes | undefined,
   conflicts: readonly Conflict[],
-  hasOutages: boolean,
+  { hasOutages, wasPurged }: Record<"hasOutages" | "wasPurged", boolean>,
 ): string | undefined => {
   const ofType = <T extends Write["type"]>(type: T) =>
     operations.filter((one): one is Operation & { readonly type: T; readonly amount: number } => one.type === type);
@@ -91,9 +91,12 @@ const judge = (
     return hasLoser && !isListed("deletion") ? "a write has lost to a deletion, but is not listed" : undefined;
   }
   if (isDeleted) return "a deletion is lost";
-  if ((entry.hits ?? 0) !== ofType("increment").reduce((sum, { amount }) => sum + amount, 0))
-    return "the count is wrong";
-  if (isListed("overwrite")) return undefined;
+  // A purge erases the writes that the deletion had seen, and the entry can then return from a node's older state.
+  const isErased = (one: Operation & { readonly amount: number }): boolean =>
+    wasPurged && isSeenBy("delete", one) && (Number(entry.hits) & one.amount) === 0;
+  const count = ofType("increment").reduce((sum, one) => sum + (isErased(one) ? 0 : one.amount), 0);
+  if ((entry.hits ?? 0) !== count) return "the count is wrong";
+  if (wasPurged || isListed("overwrite")) return undefined;
   if (!ofType("price").some((one) => one.amount === entry.price && !isSeenBy("price", one)))
     return "the price is wrong";
   const tags = TAGS.filter((tag) => operations.findLast((one) => "tag" in one && one.tag === tag)?.type === "add");
@@ -105,8 +108,16 @@ const runHistories = async (seed: number, hasOutages: boolean): Promise<string[]
   const draw: Draw = (below) => Math.floor(random.fraction() * below);
   const [nodes, ledger] = [await historyNodes(3, { history: false }), new Ledger()];
   const [first] = nodes;
+  const purged = new Set<Uuid>();
   const elapse = (ms: number): void => {
     for (const { clock } of nodes) clock.advance(ms);
+  };
+  const purge = async (some: readonly TestNode[]): Promise<void> => {
+    for (const { replica } of some) {
+      await replica.purge();
+      for (const uuid of ledger.operationsByUuid.keys())
+        if ((await replica.lookup(uuid)).kind === "absent") purged.add(uuid);
+    }
   };
   for (let at = 0; at < ENTRIES_PER_SEED; at += 1)
     ledger.record(first, await first.replica.create({ price: 0, hits: 0 }), { type: "price", amount: 0 });
@@ -126,8 +137,9 @@ const runHistories = async (seed: number, hasOutages: boolean): Promise<string[]
     await ledger.meet(pair);
     if (!hasOutages || draw(2) === 0) continue;
     elapse(15 * DAY_MS);
+    await purge(nodes);
     await ledger.meet(pair);
-    for (const { replica } of pair) await replica.purge();
+    await purge(pair);
   }
 
   await ledger.meet(nodes);
@@ -140,7 +152,7 @@ const runHistories = async (seed: number, hasOutages: boolean): Promise<string[]
       operations,
       entries[0],
       pages.flatMap(({ conflicts }) => conflicts),
-      hasOutages,
+      { hasOutages, wasPurged: purged.has(uuid) },
     );
     if (problem) problems.push(`${problem}: ${operations.map(({ node, type }) => `${node} ${type}`).join(", ")}`);
   }
