@@ -89,17 +89,17 @@ const threadMs = (): number =>
 
 const measureBuild = async (replica: Catalogue): Promise<string> => {
   const index = () => replica.status().searchIndex?.indexes[0];
-  for (let pages = 0, after: string | undefined; index() === undefined; pages += 1) {
-    if (pages > 10_000) throw new Error("The searches did not start a build. Use at least 1,000 entries.");
-    after = (await replica.kinds.article.query({ search: RARE_WORD, limit: 1, after })).next;
-  }
-  let stallMs = 0;
+  let [stallMs, isBuilt] = [0, false];
   const buildMs = await cpuMs(async () => {
-    while (index()?.state === "building") {
+    const searching = replica.kinds.article.query({ search: RARE_WORD, limit: 1 }).finally(() => {
+      isBuilt = true;
+    });
+    while (!isBuilt) {
       const startMs = threadMs();
       await setTimeout(1);
       stallMs = Math.max(stallMs, threadMs() - startMs);
     }
+    await searching;
   });
   const [seconds, mebibytes] = [buildMs / 1_000, (index()?.bytes ?? 0) / MIB].map((figure) => figure.toFixed(1));
   return `Build: ${seconds} s of CPU time, ${mebibytes} MiB, longest stall ${stallMs.toFixed(1)} ms.`;

@@ -1,12 +1,10 @@
-// Compares searches with scans while the text index is built, updated and dropped. The test drives the clock, so that a
-// build advances in steps between the other actions. The peer declares no kinds, and can write invalid values.
+// Compares searches with scans while the text index is built, updated and dropped. Searches run while the entries
+// change. The peer declares no kinds, and can write invalid values.
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { setImmediate } from "node:timers/promises";
 import {
   type Attributes,
-  type Clock,
   connect,
   defineKinds,
   type FilterCondition,
@@ -64,48 +62,19 @@ const written = fc.record(
   { requiredKeys: [] },
 );
 const picks = fc.array(fc.nat(), { minLength: 1, maxLength: 6 });
-const actions = fc.oneof(
-  {
-    weight: 6,
-    arbitrary: fc.record({ type: fc.constantFrom("write", "pull", "create twice", "delete"), picks, word, written }),
-  },
-  { weight: 6, arbitrary: fc.constant({ type: "build" } as const) },
-);
+const actions = fc.record({ type: fc.constantFrom("write", "pull", "create twice", "delete"), picks, word, written });
 const queries = fc.record({
   search: fc.constantFrom(...SEARCHES),
   where: fc.constantFrom({}, {}, { shelf: "main" }, { rank: { gte: 3 } }),
-  orderBy: fc.constantFrom(undefined, "rank", "title"),
+  orderBy: fc.constantFrom<"rank" | "title" | { meta: "uuid" }>({ meta: "uuid" }, "rank", "title"),
   reverse: fc.boolean(),
   limit: fc.constantFrom(undefined, 7),
 });
 
 type Drawn<A> = A extends fc.Arbitrary<infer T> ? T : never;
 
-/** Returns a real clock, except that a pause of a build lasts until `resume` is called. */
-const steppedClock = () => {
-  const paused: (() => void)[] = [];
-  const clock: Clock = {
-    wallMicros: () => 1_000 * Date.now(),
-    monotonicMs: () => performance.now(),
-    sleep: (ms, signal, isIdle) =>
-      new Promise((resolve) => {
-        if (signal?.aborted) resolve();
-        else if (ms === 0 && isIdle) paused.push(resolve);
-        else {
-          setTimeout(resolve, ms).unref();
-          signal?.addEventListener("abort", () => resolve());
-        }
-      }),
-  };
-  const resume = (): void => {
-    for (const wake of paused.splice(0)) wake();
-  };
-  return { clock, resume };
-};
-
 const openPair = async (storage: Storage) => {
-  const { clock, resume } = steppedClock();
-  const db = await openReplica({ storage, kinds, clock });
+  const db = await openReplica({ storage, kinds });
   const replica = db as unknown as Replica;
   const peer: Replica = await openReplica({ storage: memoryStorage(), attributes: { tags: { merge: "set" } } });
   onTestFinished(async () => void (await Promise.all([db.close(), peer.close()])));
@@ -122,16 +91,12 @@ const openPair = async (storage: Storage) => {
     link.disconnect();
   };
   await pull();
-  return { db, replica, peer, uuids, pull, resume };
+  return { db, replica, peer, uuids, pull };
 };
 
 type Pair = Awaited<ReturnType<typeof openPair>>;
 
-const apply = async ({ db, peer, uuids, pull, resume }: Pair, action: Drawn<typeof actions>): Promise<void> => {
-  if (action.type === "build") {
-    resume();
-    return setImmediate();
-  }
+const apply = async ({ db, peer, uuids, pull }: Pair, action: Drawn<typeof actions>): Promise<void> => {
   const { note } = db.kinds;
   const picked = action.picks.map((pick) => uuids[pick % uuids.length] as Uuid);
   if (action.type === "create twice") {
@@ -162,12 +127,15 @@ const compare = async ({ db, replica }: Pair, { search, limit, ...query }: Drawn
     after = page.next;
   } while (after);
   expect(found).toEqual(scanned);
+  const ranked = (await note.query({ where: query.where, search })).entries;
+  expect(ranked.map(({ uuid }) => uuid).sort()).toEqual(scanned.map(({ uuid }) => uuid).sort());
 
   // The filters of the HTTP API also see undeclared and invalid values. A search inside `or` always scans.
   const kind = query.reverse ? "note" : undefined;
   const condition: FilterCondition = { kind: "search", words: search };
   const expected = await listEntries(replica, { kind, condition: { kind: "or", parts: [condition] } });
-  expect((await listEntries(replica, { kind, condition })).entries).toEqual(expected.entries);
+  const { entries } = await listEntries(replica, { kind, condition });
+  expect(entries.toSorted((one, other) => (one.uuid < other.uuid ? -1 : 1))).toEqual(expected.entries);
 };
 
 test.each(["LMDB", ...(server ? ["PostgreSQL"] : [])])(
@@ -180,22 +148,17 @@ test.each(["LMDB", ...(server ? ["PostgreSQL"] : [])])(
       store === "LMDB" ? lmdbStorage(folder) : postgresStorage(`${server?.url}?schema=search`),
     );
     const { db, replica } = pair;
-    const seen = { rounds: 0, building: 0, indexed: 0 };
+    const seen = { rounds: 0, indexed: 0 };
     await fc.assert(
       fc.property(fc.array(actions, { minLength: 2, maxLength: 4 }), queries, async (some, query) => {
         seen.rounds += 1;
         if (seen.rounds % 16 === 0) await replica.setSchema(SCHEMAS[(seen.rounds / 16) % SCHEMAS.length] as Schema);
-        // Also change the schema in the middle of the first build.
-        if (replica.status().searchIndex?.indexes.some(({ state }) => state === "building") && ++seen.building === 2)
-          await replica.setSchema({ other: { index: true } });
         for (const action of some) await Promise.all([apply(pair, action), db.kinds.note.query(query)]);
-        pair.resume();
         await compare(pair, query);
         if ((await db.kinds.note.explain(query)).index === "search") seen.indexed += 1;
       }),
       { numRuns: 45, endOnFailure: true },
     );
-    expect(seen.building).toBeGreaterThan(5);
     expect(seen.indexed).toBeGreaterThan(10);
   },
 );

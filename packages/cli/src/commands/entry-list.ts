@@ -23,8 +23,9 @@ export const addList = (entry: Command): void => {
     )
     .option("--kind <kind>", "List only the entries of this kind, and use its indexes.")
     .option("--filter <filter>", `List only matching entries, such as 'title sw "hel" and tags pr'.`)
-    .option("--search <words>", "List only the entries that contain all of these words, ignoring case and accents.")
+    .option("--search <words>", "List only the entries that contain all of these words, with the best match first.")
     .option("--search-in <attributes>", "Search only these attributes, such as title,notes.")
+    .option("--typos", "Also find words that are misspelled. Words with a digit must match exactly.")
     .option("--sort <attribute>", "Sort by one attribute. Prefix it with - for descending order.")
     .option("--order-by <keys>", "Sort by several attributes or by a time, such as shop,-cents,-@createdAt.")
     .option("--locale <language>", "Sort strings in the alphabetical order of this language, such as de or sv.")
@@ -47,6 +48,7 @@ export const addList = (entry: Command): void => {
       filter,
       search,
       searchIn,
+      typos,
       sort,
       orderBy,
       locale,
@@ -56,7 +58,7 @@ export const addList = (entry: Command): void => {
       total: hasTotal,
       explain,
     } = options;
-    const path = `/v1/entries?${queryString({ kind, filter, search, searchIn, sort, orderBy, locale, missing, limit, cursor, total: hasTotal, explain })}`;
+    const path = `/v1/entries?${queryString({ kind, filter, search, searchIn, typos, sort, orderBy, locale, missing, limit, cursor, total: hasTotal, explain })}`;
     if (explain) {
       const { plan } = await withDaemon((daemon) => daemon.json<{ readonly plan: QueryPlan }>({ method: "GET", path }));
       return { json: [plan], lines: planLines(plan, kind) };

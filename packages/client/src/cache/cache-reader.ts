@@ -6,6 +6,7 @@ import { setReadings } from "../change/counter-assignments.js";
 import { decodeValues, entryWith } from "../change/prediction.js";
 import { type Cache, type CachedEntry, treesOf } from "./cache.js";
 import { KindStore } from "./kind-store.js";
+import type { StoreTexts } from "./kind-texts.js";
 import type { Pages } from "./pages.js";
 
 /** Decodes entries, and keeps what a tab has learnt about each kind. It serves all states with one area attribute. */
@@ -16,13 +17,14 @@ export class CacheReader {
     readonly pages: Pages,
     private readonly kinds: EntryKinds,
     readonly areaAttribute: string,
+    readonly storeTexts: StoreTexts,
   ) {}
 
   /** Returns `undefined` for a kind that the application does not declare. */
   storeOf(name: string): KindStore | undefined {
     const kind = this.kinds.byName.get(name);
     if (kind && !this.#stores.has(name))
-      this.#stores.set(name, new KindStore(this.pages, kind, this.areaAttribute, this.decode));
+      this.#stores.set(name, new KindStore(this.pages, kind, this.areaAttribute, this.decode, this.storeTexts));
     return this.#stores.get(name);
   }
 

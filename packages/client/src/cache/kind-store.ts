@@ -4,6 +4,8 @@ import {
   hasOneValue,
   MemoryIndex,
   type MemorySearch,
+  matchingUuids,
+  rankedBatches,
   soughtValues,
 } from "@concordat/replica/portable/internal";
 import { type CachedEntry, type KindTrees, storedValueIn } from "./cache.js";
@@ -16,21 +18,14 @@ import {
   sortedCountOf,
   wayThrough,
 } from "./index-ways.js";
-import { KindTexts } from "./kind-texts.js";
+import { KindTexts, type StoreTexts } from "./kind-texts.js";
 import { LoadedKind } from "./loaded-kind.js";
-import { Offers } from "./offers.js";
+import { type Candidates, Offers } from "./offers.js";
 import { countIn, linesIn } from "./page-tree.js";
 import type { Pages } from "./pages.js";
 import { type DeclaredIndex, declaredIndexesOf, uuidIn } from "./stored-index.js";
 
 type Where = MemorySearch["where"];
-
-/** Entries among which are all matches of a search. */
-interface Candidates {
-  /** An upper bound. */
-  readonly count: number;
-  list(): Promise<readonly Uuid[]>;
-}
 
 /** Chooses how to find the entries of one kind in any state of the cache. Indexes only narrow down the candidates. */
 export class KindStore {
@@ -44,9 +39,10 @@ export class KindStore {
     private readonly kind: EntryKind,
     private readonly areaAttribute: string,
     private readonly decode: (row: CachedEntry) => Entry,
+    storeTexts: StoreTexts,
   ) {
     this.#indexes = declaredIndexesOf(kind, areaAttribute);
-    this.#texts = new KindTexts(pages, kind, areaAttribute);
+    this.#texts = new KindTexts(pages, kind, areaAttribute, storeTexts);
   }
 
   /** Passes at least the entries that the search asks for to `accept`, each of them once. */
@@ -61,18 +57,22 @@ export class KindStore {
     const narrowest = await this.#narrowest(trees, where, total / 2);
     if (narrowest && narrowest.count <= batchCount) return offers.some(await narrowest.list());
 
+    // The first search reads the whole kind, which a selective condition makes unnecessary.
+    const isBuilt = words && this.#texts.isBuilt(trees);
+    const needsTexts = words && (isBuilt || !narrowest || narrowest.count > total / 20);
+    if (needsTexts && page?.keys[0]?.search && page.limit !== undefined)
+      return offers.best(rankedBatches(await this.#texts.blocksOf(trees), words, page), narrowest);
+
     // If many entries match, the page is found among the first ones in its order.
     const rankOf = (way: IndexWay): number => (page ? sortedCountOf(way, page) + Number(hasOrderedTies(way, page)) : 0);
     const [ordered] = this.#waysOf(trees, where)
       .filter((way) => page?.limit !== undefined && isInOrder(way, page))
       .sort((one, other) => other.used.length - one.used.length || rankOf(other) - rankOf(one));
-    const missesMax = words && this.#texts.isBuilt ? batchCount / 4 : batchCount;
+    const missesMax = isBuilt ? batchCount / 4 : batchCount;
     if (ordered ? await offers.walk(ordered, missesMax) : offers.isByUuid && (await offers.scan(missesMax))) return;
 
-    // The first search reads the whole kind, which a selective condition makes unnecessary.
-    const needsTexts = words && (this.#texts.isBuilt || !narrowest || narrowest.count > total / 20);
-    const found = needsTexts ? await this.#texts.find(trees.entries, words, narrowest?.count ?? total / 2) : undefined;
-    const uuids = found ?? (await narrowest?.list());
+    const found = needsTexts && (await this.#texts.blocksOf(trees)).flatMap((block) => matchingUuids(block, words));
+    const uuids = found && found.length <= (narrowest?.count ?? total / 2) ? found : await narrowest?.list();
     if (uuids && ordered && uuids.length > batchCount) await offers.walk(ordered, Infinity, new Set(uuids));
     else if (uuids) await offers.some(uuids);
     else if (total > loadedCountMax) await offers.scan(Infinity);

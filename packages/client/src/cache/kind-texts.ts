@@ -1,65 +1,77 @@
-import { type EntryKind, type Uuid, uuidFromBytes, type Value } from "@concordat/replica/portable";
-import { gramsOf, PlainMutex, searchedText, TextSignatures, wordsOf } from "@concordat/replica/portable/internal";
-import { type CachedEntry, rowIn, storedValueIn } from "./cache.js";
+import type { EntryKind, Uuid } from "@concordat/replica/portable";
+import { PlainMutex, type TextBlock } from "@concordat/replica/portable/internal";
+import { type KindTrees, rowIn } from "./cache.js";
 import { levelsOf, visitLeaves } from "./page-tree.js";
-import type { PageRef, Pages } from "./pages.js";
+import type { Pages } from "./pages.js";
+import { textIndexOf, textLineBy, UUID_LENGTH } from "./stored-index.js";
+
+/** Offers a text index for storing. `lines` are those of the entries in `trees`, in the order of their keys. */
+export type StoreTexts = (trees: KindTrees, name: string, lines: Iterable<string>) => void;
 
 /**
- * The text index of a kind, in memory. It has one segment for each leaf, so a search reads only the leaves that have
- * changed since the previous search.
+ * The text index of a kind, in memory. It has one block for each leaf of the stored index, so a search reads only the
+ * leaves that have changed since the previous search. Without a stored index, the blocks are computed from the entries.
  */
 export class KindTexts {
   readonly #mutex = new PlainMutex();
-  readonly #segmentsByLeaf = new Map<string, TextSignatures>();
+  readonly #name: string;
+  #blocksByLeaf = new Map<string, LeafBlock>();
   #rootKey: string | undefined;
 
   constructor(
     private readonly pages: Pages,
     private readonly kind: EntryKind,
-    private readonly areaAttribute: string,
-  ) {}
-
-  get isBuilt(): boolean {
-    return this.#rootKey !== undefined;
+    areaAttribute: string,
+    private readonly store: StoreTexts,
+  ) {
+    this.#name = textIndexOf(kind, areaAttribute);
   }
 
-  /** Returns the entries that may contain the words of a search, or `undefined` if there are more than `countMax`. */
-  async find(root: PageRef, search: string, countMax: number): Promise<Uuid[] | undefined> {
-    const words = wordsOf(search).map((spellings) => spellings.map(gramsOf));
-    // A short word has no trigram, and so excludes nothing.
-    if (words.every((spellings) => spellings.some((grams) => grams.length === 0))) return undefined;
+  /** Returns whether a search can use the index without reading every entry. */
+  isBuilt({ indexes }: KindTrees): boolean {
+    return this.#rootKey !== undefined || indexes[this.#name] !== undefined;
+  }
+
+  blocksOf(trees: KindTrees): Promise<readonly TextBlock[]> {
+    const stored = trees.indexes[this.#name];
+    const root = stored ?? trees.entries;
     return this.#mutex.run(async () => {
-      if (root[0] !== this.#rootKey) await this.#moveTo(root);
-      const uuids: Uuid[] = [];
-      for (const segment of this.#segmentsByLeaf.values()) {
-        for (const text of segment.find(words)) uuids.push(uuidFromBytes<Uuid>(segment.keyAt(text)));
-        if (uuids.length > countMax) return undefined;
+      if (root[0] !== this.#rootKey) {
+        const [leaves] = await levelsOf(this.pages, root);
+        const [blocks, lineOf] = [new Map(this.#blocksByLeaf), textLineBy(this.#name)];
+        const unread = leaves.filter(([key]) => !blocks.has(key));
+        await visitLeaves(this.pages, unread, (lines, key) =>
+          blocks.set(key, new LeafBlock(stored ? lines : lines.map((line) => lineOf(rowIn(line, this.kind.name))))),
+        );
+        this.#blocksByLeaf = new Map(leaves.map(([key]) => [key, blocks.get(key) as LeafBlock]));
+        this.#rootKey = root[0];
       }
-      return uuids;
+      const blocks = [...this.#blocksByLeaf.values()];
+      if (!stored) this.store(trees, this.#name, linesOf(blocks));
+      return blocks;
     });
   }
+}
 
-  async #moveTo(root: PageRef): Promise<void> {
-    const [leaves] = await levelsOf(this.pages, root);
-    const current = new Set(leaves.map(([key]) => key));
-    this.#rootKey &&= "";
-    for (const key of this.#segmentsByLeaf.keys()) if (!current.has(key)) this.#segmentsByLeaf.delete(key);
-    const unread = leaves.filter(([key]) => !this.#segmentsByLeaf.has(key));
-    await visitLeaves(this.pages, unread, (lines, key) => {
-      const segment = new TextSignatures(lines.length);
-      for (const row of lines.map((line) => rowIn(line, this.kind.name))) segment.add(row.uuid, this.#textOf(row));
-      this.#segmentsByLeaf.set(key, segment);
-    });
-    this.#rootKey = root[0];
+/** The lines of one leaf. The UUIDs are kept apart, so that a search does not scan them. */
+class LeafBlock implements TextBlock {
+  readonly text: string;
+  readonly #uuids: string;
+
+  constructor(lines: readonly string[]) {
+    this.text = [...lines.map((line) => line.slice(UUID_LENGTH + 1)), ""].join("\n");
+    this.#uuids = lines.map((line) => line.slice(0, UUID_LENGTH)).join("");
   }
 
-  #textOf(row: CachedEntry): string {
-    const values: (Value | undefined)[] = [];
-    for (const { default: instead, stored, visible } of this.kind.attributes.values()) {
-      const value = storedValueIn(row, stored === this.areaAttribute ? null : stored);
-      const own = value === undefined ? value : visible(value);
-      values.push(own === undefined && instead !== undefined ? visible(instead) : own);
-    }
-    return searchedText(values);
+  uuidAt(line: number): Uuid {
+    return this.#uuids.slice(line * UUID_LENGTH, (line + 1) * UUID_LENGTH) as Uuid;
   }
+}
+
+function* linesOf(blocks: readonly TextBlock[]): Generator<string> {
+  for (const block of blocks)
+    yield* block.text
+      .slice(0, -1)
+      .split("\n")
+      .map((text, at) => `${block.uuidAt(at)}\t${text}`);
 }

@@ -1,7 +1,7 @@
 import type { Uuid } from "@concordat/replica/portable";
 import { type Cache, type CachedEntry, type KindTrees, lineOf, treesOf } from "./cache.js";
 import type { PageRef } from "./pages.js";
-import { indexKeysBy } from "./stored-index.js";
+import { hasOwnLines, indexKeysBy, isTextIndex, textLineBy } from "./stored-index.js";
 import type { TreeWriter } from "./tree-writer.js";
 
 export interface EntryChange {
@@ -54,18 +54,32 @@ const nextIndexes = async (
 ): Promise<KindTrees["indexes"]> => {
   const next: Record<string, PageRef> = {};
   for (const [name, root] of Object.entries(indexes)) {
-    const keysOf = indexKeysBy(name);
-    const lines = changes.flatMap(({ after, before }) => {
-      const [had, has] = [new Set(before && keysOf(before)), after ? keysOf(after) : []];
-      const added = has.filter((key) => !had.delete(key));
-      return [...had, ...added.map((key) => `${key}\t`)];
-    });
+    const lines = isTextIndex(name) ? changedTexts(name, changes) : changedKeys(name, changes);
     // Each response of a long download would rewrite most of the index, so the index is built again afterwards.
-    if (!isLast && lines.length > writer.pages.limits.listedCountMax) await writer.drop(root);
+    if (!lines || (!isLast && lines.length > writer.pages.limits.listedCountMax)) await writer.drop(root);
     else {
       const updated = await writer.update(root, lines);
       if (updated) next[name] = updated;
     }
   }
   return next;
+};
+
+const changedKeys = (name: string, changes: readonly EntryChange[]): string[] => {
+  const keysOf = indexKeysBy(name);
+  return changes.flatMap(({ after, before }) => {
+    const [had, has] = [new Set(before && keysOf(before)), after ? keysOf(after) : []];
+    const added = has.filter((key) => !had.delete(key));
+    return [...had, ...added.map((key) => `${key}\t`)];
+  });
+};
+
+/** Returns `undefined` for the index of another version, in which an outdated line would hide its entry. */
+const changedTexts = (name: string, changes: readonly EntryChange[]): string[] | undefined => {
+  if (!hasOwnLines(name)) return undefined;
+  const textLineOf = textLineBy(name);
+  return changes.flatMap(({ after, before }) => {
+    const line = after ? textLineOf(after) : (before as CachedEntry).uuid;
+    return before && textLineOf(before) === line ? [] : line;
+  });
 };

@@ -6,6 +6,13 @@ import { ALL_KEYS, keyIn, linesIn, lookUp } from "./page-tree.js";
 import type { Pages } from "./pages.js";
 import { SEPARATOR, uuidIn } from "./stored-index.js";
 
+/** Entries among which are all matches of a search. */
+export interface Candidates {
+  /** An upper bound. */
+  readonly count: number;
+  list(): Promise<readonly Uuid[]>;
+}
+
 /** A shorter sort key contains its whole value. */
 const TRUNCATED_LENGTH = 256;
 
@@ -46,6 +53,26 @@ export class Offers {
       at += some.length;
       for (const line of await this.#linesOf(some, at > batchCount))
         if (line && wanted > 0 && this.accept(rowIn(line, this.kind.name))) wanted -= 1;
+    }
+  }
+
+  /**
+   * Offers the matches of a search in the order of their ranks.
+   *
+   * @param narrowest the entries that can meet the conditions. They are listed only if the first batch is not enough.
+   */
+  async best(batches: Iterable<{ readonly uuids: readonly Uuid[] }>, narrowest: Candidates | undefined): Promise<void> {
+    const { batchCount } = this.pages.limits;
+    let wanted = this.#wantedCount;
+    let among: ReadonlySet<Uuid> | undefined;
+    for (const batch of batches) {
+      const uuids = batch.uuids.filter((uuid) => among?.has(uuid) !== false);
+      for (let at = 0; at < uuids.length; at += batchCount) {
+        for (const line of await this.#linesOf(uuids.slice(at, at + batchCount), at > 0))
+          if (line && wanted > 0 && this.accept(rowIn(line, this.kind.name))) wanted -= 1;
+        if (wanted === 0) return;
+      }
+      among ??= narrowest && new Set(await narrowest.list());
     }
   }
 

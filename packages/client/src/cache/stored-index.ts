@@ -1,17 +1,26 @@
 import type { EntryAttribute, EntryKind, Uuid, Value } from "@concordat/replica/portable";
-import { MISSING, orderedValue, storedValue, visibleBy } from "@concordat/replica/portable/internal";
+import {
+  fieldOf,
+  MISSING,
+  orderedValue,
+  storedValue,
+  TEXT_VERSION,
+  visibleBy,
+} from "@concordat/replica/portable/internal";
 import { type CachedEntry, storedValueIn } from "./cache.js";
 
 /*
  * A stored index is a tree whose keys consist of the sort key of each indexed attribute, and of the UUID. An entry has
  * a key for each element of a set or an array. The name of an index contains everything that its keys depend on. A tab
  * with another schema can therefore update the index, and cannot mistake it for one of its own.
+ *
+ * A text index instead maps each UUID to the line that a search reads.
  */
 
 /** Follows each sort key within a key. */
 export const SEPARATOR = "\x1f";
 
-const UUID_LENGTH = 36;
+export const UUID_LENGTH = 36;
 
 type Rules = Pick<EntryAttribute["rules"], "merge" | "type">;
 
@@ -24,13 +33,54 @@ export interface DeclaredIndex {
   readonly attributes: readonly EntryAttribute[];
 }
 
-export const declaredIndexesOf = (kind: EntryKind, areaAttribute: string): DeclaredIndex[] => {
-  const partOf = ({ default: instead, rules: { merge, type }, stored, visible }: EntryAttribute): Part => [
-    stored === areaAttribute ? null : stored,
+/** Converts the visible value of an attribute to its parts of the keys. */
+type KeysOfValue = (visible: Value | undefined, rules: Rules) => string[];
+
+const partBy =
+  (areaAttribute: string, keysOf: KeysOfValue) =>
+  ({ default: instead, rules: { merge, type }, stored, visible }: EntryAttribute): Part => {
     // Reads do not run validators.
-    { merge, type: typeof type === "string" ? type : undefined } as Rules,
-    sortKeysOf(instead === undefined ? instead : visible(instead)),
-  ];
+    const rules = { merge, type: typeof type === "string" ? type : undefined } as Rules;
+    return [
+      stored === areaAttribute ? null : stored,
+      rules,
+      keysOf(instead === undefined ? instead : visible(instead), rules),
+    ];
+  };
+
+/** Returns a reader for each attribute in the name of an index. */
+const readersIn = (name: string, keysOf: KeysOfValue): ((row: CachedEntry) => readonly string[])[] =>
+  (JSON.parse(name.slice(name.indexOf("["))) as Part[]).map(([stored, rules, absent]) => {
+    // A device has only the description of a file, which is not a valid value of that type.
+    const visible = rules.type === "file" ? (value: Value) => value : visibleBy(rules);
+    return (row) => {
+      const value = storedValueIn(row, stored);
+      const read = value === undefined ? value : visible(storedValue(value));
+      return read === undefined ? absent : keysOf(read, rules);
+    };
+  });
+
+const TEXT = "text";
+
+export const isTextIndex = (name: string): boolean => name.startsWith(TEXT);
+
+/** Returns whether this version computes the same lines as the version that has named a text index. */
+export const hasOwnLines = (name: string): boolean => name.startsWith(`${TEXT}${TEXT_VERSION}[`);
+
+const fieldsOf: KeysOfValue = (visible, rules) => [fieldOf(visible, rules)];
+
+/** Returns the name of a kind's text index. */
+export const textIndexOf = (kind: EntryKind, areaAttribute: string): string =>
+  TEXT + TEXT_VERSION + JSON.stringify([...kind.attributes.values()].map(partBy(areaAttribute, fieldsOf)));
+
+/** Returns a function that computes the line of an entry in the text index with this name. */
+export const textLineBy = (name: string): ((row: CachedEntry) => string) => {
+  const readers = readersIn(name, fieldsOf);
+  return (row) => readers.reduce((line, read) => line + read(row)[0], `${row.uuid}\t`);
+};
+
+export const declaredIndexesOf = (kind: EntryKind, areaAttribute: string): DeclaredIndex[] => {
+  const partOf = partBy(areaAttribute, sortKeysOf);
   return [...kind.attributes.values()]
     .flatMap(({ name, rules }) => [
       ...(rules.index || rules.ordered || rules.unique || rules.uniqueWith || rules.reference ? [[name]] : []),
@@ -42,17 +92,11 @@ export const declaredIndexesOf = (kind: EntryKind, areaAttribute: string): Decla
 
 /** Returns a function that computes the keys of an entry in the index with this name. */
 export const indexKeysBy = (name: string): ((row: CachedEntry) => string[]) => {
-  const parts = (JSON.parse(name) as Part[]).map(([stored, rules, absent]) => ({
-    stored,
-    absent,
-    visible: visibleBy(rules),
-  }));
+  const readers = readersIn(name, sortKeysOf);
   return (row) => {
     let keys = [""];
-    for (const { absent, stored, visible } of parts) {
-      const value = storedValueIn(row, stored);
-      const read = value === undefined ? value : visible(storedValue(value));
-      const own = read === undefined ? absent : sortKeysOf(read);
+    for (const read of readers) {
+      const own = read(row);
       keys = keys.flatMap((start) => own.map((key) => start + key + SEPARATOR));
     }
     return keys.map((start) => start + row.uuid);

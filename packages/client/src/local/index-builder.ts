@@ -1,9 +1,10 @@
 import type { EntryKinds } from "@concordat/replica/portable";
 import { type KindTrees, treesOf, visitRows } from "../cache/cache.js";
+import type { StoreTexts } from "../cache/kind-texts.js";
 import { ALL_KEYS } from "../cache/page-tree.js";
 import { LostPage, type PageRef } from "../cache/pages.js";
 import { SortedLines } from "../cache/sorted-lines.js";
-import { declaredIndexesOf, indexKeysBy } from "../cache/stored-index.js";
+import { declaredIndexesOf, indexKeysBy, textIndexOf } from "../cache/stored-index.js";
 import { TreeWriter } from "../cache/tree-writer.js";
 import { addVisibleCache } from "./garbage.js";
 import type { LocalState } from "./local-state.js";
@@ -35,14 +36,28 @@ export class IndexBuilder {
   ready(): Promise<void> | undefined {
     const { state } = this;
     if (this.#running || this.#checkedId === state.cache.id) return this.#running;
-    // The download would replace the indexes with its own.
-    if (state.staged || Math.abs(state.wallMicros() - this.#fullMicros) < FULL_PAUSE_MICROS) return undefined;
+    if (this.#isPaused) return undefined;
     this.#checkedId = state.cache.id;
     if (!state.cache.kinds.some((trees) => this.#missingIn(trees).length > 0)) return undefined;
-    this.#running = this.#buildAll().finally(() => {
-      this.#running = undefined;
+    return this.#run(async () => {
+      for (const { kind } of state.cache.kinds) await this.#build(treesOf(state.cache, kind));
     });
-    return this.#running;
+  }
+
+  /** Stores the text index that a search has computed. That search does not wait, and a later one tries again. */
+  readonly storeTexts: StoreTexts = (trees, name, lines) => {
+    const { state } = this;
+    if (this.#running || this.#isPaused || treesOf(state.cache, trees.kind) !== trees) return;
+    void this.#run(async () => {
+      const writer = new TreeWriter(state.pages, state.newCacheId());
+      await this.#store(trees, name, writer.create(lines) as PageRef, writer);
+      this.#tidiedKinds.add(trees.kind);
+    });
+  };
+
+  get #isPaused(): boolean {
+    // A download would replace the indexes with its own.
+    return !!this.state.staged || Math.abs(this.state.wallMicros() - this.#fullMicros) < FULL_PAUSE_MICROS;
   }
 
   #declaredIn({ kind }: KindTrees): string[] {
@@ -55,14 +70,17 @@ export class IndexBuilder {
     return [...new Set(this.#declaredIn(trees))].filter((name) => !trees.indexes[name]);
   }
 
-  async #buildAll(): Promise<void> {
+  #run(build: () => Promise<void>): Promise<void> {
     const { state } = this;
-    try {
-      for (const { kind } of state.cache.kinds) await this.#build(treesOf(state.cache, kind));
-    } catch (error) {
-      if (isStorageFull(error)) this.#fullMicros = state.wallMicros();
-      if (error instanceof LostPage) await state.recover().catch(() => undefined);
-    }
+    this.#running = build()
+      .catch(async (error: unknown) => {
+        if (isStorageFull(error)) this.#fullMicros = state.wallMicros();
+        if (error instanceof LostPage) await state.recover().catch(() => undefined);
+      })
+      .finally(() => {
+        this.#running = undefined;
+      });
+    return this.#running;
   }
 
   /** Reads a kind once, and stores each of its missing indexes in a write of its own. */
@@ -92,6 +110,8 @@ export class IndexBuilder {
       // Another tab may have changed the entries, or may have been faster.
       if (trees?.entries[0] !== entries[0] || trees.indexes[name] || state.staged) return new Map();
       const [indexes, declared] = [{ ...trees.indexes, [name]: root }, this.#declaredIn(trees)];
+      const own = this.kinds.byName.get(kind);
+      if (own) declared.push(textIndexOf(own, state.head.areaAttribute));
       const dropper = new TreeWriter(state.pages, id);
       for (const [other, unused] of Object.entries(trees.indexes)) {
         if (declared.includes(other) || this.#tidiedKinds.has(kind)) continue;

@@ -18,4 +18,11 @@ interface Correction {
   readonly explains: (occasion: Occasion) => boolean | Promise<boolean>;
 }
 
-export const CORRECTIONS: readonly Correction[] = [];
+export const CORRECTIONS: readonly Correction[] = [
+  {
+    name: "Strings have one equality",
+    // The drawn strings have only one letter with two forms.
+    explains: ({ difference, hasConditions }) =>
+      hasConditions === true && difference.message.normalize().includes('"\u00e9"'),
+  },
+];

@@ -4,6 +4,9 @@ import type { Filter } from "./filter.js";
 import { FilterError } from "./filter-error.js";
 import { parseFilter, parseSortKeys } from "./parse-filter.js";
 
+/** The parameters that select entries. */
+export const SELECTION = ["filter", "search", "searchIn", "typos"] as const;
+
 /**
  * Combines the `filter` and `search` parameters into one filter. Throws the problem `invalid_filter` for a syntax
  * error.
@@ -12,10 +15,16 @@ export const filterOf = ({
   filter,
   search,
   searchIn,
-}: Readonly<Partial<Record<"filter" | "search" | "searchIn", string>>>): Filter | undefined => {
+  typos,
+}: Readonly<Partial<Record<(typeof SELECTION)[number], string>>>): Filter | undefined => {
+  if (typos !== undefined && typos !== "true" && typos !== "false")
+    throw new Problem(
+      "invalid_parameter",
+      `typos must be true or false, but got ${JSON.stringify(typos.slice(0, 60))}.`,
+    );
   const filters = [
     ...(filter === undefined ? [] : [filterParameter(filter)]),
-    ...(search?.trim() ? [searchParameter(search, searchIn)] : []),
+    ...(search?.trim() ? [searchParameter(search, searchIn, typos === "true")] : []),
   ];
   return filters.length > 1 ? { kind: "and", filters } : filters[0];
 };
@@ -49,10 +58,15 @@ export const queryProblem = (error: unknown): unknown =>
     : error;
 
 /** @throws Problem `invalid_parameter` if the search is too long, or if `names` is malformed */
-const searchParameter = (words: string, names: string | undefined): Filter => {
+const searchParameter = (words: string, names: string | undefined, typos: boolean): Filter => {
   try {
     searchTest(words);
-    return { kind: "search", words, ...(names !== undefined && { searchIn: searchedNames(names) }) };
+    return {
+      kind: "search",
+      words,
+      ...(typos && { typos }),
+      ...(names !== undefined && { searchIn: searchedNames(names) }),
+    };
   } catch (error) {
     throw queryProblem(error);
   }

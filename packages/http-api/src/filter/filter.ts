@@ -4,7 +4,7 @@ export type Filter =
   | { readonly kind: "not"; readonly filter: Filter }
   | { readonly kind: "present"; readonly path: string }
   /** A full-text search for words in any value, or in the values of `searchIn`. This is not part of the SCIM grammar. */
-  | { readonly kind: "search"; readonly words: string; readonly searchIn?: readonly string[] }
+  | { readonly kind: "search"; readonly words: string; readonly searchIn?: readonly string[]; readonly typos?: boolean }
   /** A filter on the entry that an attribute refers to, as in `customer[town eq "Bern"]`. */
   | { readonly kind: "reference"; readonly path: string; readonly filter: Filter }
   /** A comparison with the UUID or a time of the entry, as in `@createdAt ge "2026-01-01T00:00Z"`. */

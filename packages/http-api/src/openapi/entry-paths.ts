@@ -19,9 +19,8 @@ values. An array matches if any element matches. \`ne\` is the negation of \`eq\
 For a declared date, a complete time with an offset is compared as an instant.`;
 
 const SEARCH =
-  "Words to search for in the strings, numbers and dates of an entry, ignoring case and accents. At most 100 " +
-  "different words are accepted. A search that has to scan the entries may return a partial page with `searched` and " +
-  "`next`.";
+  "Words to search for in the strings, numbers and dates of an entry, ignoring case, accents and punctuation. At most " +
+  "100 different words are accepted. Without a sort order, the best match comes first.";
 
 const LATE =
   "Use this if the client read the entry from another node. If the entry has not reached this node yet, the " +
@@ -51,6 +50,7 @@ export const entryPaths = {
         inQuery("filter", FILTER, { type: "string", maxLength: 8192 }),
         inQuery("search", SEARCH, { type: "string", maxLength: 8192 }),
         inQuery("searchIn", "Limits `search` to these comma-separated attributes. Names are written as in a filter."),
+        inQuery("typos", "Makes `search` tolerate typos, except in words with a digit.", { type: "boolean" }),
         inQuery(
           "kind",
           "Return only entries whose `kind` attribute has this value. If the kind is declared in the schema, the " +

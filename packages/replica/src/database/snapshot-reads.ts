@@ -10,6 +10,7 @@ import {
   numberOfKey,
   readNumber,
   SPACES,
+  TEXT_BLOCKS,
   uuidAtEnd,
 } from "./key-space.js";
 import { type Head, NO_HEAD } from "./rows.js";
@@ -30,6 +31,12 @@ export async function* pagesOf(snapshot: Pick<Snapshot, "scan">, range: KeyRange
     if (!more || rows.length === 0) return;
     rest = behind(range, rows.at(-1)?.key);
   }
+}
+
+/** Yields the rows from the key `from` on that belong into a copy of the database. */
+export async function* copiedPagesOf(snapshot: Pick<Snapshot, "scan">, from: Uint8Array): Pages {
+  yield* pagesOf(snapshot, { from, to: TEXT_BLOCKS.from });
+  yield* pagesOf(snapshot, { from: TEXT_BLOCKS.to as Uint8Array });
 }
 
 /**

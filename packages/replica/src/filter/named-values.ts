@@ -11,6 +11,9 @@ import { actualValue, isOfKind, kindView, ownOf } from "../view/kind-view.js";
 export const attributeNamed = (kind: EntryKind | undefined, name: string): EntryAttribute | undefined =>
   kind?.attributes.get(name) ?? kind?.byStored.get(name);
 
+/** Returns the underlying untyped entry of a view that a `FilteredQuery` has read. */
+export const untypedEntry = (view: Entry & { readonly untyped?: Entry }): Entry => view.untyped ?? view;
+
 export const kindsOf = ({ declared }: Constraints): readonly EntryKind[] => [...declared.byName.values()];
 
 export const kindOfView = (entry: Entry, kinds: readonly EntryKind[]): EntryKind | undefined =>

@@ -3,8 +3,8 @@ import type { Entry } from "../api/entry.js";
 import type { QueryPlan } from "../api/query.js";
 import type { Replica } from "../api/replica.js";
 import type { FilterCondition } from "../filter/filter-condition.js";
-import { untypedEntry } from "../filter/filtered-query.js";
 import { type ListOrder, pagingOf } from "../filter/list-order.js";
+import { untypedEntry } from "../filter/named-values.js";
 import { entryTest } from "../filter/resolve-filter.js";
 import { runFilter } from "../filter/run-filter.js";
 import { nextOf, type OrderPosition, returnCursor } from "../query/order-position.js";
@@ -49,7 +49,7 @@ export interface EntryList {
  */
 export const listEntries = (replica: Replica, options: EntryListOptions): Promise<EntryList> =>
   runFilter(internalsOf(replica).queries, options, async (query, constraints, of) => {
-    const paging = pagingOf(options, constraints, of);
+    const paging = pagingOf(options, constraints, of, query.search);
     const { matches, reached } = await query.page(paging);
     const isWhole = paging.after === undefined && reached === undefined;
     const nextAt = (position?: OrderPosition) => position && { cursor: nextOf(position, paging), uuid: position.uuid };
@@ -70,7 +70,7 @@ export const listEntries = (replica: Replica, options: EntryListOptions): Promis
  */
 export const explainEntries = (replica: Replica, options: EntryListOptions): Promise<QueryPlan> =>
   runFilter(internalsOf(replica).queries, options, (query, constraints, of) =>
-    query.explain(pagingOf(options, constraints, of)),
+    query.explain(pagingOf(options, constraints, of, query.search)),
   );
 
 /**

@@ -42,6 +42,7 @@ const ROW_KINDS: Readonly<Record<string, { readonly goesWith: string; readonly l
   p: { goesWith: "the purge that it is for", leftMax: 0 },
   q: { goesWith: "the next change of a value, or the deletion of the entry", leftMax: 0 },
   r: { goesWith: "nothing: there is one for each server that ever wrote", leftMax: 4 },
+  s: { goesWith: "the next write after a month without searches", leftMax: 0 },
   t: { goesWith: "the later creations of the uuid", leftMax: 0 },
   u: { goesWith: "the entries that claim the value", leftMax: 0 },
   v: { goesWith: "the entry that the schema does not accept", leftMax: 0 },
@@ -140,8 +141,8 @@ test("the rows of every key space are eventually removed or bounded in number", 
   await a.replica.delete(gone);
 
   const full = await countsOf(a);
-  // The memory storage has no checksums, and therefore no spare rows.
-  expect(["A", ...Object.keys(full)].sort()).toEqual(Object.keys(ROW_KINDS).sort());
+  // The memory storage has no checksums, and therefore no spare rows. So few entries get no text index.
+  expect(["A", "s", ...Object.keys(full)].sort()).toEqual(Object.keys(ROW_KINDS).sort());
 
   for (const uuid of [counted, ...others]) await a.replica.delete(uuid);
   for (let month = 0; month < 2; month += 1) {

@@ -13,7 +13,6 @@ import { type QueryContext, storedRowsOf } from "./query-context.js";
 import { rowProjection } from "./row-projection.js";
 import { rowRejectionOf } from "./row-rejection.js";
 import type { Candidate } from "./sorted-source.js";
-import { observeMisses } from "./text-way.js";
 
 /** The maximum number of entries that are read at once. The size of the first read depends on the page size. */
 export const READ_TOGETHER = 256;
@@ -33,14 +32,10 @@ export const matchesAmong = async (
   const isOpen = ({ attribute }: ParsedCondition): boolean => !answered.includes(attribute);
   const failsCondition = rowRejection(query, query.conditions.filter(isOpen));
   const rejectsRow = rowRejectionOf(query);
-  let [failed, skipped, filtered, bytes] = [0, 0, 0, 0];
-  const left = (await storedRowsOf(context, candidates)).map((row) => {
-    if (row === undefined) return undefined;
-    if (failsCondition?.(row)) failed += 1;
-    else if (rejectsRow?.(row)) skipped += 1;
-    else return row;
-    return undefined;
-  });
+  let bytes = 0;
+  const left = (await storedRowsOf(context, candidates)).map((row) =>
+    row === undefined || failsCondition?.(row) || rejectsRow?.(row) ? undefined : row,
+  );
   const views = await context.viewsOf(left, query.of);
   const ordering = query.conditions.find(({ attribute }) => attribute === query.orderBy);
   const isExact = ordering === undefined || isRangeExact(ordering);
@@ -48,17 +43,13 @@ export const matchesAmong = async (
   for (const [at, { value }] of candidates.entries()) {
     const entry = views[at];
     const position = entry && positionInResult(entry, query, isExact ? value : undefined);
-    if (entry && position === undefined) failed += 1;
     if (entry === undefined || position === undefined || context.isReplaced?.(entry.uuid)) continue;
     // The index lists an entry under each of its values, but the entry may appear in the result only once.
     if (value && position.value && compareKeys(value, position.value) !== 0) continue;
-    if (query.filter && !query.filter(entry)) filtered += 1;
-    else {
-      accepted.push({ entry, position });
-      bytes += left[at]?.length ?? 0;
-    }
+    if (query.filter && !query.filter(entry)) continue;
+    accepted.push({ entry, position });
+    bytes += left[at]?.length ?? 0;
   }
-  if (query.filter) await observeMisses(context, query, failed + skipped, filtered);
   return { accepted, bytes };
 };
 

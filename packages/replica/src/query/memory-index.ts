@@ -178,6 +178,8 @@ const sizeOf = (groups: readonly Group[]): number => groups.reduce((sum, { size 
 
 /** Returns whether a sorted group lets a query skip entries. */
 const gainsFromOrder = ({ conditions, keys, limit, of }: ParsedQuery, size: number): boolean => {
+  // An order by relevance serves only one search.
+  if (keys[0]?.search) return false;
   const restricted = keys.filter((key) => conditionOn(key, conditions));
   // If an entry has several values, the condition decides by which of them the entry is sorted.
   if (restricted.some(({ name }) => !hasOneValue(of, name))) return false;

@@ -52,7 +52,7 @@ export const endedBy = (signal: AbortSignal | undefined, context: QueryContext):
 
 /** Returns the stored rows of `candidates`, with at most one read. */
 export const storedRowsOf = async (
-  { snapshot }: QueryContext,
+  { snapshot }: Pick<QueryContext, "snapshot">,
   candidates: readonly Candidate[],
 ): Promise<readonly (Uint8Array | undefined)[]> =>
   candidates.every(({ stored }) => stored)

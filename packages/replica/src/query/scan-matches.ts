@@ -11,7 +11,6 @@ import { rowProjection } from "./row-projection.js";
 import { rowRejectionOf } from "./row-rejection.js";
 import { scanIndex } from "./scan-index.js";
 import { type CandidateSource, candidatePages, isEmpty } from "./sorted-source.js";
-import { observeMisses } from "./text-way.js";
 
 export type { MatchSink };
 
@@ -64,12 +63,7 @@ const scanEntries = async (
   const rejectsRow = rowRejectionOf(query);
   const needed = [...new Set([...names, ...attributesOfWhere(query)])];
   const project = needsEntries(query) ? undefined : rowProjection(context.database.index.constraints, of, needed);
-  const observed: CandidateSource = async (...start) => {
-    const page = await source(...start);
-    if (page.skipped) await observeMisses(context, query, page.skipped);
-    return page;
-  };
-  for await (const candidates of candidatePages(observed, context.snapshot, ENTRIES_TOGETHER)) {
+  for await (const candidates of candidatePages(source, context.snapshot, ENTRIES_TOGETHER)) {
     const rows = await storedRowsOf(context, candidates);
     const others: { readonly row: Uint8Array; readonly key: Uint8Array }[] = [];
     for (let at = 0; at < rows.length; at += 1) {
@@ -79,12 +73,9 @@ const scanEntries = async (
       if (attributes === undefined) others.push({ row, key });
       else if (attributes !== "other-kind" && matchesWhere(attributes, query)) sink.add(attributes, key);
     }
-    let missed = 0;
     const stored = others.map(({ row }) => row);
     for (const [at, entry] of (await context.viewsOf(stored, of)).entries())
       if (entry && matchesWhere(entry.attributes, query, entry) && (filter?.(entry) ?? true))
         sink.add(entry.attributes, others[at]?.key as Uint8Array, entry);
-      else missed += 1;
-    if (filter) await observeMisses(context, query, rows.length - others.length, missed);
   }
 };

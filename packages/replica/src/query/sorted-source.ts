@@ -17,8 +17,6 @@ export interface Candidate {
 export interface CandidatePage {
   readonly candidates: readonly Candidate[];
   readonly more: boolean;
-  /** The number of entries that the source itself has ruled out for the query's search. */
-  readonly skipped?: number;
 }
 
 /** Reads sorted candidates in pages, starting after a position. A source is used with one snapshot only. */

@@ -2,40 +2,60 @@ import type { Snapshot } from "@concordat/storage";
 import { hiddenProperty } from "@concordat/storage/internal";
 import type { EntryKind } from "../api/entry-kinds.js";
 import type { SearchIndexStatus } from "../api/replica-status.js";
+import { areaAttributeOf } from "../database/area-attribute.js";
+import { type BackgroundJob, type Locked, NOW } from "../database/background-job.js";
 import type { Database } from "../database/database.js";
 import type { ReplicaContext } from "../database/replica-context.js";
-import { AbortScope } from "../runtime/abort-scope.js";
 import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
 import { countIn, membersKey } from "./candidates.js";
-import { INDEXING_COST, TextIndex } from "./text-index.js";
+import type { PackedBlock } from "./packed-block.js";
+import { endedBy, readingEntries } from "./query-context.js";
+import { StoredTextIndex } from "./stored-text-index.js";
+import { hasSameFields, OverBudget, TextIndex } from "./text-index.js";
 
-export interface TextIndexContext extends Pick<ReplicaContext, "clock" | "closing" | "database"> {
+export interface TextIndexContext extends Pick<ReplicaContext, "clock" | "closing" | "database" | "log" | "wakeJobs"> {
   readonly searchIndexBytesMax: number;
 }
 
-/** The state of a kind that has been searched recently. */
+/** A kind that has been searched. */
 interface SearchedKind {
-  /** Aborts when the state is dropped. */
-  readonly scope: AbortScope;
-  searchedAtMs: number;
-  /** The cost of the scans since the last build, in the unit of `INDEXING_COST`. */
-  scanCost: number;
-  /** The number of entries of the kind, when they were last counted. */
-  entries: number;
-  ready?: TextIndex | undefined;
-  building?: TextIndex | undefined;
-  failure?: "over-budget" | "unreadable" | undefined;
+  readonly index: TextIndex;
+  searchedMicros: number;
+  /** The number of entries that the kind had when its index did not fit into the budget. */
+  oversizedCount?: number | undefined;
 }
 
-/** After a failed build, searches scan this many times as much as usual before the next attempt. */
-const RETRY_FACTOR = 10;
+/** The indexes of one database under one schema. */
+interface Served {
+  readonly database: Database;
+  readonly index: Database["index"];
+  /** The key is the name of a kind, or an empty string for searches across all kinds. */
+  readonly kinds: Map<string, SearchedKind>;
+  /** The time at which the stored indexes are loaded, or `undefined` once that has happened. */
+  surveyAtMs: number | undefined;
+  storedAtMs: number;
+  /** The feed number up to which the job has stored all indexes. */
+  storedSequence: number;
+}
+
+/** A program that ends within this time never pays for an index that it does not use. */
+const SURVEY_DELAY_MS = 1_000;
+
+/** An index that has not been searched for this long gives up its memory if another index needs it. */
+const DISPLACED_AFTER_MICROS = 3_600_000_000;
+
+/** A kind whose index did not fit tries again once it has shrunk to this share. */
+const RETRIED_SHARE = 0.8;
 
 const SERVED = hiddenProperty<Database, TextIndexes>("textIndexes");
 
-/** Decides when the text indexes of a replica are built and dropped, and keeps them within one memory budget. */
-export class TextIndexes {
-  /** The key `undefined` stands for searches across all kinds. */
-  readonly #kinds = new Map<EntryKind | undefined, SearchedKind>();
+/**
+ * Keeps a text index for each kind that has been searched, within one memory budget. As a background job, it stores the
+ * indexes, so that a restart does not build them again, and so that they do not keep the text of deleted entries.
+ */
+export class TextIndexes implements BackgroundJob {
+  readonly needs = "copy";
+  #served: Served;
 
   /** Returns the indexes of a database, or `undefined` if its searches always scan at present. */
   static of(database: Database): TextIndexes | undefined {
@@ -44,117 +64,147 @@ export class TextIndexes {
   }
 
   constructor(private readonly context: TextIndexContext) {
-    if (context.searchIndexBytesMax > 0) this.#serve(context.database());
+    this.#served = this.#serve(context.database());
   }
 
   get status(): SearchIndexStatus | undefined {
-    const indexes = [...this.#kinds].flatMap(([of, kind]): SearchIndexStatus["indexes"] => {
-      const state = kind.ready ? "ready" : kind.building ? "building" : kind.failure === "over-budget" && kind.failure;
-      return state ? [{ ...(of && { kind: of.name }), state, bytes: bytesOf(kind) }] : [];
-    });
+    const indexes = [...this.#served.kinds.values()].map(({ index, oversizedCount }) => ({
+      ...(index.of && { kind: index.of.name }),
+      state: index.isReady ? ("ready" as const) : oversizedCount ? ("over-budget" as const) : ("building" as const),
+      bytes: index.bytes,
+    }));
     return indexes.length > 0 ? { bytes: this.#bytes, bytesMax: this.context.searchIndexBytesMax, indexes } : undefined;
   }
 
-  /** Returns the index of a kind if it has been built. The index may lack recent changes. */
-  builtFor(of: EntryKind | undefined): TextIndex | undefined {
-    return this.#searched(of).ready;
-  }
-
-  /** Returns the index of a kind, with all changes in `snapshot`. Returns `undefined` if the search has to scan. */
-  async completeFor(of: EntryKind | undefined, snapshot: Snapshot): Promise<TextIndex | undefined> {
-    const kind = this.#searched(of);
-    const { ready } = kind;
-    const outcome = await ready?.catchUp(snapshot, () => this.#isOverBudget);
-    if (kind.scope.signal.aborted) return undefined;
-    if (ready === kind.ready) {
-      if (outcome === "outdated") kind.ready = undefined;
-      else if (ready?.isWorn) void this.#build(of, kind);
+  /**
+   * Returns the lines of a kind's entries in `snapshot`, or `undefined` if the search has to scan. The first search of
+   * a kind builds its index, and concurrent searches wait for that build.
+   */
+  async blocksIn(snapshot: Snapshot, of: EntryKind | undefined): Promise<readonly PackedBlock[] | undefined> {
+    const served = this.#served;
+    const known = served.kinds.get(of?.name ?? "");
+    // A live query keeps the kind that it has started with, even if the schema changes.
+    const declared = of && served.index.constraints.declared.byName.get(of.name);
+    if (of && !(declared && hasSameFields(of, declared))) return undefined;
+    if (!known?.index.isReady) {
+      const count = await countOf(served.database, snapshot, of);
+      if (count < REPLICA_LIMITS.textEntriesMin || count > RETRIED_SHARE * (known?.oversizedCount ?? Infinity))
+        return undefined;
     }
-    return outcome === "complete" ? ready : undefined;
+    const kind = this.#kindIn(served, declared, 0);
+    kind.searchedMicros = this.context.clock.wallMicros();
+    const blocks = await this.#update(served, kind, snapshot);
+    if (isUnstored(kind)) this.context.wakeJobs();
+    return blocks;
   }
 
-  /** Starts a build once the scans of a kind have cost as much as the build will. */
-  async observeScan(of: EntryKind | undefined, snapshot: Snapshot, cost: number): Promise<void> {
-    const kind = this.#searched(of);
-    if (kind.ready || kind.building) return;
-    const { textEntriesMin } = REPLICA_LIMITS;
-    const isDue = (): boolean => kind.scanCost >= INDEXING_COST * Math.max(kind.entries, textEntriesMin);
-    kind.scanCost += kind.failure ? cost / RETRY_FACTOR : cost;
-    if (!isDue()) return;
-    const { index, visibleEntries } = this.context.database();
-    const members = of && membersKey(index, of);
-    kind.entries = members ? await countIn(snapshot, [members]) : visibleEntries;
-    if (!isDue()) return;
-    kind.scanCost = 0;
-    if (kind.entries >= textEntriesMin) void this.#build(of, kind);
+  dueAtMs(): number | undefined {
+    const { database, index, kinds, storedAtMs, storedSequence, surveyAtMs } = this.#served;
+    if (index.rows !== "whole") return undefined;
+    if (kinds.size > 0 && [...kinds.values()].some(isUnstored)) return NOW;
+    if (surveyAtMs !== undefined) return surveyAtMs;
+    const isBehind = kinds.size > 0 && storedSequence < database.state.head.sequence;
+    return isBehind ? storedAtMs + REPLICA_LIMITS.textStoredAfterMs : undefined;
+  }
+
+  followsCommits(): boolean {
+    return this.#served.kinds.size > 0;
+  }
+
+  async step(locked: Locked): Promise<void> {
+    const served = this.#served;
+    const { database, kinds } = served;
+    const { clock, closing } = this.context;
+    const { sequence } = database.state.head;
+    const whileServed: Locked = (work) =>
+      locked(async (current) => (served === this.#served ? work(current) : (undefined as never)));
+    if (served.surveyAtMs !== undefined) await this.#survey(served, whileServed);
+    for (const [name, kind] of [...kinds]) {
+      const { index } = kind;
+      const isIdle = clock.wallMicros() - kind.searchedMicros > 1_000 * REPLICA_LIMITS.textIdleMsMax;
+      if (!isIdle && kind.oversizedCount === undefined) {
+        index.trim();
+        await readingEntries(database, (context) => this.#update(served, kind, endedBy(closing, context).snapshot));
+      }
+      if (!isIdle && index.isReady) await index.store(whileServed, kind.searchedMicros);
+      else await index.stored.write(database.store, whileServed, undefined);
+      if (isIdle) kinds.delete(name);
+    }
+    Object.assign(served, { surveyAtMs: undefined, storedAtMs: clock.monotonicMs(), storedSequence: sequence });
+  }
+
+  onFailure(message: string, failures: number): void {
+    this.context.log.debug("text_index_not_stored", `Could not store a text index: ${message}`, { failures });
   }
 
   get #bytes(): number {
-    return [...this.#kinds.values()].reduce((sum, kind) => sum + bytesOf(kind), 0);
-  }
-
-  get #isOverBudget(): boolean {
-    return this.#bytes > this.context.searchIndexBytesMax;
+    return [...this.#served.kinds.values()].reduce((sum, { index }) => sum + index.bytes, 0);
   }
 
   /** Serves `database` until its schema changes or it is replaced, and then starts over. */
-  #serve(database: Database): void {
-    const { index } = database;
-    SERVED.set(database, this);
+  #serve(database: Database): Served {
+    const [{ index }, areaAttribute, nowMs] = [database, areaAttributeOf(database), this.context.clock.monotonicMs()];
+    if (this.context.searchIndexBytesMax > 0) SERVED.set(database, this);
     const stop = database.news.listen(() => {
-      if (database === this.context.database() && database.index === index) return;
+      const current = this.context.database();
+      if (database === current && database.index === index && areaAttributeOf(database) === areaAttribute) return;
       stop();
       SERVED.set(database, undefined);
-      for (const { scope } of this.#kinds.values()) scope.abort();
-      this.#kinds.clear();
-      this.#serve(this.context.database());
+      this.#served = this.#serve(current);
+      if (current.hasTextIndexes) this.context.wakeJobs();
     });
+    const surveyAtMs = database.hasTextIndexes ? nowMs + SURVEY_DELAY_MS : undefined;
+    return { database, index, kinds: new Map(), surveyAtMs, storedAtMs: nowMs, storedSequence: 0 };
   }
 
-  #searched(of: EntryKind | undefined): SearchedKind {
-    const searchedAtMs = this.context.clock.monotonicMs();
-    const known = this.#kinds.get(of);
-    if (known) return Object.assign(known, { searchedAtMs });
-    const kind = { scope: new AbortScope([this.context.closing]), searchedAtMs, scanCost: 0, entries: 0 };
-    this.#kinds.set(of, kind);
-    void this.#dropWhenIdle(of, kind);
-    return kind;
-  }
-
-  async #dropWhenIdle(of: EntryKind | undefined, kind: SearchedKind): Promise<void> {
-    const { clock } = this.context;
-    const { scope } = kind;
-    const leftMs = (): number => kind.searchedAtMs + REPLICA_LIMITS.textIdleMsMax - clock.monotonicMs();
-    while (!scope.signal.aborted && leftMs() > 0) await clock.sleep(leftMs(), scope.signal, true);
-    scope.abort();
-    scope.release();
-    if (this.#kinds.get(of) === kind) this.#kinds.delete(of);
-  }
-
-  /** Builds an index in the background, without keeping the process alive. The promise never rejects. */
-  async #build(of: EntryKind | undefined, kind: SearchedKind): Promise<void> {
-    const { signal } = kind.scope;
-    if (kind.building || signal.aborted) return;
-    const index = new TextIndex(this.context.database(), of);
-    kind.building = index;
-    try {
-      for await (const _ of index.build()) {
-        // The old index serves searches for as long as both indexes fit.
-        if (this.#isOverBudget) kind.ready = undefined;
-        kind.failure = this.#isOverBudget ? "over-budget" : undefined;
-        if (kind.failure) return;
-        await this.context.clock.sleep(0, signal, true);
-        if (signal.aborted) return;
-      }
-      kind.ready = index;
-    } catch {
-      // Searches scan instead, and report the storage error if it persists.
-      kind.ready = undefined;
-      kind.failure = "unreadable";
-    } finally {
-      kind.building = undefined;
+  /** Adopts the stored indexes, and removes those that no search can use. */
+  async #survey(served: Served, locked: Locked): Promise<void> {
+    const { database, index } = served;
+    for (const { name, searchedMicros } of await StoredTextIndex.headersIn(database.store)) {
+      const of = index.constraints.declared.byName.get(name);
+      if (this.context.searchIndexBytesMax > 0 && (of || name === "")) this.#kindIn(served, of, searchedMicros);
+      else await new StoredTextIndex(name).write(database.store, locked, undefined);
     }
+  }
+
+  #kindIn(served: Served, of: EntryKind | undefined, searchedMicros: number): SearchedKind {
+    served.database.hasTextIndexes = true;
+    return served.kinds.getOrInsertComputed(of?.name ?? "", () => ({
+      index: new TextIndex(served.database, of, (bytes) => this.#hasRoom(bytes)),
+      searchedMicros,
+    }));
+  }
+
+  async #update(served: Served, kind: SearchedKind, snapshot: Snapshot): Promise<readonly PackedBlock[] | undefined> {
+    try {
+      const blocks = await kind.index.blocksIn(snapshot);
+      kind.oversizedCount = undefined;
+      return blocks;
+    } catch (error) {
+      if (!(error instanceof OverBudget)) throw error;
+      kind.oversizedCount = await countOf(served.database, snapshot, kind.index.of);
+      return undefined;
+    }
+  }
+
+  #hasRoom(bytes: number): boolean {
+    const { clock, searchIndexBytesMax } = this.context;
+    for (const kind of this.#served.kinds.values()) {
+      if (this.#bytes + bytes <= searchIndexBytesMax) return true;
+      if (clock.wallMicros() - kind.searchedMicros <= DISPLACED_AFTER_MICROS) continue;
+      // The job removes the stored rows of an idle index.
+      kind.searchedMicros = Number.NEGATIVE_INFINITY;
+      kind.index.release();
+    }
+    return this.#bytes + bytes <= searchIndexBytesMax;
   }
 }
 
-const bytesOf = ({ ready, building }: SearchedKind): number => (ready?.bytes ?? 0) + (building?.bytes ?? 0);
+/** Returns whether an index is new, or has applied so many changes that the next start should not repeat the work. */
+const isUnstored = ({ index: { sequence, storedSequence = Number.NEGATIVE_INFINITY } }: SearchedKind): boolean =>
+  sequence !== undefined && sequence - storedSequence > REPLICA_LIMITS.textUnstoredChangesMax;
+
+const countOf = async (database: Database, snapshot: Snapshot, of: EntryKind | undefined): Promise<number> => {
+  const members = of && membersKey(database.index, of);
+  return members ? countIn(snapshot, [members]) : database.visibleEntries;
+};

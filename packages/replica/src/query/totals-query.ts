@@ -12,7 +12,7 @@ import { expectAttributes, type KindQueryOptions, type ParsedQuery } from "./par
 type GivenGrouping = string | { readonly attribute: string; readonly per: Period; readonly timeZone?: string };
 
 /** Options for `totals`, which specify the attribute to aggregate and the attributes to group by. */
-export interface TotalsOptions extends Pick<KindQueryOptions, "where" | "search" | "searchIn" | "signal"> {
+export interface TotalsOptions extends Pick<KindQueryOptions, "where" | "search" | "searchIn" | "typos" | "signal"> {
   readonly of?: string | undefined;
   readonly by?: GivenGrouping | readonly GivenGrouping[] | undefined;
 }
@@ -40,8 +40,16 @@ export class TotalsQuery {
     source: { parsed(options: KindQueryOptions, of: EntryKind): ParsedQuery },
     options: TotalsOptions = {},
   ) {
-    expectOnlyOptions(options, { where: true, search: true, searchIn: true, signal: true, of: true, by: true });
-    const { of, by = [], where, search, searchIn, signal } = options;
+    expectOnlyOptions(options, {
+      where: true,
+      search: true,
+      searchIn: true,
+      typos: true,
+      signal: true,
+      of: true,
+      by: true,
+    });
+    const { of, by = [], where, search, searchIn, signal, typos } = options;
     if (of !== undefined && typeof of !== "string") throw invalid('"of" must be the name of one attribute.');
     this.attribute = of;
     this.by = [by].flat().map((one) => parseGrouping(one, kind));
@@ -49,7 +57,7 @@ export class TotalsQuery {
     if (new Set(grouped).size < grouped.length) throw invalid('"by" names an attribute twice. Remove one of them.');
     this.names = of === undefined ? grouped : [...grouped, of];
     expectAttributes(kind, this.names);
-    this.query = source.parsed({ where, search, searchIn, signal }, kind);
+    this.query = source.parsed({ where, search, searchIn, signal, typos }, kind);
   }
 
   /**

@@ -103,7 +103,7 @@ export class WrittenEntries extends Map<Uuid, EntryState> {
   #follow<T extends FollowedQuery | FollowedTotals>(query: ParsedQuery, use: string, start: () => T): T | undefined {
     // The result of a function may depend on anything.
     if (this.uncommittedCount <= FEW_CANDIDATES || hasOwnFilter(query)) return undefined;
-    if (query.keys.some(({ read }) => read)) return undefined;
+    if (query.keys.some(({ read, search }) => read && !search)) return undefined;
     const groups = this.#narrowestGroups(query);
     if (groups && sizeOf(groups) <= FEW_CANDIDATES) return undefined;
     const asked = nameOfQuery({ ...query, include: [], limit: undefined, after: undefined, filter: undefined });

@@ -81,6 +81,10 @@ const CASES: Record<string, (node: TestNode, round: number, job: BackgroundJob) 
     Object.assign(databaseOf(node), { site: { follows: "repl://hub", copiedAtMicros: 1, rights } });
     (job as HubSilence).observe("silent");
   },
+  "the storing of the text indexes": async (node, round) => {
+    databaseOf(node).hasTextIndexes = true;
+    await node.replica.setSchema({ [`title${round}`]: {} });
+  },
   retention: ({ replica }) => setRetention(replica, { order: { by: "at", keepMs: HOUR_MS } }),
 };
 

@@ -93,7 +93,17 @@ export const ownOf = (values: Attributes, name: string): Value | undefined =>
 export const visibleOf = (value: Value | undefined, { visible }: EntryAttribute): Value | undefined =>
   value === undefined ? undefined : visible(storedValue(value));
 
-export const unreadValue = (value: Value): UnreadAttribute => ({ merge: "x.concordat/value", versions: [value] });
+const PLAIN_VALUE = "x.concordat/value";
+
+export const unreadValue = (value: Value): UnreadAttribute => ({ merge: PLAIN_VALUE, versions: [value] });
+
+/** Returns the values that an untyped read returns and a view omits, by their stored names. */
+export const unreadValuesOf = ({ unread = {} }: Entry): ReadonlyMap<string, Value | undefined> =>
+  new Map(
+    Object.entries(unread).flatMap(([name, { merge, versions }]) =>
+      merge === PLAIN_VALUE ? [[name, versions[0]]] : [],
+    ),
+  );
 
 /** Returns `unread`, extended with the attributes that the kind does not declare or whose values it rejects. */
 const withOthers = ({ unread, uuid }: Entry, values: Attributes, kind: EntryKind): Entry["unread"] => {
