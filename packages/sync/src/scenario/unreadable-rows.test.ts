@@ -84,7 +84,7 @@ test.for([
 test("a store in a newer format is not repaired", async () => {
   const { device, lose } = await busyDevice();
   const store = await device.openStore("concordat");
-  await store.write(new Map([["head", '{"format":3}']]), { key: "", value: undefined });
+  await store.write(new Map([["head", '{"format":4}']]), { key: "", value: undefined });
   await lose("concordat", (key) => key.startsWith("outbox/"));
   const before = await store.read();
   await expect(device.open()).rejects.toMatchObject({ code: "storage_failed" });
