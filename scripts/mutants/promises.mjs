@@ -197,7 +197,7 @@ export const mutants = [
     suite: `${SCENARIO}/retention.test.ts`,
     test: "holds imported and reverted entries until they are released",
     file: `${REPLICA}/retention/old-entries.ts`,
-    find: "root.createdAt.ts <= createdMicrosMax",
+    find: "liveSinceOf(root).ts <= createdMicrosMax",
     replace: "true",
   },
   {

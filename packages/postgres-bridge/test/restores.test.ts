@@ -99,3 +99,26 @@ it.skipIf(!server)("copies the edits that follow a correction of the clock", asy
   await expect.poll(() => db.serverUuid).not.toBe(serverUuid);
   expect(await copy()).toEqual({ notes: [2], lines: 2, reasons: [] });
 });
+
+it.skipIf(!server)("removes the row of a restored entry that loses to an earlier deletion", async () => {
+  const { copy, db } = await startSingleHub(server);
+  const partner = await openReplica({ storage: memoryStorage() });
+  onTestFinished(() => partner.close());
+  const meet = async (): Promise<void> => {
+    const link = connect(db, partner);
+    await partner.waitFor(db.token());
+    await db.waitFor(partner.token());
+    await link.disconnect();
+  };
+  const order = await sell(db, 0);
+  await meet();
+  await partner.delete(order);
+  const { transactionId } = await db.transact((tx) => tx.delete(order));
+  expect(await copy()).toMatchObject({ notes: [], reasons: [] });
+  await db.revert({ transactions: [String(transactionId)] });
+  expect(await copy()).toMatchObject({ notes: [0], reasons: [] });
+  await meet();
+  expect(await copy()).toMatchObject({ notes: [], reasons: [] });
+  await db.resolveConflict(String((await db.conflicts({ uuid: order })).conflicts[0]?.id), { action: "keep-loser" });
+  expect(await copy()).toMatchObject({ notes: [0], reasons: [] });
+});

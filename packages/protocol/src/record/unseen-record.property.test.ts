@@ -1,8 +1,11 @@
 import {
   COUNTED,
+  deletedEntry,
   type EntryState,
   JOINT,
   type NamedKind,
+  newestChangeOf,
+  restoredEntry,
   type Seen,
   sameBytes,
   unseenPart,
@@ -48,6 +51,12 @@ const withSeenNotes = (entry: EntryState, note: NamedKind): EntryState => {
   return { kind: "live", uuid: entry.uuid, createdAt, conflictOf: undefined, attributes: new Map(attributes) };
 };
 
+/** Restores the entry with the newest change of its last attribute, which a consumer may or may not have seen. */
+const restored = (entry: EntryState): EntryState => {
+  const changeId = newestChangeOf([...entry.attributes.values()].at(-1) ?? {}) ?? entry.createdAt;
+  return restoredEntry(deletedEntry({ ...entry, conflictOf: undefined }, changeId), changeId);
+};
+
 const NOTHING = new Uint8Array();
 
 const expectAsUnseenPart = (state: EntryState, micros: readonly number[]): string => {
@@ -70,7 +79,14 @@ test("unseenRecord returns the encoded result of unseenPart, unless the entry is
   await fc.assert(
     fc.property(arbitraryEntry, fc.array(seenMicros, { minLength: 10, maxLength: 10 }), (entry, seen) => {
       const noted = [COUNTED, JOINT, "a.b/c" as const].map((note) => withSeenNotes(entry, note));
-      for (const state of [entry, { ...entry, conflictOf: undefined }, plain(entry), unmixed(entry), ...noted]) {
+      for (const state of [
+        entry,
+        { ...entry, conflictOf: undefined },
+        plain(entry),
+        unmixed(entry),
+        restored(entry),
+        ...noted,
+      ]) {
         for (const micros of seen) {
           const kind = expectAsUnseenPart(state, micros);
           counts.set(kind, (counts.get(kind) ?? 0) + 1);

@@ -1,4 +1,4 @@
-import { DEFAULT_MICROS, type LiveEntry, type Uuid } from "@concordat/crdt";
+import { DEFAULT_MICROS, type LiveEntry, liveSinceOf, type Uuid } from "@concordat/crdt";
 import { dateAt, dateOf, type GivenDate, isDate } from "../api/date-value.js";
 import type { Entry } from "../api/entry.js";
 import type { EntryAttribute } from "../api/entry-kinds.js";
@@ -31,14 +31,14 @@ export interface OldEntry {
 export interface AgeLimits {
   /** Only entries with an earlier date are read. A day must have ended by this time, in UTC. */
   readonly cutoffMs: number;
-  /** Entries that were created later are held. */
+  /** Entries that were created or restored later are held. */
   readonly createdMicrosMax: number;
 }
 
 const PAGE_ENTRIES = 32;
 
 export const isDue = ({ endMs, root }: OldEntry, { createdMicrosMax, cutoffMs }: AgeLimits): boolean =>
-  endMs <= cutoffMs && root.createdAt.ts <= createdMicrosMax;
+  endMs <= cutoffMs && liveSinceOf(root).ts <= createdMicrosMax;
 
 /** Yields the entries that are past their date, oldest first. `pause` is called between reads. */
 export async function* oldEntries(
