@@ -93,8 +93,10 @@ describe("a name that cannot have a value", () => {
     for (const scope of [{ kind: "order" }, {}]) {
       for (const order of [{ sort: name }, { orderBy: `amount,"${name}"` }, { sort: name, explain: "true" }])
         expect((await get("entries", { ...scope, ...order })).status).toBe(400);
-      for (const totals of [{ by: name }, { by: "shop", thenBy: name }, { of: name }])
-        expect((await get("totals", { ...scope, ...totals })).status).toBe(400);
+      for (const totals of [{ by: name }, { by: "shop", thenBy: name }, { of: name }]) {
+        const followsReference = name === "customer.town" && "kind" in scope && "by" in totals;
+        expect((await get("totals", { ...scope, ...totals })).status === 400).toBe(!followsReference);
+      }
     }
   });
 

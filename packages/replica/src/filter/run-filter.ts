@@ -30,7 +30,12 @@ export interface FilterOptions {
 export const runFilter = async <T>(
   queries: Queries,
   { kind, condition, orderBy = [], names = [], ignoresHoles, isTestedLater, signal }: FilterOptions,
-  read: (query: FilteredQuery, constraints: Constraints, of: EntryKind | undefined) => Promise<T>,
+  read: (
+    query: FilteredQuery,
+    constraints: Constraints,
+    of: EntryKind | undefined,
+    context: QueryContext,
+  ) => Promise<T>,
 ): Promise<T> => {
   const run = async (given: QueryContext, hasIndexes: boolean): Promise<T> => {
     const context = endedBy(signal, given);
@@ -46,7 +51,7 @@ export const runFilter = async <T>(
     const types = new StoredTypes(context, condition, of);
     const query = await FilteredQuery.open(context, of, types.condition, hasIndexes);
     if (isTestedLater && types.isNeeded) await query.scan([], { add: () => undefined });
-    const result = await read(query, constraints, of);
+    const result = await read(query, constraints, of, context);
     await types.expectSuitable();
     return result;
   };

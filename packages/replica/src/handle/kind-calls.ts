@@ -98,7 +98,7 @@ export class KindCalls extends IndexedKindReader<Queries> {
     expectMembers(where, "conditions");
     return writeInBatches({
       queries: this.source,
-      query: this.source.parsed({ where }, this.kind),
+      query: this.source.parsedForWrites(where, this.kind),
       batchSize,
       changes,
       transact: this.write,

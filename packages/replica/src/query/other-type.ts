@@ -42,7 +42,7 @@ export const withObjectCheck = (condition: ParsedCondition, rules: AttributeSche
     if (!isRecord(value) || issuesOf(type, value).length > 0) return;
     throw new ReplicaError(
       "invalid_argument",
-      `Invalid condition on ${JSON.stringify(attribute)}: The values are objects, so no value can contain ${JSON.stringify(part?.slice(0, 60))}. Use search and searchIn to find a word in an object.`,
+      `Invalid condition on ${JSON.stringify(attribute)}: The values are objects, so no value can contain ${JSON.stringify(part?.slice(0, 60))}. To select by a member, write { where: { member: … } }.`,
     );
   };
   return { ...condition, observe };

@@ -1,13 +1,16 @@
 import type { Value } from "@concordat/crdt";
 import { expectOnlyOptions } from "../api/arguments.js";
 import { copyOf } from "../api/copy-of.js";
-import type { EntryKind } from "../api/entry-kinds.js";
+import type { EntryKind, EntryKinds } from "../api/entry-kinds.js";
 import { withDates } from "../api/given-value.js";
 import { isRecord } from "../api/is-record.js";
 import { ReplicaError } from "../api/replica-error.js";
+import { actualValue, kindView } from "../view/kind-view.js";
 import { expectPeriod, type Period, periodNamer } from "./calendar-period.js";
 import { compareGroups, expectExactSum, type Group, type Grouping } from "./group-totals.js";
 import { expectAttributes, type KindQueryOptions, type ParsedQuery } from "./parsed-query.js";
+import type { QuerySource } from "./query-source.js";
+import { ownGroupings, type TargetGrouping, TargetGroups, targetOfName } from "./target-groups.js";
 
 type GivenGrouping = string | { readonly attribute: string; readonly per: Period; readonly timeZone?: string };
 
@@ -30,14 +33,17 @@ export interface TotalsRow {
 export class TotalsQuery {
   readonly query: ParsedQuery;
   readonly attribute: string | undefined;
-  readonly by: readonly Grouping[];
+  /** The groupings of the rows. */
+  readonly by: readonly TargetGrouping[];
+  /** The groupings of the scan. */
+  readonly ownBy: readonly Grouping[];
   /** The attributes that the totals need. */
   readonly names: readonly string[];
 
   /** @throws ReplicaError `invalid_argument`. */
   constructor(
     private readonly kind: EntryKind,
-    source: { parsed(options: KindQueryOptions, of: EntryKind): ParsedQuery },
+    source: Pick<QuerySource, "constraints" | "parsed">,
     options: TotalsOptions = {},
   ) {
     expectOnlyOptions(options, {
@@ -52,9 +58,11 @@ export class TotalsQuery {
     const { of, by = [], where, search, searchIn, signal, typos } = options;
     if (of !== undefined && typeof of !== "string") throw invalid('"of" must be the name of one attribute.');
     this.attribute = of;
-    this.by = [by].flat().map((one) => parseGrouping(one, kind));
-    const grouped = this.by.map(({ attribute }) => attribute);
-    if (new Set(grouped).size < grouped.length) throw invalid('"by" names an attribute twice. Remove one of them.');
+    this.by = [by].flat().map((one) => parseGrouping(one, kind, source.constraints.declared));
+    if (new Set(this.by.map(({ attribute }) => attribute)).size < this.by.length)
+      throw invalid('"by" names an attribute twice. Remove one of them.');
+    this.ownBy = ownGroupings(this.by);
+    const grouped = this.ownBy.map(({ attribute }) => attribute);
     this.names = of === undefined ? grouped : [...grouped, of];
     expectAttributes(kind, this.names);
     this.query = source.parsed({ where, search, searchIn, signal, typos }, kind);
@@ -72,9 +80,9 @@ export class TotalsQuery {
     const all = groups.length === 0 && this.by.length === 0 ? [{ values: [], total: { count: 0, sum: 0 } }] : groups;
     return [...all].sort(compareGroups).map(({ values, total }: Group) => ({
       group: Object.fromEntries(
-        this.by.map(({ attribute, periodOf }, at) => [
+        this.by.map(({ attribute, periodOf, target }, at) => [
           attribute,
-          periodOf ? values[at] : this.#visible(attribute, values[at]),
+          periodOf ? values[at] : this.#visible(target?.attribute ?? attribute, values[at], target?.kind),
         ]),
       ),
       count: total.count,
@@ -84,28 +92,39 @@ export class TotalsQuery {
     }));
   }
 
-  #visible(attribute: string | undefined, value: Value | undefined): Value | undefined {
-    const isDate = attribute !== undefined && this.kind.schema[attribute]?.type === "date";
+  /** Returns what merges the groups of the scan, or `undefined` if no grouping follows a reference. */
+  targetGroups(): TargetGroups | undefined {
+    if (!this.by.some(({ target }) => target)) return undefined;
+    return new TargetGroups(this.by, (entry, { attribute, kind }) =>
+      actualValue(kindView(entry, kind)?.attributes ?? {}, attribute),
+    );
+  }
+
+  #visible(attribute: string | undefined, value: Value | undefined, kind = this.kind): Value | undefined {
+    const isDate = attribute !== undefined && kind.schema[attribute]?.type === "date";
     return copyOf(isDate && value !== undefined ? withDates(value) : value);
   }
 }
 
 const UNDATED: readonly unknown[] = ["integer", "number", "boolean", "bytes", "uuid"];
 
-const parseGrouping = (given: GivenGrouping, kind: EntryKind): Grouping => {
-  if (typeof given === "string") return { attribute: given };
-  if (!isRecord(given) || typeof given.attribute !== "string")
+const parseGrouping = (given: GivenGrouping, of: EntryKind, kinds: EntryKinds): TargetGrouping => {
+  if (typeof given !== "string" && !(isRecord(given) && typeof given.attribute === "string"))
     throw invalid('"by" takes attribute names, and periods such as { attribute: "placedAt", per: "day" }.');
-  expectOnlyOptions(given, { attribute: true, per: true, timeZone: true });
-  const { attribute, per } = given;
+  const name = typeof given === "string" ? given : given.attribute;
+  const target = targetOfName(name, of, kinds);
+  const { attribute, kind } = target ?? { attribute: name, kind: of };
   expectAttributes(kind, [attribute]);
+  if (typeof given === "string") return { attribute: name, target };
+  expectOnlyOptions(given, { attribute: true, per: true, timeZone: true });
+  const { per } = given;
   expectPeriod(per);
   const { type, merge } = kind.schema[attribute] ?? {};
   if (merge === "map" || merge === "counter" || UNDATED.includes(type))
     throw invalid(
-      `Cannot group by the ${per} of ${JSON.stringify(attribute)}. Grouping by a period requires dates, or strings that contain a day or a timestamp.`,
+      `Cannot group by the ${per} of ${JSON.stringify(name)}. Grouping by a period requires dates, or strings that contain a day or a timestamp.`,
     );
-  return groupingOf(given);
+  return { ...groupingOf(given), target };
 };
 
 /** An attribute to group by. With `per`, its dates are grouped by calendar period, by default in UTC. */

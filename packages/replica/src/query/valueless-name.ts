@@ -34,7 +34,7 @@ export const valuelessNameError = (
     const declarations = declarationsOf(name.slice(0, dot));
     if (declarations.some(({ reference }) => reference))
       return error(
-        `${outer} is a reference, and only filters follow references. Use ${outer} itself, or copy the value into the referring entries.`,
+        `${outer} is a reference. Only the groups of one kind can follow a reference, so specify the kind, or use ${outer} itself.`,
       );
     if (declarations.length > 0)
       return declarations.every(isScalar)
