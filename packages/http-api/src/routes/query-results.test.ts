@@ -100,6 +100,13 @@ describe("a name that cannot have a value", () => {
     }
   });
 
+  it("is rejected in a filter if it leads through a reference", async () => {
+    const { customer, order, get } = await open();
+    await order.create({ amount: 1, customer: await customer.create({ town: "Bern" }) });
+    for (const scope of [{ kind: "order" }, {}])
+      expect((await get("entries", { ...scope, filter: 'customer.town ne "Bern"' })).status).toBe(400);
+  });
+
   it("is accepted if an entry has an attribute with exactly that name", async () => {
     const { replica, get } = await open();
     await replica.create({ kind: "order", "customer.town": "Bern" }, { exported: true });

@@ -36,9 +36,7 @@ export interface Key {
   readonly isDescending: boolean;
 }
 
-/**
- * HTTP differs from the library in two ways. It sees values of the wrong type, and compares ranges by UTF-16 code units.
- */
+/** HTTP differs from the library in that it sees values of the wrong type. */
 export type Interface = "library" | "http";
 
 /** The attribute that is declared as a date. */
@@ -53,7 +51,7 @@ const valuesOf = (row: Row, name: string, view: "stored" | "typed"): readonly Sc
 const byCodePoint = (left: Scalar, right: Scalar): number =>
   typeof left === "number" ? left - Number(right) : Buffer.compare(Buffer.from(left), Buffer.from(String(right)));
 
-const holds = (value: Scalar, { name, operator, operand: given }: Comparison, through: Interface): boolean => {
+const holds = (value: Scalar, { name, operator, operand: given }: Comparison): boolean => {
   if (operator === "present") return value !== "";
   const operand = name === DATE && String(given).includes("T") ? new Date(given).toISOString() : given;
   if (typeof value !== typeof operand) return false;
@@ -61,7 +59,7 @@ const holds = (value: Scalar, { name, operator, operand: given }: Comparison, th
   if (operator === "eq" || operator === "ne") return text === part;
   if (operator === "startsWith" || operator === "contains")
     return text?.[operator === "contains" ? "includes" : operator](part ?? "") === true;
-  const order = through === "library" ? byCodePoint(value, operand) : Number(value > operand) - Number(value < operand);
+  const order = byCodePoint(value, operand);
   return { gt: order > 0, gte: order >= 0, lt: order < 0, lte: order <= 0 }[operator];
 };
 
@@ -69,7 +67,7 @@ export const selects = (row: Row, selection: Selection, customers: readonly Row[
   const { comparisons, customer, or } = selection;
   const view = through === "http" ? "stored" : "typed";
   const isMet = (one: Comparison): boolean =>
-    valuesOf(row, one.name, view).some((value) => holds(value, one, through)) !== (one.operator === "ne");
+    valuesOf(row, one.name, view).some((value) => holds(value, one)) !== (one.operator === "ne");
   const isTarget = (target: Row): boolean =>
     target.uuid === row[view].customer && selects(target, customer as Selection, [], through);
   return (

@@ -38,14 +38,14 @@ export const withObjectCheck = (condition: ParsedCondition, rules: AttributeSche
   const { attribute, startsWith, contains: part = startsWith } = condition;
   const type = part === undefined ? undefined : typeOrValidatorOf(rules);
   if (type === undefined || isValueType(type) || issuesOf(type, part).length === 0) return condition;
-  const observe = (value: Value): void => {
-    if (!isRecord(value) || issuesOf(type, value).length > 0) return;
+  const inspect = (value: Value): Value => {
+    if (!isRecord(value) || issuesOf(type, value).length > 0) return value;
     throw new ReplicaError(
       "invalid_argument",
       `Invalid condition on ${JSON.stringify(attribute)}: The values are objects, so no value can contain ${JSON.stringify(part?.slice(0, 60))}. To select by a member, write { where: { member: … } }.`,
     );
   };
-  return { ...condition, observe };
+  return { ...condition, inspect };
 };
 
 /** Returns whether `value` is a string, a number or a boolean, and `operand` has another type. */
