@@ -5,6 +5,7 @@ import { checkAgainstBaseline, takeBaseline } from "./check.js";
 import type { CatalogueOptions } from "./client/compare-catalogues.js";
 import type { Measurement } from "./report/measurement.js";
 import { tableHead } from "./report/table.js";
+import type { QualityOptions } from "./search/measure-search-quality.js";
 import { removeExtraCertificates } from "./user-environment.js";
 import { runWorkload } from "./workload/run-workload.js";
 import type { Workload } from "./workload/workload.js";
@@ -155,6 +156,26 @@ bench
     const { installedSqlite } = await import("./sqlite/installed-packages.js");
     const { measureSearch } = await import("./sqlite/measure-search.js");
     process.stdout.write(`${await measureSearch(installedSqlite(), entries)}\n`);
+  });
+
+bench
+  .command("search-quality")
+  .description("Measure how often a search finds the intended name, next to MiniSearch and FTS5.")
+  .option("--names <file>", "A file with one name in each line, or pci.ids. The default is a list of places.")
+  .option("--searches <number>", "The number of searches in each class.", Number, 200)
+  .option("--seed <number>", "Selects the searches.", Number, 18)
+  .action(async (options: QualityOptions) => {
+    const { measureSearchQuality } = await import("./search/measure-search-quality.js");
+    process.stdout.write(`${await measureSearchQuality(options)}\n`);
+  });
+
+bench
+  .command("search-cost")
+  .description("Measure cold and warm searches on a node and on a device, and what the index adds to a write.")
+  .option("--entries <number>", "The number of entries.", Number, 100_000)
+  .action(async ({ entries }: { readonly entries: number }) => {
+    const { measureSearchCost } = await import("./search/measure-search-cost.js");
+    process.stdout.write(`${await measureSearchCost(entries)}\n`);
   });
 
 bench

@@ -88,7 +88,7 @@ export const sortedRows = (
     const narrowing = comparisons.filter((one) => one.name === name && !["ne", "present"].includes(one.operator));
     const isSet = Array.isArray(row.typed[name]);
     return valuesOf(row, name, "typed")
-      .filter((value) => !isSet || narrowing.every((one) => holds(value, one, "library")))
+      .filter((value) => !isSet || narrowing.every((one) => holds(value, one)))
       .sort(byCodePoint)
       .at(isDescending ? -1 : 0);
   };
