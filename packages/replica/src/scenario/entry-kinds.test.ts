@@ -381,8 +381,9 @@ describe("kinds of entries", () => {
     const { plan } = replica.kinds;
     await plan.create({ days: { first: at(1) } });
     expect(await plan.count({ days: { eq: { first: at(1) } } })).toBe(1);
-    // @ts-expect-error none of its values finds it
-    expect(await plan.count({ days: at(1) })).toBe(0);
+    expect(await plan.count({ days: { where: { first: at(1) } } })).toBe(1);
+    // @ts-expect-error none of its values could find it
+    await expect(plan.count({ days: at(1) })).rejects.toMatchObject({ code: "invalid_argument" });
     await replica.close();
 
     const typed = await openReplica({ storage: memoryStorage(), attributes: { days: { ...days, index: true } } });
