@@ -124,6 +124,18 @@ it("a restore reaches a node that has purged the deletion that it undoes", async
   expect([await shown(a, tea), await conflictsAt(a)]).toEqual([{ name: "Tea", tags: ["hot"], hits: 3 }, []]);
 });
 
+it("a site that takes a new copy before it has sent a restore gives up an entry that has moved away", async () => {
+  const { hq, north, sync } = await openShops({ attributes: SCHEMA, history: true });
+  const order = await north.replica.create({ hits: 1 });
+  await sync();
+  await deleteAndRestore(north, order);
+  await hq.replica.modify(order, { area: "south" });
+  await refreshFrom(north, hq);
+  await sync();
+  await sync();
+  expect([await shown(north, order), await shown(hq, order)]).toEqual([undefined, { area: "south", hits: 1 }]);
+});
+
 it("an entry does not grow with each restore, and leaves nothing behind once it is deleted and purged", async () => {
   const [a] = await historyNodes(1, { history: false });
   const tea = await a.replica.create({ name: "Tea" });
