@@ -48,6 +48,16 @@ export const CAMPAIGNS = {
     count: 300,
     ...simulator("--faulty-site", "--steps", "200"),
   },
+  resumes: {
+    about: "Seeds of the simulator in which machines resume from snapshots with memory",
+    count: 1_000,
+    ...simulator("--resumes"),
+  },
+  comparisons: {
+    about: "Seeds of the simulator with frequent comparisons, in which no node may report a fork or a difference",
+    count: 500,
+    ...simulator("--compares"),
+  },
   application: { about: "Ordinary seeds of the whole application", count: 300, ...application() },
   strict: { about: "Strict seeds with fixed areas", count: 1_000, ...application("--with", "strict,fixed") },
   "old-backups": {

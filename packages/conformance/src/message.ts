@@ -18,6 +18,7 @@ export const TYPE = {
   follow: 8,
   wake: 10,
   vectorRanges: 11,
+  askContacts: 13,
   pong: 16,
   domainMismatch: 17,
   noChanges: 18,
@@ -30,6 +31,7 @@ export const TYPE = {
   rangeVerdicts: 28,
   rowPage: 29,
   error: 31,
+  contacts: 34,
 } as const;
 
 /** The minor version of the protocol, from section 12. */
@@ -38,6 +40,7 @@ export const MINOR = 2;
 /** The features that a `Hello` can announce, from section 13 of the protocol. */
 export const FEATURE = {
   ahead: "ahead",
+  contacts: "contacts",
   crc32: "crc32",
   deflate: "deflate",
   follow: "follow",
@@ -182,14 +185,16 @@ export interface Cursor {
   readonly sequence: number;
   readonly commit: string;
   readonly scan?: { readonly sequence: number; readonly uuid: string } | undefined;
+  readonly written?: string | undefined;
 }
 
 export const cursorOf = (item: Item | undefined, what: string): Cursor => {
-  const [server, sequence, commit, scan = null] = elementsOf(item, 3, what);
+  const [server, sequence, commit, scan = null, written = null] = elementsOf(item, 3, what);
   const cursor = {
     server: hexOfLength(server, 16, `${what}: its server`),
     sequence: integerOf(sequence, `${what}: its sequence`),
     commit: hexOfLength(commit, 8, `${what}: its commit`),
+    ...(written !== null && { written: hexOfLength(written, 32, `${what}: its field written`) }),
   };
   if (scan === null) return cursor;
   must(cursor.sequence === 0, `${what} has both a scan position and a feed sequence number`);
@@ -202,9 +207,10 @@ export const cursorOf = (item: Item | undefined, what: string): Cursor => {
 
 export const cursorItem = (cursor: Cursor | undefined): Item => {
   if (cursor === undefined) return null;
-  const { server, sequence, commit, scan } = cursor;
-  const scanned = scan ? [[scan.sequence, hexToBytes(scan.uuid)]] : [];
-  return [hexToBytes(server), sequence, hexToBytes(commit), ...scanned];
+  const { server, sequence, commit, scan, written } = cursor;
+  const scanned = scan ? [scan.sequence, hexToBytes(scan.uuid)] : null;
+  const rest = written === undefined ? (scan ? [scanned] : []) : [scanned, hexToBytes(written)];
+  return [hexToBytes(server), sequence, hexToBytes(commit), ...rest];
 };
 
 export interface OwnPull {

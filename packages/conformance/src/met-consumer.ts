@@ -49,6 +49,8 @@ export interface PullRequest {
 }
 
 export interface OwnStream {
+  /** The field `written` of the stream's cursors. */
+  readonly written?: string;
   /** The server table of the records. */
   readonly servers?: readonly string[];
   readonly records?: readonly Item[];
@@ -188,7 +190,7 @@ export class MetConsumer {
     this.#sequence += batches.length;
     const head = this.#sequence;
     const { server, randomBytes } = this.#runner;
-    const cursor = { server, sequence: head, commit: bytesToHex(randomBytes(8)) };
+    const cursor = { server, sequence: head, commit: bytesToHex(randomBytes(8)), written: stream.written };
     const rows = vectorItem(stream.onlyClaims ? claims : new Map([...request.vector, ...this.#seen, ...claims]));
     const begin = message(
       TYPE.begin,

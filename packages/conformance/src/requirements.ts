@@ -7,6 +7,7 @@ import { pullRequirements } from "./consumer/pull-requirements.js";
 import { refusalRequirements } from "./consumer/refusal-requirements.js";
 import type { Requirement } from "./requirement.js";
 import { answerRequirements } from "./supplier/answer-requirements.js";
+import { contactRequirements } from "./supplier/contact-requirements.js";
 import { frameRequirements } from "./supplier/frame-requirements.js";
 import { membershipRequirements } from "./supplier/membership-requirements.js";
 import { messageRequirements } from "./supplier/message-requirements.js";
@@ -31,6 +32,7 @@ export const requirements: readonly Requirement[] = [
   ...answerRequirements,
   ...streamRequirements,
   ...vectorRequirements,
+  ...contactRequirements,
   ...membershipRequirements,
   ...lagRequirements,
 ];

@@ -83,7 +83,7 @@ describe("messages", () => {
   test("every message type has a valid test vector, and an invalid vector that lacks the last field", () => {
     const types = Object.keys(MESSAGE_TYPES);
     expect(new Set(accepted.map(({ message }) => (message as Message).type))).toEqual(new Set(types));
-    const fieldless = ["ping", "subscribe", "wake", "pong", "no-changes", "changed"];
+    const fieldless = ["ping", "subscribe", "wake", "ask-contacts", "pong", "no-changes", "changed"];
     const cut = types.filter((type) => !fieldless.includes(type)).map((type) => `${type}-cut`);
     const names = new Set(vectors.map(({ name }) => name.replace("field-missing", "refresh-cut")));
     expect(cut.filter((name) => !names.has(name))).toEqual([]);

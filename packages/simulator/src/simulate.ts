@@ -6,6 +6,7 @@ import { boot } from "./run/boot.js";
 import { measureCorruptions } from "./run/corruptions.js";
 import { checkContainment } from "./run/faulty-site/check-containment.js";
 import { checkAll, expectAtRest } from "./run/final-checks.js";
+import { awaitComparisons } from "./run/fork-reports.js";
 import { heal } from "./run/heal.js";
 import { checkHistory } from "./run/history-checks.js";
 import { checkLiveQuery } from "./run/live-check.js";
@@ -72,9 +73,19 @@ export interface SimulationOptions {
   readonly faultySite?: boolean | undefined;
   /**
    * Whether disk snapshots include the machine's memory. Such a snapshot forks a node's history, so the checks then
-   * tolerate the damage that healing a fork cannot repair. By default, a fifth of the seeds have such snapshots.
+   * accept wrong data if a node has reported it. By default, a fifth of the seeds have such snapshots.
    */
   readonly memorySnapshots?: boolean | undefined;
+  /**
+   * Whether machines often resume from snapshots with memory, among at least three nodes. Most of them run with the
+   * snapshot's clock for a moment, and then set it. A third of the seeds have sites. The default is false.
+   */
+  readonly resumes?: boolean | undefined;
+  /**
+   * Whether the full nodes compare their entries every few seconds, while clocks jump and backups are restored. No
+   * history forks, so no node may report anything. A third of the seeds have sites. The default is false.
+   */
+  readonly compares?: boolean | undefined;
   /**
    * Whether the nodes record history. By default, two fifths of the seeds record history, unless other options specify
    * what to run. The fault class `reverted` turns history on.
@@ -156,7 +167,7 @@ const KINDS_SHARE = 0.65;
 export const simulate = async (options: SimulationOptions): Promise<SimulationOutcome> => {
   const plan = options.faultySite
     ? withFaultySite(planOf({ ...options, sites: true, memorySnapshots: false }))
-    : planOf(options);
+    : planOf(withMode(options));
   const siteWrites = plan.sites && plan.siteFeatures && new SiteWrites(plan.sites, plan.siteFeatures);
   const world = new World({
     plan,
@@ -172,6 +183,7 @@ export const simulate = async (options: SimulationOptions): Promise<SimulationOu
     world.steps = 0;
     await play(world, options, actions);
     const { held, ...healed } = await heal(world);
+    await awaitComparisons(world);
     await (siteWrites ? checkSites(world, siteWrites) : checkAll(world, held));
     await expectAtRest(world);
     const measured = options.corrupt && { corruptions: await measureCorruptions(world) };
@@ -187,6 +199,18 @@ export const simulate = async (options: SimulationOptions): Promise<SimulationOu
     return { kind: "violation", checker, message, trace: [...world.trace.lines], ...report() };
   }
 };
+
+/** Adds the options that `resumes` and `compares` stand for. */
+const withMode = (options: SimulationOptions): SimulationOptions => {
+  const { alsoFaults = [], compares, resumes = false, seed } = options;
+  if (!resumes && !compares) return options;
+  const added = resumes ? RESUME_FAULTS : COMPARISON_FAULTS;
+  const { nodes = 3 + SeededRandom.of(seed, 101).below(3), sites = seed % 3 === 0 } = options;
+  return { ...options, alsoFaults: [...alsoFaults, ...added], memorySnapshots: resumes, nodes, sites };
+};
+
+const RESUME_FAULTS: readonly FaultKind[] = ["disk-rolled-back", "partition"];
+const COMPARISON_FAULTS: readonly FaultKind[] = ["clock-jump-ahead", "clock-jump-back", "restore", "backup-restored"];
 
 const planOf = (options: SimulationOptions): Plan => {
   const { seed, sites, history, alsoFaults = [], check, faults, kinds, nodes, schema, workload } = options;
@@ -284,7 +308,7 @@ const reportOf = (world: World, actions: readonly Action[], siteWrites?: SiteWri
 });
 
 /** The exemptions that `faults` also counts. */
-const COUNTED_AS_FAULTS = ["child-left-behind", "fork-hidden", "removal-forgotten", "removal-left"];
+const COUNTED_AS_FAULTS = ["child-left-behind", "fork-reported", "removal-forgotten", "removal-left"];
 
 const faultCountsOf = ({ counts, history }: World): Record<string, number> => {
   const exemptions = Object.entries(history.exemptions.counts).filter(([name]) => COUNTED_AS_FAULTS.includes(name));

@@ -161,8 +161,8 @@ export interface MarkerPlace {
   /** The directory, which might not exist yet. */
   readonly directory: string;
   /**
-   * When the machine booted, in seconds since the Unix epoch. It is 0 if the directory is in memory, because its files
-   * then disappear at a reboot anyway.
+   * When the machine booted, in seconds since the Unix epoch. It is computed from the clock and the uptime, so it also
+   * changes when a machine that has resumed from a snapshot sets its clock.
    */
   readonly bootSeconds: number;
   /**
@@ -191,8 +191,8 @@ export const systemMarkerPlace = (): MarkerPlace | undefined => {
   const name = `concordat-${userId ?? "markers"}`;
   const { CONCORDAT_TEST_MARKERS: scratch } = process.env;
   if (scratch) return { directory: join(scratch, name), bootSeconds: 0, userId };
-  if (isMacos() || isWindows())
-    return { directory: join(tmpdir(), name), bootSeconds: Math.round(Date.now() / 1_000 - uptime()), userId };
+  const bootSeconds = Math.round(Date.now() / 1_000 - uptime());
+  if (isMacos() || isWindows()) return { directory: join(tmpdir(), name), bootSeconds, userId };
   const isInMemory = process.platform === "linux" && statfsSync(SHARED_MEMORY).type === TMPFS_MAGIC;
-  return isInMemory ? { directory: join(SHARED_MEMORY, name), bootSeconds: 0, userId } : undefined;
+  return isInMemory ? { directory: join(SHARED_MEMORY, name), bootSeconds, userId } : undefined;
 };

@@ -14,6 +14,7 @@ const follow = requirementsOf("consumer", "13.5 Follow");
 const messages = requirementsOf("consumer", "6. Messages");
 const compression = requirementsOf("consumer", "13.2 Compressed payloads");
 const crc32 = requirementsOf("consumer", "13.13 CRC-32");
+const witness = requirementsOf("consumer", "13.17 A cursor as a witness");
 const progress = requirementsOf("consumer", "13.12 Progress reports");
 
 export const pullRequirements: readonly Requirement[] = [
@@ -32,6 +33,16 @@ export const pullRequirements: readonly Requirement[] = [
       must(isSame(after.cursor, cursor), "the cursor in the next request differs from the cursor in End");
     },
   ),
+  witness("consumer.written", "returns a cursor's field written unchanged on its next connection", async (trial) => {
+    const { consumer } = trial;
+    const written = "a5".repeat(32);
+    await takesMarker(trial, { written });
+    await consumer.drop();
+    const request = await consumer.request();
+    await consumer.answerNothing(request);
+    if (request.cursor?.written === undefined) throw new NotTested("the peer does not keep the field written");
+    must(request.cursor.written === written, "the peer has changed the cursor's field written");
+  }),
   consuming(
     "consumer.older-row",
     "keeps a row of its version vector if Begin has an older row, or none",

@@ -3,15 +3,17 @@ import { type Condition, conditionOf } from "./condition.js";
 import { doing, type Remedy, run } from "./remedy.js";
 
 const MESSAGE =
-  "This node has not been in sync with any full partner within max_staleness, so its data may be outdated.";
+  "This node has been out of touch with its partners, or with most of the cluster, for longer than max_staleness. Its data may be outdated.";
 
 const REMEDY: Remedy = [
   {
     when: "if another full node is left",
-    steps: [doing("make-reachable", "repair the link to a full partner (`concordat status` shows what is wrong)")],
+    steps: [
+      doing("make-reachable", "repair the links to the other full nodes (`concordat status` shows what is wrong)"),
+    ],
   },
   {
-    when: "if this is the last full node, and must serve the data that it has",
+    when: "if the other full nodes are lost, and this node must serve the data that it has",
     steps: [doing("edit-configuration", "remove max_staleness from server.toml"), run("reload")],
   },
 ];

@@ -92,9 +92,9 @@ describe("decodeMessage limits", () => {
     const refresh = payloadOf({ type: "refresh", cursor: { ...cursor, scan: undefined } });
     const withoutCursor = refresh.subarray(0, 2);
     const fields = refresh.subarray(3);
-    // The payload is a cursor without a scan position, followed by a million empty maps.
+    // The payload is a cursor without its two optional fields, followed by a million empty maps.
     const maps = [0xdd, 0x00, 0x0f, 0x42, 0x40, ...new Uint8Array(1_000_000).fill(0x80)];
-    const payload = Uint8Array.from([...withoutCursor, 0x95, ...fields, 0xc0, ...maps]);
+    const payload = Uint8Array.from([...withoutCursor, 0x96, ...fields, 0xc0, 0xc0, ...maps]);
     const before = process.memoryUsage().heapUsed;
     expect(decodeMessage(payload, "request", DEFAULT_LIMITS)).toEqual({ type: "refresh", cursor });
     expect(process.memoryUsage().heapUsed - before).toBeLessThan(20_000_000);

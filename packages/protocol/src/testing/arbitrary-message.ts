@@ -23,6 +23,7 @@ const cursor: fc.Arbitrary<Cursor> = fc
     sequence: count,
     commit: bytesOf(8),
     scan: optional(fc.record({ sequence: count, uuid: uuid<Uuid>() })),
+    written: optional(bytesOf(32)),
   })
   .map((one) => (one.scan ? { ...one, sequence: 0 } : one));
 
@@ -75,6 +76,7 @@ export const arbitraryRequest: fc.Arbitrary<Message> = fc.oneof(
   fc.record({ type: type("ping") }),
   fc.record({ type: type("subscribe") }),
   fc.record({ type: type("wake") }),
+  fc.record({ type: type("ask-contacts") }),
   fc.record({ type: type("vector-ranges"), ranges }),
   fc.record({ type: type("fetch"), ranges: uuid<Uuid>().map((first) => [{ first, last: first }]) }),
   fc.record({ type: type("refresh"), cursor: optional(cursor) }),
@@ -91,6 +93,11 @@ export const arbitraryRequest: fc.Arbitrary<Message> = fc.oneof(
 export const arbitraryReply: fc.Arbitrary<Message> = fc.oneof(
   fc.record({ type: type("pong"), membership: bytesOf(16) }, { requiredKeys: ["type"] }),
   fc.record({ type: type("no-changes") }),
+  fc.record({
+    type: type("contacts"),
+    ageMs: count,
+    contacts: fc.array(fc.record({ node: text, ageMs: count, relays: count }), { maxLength: 3 }),
+  }),
   fc.record({ type: type("range-verdicts"), verdicts: fc.array(fc.constantFrom(...RANGE_VERDICTS), { maxLength: 4 }) }),
   fc.record({ type: type("row-page"), rows: fc.oneof(bytesOf(48), bytesOf(96)), digest: optional(bytesOf(16)) }),
   fc.record({

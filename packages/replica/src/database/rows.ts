@@ -11,6 +11,7 @@ import { type Cursor, DEFAULT_LIMITS, type EntryLimits, joinedBytes, type Protoc
 import type { Operation } from "@concordat/storage";
 import {
   historyKey,
+  NOTHING,
   NUMBER_BYTES,
   numberBytes,
   numbersOf,
@@ -22,8 +23,11 @@ import {
 
 const HASH_BYTES = 8;
 export const COMMIT_NAME_BYTES = 8;
-export const CURSOR_BYTES = NUMBER_BYTES + COMMIT_NAME_BYTES;
-export const SCAN_CURSOR_BYTES = CURSOR_BYTES + NUMBER_BYTES + UUID_BYTES;
+const CURSOR_BYTES = NUMBER_BYTES + COMMIT_NAME_BYTES;
+const SCAN_CURSOR_BYTES = CURSOR_BYTES + NUMBER_BYTES + UUID_BYTES;
+const WRITTEN_BYTES = UUID_BYTES + NUMBER_BYTES + HASH_BYTES;
+/** The sizes that a cursor's row can have. */
+export const CURSOR_ROW_BYTES = [CURSOR_BYTES, SCAN_CURSOR_BYTES].flatMap((bytes) => [bytes, bytes + WRITTEN_BYTES]);
 
 export interface Head {
   readonly sequence: number;
@@ -93,17 +97,32 @@ export const ruvRowOf = (bytes: Uint8Array): ServerRow => {
   return { server: uuidFromBytes<ServerUuid>(bytes), row: { seen, purged, lineage: { at, hash } } };
 };
 
-export const cursorBytes = ({ sequence, commit, scan }: Cursor): Uint8Array =>
-  joinedBytes([numberBytes(sequence), commit, ...(scan ? [numberBytes(scan.sequence), uuidToBytes(scan.uuid)] : [])]);
+export const cursorBytes = ({ sequence, commit, scan, written = NOTHING }: Cursor): Uint8Array => {
+  const scanned = scan ? [numberBytes(scan.sequence), uuidToBytes(scan.uuid)] : [];
+  return joinedBytes([numberBytes(sequence), commit, ...scanned, written]);
+};
 
-export const cursorOf = (server: ServerUuid, bytes: Uint8Array): Cursor => ({
-  server,
-  sequence: readNumber(bytes, 0),
-  commit: bytes.slice(NUMBER_BYTES, CURSOR_BYTES),
-  scan:
-    bytes.length === SCAN_CURSOR_BYTES
-      ? { sequence: readNumber(bytes, CURSOR_BYTES), uuid: uuidAtEnd(bytes) }
-      : undefined,
+export const cursorOf = (server: ServerUuid, bytes: Uint8Array): Cursor => {
+  const end = bytes.length > SCAN_CURSOR_BYTES ? bytes.length - WRITTEN_BYTES : bytes.length;
+  return {
+    server,
+    sequence: readNumber(bytes, 0),
+    commit: bytes.slice(NUMBER_BYTES, CURSOR_BYTES),
+    scan:
+      end === SCAN_CURSOR_BYTES
+        ? { sequence: readNumber(bytes, CURSOR_BYTES), uuid: uuidAtEnd(bytes.subarray(0, end)) }
+        : undefined,
+    written: end < bytes.length ? bytes.slice(end) : undefined,
+  };
+};
+
+/** Encodes a writer's last commit for `Cursor.written`. */
+export const encodeWritten = (writer: ServerUuid, { at, hash }: Lineage): Uint8Array =>
+  joinedBytes([uuidToBytes(writer), numberBytes(at), hashBytes(hash)]);
+
+export const decodeWritten = (bytes: Uint8Array): { readonly writer: ServerUuid; readonly lineage: Lineage } => ({
+  writer: uuidFromBytes<ServerUuid>(bytes),
+  lineage: { at: readNumber(bytes, UUID_BYTES), hash: lineageHashOf(bytes, UUID_BYTES + NUMBER_BYTES) },
 });
 
 /** The size of a history row in an earlier format, which lacks `sinceMicros`. */

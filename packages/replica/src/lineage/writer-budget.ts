@@ -26,7 +26,7 @@ export const KEPT_WRITER_MS_MAX = 6 * 3_600_000;
 /** A node warns once it has used this fraction of its budget. */
 const WARNING_FRACTION = 0.5;
 
-const WEEK_MICROS = 7 * 86_400_000_000;
+export const WEEK_MICROS = 7 * 86_400_000_000;
 
 /**
  * The writer UUID that a node may keep at its next start, and the storage's `incarnation` when the node generated that

@@ -19,9 +19,18 @@ export class PlainMutex {
 export class Mutex extends PlainMutex {
   isTransacting = false;
 
+  /** @param onLocked called whenever the lock has been taken, before the work starts. */
+  constructor(private readonly onLocked?: () => void) {
+    super();
+  }
+
   override run<T>(work: () => Promise<T>): Promise<T> {
     const deadlock = this.deadlock();
-    return deadlock ? Promise.reject(deadlock) : super.run(work);
+    if (deadlock) return Promise.reject(deadlock);
+    return super.run(() => {
+      this.onLocked?.();
+      return work();
+    });
   }
 
   /** Returns an error if the caller is inside the transaction that holds the lock, and would therefore wait forever. */

@@ -63,7 +63,8 @@ describe("changing settings at run time", () => {
   });
 });
 
-/** Returns the retry delays, excluding the hourly purge timer. */
-const retrySleepsMs = ({ clock }: TestNode): readonly number[] => clock.sleepsMs.filter((ms) => ms !== 3_600_000);
+/** Returns the retry delays, excluding the timers of the purge and of the comparison. */
+const retrySleepsMs = ({ clock }: TestNode): readonly number[] =>
+  clock.sleepsMs.filter((ms) => ms !== 3_600_000 && ms !== 600_000);
 
 const longestSleepMs = (node: TestNode): number => Math.max(0, ...retrySleepsMs(node));

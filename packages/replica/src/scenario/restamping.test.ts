@@ -508,7 +508,9 @@ test("fork recovery runs before timestamps are corrected, so that the node still
   await pullOnce(c, a);
   a = await goBack(a, photograph);
   for (const { clock } of [a, b, c]) clock.advance(1_000);
-  await whileAhead(a, () => a.replica.create({ title: "of next year" }));
+  // A process that starts with the wrong clock sees no jump, and keeps its writer.
+  await a.replica.close();
+  await whileAhead(a, () => restart(a).then(() => a.replica.create({ title: "of next year" })));
   const cut = async () => Promise.reject(new Error("the test cuts the connection that compares histories"));
   expect(await a.replica.pullFrom(dial(a, c), { connect: cut })).toMatchObject({ kind: "forked" });
   await pullOnce(a, b);

@@ -11,6 +11,7 @@ import type { HubSilence } from "../replication/site/hub-silence.js";
 import { backupOf, inPieces } from "../testing/backups.js";
 import { settled } from "../testing/event-loop.js";
 import { Gate } from "../testing/gate.js";
+import { refused } from "../testing/links.js";
 import { admit, follow, give } from "../testing/sites.js";
 import { restart, type TestNode, testNode } from "../testing/test-topology.js";
 import { Scheduler } from "./scheduler.js";
@@ -85,6 +86,8 @@ const CASES: Record<string, (node: TestNode, round: number, job: BackgroundJob) 
     databaseOf(node).hasTextIndexes = true;
     await node.replica.setSchema({ [`title${round}`]: {} });
   },
+  "the comparison": ({ replica }) =>
+    replica.setPartners([{ origin: "repl://partner", type: "pull", automaticRefresh: false, connect: refused }]),
   retention: ({ replica }) => setRetention(replica, { order: { by: "at", keepMs: HOUR_MS } }),
 };
 

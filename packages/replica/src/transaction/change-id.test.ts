@@ -80,7 +80,7 @@ test("a new change ID is later than the changes of an interrupted pull", async (
   const other = await testNode("other");
   await write(node);
   await refreshFrom(other, node);
-  node.clock.micros += 60_000_000;
+  node.clock.advance(60_000);
   for (let index = 0; index < 6; index += 1) await write(node);
   const newest = node.replica.ruv().get(node.replica.serverUuid)?.seen ?? 0;
   expect(await pullOnce(other, node, { afterFrames: 5 })).toBe("cut");

@@ -29,6 +29,8 @@ const program = new Command("simulate")
   .option("--failures-max <number>", "Stop after this many seeds have failed.", wholeNumber(1, 1e9), 10)
   .option("--sites", "Use sites (partial replicas) in every seed, instead of in every tenth seed.")
   .option("--faulty-site", "Use sites, and end every seed with a failover and a site that sends forged changes.")
+  .option("--resumes", "Resume machines from snapshots with memory. Wrong data must be reported.")
+  .option("--compares", "Compare the full nodes every few seconds. No node may report a fork or a difference.")
   .option(
     "--each-fault <number>",
     "Fail if any fault class took effect fewer than this many times.",

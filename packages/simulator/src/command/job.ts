@@ -5,7 +5,7 @@ import type { CommandOptions } from "./options.js";
 /** A seed together with the options for running it. */
 export type Job = Pick<
   CommandOptions,
-  "steps" | "nodes" | "scenario" | "with" | "only" | "sites" | "faultySite" | "corrupt"
+  "steps" | "nodes" | "scenario" | "with" | "only" | "sites" | "faultySite" | "resumes" | "compares" | "corrupt"
 > & {
   readonly seed: number;
 };
@@ -30,6 +30,8 @@ export const optionsOf = async ({
   only,
   sites,
   faultySite,
+  resumes,
+  compares,
   corrupt,
 }: Job): Promise<SimulationOptions> => ({
   ...(scenario === undefined ? {} : await loadScenario(scenario)),
@@ -38,6 +40,8 @@ export const optionsOf = async ({
   alsoFaults,
   sites,
   faultySite,
+  resumes,
+  compares,
   corrupt,
   ...(only.length === 0 ? {} : { faults: Object.fromEntries(only.map((kind) => [kind, ALONE_PROBABILITY])) }),
   ...(nodes === undefined ? {} : { nodes }),

@@ -26,6 +26,10 @@ export interface CommandOptions {
   readonly sites?: boolean | undefined;
   /** Whether every seed ends with a site that sends forged changes. */
   readonly faultySite?: boolean | undefined;
+  /** Whether machines often resume from snapshots with memory. */
+  readonly resumes?: boolean | undefined;
+  /** Whether the full nodes compare their entries every few seconds. */
+  readonly compares?: boolean | undefined;
   /** Whether to measure how many corrupted values the checker misses. */
   readonly corrupt?: boolean | undefined;
   readonly failuresMax: number;

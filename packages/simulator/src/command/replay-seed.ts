@@ -34,7 +34,7 @@ export const replaySeed = async (options: CommandOptions, seed: number, signal: 
 
 const sayFailure = (
   { seed, checker, message, plan, trace, traceHash }: Extract<SimulationOutcome, { kind: "violation" }>,
-  { steps, nodes, scenario, with: kinds, only, sites, faultySite }: CommandOptions,
+  { steps, nodes, scenario, with: kinds, only, sites, faultySite, resumes, compares }: CommandOptions,
   say: (line: string) => void,
 ): void => {
   const faults = Object.entries(plan.faults).filter(([, probability]) => probability > 0);
@@ -52,6 +52,8 @@ const sayFailure = (
     ...only.map((kind) => `--only ${kind}`),
     ...(sites ? ["--sites"] : []),
     ...(faultySite ? ["--faulty-site"] : []),
+    ...(resumes ? ["--resumes"] : []),
+    ...(compares ? ["--compares"] : []),
     ...(scenario === undefined ? [] : [`--scenario ${scenario}`]),
   ];
   say(`To replay: npm run campaign simulator -- ${flags.join(" ")}`);

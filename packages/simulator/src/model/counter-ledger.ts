@@ -1,5 +1,5 @@
 import type { ChangeId, CounterTotal, EntryState, ServerUuid } from "@concordat/crdt";
-import { mayRepeatWrites } from "./entry-exemption.js";
+import { mayMiscount } from "./entry-exemption.js";
 import { type History, nameOfCreation } from "./history.js";
 
 /** One writer's running total for one counter. */
@@ -73,9 +73,7 @@ export class CounterLedger {
 
   #isExempt({ createdAt, uuid }: LedgerRow): boolean {
     const { exemptions, restamps } = this.history;
-    return (
-      (restamps.has(createdAt) && exemptions.grant("restamped-entry", uuid)) || mayRepeatWrites(this.history, uuid)
-    );
+    return (restamps.has(createdAt) && exemptions.grant("restamped-entry", uuid)) || mayMiscount(this.history, uuid);
   }
 }
 

@@ -31,3 +31,7 @@ export const mayBeRestored = ({ exemptions }: History, uuid: string, creations: 
 export const mayRepeatWrites = ({ exemptions, forkedEntries, restamps }: History, uuid: string): boolean =>
   (forkedEntries.has(uuid) && exemptions.grant("forked-write", uuid)) ||
   (restamps.mayRepeat(uuid) && exemptions.grant("restamped-twice", uuid));
+
+/** Like `mayRepeatWrites`, but accepts a fork only if a node has reported it. No counter may be wrong unnoticed. */
+export const mayMiscount = (history: History, uuid: string): boolean =>
+  (history.isForkReported || history.restamps.mayRepeat(uuid)) && mayRepeatWrites(history, uuid);

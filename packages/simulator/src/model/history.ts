@@ -1,4 +1,4 @@
-import type { ChangeId, MergeKind, Ruv, RuvRow, ServerUuid, Uuid, Value } from "@concordat/crdt";
+import type { ChangeId, MergeKind, Ruv, ServerUuid, Uuid, Value } from "@concordat/crdt";
 import { Exemptions } from "./exemptions.js";
 import { Restamps } from "./restamps.js";
 import { Rewrites } from "./rewrites.js";
@@ -153,26 +153,8 @@ export class History {
    * is set.
    */
   forkedWriter: ServerUuid | undefined;
-  /**
-   * Whether the forked node switched to a new server UUID before it detected the fork, because it was refreshed or its
-   * clock had been ahead. In that case, no node owns the lost branch of the fork.
-   */
-  isForkLeft = false;
-  /** The lineage hashes of the forked node's commits since the fork. */
-  readonly forkedLineages = new Set<bigint>();
-  /**
-   * Whether the forked node accepted writes after its link had reported the fork, but before the fork point was known.
-   */
-  isForkIgnored = false;
-  /** The time at which the forked node changed its server UUID, for any reason. */
-  forkEndedAtMs: number | undefined;
-  /** The timestamp of the forked server's newest change at the time of the fork, in microseconds. */
-  #forkedUntil = 0;
-  /**
-   * Whether a forked server reused a timestamp from before the fork. That is possible only if its clock was set back.
-   * Partners that have seen the server's newest change never request such a change.
-   */
-  isForkInterleaved = false;
+  /** Whether a node has reported the fork, or a difference that the fork has left. */
+  isForkReported = false;
 
   /**
    * The number of recoveries that have not finished. After a crash, a recovery may have created an entry that was never
@@ -193,11 +175,6 @@ export class History {
     return this.#forked.size > 0;
   }
 
-  /** Whether any change exists on only one of a fork's two branches. */
-  get hasTwoHistories(): boolean {
-    return this.changes.some((change) => this.isForked(change));
-  }
-
   /** Records a change that a replica may have, although no writer reported it. */
   allow(change: RecordedChange): void {
     this.#note(change);
@@ -207,7 +184,6 @@ export class History {
     const isForked = this.isForked(change);
     change.mayBeMissing ||= change.status !== "acknowledged" || isForked || this.restamps.has(change);
     if (isForked) this.#addForkedEntries(change);
-    this.isForkInterleaved ||= isForked && change.ts <= this.#forkedUntil;
     this.changes.push(change);
     if (change.status !== "refused") this.#note(change);
   }
@@ -257,7 +233,6 @@ export class History {
       change.mayBeMissing = true;
       change.isWholeIfCovered = false;
       this.#addForkedEntries(change);
-      this.#forkedUntil = Math.max(this.#forkedUntil, change.ts);
     }
   }
 
@@ -278,15 +253,6 @@ export class History {
   lastChangeOf(writer: ServerUuid, ruv: Ruv): number {
     const own = [...ruv].filter(([server]) => nodeKeyOf(server) === nodeKeyOf(writer));
     return ruv.get(writer)?.seen ?? Math.max(0, ...own.map(([, { seen }]) => seen));
-  }
-
-  /** Returns whether the version vector row belongs to the branch of history that the forked node lost. */
-  isLostHistory({ lineage }: RuvRow, server: ServerUuid): boolean {
-    return (
-      server === this.forkedWriter &&
-      this.isForked({ server, ts: lineage.at }) &&
-      !this.forkedLineages.has(lineage.hash)
-    );
   }
 
   isForked({ server, ts }: { readonly server: ServerUuid; readonly ts: number }): boolean {

@@ -4,7 +4,7 @@ import { contentProblem, inventedValueProblem } from "../model/content-check.js"
 import { isProduct } from "../model/product-ledger.js";
 import { areaOfLabel } from "../model/site-ledger.js";
 import type { Checker } from "../violation.js";
-import { isHiddenByFork } from "./known-gap.js";
+import { isOfReportedFork } from "./fork-reports.js";
 import type { World } from "./world.js";
 
 /** The entries and the conflicts that a node returns, and its version vector from before the read. */
@@ -30,7 +30,7 @@ export const recordedContentProblem = (world: World, content: VisibleContent): s
     const entry = live.get(uuid);
     const problem = isProduct(uuid) ? undefined : contentProblem(uuid, entry, content, world.history);
     if (problem === undefined) continue;
-    const remaining = isHiddenByFork(world, uuid) ? entry && inventedValueProblem(entry, world.history) : problem;
+    const remaining = isOfReportedFork(world, uuid) ? entry && inventedValueProblem(entry, world.history) : problem;
     if (remaining) return remaining;
   }
   return undefined;

@@ -1,13 +1,13 @@
+import { lastingState } from "@concordat/crdt";
 import { type Conflict, domainRules, type Entry, type Replica } from "@concordat/replica";
 import { storedRecords } from "../disk/stored-states.js";
 import { constraintProblems } from "../model/constraint-check.js";
 import { withHiddenValues } from "../model/hidden-values.js";
 import { isPurging } from "../schedule/plan.js";
 import { Violation } from "../violation.js";
+import { isOfReportedFork } from "./fork-reports.js";
 import { DEADLINES_MS } from "./heal.js";
-import { isForkHidden, isHiddenByFork } from "./known-gap.js";
 import { conflictsOf, entriesOf, members, replicaOf } from "./members.js";
-import { lastingState } from "./removals-left.js";
 import { SETTINGS } from "./settings.js";
 import { stateDifferences } from "./state-difference.js";
 import type { World } from "./world.js";
@@ -28,18 +28,18 @@ export const expectEqual = async (world: World): Promise<void> => {
   if (differences.size === 0) throw new Violation("convergence", "the merged states are equal, but the digests differ");
   for (const [uuid, lines] of differences) {
     if (!lasting.has(uuid) && world.exempt("removal-left", uuid)) continue;
-    if (isHiddenByFork(world, uuid) || isRecordOfHiddenFork(world, uuid)) continue;
+    if (isOfReportedFork(world, uuid) || isRecordOfReportedFork(world, uuid)) continue;
     for (const line of lines) world.say(line);
     world.fail("convergence", `the version vectors are equal, but the merged states differ in ${uuid}`);
   }
 };
 
-const isRecordOfHiddenFork = (world: World, uuid: string): boolean =>
-  isForkHidden(world) &&
+const isRecordOfReportedFork = (world: World, uuid: string): boolean =>
+  world.history.isForkReported &&
   members(world)
     .flatMap(({ disk }) => storedRecords(disk))
     .some(({ state }) => (state.conflictOf ?? state.uuid) === uuid && world.history.isForked(state.createdAt)) &&
-  world.exempt("fork-hidden", uuid);
+  world.exempt("fork-reported", uuid);
 
 const purgeAll = async (world: World): Promise<void> => {
   await world.pass(world.plan.changelogMaxAgeMs + 2 * SETTINGS.clockSkewMaxMs);
@@ -117,7 +117,7 @@ const differenceInViews = async (world: World): Promise<string | undefined> => {
 
 /** Serializes a view, without the parts that may differ from `other` because `expectEqual` has exempted an entry. */
 const comparableText = (world: World, view: View, other: View): string => {
-  const forked = world.history.exemptions.subjectsOf("fork-hidden");
+  const forked = world.history.exemptions.subjectsOf("fork-reported");
   const left = world.history.exemptions.subjectsOf("removal-left");
   // Constraints span entries, so an entry that differs can hide a value of another entry.
   const constrained = [...view.conflicts, ...other.conflicts]

@@ -63,12 +63,6 @@ const isAtRest = ({ process }: SimulatedNode): boolean => process?.writes === 0 
 
 const endFaults = (world: World): void => {
   world.say("all faults end");
-  world.rightSinceMs = world.time.nowMs;
-  // Sites are excluded, because a node never heals a fork that only a site has reported.
-  world.hasForkWitness = world.nodes.some(
-    ({ index, ruv }) =>
-      !world.isSite(index) && [...ruv].some(([server, row]) => world.history.isLostHistory(row, server)),
-  );
   world.network.heal();
   for (const [original, copy] of world.siteCopies) scrapSiteCopy(world, original, copy);
   const hasNext = world.nodes.some(({ schema }) => schema === NEXT_SCHEMA);

@@ -3,6 +3,8 @@
  * would otherwise take days.
  */
 export const SETTINGS = {
+  /** Applies only in the runs that compare. */
+  comparisonIntervalMs: 4_000,
   pollIntervalMs: 5_000,
   clockSkewMaxMs: 20_000,
   switchAfterMs: 4_000,

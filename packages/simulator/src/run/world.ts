@@ -53,14 +53,8 @@ export class World {
   /** How often each fault was triggered. */
   readonly counts = new Map<string, number>();
   readonly observer: Observer;
-  /** The time at which a memory snapshot was restored or copied. */
-  forkedAtMs: number | undefined;
   /** The time up to which a partner had confirmed the forked node's changes, according to that node's disk. */
   agreedAtForkMicros = Number.POSITIVE_INFINITY;
-  /** The time at which the last `heal` began. */
-  rightSinceMs = 0;
-  /** Whether any version vector had rows from a lost history when the last `heal` began. */
-  hasForkWitness = false;
   /** The current `max_clock_skew` of all nodes. */
   clockSkewMaxMs: number = SETTINGS.clockSkewMaxMs;
   /** The domain that the first node created and the other nodes joined. */

@@ -140,7 +140,7 @@ const drawRollbacks = (rollback: ActionOf<"roll-back">, plan: Plan, random: Seed
   const photograph: TimedAction = { afterMs: reboots.length > 0 ? 500 : 0, action: { kind: "photograph", node } };
   const actions = [...reboots, photograph, ...writesAfter(0)];
   for (let rounds = random.between(1, 3); rounds > 0; rounds -= 1) {
-    actions.push({ afterMs: random.between(20, 600), action: { ...rollback, age: 0 } });
+    actions.push({ afterMs: random.between(20, 600), action: { ...rollback, age: 0, ...drawResume(plan, random) } });
     if (random.chance(0.6))
       actions.push(atOnce({ kind: "partition", side: drawSide(plan, random), ms: downMs + 4_000, way: "both" }));
     actions.push(...writesAfter(downMs + 100));
@@ -248,6 +248,10 @@ const drawFault = (kind: TroubleKind, plan: Plan, random: SeededRandom): ActionK
       return { kind: "hostile", from, to, way, frame: drawHostile(random) };
   }
 };
+
+/** The first write follows 100 ms after a resume, so the clock is set before all writes, between them, or after them. */
+const drawResume = ({ resumes }: Plan, random: SeededRandom): Pick<ActionOf<"roll-back">, "clockSetAfterMs"> =>
+  resumes && random.chance(0.6) ? { clockSetAfterMs: random.pick([90, 90, 140, 2_000]) } : {};
 
 /** A short downtime means that only the files were replaced, without a reboot. */
 const memoryAfter = ({ memorySnapshots }: Plan, downMs: number): "erased" | "kept" | "restored" =>

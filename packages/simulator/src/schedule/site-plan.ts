@@ -34,7 +34,7 @@ export const withSites = (plan: Plan, random: SeededRandom, fixedAreas?: boolean
     for (const to of new Set([site % fullNodes.length, (site + 1) % fullNodes.length]))
       edges.push({ from: site, to, pulls: "both" });
   // A site has no partners other than its full nodes.
-  const excluded: readonly FaultKind[] = ["partner-added", ...(random.chance(0.5) ? LOSING : [])];
+  const excluded: readonly FaultKind[] = ["partner-added", ...(random.chance(0.5) && !plan.resumes ? LOSING : [])];
   const faults = probabilitiesOf((kind) => {
     if (excluded.includes(kind)) return 0;
     if (SITE_ACTS.includes(kind)) return random.chance(0.5) ? ACT_PROBABILITY : 0;

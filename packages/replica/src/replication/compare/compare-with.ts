@@ -18,18 +18,13 @@ export const compareWith = (
   { differencesMax = DIFFERENCES_MAX_DEFAULT, onProgress, signal }: CompareOptions,
 ): Promise<ComparisonOutcome> => {
   const scope = new AbortScope([signal, context.closing]);
-  return converse<ComparisonOutcome>(context, partner, scope.signal, async ({ conversation, remembered, supplier }) => {
+  return converse<ComparisonOutcome>(context, partner, scope.signal, async (session) => {
+    const { conversation, supplier } = session;
     const { partner: origin } = conversation;
     const { domainUuid, software } = supplier;
     if (domainUuid !== context.database().domainUuid) return { kind: "domain-mismatch", origin, domainUuid };
     if (!hasFeature(supplier, "digest")) return { kind: "unsupported", origin, software };
-    const how = {
-      conversation,
-      remembered,
-      differencesMax,
-      onProgress,
-    };
-    const comparison = await new EntryComparison({ ...context, ...how }).run();
+    const comparison = await new EntryComparison({ ...context, ...session, differencesMax, onProgress }).run();
     const { bytesSent, bytesReceived } = conversation.traffic;
     return { kind: "compared", origin, ...comparison, bytesSent, bytesReceived };
   }).finally(() => scope.release());

@@ -40,7 +40,7 @@ const explanationOf = (here: EntryHere, there: SeenEntry): Explanation | undefin
 };
 
 /** Whether the entry contains a change that `ruv` does not cover. */
-const isBeyond = (entry: DigestEntry | undefined, ruv: Ruv): boolean => {
+export const isBeyond = (entry: DigestEntry | undefined, ruv: Ruv): boolean => {
   const seen = seenIn(ruv);
   return entry?.newest.some(({ server, ts }) => ts > seen(server)) ?? false;
 };

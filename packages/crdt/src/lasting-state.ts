@@ -1,10 +1,16 @@
-import { type AttributeState, type EntryState, REMOVED, type RegisterState, withoutMarks } from "@concordat/crdt";
+import type { AttributeState } from "./attribute-state.js";
+import type { EntryState } from "./entry-state.js";
+import { REMOVED } from "./hidden-notes.js";
+import { withoutMarks } from "./purge-entry.js";
+import type { RegisterState } from "./register-state.js";
 
 /**
  * Returns a state without the leftover data that may exist on only some of the nodes. Such data does not affect any
  * value and is never purged. It consists of removals that lost to a newer value or removal, of values retained by a
  * deletion that no version vector covers any more, of the removal stamps of deleted entries, and of a deletion that has
  * missed a creation.
+ *
+ * @internal
  */
 export const lastingState = (state: EntryState): EntryState | undefined => {
   const attributes = mapValues(state.attributes, withoutLostRemovals);
