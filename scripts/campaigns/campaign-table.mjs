@@ -169,6 +169,13 @@ export const CAMPAIGNS = {
     tests: endToEnd("client/test-client", "--testNamePattern=passes"),
     env: ({ first, count }) => ({ CONCORDAT_CLIENT_SEED: first, CONCORDAT_CLIENT_HISTORIES: count }),
   },
+  "leaving-pages": {
+    about: "Saves as the user leaves a page with 200,000 cached entries, for each event and browser",
+    count: 50,
+    hasNoSeed: true,
+    tests: endToEnd("client/leaving-pages", "--testTimeout=3600000", "--hookTimeout=3600000"),
+    env: ({ count }) => ({ CONCORDAT_SAVES: count, CONCORDAT_CACHED_ENTRIES: 200_000 }),
+  },
   membership: {
     about: "Seeds in which six nodes join, leave and crash",
     count: 50,

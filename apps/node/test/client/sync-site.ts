@@ -74,6 +74,7 @@ export class SyncSite {
   /** How far the time in the responses is ahead of the real time. */
   aheadMs = 0;
   readonly #pages = new Map<string, string>();
+  readonly #signals = new Map<string, () => void>();
   #server: Server | undefined;
 
   async start(): Promise<void> {
@@ -129,6 +130,12 @@ export class SyncSite {
     return path;
   }
 
+  /** Returns a path, and a promise that resolves when a page has requested that path. */
+  addSignal(): readonly [string, Promise<void>] {
+    const path = `/${randomUUID()}`;
+    return [path, new Promise((resolve) => this.#signals.set(path, resolve))];
+  }
+
   async #openNode(): Promise<SiteNode> {
     const db = await openReplica({ storage: memoryStorage(), kinds, chunk: this.chunk });
     const sync = createSync(db, {
@@ -149,6 +156,7 @@ export class SyncSite {
   async #respond(request: Request, { outgoing }: HttpBindings): Promise<Response> {
     const { pathname } = new URL(request.url);
     const line = this.lines.get(pathname);
+    this.#signals.get(pathname)?.();
     if (pathname === "/index.js" || pathname === "/conformance.js")
       return new Response(await readFile(new URL(`.${pathname}`, BUNDLE)), {
         headers: { "content-type": "text/javascript" },

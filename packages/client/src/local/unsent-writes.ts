@@ -69,7 +69,7 @@ export const listOtherStores = async (
 ): Promise<OtherStore[]> => {
   // The store may belong to an older version of another application, so it must not be converted or repaired.
   const inspect = async (storeName: string): Promise<"writes" | "entries" | undefined> => {
-    const store = await openInTime(storage, storeName, clock);
+    const store = await openInTime(storage, storeName, clock, "inspection");
     const texts = await store.read(undefined, [PAGES]).finally(() => store.close());
     const { readable } = parseAll(new Map([...texts].filter(([key]) => !isBulkKey(key))));
     const head = readable.get(HEAD) as Head | undefined;

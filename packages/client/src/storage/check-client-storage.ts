@@ -1,4 +1,4 @@
-import type { ClientStorage, ClientStore } from "../api/client-storage.js";
+import { type ClientStorage, type ClientStore, REVISION } from "../api/client-storage.js";
 
 type Rows = Readonly<Record<string, string | undefined>>;
 
@@ -40,8 +40,8 @@ export const checkClientStorage = async (storage: ClientStorage): Promise<readon
   return Object.keys(CHECKS);
 };
 
-const write = (store: ClientStore, rows: Rows, guard?: string): Promise<boolean> =>
-  store.write(new Map(Object.entries(rows)), { key: "guard", value: guard });
+const write = (store: ClientStore, rows: Rows, revision?: string): Promise<boolean> =>
+  store.write(new Map(Object.entries(rows)), { key: REVISION, value: revision });
 
 const expectEqual = (found: unknown, expected: unknown): void => {
   const [one, other] = [found, expected].map((value) => JSON.stringify(value) ?? "undefined");
@@ -86,17 +86,45 @@ const CHECKS: Readonly<Record<string, (open: Open, closeLast: () => Promise<void
   "nothing is written unless the expected row matches": async (open) => {
     const store = await open();
     expectEqual(await write(store, { a: "1" }, "1"), false);
-    await write(store, { guard: "1" });
+    await write(store, { revision: "1" });
     expectEqual([await write(store, { a: "2" }), await write(store, { a: "3" }, "2")], [false, false]);
-    await expectRows(store, { guard: "1" });
+    await expectRows(store, { revision: "1" });
   },
 
   "exactly one of several concurrent writes with the same expected row succeeds": async (open) => {
     const stores = [await open(), await open(), await open()];
-    const outcomes = await Promise.all(stores.map((store, at) => write(store, { guard: `${at}`, [at]: "won" })));
+    const outcomes = await Promise.all(stores.map((store, at) => write(store, { revision: `${at}`, [at]: "won" })));
     const winner = outcomes.indexOf(true);
     expectEqual(outcomes.lastIndexOf(true), winner);
-    await expectRows(await open(), { guard: `${winner}`, [winner]: "won" });
+    await expectRows(await open(), { revision: `${winner}`, [winner]: "won" });
+  },
+
+  "a write fails after another client has replaced or removed the expected row": async (open) => {
+    const [store, other] = [await open(), await open()];
+    for (const revisions of [["2"], ["2", "3"], [undefined]]) {
+      await write(store, { revision: "1" }, (await store.read([REVISION])).get(REVISION));
+      for (const [at, revision] of revisions.entries()) await write(other, { revision }, revisions[at - 1] ?? "1");
+      expectEqual(await write(store, { revision: "late", a: "1" }, "1"), false);
+      await expectRows(other, {}, ["a"]);
+    }
+  },
+
+  "exactly one of several clients that have read the same row can replace it": async (open) => {
+    const stores = [await open(), await open(), await open()];
+    for (const round of ["a", "b", "c"]) {
+      const [read] = await Promise.all(stores.map((store) => store.read([REVISION])));
+      const replace = (store: ClientStore, at: number) => write(store, { revision: round + at }, read?.get(REVISION));
+      expectEqual((await Promise.all(stores.map(replace))).filter(Boolean).length, 1);
+    }
+  },
+
+  "a write succeeds after another client has restored the expected row": async (open) => {
+    const [store, other] = [await open(), await open()];
+    await write(store, { revision: "1" });
+    await write(other, { revision: "2" }, "1");
+    await other.write(new Map([[REVISION, "1"]]), { key: "a", value: undefined });
+    expectEqual(await write(store, { revision: "3" }, "1"), true);
+    await expectRows(other, { revision: "3" });
   },
 
   "a read never sees a partial write": async (open) => {

@@ -18,9 +18,10 @@ export const openInTime = async (
   storage: ClientStorage,
   name: string,
   clock: ClientPorts["clock"],
+  purpose?: "inspection",
 ): Promise<ClientStore> => {
   const waiting = new AbortScope([]);
-  const opening = storage.open(name);
+  const opening = storage.open(name, purpose);
   const giveUp = async (): Promise<never> => {
     for (let waitedMs = 0; waitedMs < OPEN_MS_MAX; waitedMs += STEP_MS) await clock.sleep(STEP_MS, waiting.signal);
     throw new ClientError(

@@ -1,0 +1,38 @@
+import { REVISION } from "../api/client-storage.js";
+import type { IdbDatabase, IdbTransaction } from "./browser.js";
+
+/*
+ * Lets IndexedDB do the compare-and-swap on the row `revision`. A page that is closing receives no more callbacks, so a
+ * write that first has to read that row would be lost.
+ *
+ * The object store `guard` has at most one record, whose key counts the changes of the revision. A write deletes the
+ * count that it expects, and adds the next count. If another write came first, the deletion removes nothing, and a
+ * unique index aborts the transaction.
+ */
+
+export const GUARD = "guard";
+
+/** The revision that a connection has last read or written, and the guard's count at that time. */
+export interface SeenRevision {
+  readonly database: IdbDatabase;
+  readonly value: string | undefined;
+  readonly count: number;
+}
+
+export const createGuard = (database: IdbDatabase): void =>
+  void database.createObjectStore(GUARD).createIndex("row", "row", { unique: true });
+
+/** Passes the guard's count to `use`, before the results of the transaction's later requests arrive. */
+export const readGuard = (transaction: IdbTransaction, use: (count: number) => void): void => {
+  if (!transaction.objectStoreNames.contains(GUARD)) return;
+  const counts = transaction.objectStore<number>(GUARD).getAllKeys();
+  counts.onsuccess = () => use(counts.result[0] ?? 0);
+};
+
+/** Raises the guard's count. The transaction aborts with a `ConstraintError` unless the count was `count`. */
+export const advanceGuard = (transaction: IdbTransaction, count: number): void => {
+  const guard = transaction.objectStore<number>(GUARD);
+  guard.delete(count);
+  // Firefox would report the expected error to the page as an uncaught one.
+  guard.add({ row: REVISION }, count + 1).onerror = (event) => event.stopPropagation();
+};
