@@ -17,7 +17,8 @@ export interface KindContext {
   readonly writer: LocalWriter;
   readonly files: FileCalls;
   readonly watch: WatchEntries;
-  readonly closing: AbortSignal;
+  /** Returns the signal that ends a live query which starts now. */
+  readonly endOfReading: () => AbortSignal;
 }
 
 /** Implements `client.kinds.NAME`. Each write runs in its own transaction. */
@@ -42,11 +43,16 @@ export class ClientKindCalls extends KindReader<MemorySource> {
   readonly deleteFile = (uuid: Uuid, name: string) => this.context.files.delete(this.kind, uuid, name);
 
   live(options?: KindQueryOptions, signal?: AbortSignal): ReturnType<MemorySource["live"]> {
-    return this.source.live(options, this.kind, this.context.watch, [signal, this.context.closing]);
+    return this.source.live(options, this.kind, this.context.watch, this.#signalsWith(signal));
   }
 
   liveTotals(options?: TotalsOptions, signal?: AbortSignal): ReturnType<MemorySource["liveTotals"]> {
-    return this.source.liveTotals(options, this.kind, this.context.watch, [signal, this.context.closing]);
+    return this.source.liveTotals(options, this.kind, this.context.watch, this.#signalsWith(signal));
+  }
+
+  /** A live query starts only when it is read, and starts again for each subscriber. */
+  #signalsWith(signal: AbortSignal | undefined): Iterable<AbortSignal | undefined> {
+    return { [Symbol.iterator]: () => [signal, this.context.endOfReading()].values() };
   }
 
   /** Wraps a method of `DraftKind` so that it runs in its own transaction. */

@@ -38,10 +38,11 @@ afterAll(async () => {
   await rm(profile, { recursive: true, force: true, maxRetries: 5 });
 });
 
-const BROWSERS: readonly { name: string; open(): Promise<{ newPage(): Promise<TestPage>; close(): Promise<void> }> }[] = [
-  ...(hasChromium ? [{ name: "Chromium", open: () => launchChromiumWithProfile(profile) }] : []),
-  ...(hasFirefox ? [{ name: "Firefox", open: launchFirefox }] : []),
-];
+const BROWSERS: readonly { name: string; open(): Promise<{ newPage(): Promise<TestPage>; close(): Promise<void> }> }[] =
+  [
+    ...(hasChromium ? [{ name: "Chromium", open: () => launchChromiumWithProfile(profile) }] : []),
+    ...(hasFirefox ? [{ name: "Firefox", open: launchFirefox }] : []),
+  ];
 
 describe.for(BROWSERS)("in $name", ({ open }) => {
   let browser: Awaited<ReturnType<typeof open>>;

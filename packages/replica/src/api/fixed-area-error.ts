@@ -24,3 +24,15 @@ export const fixedAreaError = (entry: Uuid, attribute: string, area: string): Re
     `Entry ${entry} cannot leave the area ${JSON.stringify(area)}, because its area is fixed. To hand it over, create a new entry in the other area. If you cannot write to that area, record a request in your own area for a full node to fulfil.`,
     { entry, attribute },
   );
+
+/** Creates the error for a write that gives a child another area than its parent has. */
+export const parentAreaError = (
+  entry: Uuid,
+  parent: Uuid,
+  attribute: string,
+  area: string | undefined,
+): ReplicaError => {
+  const where = area === undefined ? "has no area" : `is in the area ${JSON.stringify(area)}`;
+  const message = `Entry ${entry} must be in the area of its parent ${parent}, which ${where}. Move the parent instead, or leave out ${JSON.stringify(attribute)}.`;
+  return new ReplicaError("invalid_change", message, { entry });
+};

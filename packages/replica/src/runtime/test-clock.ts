@@ -39,7 +39,7 @@ export const testClock = (): TestClock => {
         const skip = new AbortController();
         sleepers.add(skip);
         const release = signal && onAbort(signal, () => skip.abort());
-        await systemClock.sleep(untilMs - monotonicMs(), skip.signal, isIdle);
+        await systemClock.sleep(Math.max(untilMs - monotonicMs(), 0), skip.signal, isIdle);
         release?.();
         sleepers.delete(skip);
       } while (!signal?.aborted && monotonicMs() < untilMs);

@@ -40,24 +40,27 @@ test("a new entry is stored, even while a sync waits for the storage", async () 
   await expect.poll(() => next.kinds.task.count({ title: "Tea" })).toBe(1);
 });
 
-test.for([false, true])("a form saves without loading its entry or the parent (after a response: %s)", async (syncs) => {
-  const { close, db, id, ids, next, node } = await closingPage();
-  const uuid = await node.db.kinds.comment.create({ task: id, text: "old" });
-  await db.sync();
-  const entry = await db.kinds.comment.get(uuid);
-  let draft: Pick<EntryDraft<{ text: string }>, "save" | "set"> | undefined;
-  if (entry) subscribeDraft(db, "comment", entry, (one) => (draft = one));
-  if (syncs) {
-    for (const task of ids) await node.db.kinds.task.modify(task, { votes: { increment: 1 } });
+test.for([false, true])(
+  "a form saves without loading its entry or the parent (after a response: %s)",
+  async (syncs) => {
+    const { close, db, id, ids, next, node } = await closingPage();
+    const uuid = await node.db.kinds.comment.create({ task: id, text: "old" });
     await db.sync();
-  }
-  // The scan displaces the pages that the tab keeps in memory.
-  await db.kinds.task.query();
-  draft?.set({ text: "new" });
-  await close();
-  void draft?.save();
-  await expect.poll(async () => (await next.kinds.comment.get(uuid))?.attributes.text).toBe("new");
-});
+    const entry = await db.kinds.comment.get(uuid);
+    let draft: Pick<EntryDraft<{ text: string }>, "save" | "set"> | undefined;
+    if (entry) subscribeDraft(db, "comment", entry, (one) => (draft = one));
+    if (syncs) {
+      for (const task of ids) await node.db.kinds.task.modify(task, { votes: { increment: 1 } });
+      await db.sync();
+    }
+    // The scan displaces the pages that the tab keeps in memory.
+    await db.kinds.task.query();
+    draft?.set({ text: "new" });
+    await close();
+    void draft?.save();
+    await expect.poll(async () => (await next.kinds.comment.get(uuid))?.attributes.text).toBe("new");
+  },
+);
 
 test("a transaction sees another client's write if the storage cannot announce it", async () => {
   const { db, device, id } = await oneDevice(1);
