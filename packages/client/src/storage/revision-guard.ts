@@ -29,10 +29,17 @@ export const readGuard = (transaction: IdbTransaction, use: (count: number) => v
   counts.onsuccess = () => use(counts.result[0] ?? 0);
 };
 
-/** Raises the guard's count. The transaction aborts with a `ConstraintError` unless the count was `count`. */
-export const advanceGuard = (transaction: IdbTransaction, count: number): void => {
+/**
+ * Raises the guard's count, and aborts the transaction unless the count was `count`. This must be the last request,
+ * because Firefox ignores the failure of any other request once the transaction is committing.
+ *
+ * @returns a function that tells whether the guard has aborted the transaction.
+ */
+export const advanceGuard = (transaction: IdbTransaction, count: number): (() => boolean) => {
   const guard = transaction.objectStore<number>(GUARD);
   guard.delete(count);
+  const adding = guard.add({ row: REVISION }, count + 1);
   // Firefox would report the expected error to the page as an uncaught one.
-  guard.add({ row: REVISION }, count + 1).onerror = (event) => event.stopPropagation();
+  adding.onerror = (event) => event.stopPropagation();
+  return () => [transaction, adding].some(({ error }) => Object(error).name === "ConstraintError");
 };

@@ -9,7 +9,7 @@ import { DAY_MS } from "../testing/sync-world.js";
 const area = { type: "string", index: true, fixed: false } as const;
 const kinds = defineKinds({
   order: { area, code: { type: "string", uniqueWith: ["area"] } },
-  line: { area, order: { reference: "order", belongs: "cascade", as: "lines" }, text: { type: "string" } },
+  line: { area, order: { reference: "order", belongs: "cascade" }, text: { type: "string" } },
   visit: { area, at: { type: "date", required: true, ordered: true } },
 });
 
@@ -36,7 +36,7 @@ const open = async (options: Pick<SyncOptions<typeof kinds>, "windows"> = {}) =>
 /** Returns the texts of all lines by time of creation, and as the orders include them. */
 const readLines = async ({ kinds: { line, order } }: Db): Promise<string[]> => {
   const sorted = (await line.query({ orderBy: { meta: "createdAt" } })).entries;
-  const included = (await order.query({ include: { lines: true } })).entries.flatMap((one) => one.included.lines);
+  const included = (await order.query({ include: { "line.order": true } })).entries.flatMap((one) => one.included["line.order"]);
   return [sorted, included].map((lines) => lines.map(({ attributes }) => attributes.text).join(""));
 };
 
