@@ -119,7 +119,8 @@ export const CAMPAIGNS = {
     env: ({ first, count }) => ({ FC_SEED: first, CONCORDAT_PROPERTY_RUNS: count }),
   },
   "ordinary-devices": {
-    about: "Histories of the outbox with amended retries, late requests, two tabs and roaming, but without restores",
+    about:
+      "Histories of the outbox with amended retries, late requests, two tabs, roaming and a final restore or outage",
     count: 2_000,
     ...fromSources("packages/sync/test/ordinary-cli.ts"),
   },

@@ -64,7 +64,7 @@ describe.runIf(hasChromium)("a full device", () => {
     await tab.run((db) => db.close({ erase: true, discardUnsent: true }));
     await expect.poll(() => other.status()).toMatchObject({ problem: "closed" });
     // Chromium may have released enough space for the rows that mark an empty store.
-    expect(["head", "revision"]).toEqual(expect.arrayContaining((await keysOf()) as string[]));
+    expect(["head", "revision", "written"]).toEqual(expect.arrayContaining((await keysOf()) as string[]));
     expect(["index"]).toEqual(
       expect.arrayContaining((await keysOf(tab.storeName.replace(" ", " files "))) as string[]),
     );
@@ -75,7 +75,7 @@ describe.runIf(hasChromium)("a full device", () => {
     if (state !== "full") await limit(100 * QUOTA_BYTES);
     await tab.run((db) => db.close({ erase: true }));
     const keys = [await keysOf(), await keysOf(tab.storeName.replace(" ", " files "))].flat() as string[];
-    expect(keys.filter((key) => !/^(outbox\/|head$|revision$|sign-out$|index$)/.test(key))).toEqual([]);
+    expect(keys.filter((key) => !/^(outbox\/|head$|revision$|sign-out$|written$|index$)/.test(key))).toEqual([]);
 
     await limit(100 * QUOTA_BYTES);
     const next = await openTab();

@@ -28,16 +28,20 @@ export const withCorrectedNames = (item: Item, steps: readonly RetryStep[]): Ret
   return steps.map((step) => ({ ...step, operations: step.operations.map(mark) }));
 };
 
-/** Returns the amendments of a retry, in which the deletion of a new entry also applies to a possible original. */
+/**
+ * Returns the amendments of a retry, in which the deletion of a new entry also applies to a possible original.
+ *
+ * @param abandoned the new entries that the amendments have deleted, with their areas.
+ */
 export const withUndoneCreations = (
   item: Item,
   amendments: readonly Operation[],
-  abandoned: ReadonlySet<Uuid>,
+  abandoned: ReadonlyMap<Uuid, string | undefined>,
 ): Operation[] => {
   const originals = doubtedCreationsIn(item);
   return amendments.map((one) =>
     one.op === "delete" && abandoned.has(one.uuid) && originals.has(one.uuid)
-      ? { ...one, salt: originals.get(one.uuid)?.salt }
+      ? { ...one, salt: originals.get(one.uuid)?.salt, area: abandoned.get(one.uuid) }
       : one,
   );
 };

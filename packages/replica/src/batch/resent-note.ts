@@ -1,6 +1,7 @@
 import {
   type ChangeId,
   causalChangesOfAttribute,
+  compareChangeIds,
   contextOver,
   type EntryState,
   isKnownTo,
@@ -36,5 +37,9 @@ export const withResentNote = <E extends EntryState>(creation: E, at: ChangeId):
 /** Returns whether a removal or a deletion in `creation` must not be repeated in the UUID's other creations. */
 export const isConfined = (creation: EntryState, change: ChangeId): boolean => {
   const note = creation.attributes.get(RESENT)?.register;
-  return note !== undefined && versionsOf(note).some((version) => isKnownTo(version, change));
+  // The note that a creation is made with says nothing about the other writes of that change.
+  const later = note
+    ? versionsOf(note).filter(({ changeId }) => compareChangeIds(changeId, creation.createdAt) !== 0)
+    : [];
+  return later.some((version) => isKnownTo(version, change));
 };

@@ -32,13 +32,16 @@ const fullDevice = async () => {
   return { ...all, db, device, disk, keys, other, restore };
 };
 
-test("an erasure removes all rows and files, and closes the other tabs", async () => {
-  const { db, device, disk, keys, other } = await fullDevice();
+test("an erasure keeps only the token of the confirmed writes, and closes the other tabs", async () => {
+  const { db, device, disk, keys, node, other, restore } = await fullDevice();
   await db.close({ erase: true, discardUnsent: true });
   expect([other.status().problem?.code, await other.kinds.task.count()]).toEqual(["closed", 0]);
   disk.isFull = false;
   await other.close({ erase: true });
-  expect([await keys(), await device.files()]).toEqual([[], []]);
+  expect([await keys(), await device.files()]).toEqual([["written"], []]);
+  await restore();
+  await (await device.open()).sync();
+  expect(node.db.status().losses?.[0]?.gaps).toMatchObject([{ user: "ann" }]);
 });
 
 test.for(["signOut", "erase"])("%s removes the token, and keeps the unsent writes", async (how) => {

@@ -36,7 +36,9 @@ const open = async (options: Pick<SyncOptions<typeof kinds>, "windows"> = {}) =>
 /** Returns the texts of all lines by time of creation, and as the orders include them. */
 const readLines = async ({ kinds: { line, order } }: Db): Promise<string[]> => {
   const sorted = (await line.query({ orderBy: { meta: "createdAt" } })).entries;
-  const included = (await order.query({ include: { "line.order": true } })).entries.flatMap((one) => one.included["line.order"]);
+  const included = (await order.query({ include: { "line.order": true } })).entries.flatMap(
+    (one) => one.included["line.order"],
+  );
   return [sorted, included].map((lines) => lines.map(({ attributes }) => attributes.text).join(""));
 };
 

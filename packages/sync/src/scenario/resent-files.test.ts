@@ -2,7 +2,7 @@
 import { REMOVE } from "@concordat/replica";
 import { expect, test } from "vitest";
 import { jpeg, photoWorld, storedFile } from "../testing/photo-world.js";
-import type { SyncWorld } from "../testing/sync-world.js";
+import { DAY_MS, type SyncWorld, type TestNode } from "../testing/sync-world.js";
 
 /** The first device has uploaded a file after the backup, and the second device has seen that file. */
 const setUp = async ({ isAnswered = true } = {}) => {
@@ -52,23 +52,53 @@ test.for(["the server", "an offline device"])("a removal by %s holds, with a fin
   expect([await onNode(), findings()]).toEqual([undefined, [{ uuid: id, attribute: "image", user: "ann" }]]);
 });
 
-test("an unanswered upload that follows a resent removal is reported", async () => {
-  const { id, first, second, restore, findings } = await setUp({ isAnswered: false });
+const IN_DOUBT = [{ code: "outcome_unknown", mayHaveBeenApplied: true }];
+
+test("an unanswered upload that follows a resent removal is rejected", async () => {
+  const { id, first, second, restore, onNode } = await setUp({ isAnswered: false });
   await second.kinds.comment.deleteFile(id, "photo");
   await second.sync();
   await restore();
   for (const db of [second, first]) await db.sync();
-  expect(findings()).toHaveLength(1);
+  expect([await onNode(), first.status().rejected]).toMatchObject([undefined, IN_DOUBT]);
 });
 
-test.for([1, 2])("an unanswered upload that follows %i queued removals is reported", async (removals) => {
-  const { id, first, second, restore, findings, addDevice, onNode } = await setUp({ isAnswered: false });
+test.for([1, 2])("an unanswered upload that follows %i queued removals is rejected", async (removals) => {
+  const { id, first, second, restore, addDevice, onNode } = await setUp({ isAnswered: false });
   const removers = removals === 1 ? [second] : [second, await addDevice().open()];
   for (const db of removers) await db.sync();
   for (const db of removers) await db.kinds.comment.deleteFile(id, "photo");
   await restore();
   for (const db of [...removers, first]) await db.sync();
-  expect([await onNode(), findings()]).toEqual(["blurred", [{ uuid: id, attribute: "image", user: "ann" }]]);
+  expect([await onNode(), first.status().rejected]).toMatchObject([undefined, IN_DOUBT]);
+});
+
+test.for([true, false])(
+  "an unanswered upload outlasts the purge on a replaced node (removed: %s)",
+  async (isRemoved) => {
+    const { comments, device, first, id, onNode, second, world } = await setUp({ isAnswered: false });
+    const node = device.node as TestNode;
+    if (isRemoved) await comments.modify(id, { photo: REMOVE });
+    await second.close();
+    world.nowMs += 15 * DAY_MS;
+    await node.db.purge();
+    device.node = await world.addNode();
+    await first.sync();
+    const outcome = [await onNode(id, device.node), first.status().rejected];
+    expect(outcome).toMatchObject(isRemoved ? [undefined, IN_DOUBT] : ["blurred", []]);
+  },
+);
+
+test("an upload that fails during an outage replaces the user's resent file", async () => {
+  const { device, first, id, onNode, restore, world } = await setUp();
+  const { intercept } = device;
+  await first.kinds.comment.putFile(id, "photo", jpeg("sharp"));
+  device.intercept = () => Promise.reject(new TypeError("offline"));
+  await expect(first.sync()).rejects.toMatchObject({ code: "offline" });
+  device.intercept = intercept;
+  await restore();
+  await syncInRounds(world, first);
+  expect([await onNode(), first.status().rejected]).toEqual(["sharp", []]);
 });
 
 test("a new file that follows the queued removal of a lost file is not reported", async () => {

@@ -52,6 +52,20 @@ describe.for([
   { role: "sites", site: { reads: AREAS, writes: AREAS } },
   { role: "full nodes", site: undefined },
 ])("between $role", ({ site }) => {
+  test.for([true, false])("a retry deletes an original on an unreachable node (allowed: %s)", async (isAllowed) => {
+    const { db, first, hub, loseResponseOf, replicate, second, syncWith, world } = await twoNodes({ site });
+    const uuid = await db.kinds.task.create({ area: "north", title: "Tea" });
+    await loseResponseOf(first);
+    world.grant("ann", AREAS, { allows: ({ after }) => isAllowed && after === undefined });
+    await syncWith(second);
+    await db.retry(db.status().rejected[0]?.id as string, ({ kinds }) => kinds.task.delete(uuid));
+    await syncWith(second);
+    await replicate();
+    const found = await Promise.all([hub, first, second].map((node) => node.db.get(uuid)));
+    expect([found.filter(Boolean).length, db.status().rejected]).toEqual([isAllowed ? 0 : 3, []]);
+    expect((await hub.db.verify()).problems).toEqual([]);
+  });
+
   test.for(["first", "second"] as const)("a returned set element is reported (last response: %s)", async (last) => {
     const nodes = await twoNodes({ site });
     const { db, first, hub, id, loseResponseOf, replicate, second, syncWith, world } = nodes;

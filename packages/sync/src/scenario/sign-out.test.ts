@@ -101,3 +101,25 @@ test.for([true, false])(
     expect(await device.files()).toEqual(isSent ? [] : ["tea"]);
   },
 );
+
+test.for([false, true])(
+  "a restored node reports an erased tablet's sales (discardUnsent: %s)",
+  async (discardUnsent) => {
+    const { db, device, node, world } = await oneDevice(0);
+    const restore = await node.backUp();
+    await db.kinds.task.create(TASK);
+    await db.sync();
+    await db.close({ erase: true, discardUnsent });
+    await restore();
+    for (let shift = 0; shift < 2; shift += 1) {
+      const next = await device.openTab();
+      await next.sync();
+      await signOut(next);
+    }
+    expect(node.db.status().losses).toMatchObject([{ gaps: [{ user: "ann" }] }]);
+
+    device.node = await world.addCluster();
+    await (await device.openTab()).sync();
+    expect(device.node.db.status().losses).toBeUndefined();
+  },
+);

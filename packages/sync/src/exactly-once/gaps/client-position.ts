@@ -105,6 +105,10 @@ export class ClientPosition {
     const { context, request } = this;
     const { replica, replicationTimeoutMs, resendWaits } = context;
     const { last, pageBytes, token, waitMs, writes } = request;
+    if (token === undefined && !(await this.#awaitForgotten(wait))) {
+      await this.#gaps.reportUnnumbered();
+      return { ...(await this.#checkClaim()), state: "behind" };
+    }
     if (token === undefined || (await coversToken(context, token, 0))) {
       const resent = this.firstResent;
       // A client that began to resend before a second restore has a token that the node may cover.
@@ -192,6 +196,14 @@ export class ClientPosition {
     const { domainUuid } = this.context.replica;
     if (tokens.some((token) => isForeign(token, domainUuid))) return undefined;
     return tokens.flatMap(({ rows }) => rows);
+  }
+
+  /** Waits for the writes that a client has made before it erased its data, and returns whether they have arrived. */
+  async #awaitForgotten(wait: Wait): Promise<boolean> {
+    const { context, request } = this;
+    for (const token of request.forgottenTokens)
+      if (!(await coversToken(context, token, 0)) && !(await wait(token, context.replicationTimeoutMs))) return false;
+    return true;
   }
 
   /** Finds the transaction after which the client must resend to this node, which is behind the client. */

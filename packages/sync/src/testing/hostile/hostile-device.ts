@@ -156,6 +156,7 @@ export class HostileDevice {
       kind: this.#rareLie(() => dice.pick(["sale", values.attribute()])) ?? "stock",
       uuid: this.#rareLie(() => values.uuid()) ?? dice.pick(this.shop.stocks),
       salt: this.#lie(() => `sale ${dice.between(1, 4)}`),
+      area: AREA,
       changes: { left: this.#increment(), ...this.#rareLie(() => this.#inventedChanges()) },
       corrects: this.#rareLie(() => [values.attribute()]),
       isCondition: this.#rareLie(() => true),

@@ -40,11 +40,12 @@ export class Stage {
   constructor(private readonly setting: Setting) {}
 
   /** Opens the café, runs `takeSteps`, and checks the final state. The error of a failed check lists the steps. */
-  async play(takeSteps: () => Promise<void>): Promise<void> {
+  async play(takeSteps: () => Promise<void>, afterwards?: () => Promise<void>): Promise<void> {
     try {
       await this.#start();
       await takeSteps();
       await this.#finish();
+      await afterwards?.();
     } catch (cause) {
       throw new Error([Object(cause).message, ...this.log].join("\n  "), { cause });
     } finally {

@@ -7,6 +7,7 @@ import type { Fault, Incident } from "../connection.js";
 import { isCommitted } from "../referee.js";
 import { Stage } from "../stage.js";
 import type { Callback, Tablet } from "../tablet.js";
+import { Aftermath } from "./aftermath.js";
 import { type Amendment, findAmountEntry, planAmendment } from "./amendments.js";
 import { Dice, type OrdinaryHistory, type Step } from "./ordinary-history.js";
 import { expectRepeatable, READ_METHODS } from "./repeated-reads.js";
@@ -56,7 +57,7 @@ export class OrdinaryRun {
       for (const step of this.history.steps) await this.#take(step);
       for (const tablet of stage.tablets) while (tablet.connection.lateRequests.length > 0) await this.#deliver(tablet);
     };
-    await stage.play(takeSteps);
+    await stage.play(takeSteps, () => new Aftermath(stage, new Dice(`ordinary ${this.history.seed} aftermath`)).play());
     const actions = [...stage.referee.actionsById.values()];
     for (const { uses } of actions) for (const name of ALWAYS_USED) uses.add(name);
     return actions;

@@ -1,0 +1,24 @@
+import type { Operation } from "@concordat/client/protocol";
+import type { Entry } from "@concordat/replica";
+import { deleteUnseenTwin } from "@concordat/replica/internal";
+import { KIND } from "@concordat/replica/portable";
+import { isClaimAllowed } from "./expect-allowed.js";
+import type { ConditionContext } from "./preconditions.js";
+
+/**
+ * Applies a retry's deletion of the user's own entry, which this node has never had. An unreachable node may have
+ * applied the original creation, and must receive the deletion later.
+ *
+ * The rights and `allows` judge a stand-in, which has only the entry's kind and the area that the client names. If they
+ * refuse, nothing is stored, because the original may have been rejected for the same reason.
+ */
+export const deleteOriginal = async (context: ConditionContext, { area, kind, uuid }: Operation): Promise<void> => {
+  const { rights, transaction } = context;
+  if (area === undefined) return;
+  const attributes = { [KIND]: kind, [rights.layout.areaAttribute]: area };
+  const { changeId } = transaction;
+  const times = { createdAt: changeId, modifiedAt: changeId };
+  const before: Entry = { uuid, attributes, version: "", ...times, conflictOf: undefined, hidden: [], unread: {} };
+  if (rights.mayWrite(attributes) && (await isClaimAllowed(context, { before, after: undefined })))
+    await deleteUnseenTwin(transaction, uuid, attributes);
+};
