@@ -1,1 +1,0 @@
-export { DUTIES_MAX, type RetentionDuty } from "./service/node-report.js";

@@ -1,15 +1,12 @@
 import { execFileSync } from "node:child_process";
-import { mkdtemp, readdir, readFile, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { readdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { BackupsAnswer } from "@concordat/daemon";
 import { lmdbStorage } from "@concordat/storage-lmdb";
-import { expect, it, onTestFinished } from "vitest";
+import { expect, it } from "vitest";
 import { createKey, createKeyOfType } from "../testing/age-key.js";
-import { eventually } from "../testing/eventually.js";
 import { addFormerWriters } from "../testing/former-writers.js";
-import { TestNode } from "../testing/node.js";
-import { createNode, createPair } from "../testing/nodes.js";
+import { createNode } from "../testing/nodes.js";
 
 /** Starts a node whose backup spans several of age's 64 KiB chunks. */
 const startNode = async () => {
@@ -137,46 +134,6 @@ it("a classic key cannot be combined with a post-quantum key", async () => {
     exitCode: 2,
     stderr: expect.stringContaining("Recipient 2 is a post-quantum key, which cannot be combined with a classic key."),
   });
-});
-
-/** Replaces a node that encrypts its scheduled backups for a key of the given type. */
-const replaceEncryptingNode = async (type: "classic" | "post-quantum", { hasManualBackup = false } = {}) => {
-  const [a, b] = await createPair();
-  const line = `recipients = ["${(await createKeyOfType(a, type)).recipient}"]`;
-  await a.editConfig((text) => `${text}\n[backup]\n${line}\n`);
-  await Promise.all([a.start(), b.start()]);
-  if (hasManualBackup) {
-    await a.ask("POST", "/v1/admin/backups");
-    await a.json("backup", join(a.directory, "manual"));
-  }
-  const token = async (node: TestNode) => (await node.run("invite")).stdout.trim();
-  await b.json("join", await token(a));
-  await eventually(
-    () => readFile(join(b.directory, "data/backups.json"), "utf8").catch(() => ""),
-    (text) => text.includes(a.origin),
-  );
-  await a.stop();
-  const successor = TestNode.inDirectory(await mkdtemp(join(tmpdir(), "concordat-test-")), a.port);
-  onTestFinished(() => successor.destroy());
-  const joined = await successor.run("join", await token(b), "--origin", a.origin);
-  return { line, joined, config: await successor.config() };
-};
-
-it("a replacement node inherits classic recipients together with the backup schedule", async () => {
-  const { line, config } = await replaceEncryptingNode("classic");
-  expect(config).toContain(line);
-});
-
-it("a replacement node inherits the recipients even if the last backup was manual", async () => {
-  const { line, config } = await replaceEncryptingNode("classic", { hasManualBackup: true });
-  expect(config).toContain(line);
-});
-
-it("a replacement node asks for post-quantum recipients instead of making unencrypted backups", async () => {
-  const { joined, config } = await replaceEncryptingNode("post-quantum");
-  expect(joined.exitCode).toBe(0);
-  expect(joined.stderr).toMatch(/age1pq1.*not encrypted.*\[backup\]\s+every = "1d"\s+keep = 7\s+recipients = /s);
-  expect(config).not.toMatch(/^\[backup\]/m);
 });
 
 it("a backup uses the recipients of the last reload, and fails if the file makes them uncertain", async () => {

@@ -1,4 +1,4 @@
-import { mkdir, readFile } from "node:fs/promises";
+import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
 import { eventually } from "./eventually.js";
 import type { TestNode } from "./node.js";
@@ -50,13 +50,13 @@ export const archivingPair = async (): Promise<[TestNode, TestNode]> => {
   await archiver.start();
   await archiver.json("join", (await node.run("invite")).stdout.trim());
   await addOrderRule(archiver);
-  await learnsDuty(node, "active");
+  await learnsRules(node, archiver);
   return [node, archiver];
 };
 
-/** Waits until a node has stored the given state of the cluster's retention rule. */
-export const learnsDuty = ({ directory }: TestNode, state: string): Promise<string> =>
-  eventually(
-    () => readFile(join(directory, "data/retention.json"), "utf8").catch(() => ""),
-    (text) => text.includes(`"${state}"`),
-  );
+/** Waits until a node has everything that another node has published, which includes its retention rules. */
+export const learnsRules = async (node: TestNode, from: TestNode): Promise<void> => {
+  await from.json("retention");
+  const marker = await from.put({ title: "written after the rules" });
+  await eventually(() => node.has(marker), Boolean);
+};

@@ -3,7 +3,7 @@ import { strictText } from "@concordat/config";
 import { findInvalidRecipient } from "@concordat/config/internal";
 import type { BackupsAnswer } from "@concordat/daemon";
 import { readConfigFile, readRunningConfig } from "@concordat/daemon/files";
-import { scheduledRecipients } from "@concordat/daemon/internal";
+import { inheritedRecipients, scheduledRecipients } from "@concordat/daemon/internal";
 import { CommandError, EXIT_CODE } from "@concordat/system";
 import { readInput } from "@concordat/system/internal";
 import { usageError } from "../terminal/usage-error.js";
@@ -27,6 +27,8 @@ export const backupRecipients = async (
 const configuredRecipients = async (context: CommandContext): Promise<Recipients> => {
   const { file, loadConfig } = context;
   if (context.isApplication) {
+    const inherited = await inheritedRecipients(file);
+    if (inherited) return inherited;
     // Only the application's code has the present recipients. The directory records those of the last backup.
     const isPlain = await nodeAgrees(context, undefined).catch(async (error: unknown) => {
       if (!isNotRunning(error)) throw error;
@@ -43,13 +45,14 @@ const configuredRecipients = async (context: CommandContext): Promise<Recipients
       ].join("\n"),
     );
   }
-  const recipients = (await loadConfig()).backup?.recipients;
+  const { backup, dbPath } = await loadConfig();
+  const recipients = backup?.recipients;
   const isValid = (await readConfigFile(file).catch(() => undefined))?.ok;
   if (!isValid && !(await mentionsExactly(file, recipients).catch(() => nodeAgrees(context, recipients))))
     throw uncertain(`${file} cannot be used, and may have other recipients than the running node`);
   if (recipients === undefined && (await readRunningConfig(file))?.backup?.recipients)
     throw uncertain(`the running node has recipients, but ${file} has none`);
-  return recipients;
+  return backup ? recipients : inheritedRecipients(dbPath);
 };
 
 /** Searches the text of a file that cannot be parsed, because the faulty edit may have changed the recipients. */

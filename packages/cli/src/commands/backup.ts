@@ -27,10 +27,10 @@ export const addBackup = (program: Command): void => {
     .option("--force", "Overwrite the file if it exists.")
     .option(
       "--recipient <key>",
-      "Encrypt the backup for this age public key. Can be repeated. The default is recipients in [backup].",
+      "Encrypt the backup for this age public key. Can be repeated. The default is recipients in [backup], or else the inherited keys.",
       (key, earlier: readonly string[] | undefined) => [...(earlier ?? []), key],
     )
-    .option("--no-encrypt", "Do not encrypt the backup, even if [backup] has recipients.")
+    .option("--no-encrypt", "Do not encrypt the backup, even if the node has recipients.")
     .option(
       "--with-identity",
       "Include the private keys, membership and API tokens, so that another machine can replace this node.",

@@ -2,6 +2,7 @@ import type { Log, Replica } from "@concordat/replica";
 import { internalsOf } from "@concordat/replica/internal";
 import { hiddenProperty } from "@concordat/storage/internal";
 import type { MemberFileKeeper } from "../files/member-file.js";
+import type { JoinControl } from "../membership/join-topology.js";
 import type { NodeFindings } from "../membership/own-report.js";
 import type { NodeNetwork } from "../network/node-network.js";
 
@@ -25,7 +26,7 @@ export const findServedNode = (replica: Replica): ServedNode | undefined => {
 };
 
 /** What `sharedReplica` provides to `serve`, so that the node reports as much as a daemon. */
-export interface NodeHost {
+export interface NodeHost extends Pick<JoinControl, "inheritBackups"> {
   readonly findings: NodeFindings;
   readonly log: Log | undefined;
   readonly onRefusal: (code: string) => void;

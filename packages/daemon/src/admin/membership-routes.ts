@@ -24,6 +24,7 @@ import { siteTagOf } from "@concordat/protocol";
 import type { Replica } from "@concordat/replica";
 import { Hono } from "hono";
 import * as v from "valibot";
+import type { ScheduledBackups } from "../database/scheduled-backups.js";
 import type { JobControl } from "./job-response.js";
 import { asProblem } from "./membership-problem.js";
 import { readBody } from "./read-body.js";
@@ -168,6 +169,7 @@ export interface InviteAnswer extends InvitationJson {
 export const membershipRoutes = (
   service: MembershipService,
   replica: Replica,
+  { settings }: ScheduledBackups,
   job: (run: (control: JobControl<JoinProgress>) => Promise<JoinOutcome>) => Response,
 ): Hono => {
   const app = new Hono();
@@ -249,7 +251,8 @@ export const membershipRoutes = (
   });
   app.post("/join", async (c) => {
     const request = await readBody(c.req.raw, JOIN, '{"token": "cj1_…"}');
-    return job((control) => joinTopology(service, replica, request, control));
+    const inheritBackups = (inviter: string) => settings.inheritAtJoin(inviter);
+    return job((control) => joinTopology(service, replica, request, { ...control, inheritBackups }));
   });
   return app;
 };

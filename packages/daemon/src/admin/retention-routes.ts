@@ -2,6 +2,7 @@ import { once } from "node:events";
 import { Problem } from "@concordat/http-api";
 import { type UntypedAttribute, untypedAttributes } from "@concordat/import/internal";
 import { declaredKinds, type Replica, type RetentionReport, type RetentionStatus } from "@concordat/replica";
+import { internalsOf } from "@concordat/replica/internal";
 import { Hono } from "hono";
 import * as v from "valibot";
 import { jobResponse } from "./job-response.js";
@@ -28,7 +29,7 @@ const RUN = v.strictObject({
   forget: v.optional(v.array(v.string())),
 });
 
-export const retentionRoutes = (replica: Replica, stopping: AbortSignal, dismiss: (kind: string) => boolean): Hono => {
+export const retentionRoutes = (replica: Replica, stopping: AbortSignal): Hono => {
   const app = new Hono();
   app.get("/retention", async (c) => {
     const rules = await replica.retention({
@@ -48,7 +49,7 @@ export const retentionRoutes = (replica: Replica, stopping: AbortSignal, dismiss
   });
   app.post("/retention/dismiss", async (c) => {
     const { kind } = await readBody(c.req.raw, v.strictObject({ kind: v.string() }), '{"kind": "order"}');
-    if (dismiss(kind)) return c.json({ dismissed: kind });
+    if (await internalsOf(replica).retention.published.dismiss(kind)) return c.json({ dismissed: kind });
     throw new Problem(
       "retention_failed",
       `No retention rule is missing for "${kind}". \`concordat status\` lists the missing rules.`,

@@ -1,14 +1,18 @@
 import { dirname, join, resolve } from "node:path";
+import type { InheritedBackups } from "@concordat/cluster/internal";
 import type { Logger } from "@concordat/cluster/node";
 import type { BackupConfig } from "@concordat/config";
-import { abbreviateRecipient } from "@concordat/config/internal";
 import { latestBackups, type NodeBackup } from "@concordat/membership";
 import type { ServerUuid } from "@concordat/replica";
 import { readKeptFile, writeKeptFile } from "@concordat/system/files";
 import * as v from "valibot";
+import { BACKUP_SETTINGS } from "./backup-duty.js";
 
 /** The last successful backup of this node, whether scheduled or manual. */
-export type OwnBackup = Omit<NodeBackup, "origin">;
+export interface OwnBackup extends Omit<NodeBackup, "origin"> {
+  /** The public keys for which a scheduled backup was encrypted. */
+  readonly recipients?: readonly string[] | undefined;
+}
 
 interface Kept {
   readonly scheduled?: OwnBackup | undefined;
@@ -19,24 +23,30 @@ interface Kept {
   readonly servers: readonly string[];
   /** The public member key of the identity in the last scheduled backup. */
   readonly memberKey?: string | undefined;
+  /** The settings that apply until the operator configures this node's backups. */
+  readonly inherited?: InheritedBackups | undefined;
+  /** The origin under which this node has last published backup settings. */
+  readonly publishedAs?: string | undefined;
 }
+
+type RecordLogger = Pick<Logger, "warn">;
 
 const SERVERS_MAX = 100;
 
 /**
- * The node's record of past backups, stored as `backups.json` in `db_path`. The schedule is based on this record rather
+ * The node's record of past backups and of inherited settings, stored as `backups.json` in `db_path`. The schedule is based on this record rather
  * than on file names and timestamps.
  */
 export class BackupRecord {
   readonly #path: string;
-  readonly #logger: Logger;
+  readonly #logger: RecordLogger;
   #kept: Kept;
-  #schedule: Omit<OwnBackup, "atMs" | "entries"> | undefined;
+  #configured: BackupConfig | undefined;
 
   /** The default backup directory, which is next to the configuration file. */
   readonly usualDirectory: string;
 
-  private constructor(path: string, usualDirectory: string, logger: Logger, kept: Kept) {
+  private constructor(path: string, usualDirectory: string, logger: RecordLogger, kept: Kept) {
     this.#path = path;
     this.usualDirectory = usualDirectory;
     this.#logger = logger;
@@ -49,7 +59,7 @@ export class BackupRecord {
    *
    * @param file the path of the configuration file
    */
-  static async open(dbPath: string, file: string, logger: Logger): Promise<BackupRecord> {
+  static async open(dbPath: string, file: string, logger: RecordLogger): Promise<BackupRecord> {
     const path = pathIn(dbPath);
     const kept = await readKept(path).catch((err) => {
       logger.warn({ event: "backup_record_failed", err }, `cannot read ${path}, so this node will make a backup now`);
@@ -80,14 +90,43 @@ export class BackupRecord {
     return this.#keep({ ...this.#kept, scheduled, memberKey, servers: withServer(this.#kept.servers, server) });
   }
 
-  /** Sets the schedule that is reported together with a manual backup. */
-  setSchedule(config: BackupConfig | undefined): void {
-    this.#schedule = config && {
-      everyMs: config.everyMs,
-      keepCount: config.keepCount,
-      directory: config.directory,
-      recipients: config.recipients,
-    };
+  /** The operator's settings, or else the inherited schedule with its keys. */
+  get config(): BackupConfig | undefined {
+    const { recipients, schedule } = this.#kept.inherited ?? {};
+    if (this.#configured || !schedule) return this.#configured;
+    return { ...schedule, directory: schedule.directory || this.usualDirectory, ...(recipients && { recipients }) };
+  }
+
+  get isConfigured(): boolean {
+    return this.#configured !== undefined;
+  }
+
+  /** The keys for which this node encrypts its backups. */
+  get recipients(): readonly string[] | undefined {
+    return (this.#configured ?? this.#kept.inherited)?.recipients;
+  }
+
+  get publishedAs(): string | undefined {
+    return this.#kept.publishedAs;
+  }
+
+  /** Sets the operator's settings. Inherited settings do not return when those are removed again. */
+  async configure(config: BackupConfig | undefined): Promise<void> {
+    this.#configured = config;
+    if (config && this.#kept.inherited) await this.#keep({ ...this.#kept, inherited: undefined });
+  }
+
+  /** Adopts settings unless this node already has some, and returns them if it has adopted them. */
+  async inherit(inherited: InheritedBackups | undefined): Promise<InheritedBackups | undefined> {
+    if (inherited === undefined || this.#configured || this.#kept.inherited) return undefined;
+    this.#kept = { ...this.#kept, inherited };
+    // A failure must reach the operator, because the node would make unencrypted backups after its next start.
+    await writeKeptFile(this.#path, ABOUT, this.#kept);
+    return inherited;
+  }
+
+  async notePublished(publishedAs: string | undefined): Promise<void> {
+    if (publishedAs !== this.#kept.publishedAs) await this.#keep({ ...this.#kept, publishedAs });
   }
 
   noteByHand(byHand: OwnBackup): Promise<void> {
@@ -101,17 +140,25 @@ export class BackupRecord {
    * @param reported the backups that other members have reported
    */
   known(origin: string, reported: readonly NodeBackup[]): readonly NodeBackup[] {
-    // A manual backup must not hide the schedule from a node that replaces this node.
-    const own = this.own?.everyMs === 0 ? { ...this.own, ...this.#schedule } : this.own;
-    const shown = own && {
-      ...own,
-      origin,
-      directory: own.directory === this.usualDirectory ? "" : own.directory,
-      // The reports of all members share one frame, which whole post-quantum keys would overflow in a large cluster.
-      ...(own.recipients && { recipients: own.recipients.map(abbreviateRecipient) }),
-    };
+    const { own } = this;
+    // A manual backup must not hide the schedule, by which the other members tell whether backups are late.
+    const schedule = own?.everyMs === 0 ? (this.config ?? own) : own;
+    const shown = own &&
+      schedule && {
+        origin,
+        atMs: own.atMs,
+        entries: own.entries,
+        everyMs: schedule.everyMs,
+        keepCount: schedule.keepCount,
+        directory: this.portable(schedule.directory),
+      };
     const [newest] = latestBackups([...reported, ...(this.#kept.newest ? [this.#kept.newest] : [])].filter(isPast));
     return latestBackups([...(shown ? [shown] : []), ...(newest ? [newest] : [])]);
+  }
+
+  /** Returns an empty string for the default directory, because that directory differs between nodes. */
+  portable(directory: string): string {
+    return directory === this.usualDirectory ? "" : directory;
   }
 
   /** Stores the cluster's newest backup so that it is remembered after a restart. */
@@ -149,6 +196,10 @@ export const lastNotedBackup = async (dbPath: string): Promise<number | undefine
 export const scheduledRecipients = async (dbPath: string): Promise<readonly string[] | undefined> =>
   (await readKept(pathIn(dbPath)))?.scheduled?.recipients;
 
+/** Returns the keys that the node has inherited, if it has. */
+export const inheritedRecipients = async (dbPath: string): Promise<readonly string[] | undefined> =>
+  (await readKept(pathIn(dbPath)))?.inherited?.recipients;
+
 /** Records a manual backup directly in the file, for a node that is stopped. */
 export const noteBackupByHand = async (dbPath: string, byHand: OwnBackup): Promise<void> => {
   const kept = (await readKept(pathIn(dbPath)).catch(() => undefined)) ?? { servers: [] };
@@ -156,7 +207,7 @@ export const noteBackupByHand = async (dbPath: string, byHand: OwnBackup): Promi
 };
 
 const ABOUT =
-  "The times of the latest backups of this node and of its cluster. If this file is missing, the node makes a backup when it starts.";
+  "The times of the latest backups of this node and of its cluster, and the backup settings that this node has inherited. The node maintains this file.";
 
 /**
  * Excludes backups dated in the future. They were made while the clock was wrong, and would hide the fact that backups
@@ -183,4 +234,6 @@ const KEPT = v.object({
   newest: v.optional(v.object({ ...OWN, origin: v.string() })),
   servers: v.array(v.string()),
   memberKey: v.optional(v.string()),
+  inherited: v.optional(v.object({ from: v.string(), ...BACKUP_SETTINGS })),
+  publishedAs: v.optional(v.string()),
 });

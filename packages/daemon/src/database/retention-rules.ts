@@ -7,8 +7,9 @@ export type RetentionRules = Parameters<typeof setRetention>[1];
 /** Converts the `[retention.KIND]` tables to the replica's rules. Throws a `CommandError` for an invalid filter. */
 export const retentionRules = async (config: Config): Promise<RetentionRules> => {
   const rules = (config.retention ?? []).map(async (rule) => {
-    const { by, keepMs, kind } = rule;
-    return [kind, { by, keepMs, condition: retentionFilter(rule), archive: await archiveOf(rule, config) }] as const;
+    const { by, filter: conditionText, keepMs, kind } = rule;
+    const [condition, archive] = [retentionFilter(rule), await archiveOf(rule, config)];
+    return [kind, { by, keepMs, condition, conditionText, archive }] as const;
   });
   return Object.fromEntries(await Promise.all(rules));
 };

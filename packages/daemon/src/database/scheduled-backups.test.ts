@@ -20,12 +20,15 @@ const openNode = async () => {
     for await (const bytes of replica.backup()) pieces.push(bytes);
     yield Buffer.concat(pieces).subarray(0, faults.isTruncated ? -1 : undefined);
   }
-  const { domainUuid, serverUuid } = replica;
   const logger = pino({ enabled: false });
   const directory = join(root, "backups");
   const backups = new ScheduledBackups(
     {
-      replica: { backup, domainUuid, serverUuid, status: () => ({ ...replica.status(), ...faults }) },
+      replica: Object.create(replica, {
+        backup: { value: backup },
+        status: { value: () => ({ ...replica.status(), ...faults }) },
+      }),
+      membership: () => undefined,
       record: await BackupRecord.open(root, join(root, "server.toml"), logger),
       logger,
       origin: () => undefined,

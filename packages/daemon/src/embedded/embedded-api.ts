@@ -64,7 +64,6 @@ export const createEmbeddedApi = (parts: EmbeddedParts, onMetrics: (metrics: Nod
         options?.dryRun ? { kind: "dry-run", changed: [], restartNeeded: [], changes: [] } : reject(),
       certificates: served?.network.certificates,
       membership: served?.network.membership.service,
-      dismissRetention: (kind) => membership()?.retention.dismiss(kind) ?? false,
       tokens: new TokenDirectory(directory),
       discardedFiles,
       imports,

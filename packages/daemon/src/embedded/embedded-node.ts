@@ -64,13 +64,13 @@ export const prepareNode = async (directory: string, given: Log | undefined): Pr
     const { closing } = internalsOf(replica);
     const membership = () => findServedNode(replica)?.network.membership;
     const origin = () => membership()?.origin;
-    const memberKey = () => membership()?.service.key;
+    const service = () => membership()?.service;
     const identityBackup = () => runningIdentityBackup(findServedNode(replica)?.directory ?? directory, origin());
     const status = (): NodeStatus => readStatus(parts, "brief");
     const holdsEverything = (): boolean => !awaitsData(status());
     // Manual backups go next to the given file. The directory's parent may not be writable, or not on the same disk.
     const record = await BackupRecord.open(directory, socketPath, logger);
-    const backedUp = { identityBackup, replica, record, logger, origin, memberKey, holdsEverything };
+    const backedUp = { identityBackup, replica, record, logger, origin, membership: service, holdsEverything };
     const backups = new ScheduledBackups(backedUp, backup);
     onAbort(closing, () => void backups.close());
     const parts: EmbeddedParts = { replica, directory, discardedFiles, room, backups, record, identityBackup, log };
@@ -79,7 +79,12 @@ export const prepareNode = async (directory: string, given: Log | undefined): Pr
       warnings,
       backups: record,
     };
-    rememberNodeHost(replica, { findings, log: ownLog, onRefusal: (code) => metrics?.observeRefusal(code) });
+    rememberNodeHost(replica, {
+      findings,
+      log: ownLog,
+      onRefusal: (code) => metrics?.observeRefusal(code),
+      inheritBackups: (inviter) => backups.settings.inheritAtJoin(inviter),
+    });
 
     const onMetrics = (created: NodeMetrics): void => {
       metrics = created;

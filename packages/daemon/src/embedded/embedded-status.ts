@@ -39,6 +39,7 @@ export const readStatus = (parts: EmbeddedParts, detail?: StatusDetail | "sample
     discardedFiles,
     memberFile: findServedNode(replica)?.keeper,
     backups: backups.facts,
+    otherBackupKeys: backups.settings.otherKeys,
     topologyBackups: membership?.topologyBackups,
     ...describeListeners(login?.facts),
   };

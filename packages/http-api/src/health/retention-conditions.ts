@@ -1,6 +1,7 @@
+import { formatDuration } from "@concordat/config";
 import type { ReplicaStatus } from "@concordat/replica";
 import { type Condition, conditionOf } from "./condition.js";
-import type { NodeFacts } from "./health-facts.js";
+import type { NodeFacts, StoppedRetention } from "./health-facts.js";
 import { doing, oneWay, type Remedy, run } from "./remedy.js";
 
 const RUN = run("retention", "run");
@@ -20,10 +21,11 @@ export const retentionConditions = ({ history, retention = [], site }: ReplicaSt
     return conditionOf("node", `retention-${state}`, `Retention of "${kind}": ${message}`, remedies[state]);
   });
 
-/** Reports each kind whose rule was lost with its node. Every full member runs this check. */
+/** Reports each kind whose rule was lost with its node. Every full node runs this check. */
 export const missingRetention = (node: NodeFacts | undefined): Condition[] =>
-  (node?.stoppedRetention ?? []).map(({ kind, origin }) => {
-    const message = `Retention of "${kind}" has stopped, because ${origin} had the rule, and was removed or replaced.`;
+  (node?.stoppedRetention ?? []).map((rule) => {
+    const { kind, origin } = rule;
+    const message = `Retention of "${kind}" has stopped, because ${origin} had the rule, and was removed or replaced. ${describeRule(rule)}`;
     const addRule = doing(
       "edit-configuration",
       `add a [retention.${kind}] table to server.toml, and mount its archive if it has one`,
@@ -36,6 +38,13 @@ export const missingRetention = (node: NodeFacts | undefined): Condition[] =>
       { when: "if the rule is no longer needed", steps: [run("retention", "dismiss", kind)] },
     ]);
   });
+
+const describeRule = ({ archive, by, filter, keepMs }: StoppedRetention): string => {
+  const settings = Object.entries({ by, keep: formatDuration(Math.round(keepMs)), filter, archive })
+    .filter(([, value]) => value)
+    .map(([name, value]) => `${name} = ${JSON.stringify(value)}`);
+  return `The rule had ${settings.join(", ")}${archive === "" ? ", and a custom archive" : ""}.`;
+};
 
 const overdueRemedy = (origins: readonly string[]): Remedy =>
   oneWay(

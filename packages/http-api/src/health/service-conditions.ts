@@ -22,6 +22,7 @@ export const serviceConditions = (node: NodeFacts, hub?: string): readonly Condi
   ...routeConditions(node),
   ...bridgeConditions(node),
   ...backupConditions(node, hub),
+  ...backupKeyConditions(node),
   ...(node.tokens ?? []).flatMap((token) => tokenConditions(token, node)),
 ];
 
@@ -57,6 +58,20 @@ const backupConditions = ({ backups, nowMs, topologyBackups }: NodeFacts, hub: s
     lastAtMs === undefined ? "No backup has ever been made." : `No backup has been made since ${timeText(lastAtMs)}.`;
   const message = `${since}${failure === undefined ? "" : ` The last attempt failed: ${failure}`}`;
   return [conditionOf(directory, "backup-late", message, writableAgain(backups))];
+};
+
+/** The condition is only a note on a node that has never made a backup, because nothing is exposed there yet. */
+const backupKeyConditions = ({ otherBackupKeys }: NodeFacts): Condition[] => {
+  if (otherBackupKeys === undefined) return [];
+  const { isEncrypting, makesBackups, origin, recipients } = otherBackupKeys;
+  const own = isEncrypting ? "still uses the keys that it has inherited" : "does not encrypt its backups";
+  const message = `${origin} encrypts its backups for ${recipients.join(", ")}, but this node ${own}.`;
+  const addTable = doing(
+    "edit-configuration",
+    "add a [backup] table with the recipients that you trust to server.toml",
+  );
+  const remedy = oneWay(addTable, run("reload"));
+  return [conditionOf(origin, "backup-keys-differ", message, remedy, makesBackups ? "degraded" : "note")];
 };
 
 /**

@@ -1,5 +1,5 @@
 import type { Replica } from "@concordat/replica";
-import { bridgeReportsOf, type FoundEntry, internalsOf } from "@concordat/replica/internal";
+import { type FoundEntry, internalsOf, nameOfHolder } from "@concordat/replica/internal";
 import { kindsInForce } from "@concordat/replica/sync";
 import type { RowFacts } from "../rows/stored-rows.js";
 import { listAncestorKinds } from "../turn/kind-entries.js";
@@ -9,7 +9,7 @@ import type { Member } from "./families.js";
 export interface ExpiryRules {
   /** The node's own rules by kind. `by` is the stored name of the date. */
   readonly own: ReadonlyMap<string, { readonly by: string; readonly keepMs: number }>;
-  /** The origin of another member with a rule, by kind. */
+  /** The name of another node with a rule, by kind. */
   readonly foreign: ReadonlyMap<string, string>;
   /** Returns the kinds whose deletions cascade to `kind`. */
   listCascading(kind: string): readonly string[];
@@ -20,10 +20,10 @@ export interface ExpiryRules {
 export const readExpiryRules = (db: Replica): ExpiryRules => {
   const storedName = (kind: string, name: string): string =>
     kindsInForce(db).byName.get(kind)?.attributes.get(name)?.stored ?? name;
-  const [own, foreign] = [internalsOf(db).retention.rules, bridgeReportsOf(db).listForeignRules?.()];
+  const { published, rules: own } = internalsOf(db).retention;
   return {
     own: new Map(own.map(({ by, keepMs, kind }) => [kind, { by: storedName(kind, by), keepMs }])),
-    foreign: new Map(foreign?.map(({ kind, origin }) => [kind, origin])),
+    foreign: new Map(published.foreign.map((rule) => [rule.kind, nameOfHolder(rule)])),
     listCascading: (kind) => listAncestorKinds(db, kind, "cascade"),
     isDated: (kind) =>
       [...(kindsInForce(db).byName.get(kind)?.attributes.values() ?? [])].some(
@@ -50,7 +50,7 @@ export const findExpiry = (rules: ExpiryRules, member: Member, nowMs: number): R
   if (wasDue(rules, kind, member, nowMs)) return "own";
   const ancestors = rules.listCascading(kind);
   const hasOwnRule = (name: string): boolean => rules.own.has(name);
-  // The node does not learn the rules of a manually configured partner, and forgets a rule that has been removed.
+  // The node forgets a rule that has been removed.
   if (entry.isExpired) return [kind, ...ancestors].some(hasOwnRule) ? "own" : "foreign";
   // Only a rule that has moved to this node can tell the other member's expiries from cancellations.
   if (stored?.facts.expiry === "foreign" && ![kind, ...ancestors].some(hasOwnRule)) return "foreign";

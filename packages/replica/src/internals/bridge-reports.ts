@@ -27,8 +27,6 @@ export interface BridgeFacts {
 export interface BridgeReports {
   /** The bridges that run on the replica, by a key that identifies their mapping. */
   readonly bridges: Map<string, { readonly facts: BridgeFacts | undefined }>;
-  /** Lists the retention rules of the cluster's other members, whose settings this node does not know. */
-  listForeignRules?: () => readonly { readonly kind: string; readonly origin: string }[];
 }
 
 const REPORTS = hiddenProperty<object, BridgeReports>("bridgeReports");

@@ -10,8 +10,9 @@ import { isClockDoubtful } from "./job-time.js";
 import { pacing } from "./pacing.js";
 import type { ParsedRule } from "./parsed-rule.js";
 import type { RetentionContext } from "./retention-context.js";
+import type { RetentionDuties } from "./retention-duties.js";
 import { RetentionPass } from "./retention-pass.js";
-import { checkRule, expectKnownReferences, expectNoForeignArchive, type ForeignRule } from "./rule-schema.js";
+import { checkRule, expectKnownReferences, expectNoForeignArchive } from "./rule-schema.js";
 import { ageLimitsAt, hasUnsynced, needsConfirmation, syncedTime } from "./rule-survey.js";
 
 export interface RuleOutcome extends Pick<RetentionStatus, "state" | "message"> {
@@ -20,7 +21,7 @@ export interface RuleOutcome extends Pick<RetentionStatus, "state" | "message"> 
 }
 
 export interface RuleContext extends RetentionContext {
-  readonly foreignRules: () => readonly ForeignRule[];
+  readonly published: RetentionDuties;
   readonly memory: JobMemory;
   readonly rules: readonly ParsedRule[];
   /** Aborts when the rules are replaced or the replica closes. */
@@ -31,7 +32,8 @@ export const ACTIVE: RuleOutcome = { state: "active" };
 
 /** Accepts the wall clock and all rules. Throws before accepting anything if a rule cannot run. */
 export const confirmRules = async (context: RuleContext, options: RunRetentionOptions): Promise<void> => {
-  const { clock, memory, remedies, rules } = context;
+  const { clock, memory, published, remedies, rules } = context;
+  await published.update(options.takeOver);
   for (const rule of rules) expectRunnable(context, rule);
   const job = await memory.load(rules);
   for (const marker of rules.flatMap(({ archive }) => archive?.marker ?? [])) {
@@ -159,7 +161,7 @@ const ruleAt = (timeMs: number, job: JobRecord, rule: ParsedRule): ActiveRule =>
 });
 
 const expectRunnable = (
-  { database, foreignRules, queries, rules, signal, writable }: RuleContext,
+  { database, published, queries, remedies, rules, signal, writable }: RuleContext,
   rule: ParsedRule,
 ): void => {
   signal.throwIfAborted();
@@ -167,7 +169,7 @@ const expectRunnable = (
   writable();
   checkRule(queries, rule, rules);
   expectKnownReferences(database(), rule);
-  expectNoForeignArchive(database(), rule, foreignRules());
+  expectNoForeignArchive(database(), rule, published, remedies.takeOver);
 };
 
 /** A node that has lost its database cannot tell a new archive from a missing mount, so the operator must. */

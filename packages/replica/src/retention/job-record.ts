@@ -41,4 +41,5 @@ export const ruleRecordOf = (rule: ParsedRule, records: readonly RuleRecord[], n
   return { kind, selection, keepMs, archive, unconfirmedMicros: nowMicros, releasedMicros: 0, lastPass };
 };
 
-const withBigIntegers = (_: string, value: unknown): unknown => (typeof value === "bigint" ? `${value}n` : value);
+export const withBigIntegers = (_: string, value: unknown): unknown =>
+  typeof value === "bigint" ? `${value}n` : value;

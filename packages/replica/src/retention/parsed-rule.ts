@@ -5,13 +5,19 @@ import type { RetentionRule } from "../api/retention.js";
 import type { FilterCondition } from "../filter/filter-condition.js";
 import { DAY_MS } from "./job-time.js";
 
-/** Retention rules by kind. The daemon passes its filter as `condition`. */
-export type GivenRules = Readonly<Record<string, RetentionRule & { readonly condition?: FilterCondition | undefined }>>;
+interface GivenRule extends RetentionRule {
+  /** The daemon's filter. */
+  readonly condition?: FilterCondition | undefined;
+  /** The expression from which `condition` was parsed. */
+  readonly conditionText?: string | undefined;
+}
 
-export interface ParsedRule extends RetentionRule {
+/** Retention rules by kind. */
+export type GivenRules = Readonly<Record<string, GivenRule>>;
+
+export interface ParsedRule extends GivenRule {
   readonly kind: string;
   readonly keepMs: number;
-  readonly condition?: FilterCondition | undefined;
 }
 
 const KEEP_MS_DEFAULT = 7 * DAY_MS;
@@ -27,7 +33,14 @@ export const parseRules = (given: GivenRules): ParsedRule[] => {
     throw new ReplicaError("invalid_argument", "The option retention must be an object with one rule per kind.");
   return Object.entries(given).map(([kind, rule]) => {
     if (typeof rule?.by !== "string") throw invalidRule(kind, '"by" must be the name of an attribute.');
-    expectOnlyOptions(rule, { by: true, keepMs: true, where: true, archive: true, condition: true });
+    expectOnlyOptions(rule, {
+      by: true,
+      keepMs: true,
+      where: true,
+      archive: true,
+      condition: true,
+      conditionText: true,
+    });
     const { archive, keepMs = KEEP_MS_DEFAULT, where = {} } = rule;
     if (typeof keepMs !== "number" || !(keepMs >= 0 && keepMs <= KEEP_MS_MAX))
       throw invalidRule(kind, `"keepMs" must be from 0 to 100 years in milliseconds, but got ${String(keepMs)}.`);

@@ -3,7 +3,6 @@ import { memoryStorage } from "@concordat/storage";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { z } from "zod";
 import {
-  type ArchiveMarker,
   type ArchiveRow,
   connect,
   defineKinds,
@@ -13,7 +12,6 @@ import {
   type RetentionRule,
   setRetention,
 } from "../index.js";
-import { internalsOf } from "../internals/internals-of.js";
 import { inPieces } from "../testing/backups.js";
 import { manualClock } from "../testing/manual-clock.js";
 
@@ -107,36 +105,6 @@ describe("a pass", () => {
       expect([await db.count(), db.status().retention]).toMatchObject([1, [{ state: "failed" }]]);
     },
   );
-
-  it("stops a rule without an archive while another member archives the kind or its children", async () => {
-    const { db, orders, sell } = await start({ archive: undefined } as never);
-    await sell(20);
-    for (const kind of ["order", "line"]) {
-      internalsOf(db as never).retention.listForeignRules = () => [{ kind, origin: "repl://hq", archives: true }];
-      await expect(db.runRetention({ includeRecent: true })).rejects.toThrow("repl://hq archives");
-    }
-    expect(await orders()).toBe(1);
-    internalsOf(db as never).retention.listForeignRules = () => [{ kind: "order", origin: "repl://hq" }];
-    await db.runRetention({ includeRecent: true });
-    expect(await orders()).toBe(0);
-  });
-
-  it.for([
-    ["order", "active", 1],
-    ["line", "active", 1],
-    ["order", "standby", 0],
-  ] as const)("leaves a directory to the first member that archives (%s, %s)", async ([kind, state, kept]) => {
-    let owner: string | undefined;
-    const write = async (node: string): Promise<void> => {
-      owner = node;
-    };
-    const marker: ArchiveMarker = { location: "archive", node: undefined, read: async () => owner, write };
-    const { db, orders, sell } = await start({ archive: Object.assign(async () => undefined, { marker }) } as never);
-    await sell(20);
-    internalsOf(db as never).retention.listForeignRules = () => [{ kind, origin: "repl://hq", archives: true, state }];
-    const message = await db.runRetention({ includeRecent: true }).then(() => "", String);
-    expect([message.includes("repl://hq archives"), await orders()]).toEqual([kept > 0, kept]);
-  });
 
   it("keeps the creation time of a restored entry, but counts its age from the restore", async () => {
     const { after, db, orders, sell } = await start({}, { history: true });

@@ -21,7 +21,6 @@ const MIGRATIONS = {
   sightings: [],
   invitation: [],
   backups: [],
-  retention: [],
   issuerKeys: [],
   importJournal: [],
   importRecord: [],
