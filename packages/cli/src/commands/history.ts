@@ -43,14 +43,16 @@ export const addHistory = (program: Command): void => {
     .option("--until <time>", "List only transactions up to this time.")
     .option("--deleted", "List the deleted entries with their last values.")
     .option("--follow", "Print each transaction when it reaches this node, until you press Ctrl-C.")
+    .option("--after <position>", "With --follow, resume after this position from the output of --json.")
     .option("--limit <count>", "The maximum number of lines to print. The default is 100.")
     .option("--cursor <cursor>", "Continue from where the previous page ended.");
   defineCommand(command, EXAMPLE, async ({ terminal, withDaemon }, options, argument) => {
-    const { deleted, follow, limit, cursor, until } = options;
+    const { after, deleted, follow, limit, cursor, until } = options;
     const subject = subjectOf(argument);
     if (deleted && subject.entry) throw usageError("--deleted cannot be combined with the UUID of an entry.");
     if (follow && (deleted ?? limit ?? cursor ?? until ?? subject.transactions) !== undefined)
-      throw usageError("--follow can be combined only with --by, --site, --since and the UUID of an entry.");
+      throw usageError("--follow can be combined only with --after, --by, --site, --since and the UUID of an entry.");
+    if (after !== undefined && !follow) throw usageError("--after needs --follow.", "To get the next page, use --cursor.");
     const now = new Date();
     const query = { ...historyFilterOf(options, now), ...subject, ...(limit && { limit }), ...(cursor && { cursor }) };
     return withDaemon(async (daemon) => {
@@ -58,7 +60,7 @@ export const addHistory = (program: Command): void => {
       if (!status.history?.enabled && !terminal.json)
         terminal.say("History is turned off, so recent transactions are not listed.");
       const listing = { daemon, terminal, query, view: { names: await readServerNames(daemon, status), now } };
-      if (follow) return followTransactions(listing);
+      if (follow) return followTransactions(listing, after);
       if (deleted) return listDeleted(listing);
       return subject.transactions === undefined ? listTransactions(listing) : showTransaction(listing);
     });
@@ -177,31 +179,33 @@ const listDeleted = async ({ daemon, terminal, query, view }: Listing): Promise<
   return { json: entries, ...listOf(rows, terminal), notes: nextPageNotes(next) };
 };
 
+const EVENT_ID = "id: ";
 const EVENT_DATA = "data: ";
-/** The maximum number of changes that the data API lists for one transaction. */
-const ENTRIES_MAX = "10000";
-
-const followTransactions = (listing: Listing): Promise<ExitCode> =>
+const followTransactions = (listing: Listing, after: string | undefined): Promise<ExitCode> =>
   interruptible(async (signal) => {
     const { daemon, terminal, query, view } = listing;
-    // The JSON output may be kept as an audit log, so it lists as many changes as possible.
-    const path = pathOf("/feed", { ...query, entries: terminal.json ? ENTRIES_MAX : "1" });
+    const path = pathOf("/feed", { ...query, ...(after !== undefined && { after }), ...(!terminal.json && { entries: "1" }) });
+    let position = after;
     const print = async (json: string): Promise<void> => {
       if (terminal.json) return terminal.print(json);
-      const transaction: RecordedTransactionJson = JSON.parse(json);
+      const transaction: (RecordedTransactionJson & { kind: "transaction" }) | { kind: "gap" } = JSON.parse(json);
+      if (transaction.kind === "gap") return terminal.print("Transactions may be missing here.");
       const names = await namesIn([transaction], listing);
       const row = rowOf(transaction, { ...listing, view: { ...view, now: new Date() } }, names);
       return terminal.print(cellsOf(row).join("  "));
     };
     try {
       for await (const lines of textLines(strictTexts(daemon.bytes({ method: "GET", path, signal }), "utf-8")))
-        for (const line of lines) if (line.startsWith(EVENT_DATA)) await print(line.slice(EVENT_DATA.length));
+        for (const line of lines) {
+          if (line.startsWith(EVENT_ID)) position = line.slice(EVENT_ID.length);
+          if (line.startsWith(EVENT_DATA)) await print(line.slice(EVENT_DATA.length));
+        }
     } catch (error) {
       if (!signal.aborted) throw error;
     }
     if (signal.aborted) return EXIT_CODE.ok;
     throw new CommandError("The node closed the feed, probably because it is shutting down.", {
       code: "daemon_gone",
-      remedy: "Run the command again with --since, so that no transaction is missed.",
+      remedy: `To continue without missing a transaction, run the command again with: --after ${position}`,
     });
   });

@@ -25,7 +25,7 @@ const PAGE = [
   inQuery("cursor", "The `next` value of the previous page, for pagination."),
 ];
 
-const ENTRIES = [
+const entryParameters = (byDefault?: number) => [
   inQuery("entry", "Return only the changes to this entry. The entry may have been deleted.", {
     type: "string",
     format: "uuid",
@@ -34,12 +34,12 @@ const ENTRIES = [
     type: "integer",
     minimum: 0,
     maximum: HTTP_LIMITS.pageEntriesMax,
-    default: HTTP_LIMITS.transactionEntriesDefault,
+    ...(byDefault && { default: byDefault }),
   }),
 ];
 
 const EVENTS =
-  "A stream of server-sent events. The data of each `transaction` event is a `RecordedTransaction`. Events have no IDs, so pass `since` to catch up after a disconnection.";
+  "A stream of server-sent events. The data of each event has its `kind`, and its `position`, which is also the event's ID. A `transaction` event adds the fields of a `RecordedTransaction`, with all of its changes unless `entries` is set. A `gap` event means that transactions may be missing.";
 
 export const historyPaths = {
   "/v1/history": {
@@ -48,7 +48,7 @@ export const historyPaths = {
       summary: "List recorded transactions with their times, actors and changes",
       parameters: [
         ...FILTER,
-        ...ENTRIES,
+        ...entryParameters(HTTP_LIMITS.transactionEntriesDefault),
         inQuery("entriesFrom", "Skip this many entries of each transaction.", { type: "integer", minimum: 0 }),
         inQuery("order", "Which transaction is listed first.", { type: "string", enum: ["newest", "oldest"] }),
         ...PAGE,
@@ -89,7 +89,13 @@ export const historyPaths = {
     get: operation({
       operationId: "followHistory",
       summary: "Stream transactions as their records reach this node",
-      parameters: [ACTOR, SITE, SINCE, ...ENTRIES],
+      parameters: [
+        ACTOR,
+        SITE,
+        inQuery("since", "Starts with the transactions that the node has already recorded since this time.", TIME),
+        inQuery("after", "Resumes after this position. The header `Last-Event-ID` takes precedence."),
+        ...entryParameters(),
+      ],
       answers: { "200": answer(EVENTS, { type: "string" }, { mediaType: "text/event-stream" }) },
       problems: ["invalid_parameter", "invalid_uuid"],
     }),

@@ -132,7 +132,26 @@ describe("reading the history", () => {
     expect(events).toMatchObject([{ entries: [{ uuid: earlier.uuid }] }, { entries: [{ uuid: later.uuid }] }]);
   });
 
+  it("the history feed resumes after a position, and lists every change of a transaction", async () => {
+    const api = await openWithHistory();
+    const readEvent = async (query: string) => {
+      const { body } = await api.send("GET", `/v1/history/feed?${query}`);
+      let text = "";
+      for await (const part of body?.pipeThrough(new TextDecoderStream()) ?? []) {
+        text += part;
+        const [, data] = /^id: .*\nevent: .*\ndata: (.*)\n\n/m.exec(text) ?? [];
+        if (data) return JSON.parse(data);
+      }
+    };
+    await api.create({});
+    await api.replica.transact((tx) => Promise.all(Array.from({ length: 30 }, () => tx.create({}))));
+    const { id: transactionId, position } = await readEvent(`since=${isoMicros(0)}`);
+    const second = await readEvent(`since=${isoMicros(0)}&after=${position}`);
+    expect([second.kind, second.id === transactionId, second.entries.length]).toEqual(["transaction", false, 30]);
+  });
+
   it.each([
+    "/v1/history/feed?after=nonsense",
     "/v1/history?since=10:00",
     "/v1/history?since=2026-01-31T10:00:00",
     "/v1/history?until=2026-02-30T10:00:00Z",

@@ -1,5 +1,5 @@
 import { isoMicros, Problem } from "@concordat/json";
-import { type HistoryFilter, type RecordedTransaction, ReplicaError } from "@concordat/replica";
+import { type HistoryFilter, type HistoryEvent, ReplicaError } from "@concordat/replica";
 import type { Hono } from "hono";
 import { deletedEntryToJson, pastEntryToJson, transactionToJson } from "../history/history-json.js";
 import { EVENT_STREAM_HEADERS, eventStream } from "../request/event-stream.js";
@@ -65,15 +65,21 @@ export const registerHistoryRoutes = (app: Hono, { replica, heartbeatIntervalMs,
     throw new Problem("entry_not_found", detail, { members: { isComplete } });
   });
 
-  app.get(`${PATH}/feed`, (context) => {
-    const query = queryOf(context, "by", "site", "since", "entry", "entries");
+  app.get(`${PATH}/feed`, async (context) => {
+    const query = queryOf(context, "by", "site", "since", "after", "entry", "entries");
     const { by, site, since } = historyFilterOf(query);
-    const options = { by, site, since, ...entryOptionsOf(query), bytesMax: HTTP_LIMITS.pageValueBytesMax };
+    // An `EventSource` sends the header only when it reconnects, and the header is then newer than the parameter.
+    const after = context.req.header("Last-Event-ID") ?? query.after;
+    const options = { by, site, since, after, ...entryOptionsOf(query, Number.POSITIVE_INFINITY) };
     // Do not open a feed for a HEAD request, because the response body would never be read or cancelled.
     if (context.req.method === "HEAD") return new Response(null, { headers: EVENT_STREAM_HEADERS });
     const ended = new AbortController();
-    const events = eventStream(replica.followHistory({ ...options, signal: ended.signal }), {
-      render: transactionEvent,
+    const feed = await Promise.try(() => replica.followHistory({ ...options, signal: ended.signal })).catch(
+      rejectAs("invalid_parameter"),
+    );
+    const events = eventStream(feed, {
+      firstId: feed.position,
+      render: renderEvent,
       onEnd: () => ended.abort(),
       heartbeatIntervalMs,
       stopping,
@@ -92,8 +98,11 @@ export const rejectAs =
     throw isInvalid ? new Problem(code, cause.message, { cause }) : cause;
   };
 
-const transactionEvent = (transaction: RecordedTransaction): string =>
-  `event: transaction\ndata: ${JSON.stringify(transactionToJson(transaction))}\n\n`;
+const renderEvent = (event: HistoryEvent): string => {
+  const { kind, position } = event;
+  const data = { kind, position, ...(event.kind === "transaction" && transactionToJson(event)) };
+  return `id: ${position}\nevent: ${kind}\ndata: ${JSON.stringify(data)}\n\n`;
+};
 
 type Query<Name extends string> = { readonly [N in Name]?: string };
 
@@ -109,11 +118,11 @@ const historyFilterOf = ({ transactions, by, site, since, until }: Query<(typeof
   };
 };
 
-const entryOptionsOf = ({ entry, entries }: Query<"entry" | "entries">) => ({
+const entryOptionsOf = ({ entry, entries }: Query<"entry" | "entries">, byDefault: number = HTTP_LIMITS.transactionEntriesDefault) => ({
   entry: entry === undefined ? undefined : uuidParameter(entry),
   entriesMax:
     entries === undefined
-      ? HTTP_LIMITS.transactionEntriesDefault
+      ? byDefault
       : countOf("entries", entries, HTTP_LIMITS.pageEntriesMax),
 });
 

@@ -74,12 +74,36 @@ export interface HistoryOptions extends HistoryFilter {
   readonly bytesMax?: number | undefined;
 }
 
-/** Options for `Replica.followHistory`. `bytesMax` applies to each transaction. */
-export interface FollowHistoryOptions
-  extends Pick<HistoryOptions, "by" | "site" | "entry" | "entriesMax" | "bytesMax"> {
-  /** Also yields the transactions that the node has already recorded since this time, oldest first. */
+/** Options for `Replica.followHistory`. */
+export interface FollowHistoryOptions extends Pick<HistoryOptions, "by" | "site" | "entry"> {
+  /** Resumes after this position. Use the position of the last event that you processed, or `HistoryFeed.position`. */
+  readonly after?: string | undefined;
+  /**
+   * Starts with the transactions that the node has already recorded since this time, oldest first. It does not filter
+   * the transactions that arrive later, and it is ignored if `after` is set.
+   */
   readonly since?: HistoryTime | undefined;
+  /** With `false`, the feed ends once it has caught up, instead of waiting for more transactions. */
+  readonly follow?: boolean | undefined;
+  /** The maximum length of `entries`. By default, there is no limit. */
+  readonly entriesMax?: number | undefined;
+  /** Truncates `entries` at approximately this many bytes, and sets `entriesNext`. By default, there is no limit. */
+  readonly bytesMax?: number | undefined;
   readonly signal?: AbortSignal | undefined;
+}
+
+/**
+ * One event of `Replica.followHistory`. A `gap` means that transactions may be missing, because their records expired or
+ * were erased before they could be read, or because the database was replaced. The feed continues after a gap.
+ */
+export type HistoryEvent<A = Attributes> =
+  | ({ readonly kind: "transaction"; readonly position: string } & RecordedTransaction<A>)
+  | { readonly kind: "gap"; readonly position: string };
+
+/** The result of `Replica.followHistory`. A position is valid only on the node that has issued it. */
+export interface HistoryFeed<A = Attributes> extends AsyncIterable<HistoryEvent<A>> {
+  /** The position up to which the feed has been read. It also advances past the transactions that do not match. */
+  readonly position: string;
 }
 
 /** One page of the history. */
@@ -357,20 +381,21 @@ export interface HistoryCalls<A = Attributes> {
    */
   history(options?: HistoryOptions): Promise<HistoryPage<A>>;
   /**
-   * Yields each local or replicated transaction as soon as this node has its history record. The iteration ends
-   * when `signal` aborts or the replica closes.
+   * Yields each local or replicated transaction once, in the order in which the transactions reach this node. If some
+   * may be missing, it yields a gap. The iteration ends when `signal` aborts or the replica closes.
    *
    * @example
    * ```ts
    * import { memoryStorage, openReplica } from "concordat";
    *
    * const replica = await openReplica({ storage: memoryStorage(), history: true });
-   * for await (const { by, summary } of replica.followHistory({ signal: AbortSignal.timeout(1_000) })) {
-   *   console.log(`${by} deleted ${summary.deleted} entries`);
+   * for await (const event of replica.followHistory({ signal: AbortSignal.timeout(1_000) })) {
+   *   if (event.kind === "gap") console.log("Transactions may be missing.");
+   *   else console.log(`${event.by} deleted ${event.summary.deleted} entries`);
    * }
    * ```
    */
-  followHistory(options?: FollowHistoryOptions): AsyncIterable<RecordedTransaction<A>>;
+  followHistory(options?: FollowHistoryOptions): HistoryFeed<A>;
   /**
    * Returns a page of the entries that recorded transactions have deleted, with their last values.
    *

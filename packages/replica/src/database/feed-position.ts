@@ -40,14 +40,17 @@ const POSITION = /^([^.]+)\.(\d{1,15})(?:\.(\d{1,15})\.([0-9a-f]{16}))?$/;
  * Returns whether the feed still has every change since `position`. Returns `false` if the database was replaced, if
  * the disk was rolled back to before `position` was issued, or if a deletion after `position` was purged.
  */
-export const canResumeFrom = async (
+export const canResumeFrom = async (database: Database, snapshot: Snapshot, position: FeedPosition): Promise<boolean> =>
+  position.sequence >= ((await PURGED_SEQUENCE.read(snapshot)) ?? database.state.purgedSequence) &&
+  isInFeed(database, snapshot, position);
+
+/** Returns false if the database was replaced, or if the disk was rolled back to before `position` was issued. */
+export const isInFeed = async (
   { serverUuid, state }: Database,
   snapshot: Snapshot,
   { server, sequence, newest }: FeedPosition,
 ): Promise<boolean> => {
   if (server !== serverUuid || sequence > state.head.sequence) return false;
-  const purgedSequence = (await PURGED_SEQUENCE.read(snapshot)) ?? state.purgedSequence;
-  if (sequence < purgedSequence) return false;
   if (newest === undefined || newest.sequence === 0) return true;
   const [commit] = await snapshot.getMany([commitKey(newest.sequence)]);
   return commit !== undefined && sameBytes(commit, newest.commit);

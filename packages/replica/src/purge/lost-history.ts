@@ -5,15 +5,13 @@ import { holesOperation } from "../database/damage.js";
 import { damageStateOf } from "../database/damage-state.js";
 import { DOUBTFUL_ROWS } from "../database/doubtful-rows.js";
 import { raisedFloor } from "../database/history-floor.js";
-import { isHistoryRecord } from "../database/history-record.js";
 import type { Holes } from "../database/holes.js";
 import { LOSSES, newLoss, withLoss } from "../database/losses.js";
-import { isNoticeUuid, isRecordUuid, microsOfRecord, recordsBetween } from "../database/record-uuid.js";
+import { isRecordUuid, microsOfRecord } from "../database/record-uuid.js";
 import type { ReplicaContext } from "../database/replica-context.js";
-import { pagesIn, removalsOf } from "../database/snapshot-reads.js";
-import { stateOf } from "../database/stored-state.js";
+import { removalsOf } from "../database/snapshot-reads.js";
 import { localTimeText } from "../runtime/local-time.js";
-import { addNotices } from "./trim-history.js";
+import { addNotices, readRecordsAt } from "./record-removal.js";
 
 /** How long partners have to return lost history records. */
 const GRACE_MS = 30_000;
@@ -51,6 +49,7 @@ const giveUpRecords = async (context: LostHistoryContext, { ranges, sinceMicros 
   // Otherwise a revert could undo half of a transaction, and appear to be complete.
   for (const micros of new Set(ranges.flatMap(({ first, last }) => [timeOf(first), timeOf(last)])))
     await removeTransaction(batch, micros);
+  batch.builder.arrivals.observeGap(database.state.head.sequence);
   // The floor is local, but partners and later copies of this database may lack the records too.
   const areas = site ? site.rights.writes.map((name) => ({ attribute: site.rights.attribute, name })) : [undefined];
   await addNotices(batch, context.live().readOnly ? [] : areas.map((area) => ({ area, untilMicros })));
@@ -71,10 +70,7 @@ const giveUpRecords = async (context: LostHistoryContext, { ranges, sinceMicros 
 };
 
 const removeTransaction = async (batch: WriteBatch, micros: number): Promise<void> => {
-  for await (const rows of pagesIn(batch.database.store, recordsBetween(micros, micros))) {
-    const states = rows.map(({ value }) => stateOf(batch.database, value));
-    const uuids = states.filter((state) => isHistoryRecord(state) && !isNoticeUuid(state.uuid)).map(({ uuid }) => uuid);
-    await batch.load(uuids);
-    for (const uuid of uuids) batch.remove(uuid);
-  }
+  const uuids = (await readRecordsAt(batch.database, micros)).map(({ uuid }) => uuid);
+  await batch.load(uuids);
+  for (const uuid of uuids) batch.remove(uuid);
 };

@@ -61,7 +61,7 @@ describe("bytesMax", () => {
     const feed = a.replica.followHistory({ since: new Date(0), bytesMax: 500_000 });
     ids.push(await write(), await write(), await write());
     const followed: RecordedTransaction[] = [];
-    for await (const transaction of feed) if (followed.push(transaction) === ids.length) break;
+    for await (const event of feed) if (event.kind === "gap" || followed.push(event) === ids.length) break;
     expect(followed.map(({ id, entriesNext }) => [id, entriesNext])).toEqual(ids.map((id) => [id, 2]));
   });
 

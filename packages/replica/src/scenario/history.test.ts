@@ -194,7 +194,7 @@ describe("the list of transactions", () => {
     expect((await onlyNew.next()).value).toMatchObject({ by: "app bob" });
     await writeAs(b, "later", (tx) => tx.create({}));
     await refreshFrom(a, b);
-    expect((await next()).by).toBe("app later");
+    expect([(await next()).kind, (await next()).by]).toEqual(["gap", "app later"]);
     const waiting = following.next();
     await following.return?.();
     expect((await waiting).done).toBe(true);

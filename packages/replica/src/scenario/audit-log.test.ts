@@ -1,0 +1,136 @@
+// Each test follows the history with a follower that restarts, and checks what its log gets.
+import { describe, expect, it, onTestFinished } from "vitest";
+import type { HistoryEvent } from "../index.js";
+import { AuditedChain, LINK_NAMES, type LinkName } from "../testing/audited-chain.js";
+import { actorsAt, DAY_MS, historyNodes, purgeAfter, writeAs } from "../testing/history-nodes.js";
+import { createEntries, pullOnce, type TestNode } from "../testing/test-topology.js";
+
+const HOUR_MS = 3_600_000;
+
+const openChain = async (): Promise<AuditedChain> => {
+  const chain = await AuditedChain.open();
+  onTestFinished(() => chain.close());
+  return chain;
+};
+
+const namesOf = (events: readonly HistoryEvent[]): string[] =>
+  events.map((event) => (event.kind === "gap" ? "gap" : event.by));
+
+const allBut = (offline: LinkName): LinkName[] => LINK_NAMES.filter((name) => name !== offline);
+
+const holds = async ({ replica }: TestNode, text: string): Promise<boolean> =>
+  Buffer.concat(await Array.fromAsync(replica.backup())).includes(text);
+
+describe("a follower", () => {
+  it("resumes in its backlog, and then gets an older transaction that has arrived late", async () => {
+    const [a, b] = await historyNodes(2);
+    await writeAs(b, "late", (tx) => tx.create({}));
+    a.clock.advance(1_000);
+    const since = new Date(a.clock.micros / 1_000);
+    for (const by of ["first", "second"]) await writeAs(a, by, (tx) => tx.create({}));
+    const [first] = await Array.fromAsync(a.replica.followHistory({ since, follow: false }));
+    await pullOnce(a, b);
+    const rest = await Array.fromAsync(a.replica.followHistory({ since, after: first?.position, follow: false }));
+    expect(namesOf(rest)).toEqual(["app second", "app late"]);
+  });
+
+  it("waits for the rest of an interrupted pull, but not indefinitely", async () => {
+    const [a, b] = await historyNodes(2, { chunk: { entriesMax: 1, bytesMax: 1024 } });
+    const feed = a.replica.followHistory()[Symbol.asyncIterator]();
+    let uuid = "";
+    await writeAs(b, "created", async (tx) => (uuid = await tx.create({ title: "new" })));
+    await writeAs(b, "changed", (tx) => tx.modify(uuid as never, { note: "later" }));
+    for (let afterFrames = 1; (await actorsAt(a)).length === 0; afterFrames += 1) await pullOnce(a, b, { afterFrames });
+    console.log("DEBUG", await actorsAt(a), a.replica.ruv(), b.replica.ruv());
+    const first = feed.next();
+    first.then(console.log, console.log);
+    await expect.poll(() => a.clock.sleepsMs).toContain(60_000);
+    await pullOnce(a, b);
+    expect([(await first).value.entries[0].after, (await feed.next()).value.by]).toEqual([
+      { title: "new" },
+      "app changed",
+    ]);
+
+    await writeAs(b, "stuck", (tx) => tx.create({}));
+    await createEntries(b, 5);
+    for (let afterFrames = 1; (await actorsAt(a)).length === 2; afterFrames += 1) await pullOnce(a, b, { afterFrames });
+    const stuck = feed.next();
+    await expect.poll(() => a.clock.sleepsMs).toContain(60_000);
+    a.clock.advance(60_000);
+    expect((await stuck).value.by).toBe("app stuck");
+    await feed.return?.();
+  });
+
+  it.for(["the feed", "the backlog"])("reports one gap if unread records of %s have expired", async (part) => {
+    const [a] = await historyNodes(1);
+    const isBacklog = part === "the backlog";
+    for (const by of isBacklog ? ["read", "unread"] : ["read"]) await writeAs(a, by, (tx) => tx.create({}));
+    const read = (after?: string) =>
+      Array.fromAsync(a.replica.followHistory({ since: new Date(0), after, follow: false }));
+    const [first] = await read();
+    if (!isBacklog) await writeAs(a, "unread", (tx) => tx.create({}));
+    await purgeAfter([a], 8 * DAY_MS);
+    await writeAs(a, "new", (tx) => tx.create({}));
+    const rest = await read(first?.position);
+    expect([namesOf(rest), namesOf(await read(rest[0]?.position))]).toEqual([["gap", "app new"], ["app new"]]);
+  });
+});
+
+describe("after an outage that outlasts the history", () => {
+  it.for(["north", "spare"] as const)("the log gets the old transactions of %s, even a few hours later", async (name) => {
+    const chain = await openChain();
+    await writeAs(chain.nodes[name], "offline", (tx) => tx.create({ area: name }));
+    await chain.elapse(8 * DAY_MS, allBut(name));
+    await chain.sync(name);
+    await chain.elapse(HOUR_MS, []);
+    await chain.syncAll();
+    await chain.elapse(6 * HOUR_MS, LINK_NAMES);
+    expect(namesOf(await chain.audit())).toEqual(["app offline"]);
+    await chain.elapse(DAY_MS, LINK_NAMES);
+    for (const node of Object.values(chain.nodes)) expect(await actorsAt(node)).toEqual([]);
+  });
+
+  it.for([
+    ["office", ["gap"]],
+    ["spare", ["app hub"]],
+  ] as const)("only a follower that was offline itself gets a gap (%s was)", async ([offline, expected]) => {
+    const chain = await openChain();
+    await writeAs(chain.nodes.hub, "hub", (tx) => tx.create({}));
+    const events: HistoryEvent[] = [];
+    for (const days of [1, 7, 8]) {
+      await chain.elapse(days * DAY_MS, allBut(offline));
+      events.push(...(await chain.audit()));
+    }
+    await chain.syncAll();
+    expect(namesOf([...events, ...(await chain.audit())])).toEqual(expected);
+  });
+});
+
+describe("erasure", () => {
+  it("removes the records of a lone node", async () => {
+    const [a] = await historyNodes(1);
+    const uuid = await a.replica.create({ name: "Erika" });
+    await a.replica.modify(uuid, { name: "Erika Mustermann" });
+    await a.replica.delete(uuid);
+    expect(await holds(a, "Erika")).toBe(true);
+    await purgeAfter([a], 7 * DAY_MS + HOUR_MS);
+    expect(await holds(a, "Erika")).toBe(false);
+  });
+
+  it.for(["hub", "north"] as const)("removes a returning site's records if %s deleted the entry", async (deleter) => {
+    const chain = await openChain();
+    const { north } = chain.nodes;
+    const uuid = await north.replica.create({ area: "north", name: "Erika" });
+    await chain.syncAll();
+    await chain.audit();
+    await north.replica.modify(uuid, { name: "Erika Mustermann" });
+    await writeAs(north, "unrelated", (tx) => tx.create({ area: "north" }));
+    if (deleter === "hub") await north.replica.delete(uuid);
+    await chain.nodes[deleter].replica.delete(uuid);
+    await chain.elapse(8 * DAY_MS, allBut("north"));
+    await chain.syncAll();
+    for (const _ of [1, 2]) await chain.elapse(HOUR_MS, LINK_NAMES);
+    for (const node of Object.values(chain.nodes)) expect(await holds(node, "Erika"), node.name).toBe(false);
+    expect(namesOf(await chain.audit())).toEqual(expect.arrayContaining(["gap", "app unrelated"]));
+  });
+});
