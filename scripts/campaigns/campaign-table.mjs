@@ -111,6 +111,13 @@ export const CAMPAIGNS = {
     tests: ["./packages/*", "--passWithNoTests", "--testTimeout=3600000", ".property.test."],
     env: ({ first, count }) => ({ FC_SEED: first, CONCORDAT_PROPERTY_RUNS: count }),
   },
+  "audit-log": {
+    about: "Histories of a follower of the history that restarts, through outages of sites and full nodes",
+    count: 200,
+    builds: [],
+    tests: ["@concordat/replica", "--testTimeout=3600000", "audit-log.property"],
+    env: ({ first, count }) => ({ FC_SEED: first, CONCORDAT_PROPERTY_RUNS: count }),
+  },
   outbox: {
     about: "Histories of the client's outbox",
     count: 2_000,

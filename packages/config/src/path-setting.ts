@@ -17,11 +17,11 @@ export const readPath = (table: TableReader, key: string, base: PathBase): strin
     return table.wrong(key, "invalid_value", `${key} must be a path, but contains a private key`, {
       help: "keep the key in a file of its own",
     });
-  if (/[\b\t\n\f\r]/.test(path))
+  if (/\p{Cc}/u.test(path))
     return table.wrong(
       key,
       "invalid_value",
-      `${key} contains a control character, because in double quotes \\t is a tab and \\n is a newline`,
+      `${key} contains a control character, because in double quotes a backslash starts an escape, such as \\t for a tab`,
       {
         help: "put the path in single quotes to keep its backslashes",
       },

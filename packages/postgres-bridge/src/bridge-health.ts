@@ -1,7 +1,7 @@
 import type { Replica } from "@concordat/replica";
 import { type BridgeFacts, type BridgeProblem, bridgeReportsOf, internalsOf } from "@concordat/replica/internal";
 import { readExpiryRules } from "./to-postgres/expiry-rules.js";
-import type { PostgresBridgeOptions } from "./turn/bridge-options.js";
+import { keyOfMapping, type PostgresBridgeOptions } from "./turn/bridge-options.js";
 import { isOwnerMissing, type Standby } from "./turn/standby.js";
 import { type Findings, IncompleteInstallation, type Progress, type TurnOutcome } from "./turn/turn.js";
 
@@ -35,10 +35,10 @@ export class BridgeHealth {
   ) {}
 
   /** An application may create a new bridge for each call, so the memory belongs to the node and the mapping. */
-  static of(db: Replica, { published, searchPath, tables }: PostgresBridgeOptions): BridgeHealth {
+  static of(db: Replica, options: PostgresBridgeOptions): BridgeHealth {
     const { bridges } = bridgeReportsOf(db);
-    const key = JSON.stringify([searchPath, published, Object.entries(tables).map(([kind, { name }]) => [kind, name])]);
-    const health = (bridges.get(key) as BridgeHealth | undefined) ?? new BridgeHealth(db, Object.keys(tables));
+    const key = keyOfMapping(options);
+    const health = (bridges.get(key) as BridgeHealth | undefined) ?? new BridgeHealth(db, Object.keys(options.tables));
     bridges.set(key, health);
     return health;
   }
@@ -179,6 +179,14 @@ function* checkDatabase(findings: Findings): Generator<BridgeProblem> {
       message: `The view published has ${countRows(viewChecks.last.withoutUuid)} whose uuid is NULL. Such rows are not published.`,
       remedy: `Give each row a UUID. Then run: insert into ${home}.outbox default values`,
     };
+  if (viewChecks?.lostArchive) {
+    const [since, until] = [viewChecks.lostArchive.sinceMs, viewChecks.lostArchive.untilMs].map((ms) => new Date(ms).toISOString());
+    yield {
+      code: "bridge-archive-lost",
+      message: `PostgreSQL was restored to ${since}, but rows were archived until ${until}. The node has already purged some of those entries.`,
+      remedy: `Recover the rows from a later backup of PostgreSQL, or from a backup of the node. Then run: update ${home}.bridge_position set view_checks = view_checks - 'lostArchive'`,
+    };
+  }
   for (const { remedy, table } of unwatched)
     yield { code: "bridge-unwatched", message: `The PostgreSQL bridge may miss the changes of ${table}.`, remedy };
 }

@@ -223,6 +223,19 @@ describe.skipIf(!server)("a trigger", () => {
     expect((await copy()).reasons).toEqual(["A"]);
   });
 
+  it.for([
+    ["drops the whole edit", "return old", { note: 1 }, ["A"]],
+    ["adjusts the edit", "new.note = 9; return new", { note: 1 }, []],
+    ["has adjusted an earlier edit", "new.total = 9; return new", { area: "shop" }, []],
+  ] as const)("that %s sets the entry aside only if a new value is lost", async ([, body, edit, reasons]) => {
+    const { company, copy, db } = await startSingleHub(server);
+    await company.query(trigger("insert or update", `if tg_op = ''INSERT'' then new.total = 9; return new; end if; ${body}`));
+    const order = await sell(db, 0);
+    await copy();
+    await db.kinds.order.modify(order, edit);
+    expect((await copy()).reasons).toEqual(reasons);
+  });
+
   it("that skips the update of the archive stops retention", async () => {
     const { company, copy, db } = await startSingleHub(server);
     const order = await sell(db, 0, OLD);

@@ -122,3 +122,21 @@ it.skipIf(!server)("removes the row of a restored entry that loses to an earlier
   await db.resolveConflict(String((await db.conflicts({ uuid: order })).conflicts[0]?.id), { action: "keep-loser" });
   expect(await copy()).toMatchObject({ notes: [0], reasons: [] });
 });
+
+it.skipIf(!server).for([
+  [1, ["bridge-rows-rejected"]],
+  [8, ["bridge-archive-lost"]],
+] as const)("reports a restore of PostgreSQL that has lost an order archived %i days ago", async ([days, codes]) => {
+  const { bridge, company, copy, db, time } = await startSingleHub(server);
+  const listCodes = async () => (await bridge.status(db)).problems.map(({ code }) => code);
+  await company.query("create table saved_position as table bridge_position");
+  await sell(db, 0, { placedAt: new Date(0) });
+  await db.runRetention({ includeRecent: true });
+  expect([(await copy()).notes, await listCodes()]).toEqual([[0], []]);
+  time.aheadMs = days * 86_400_000;
+  await db.purge();
+  await company.query(`delete from orders; delete from bridge_rows;
+    delete from bridge_position; insert into bridge_position table saved_position`);
+  for (const _ of [1, 2]) await copy();
+  expect(await listCodes()).toEqual(codes);
+});

@@ -2,3 +2,4 @@
 
 export { checkBuildOutput, resolveLinks } from "./build-output.js";
 export { sharedLmdb } from "./shared-lmdb.js";
+export { networkDisk } from "./network-disk.js";

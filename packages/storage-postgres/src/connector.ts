@@ -6,7 +6,7 @@ import { parseBytea } from "./bytea.js";
 import { sqlState } from "./medium-error.js";
 import { type ServerAddress, unusableAddress } from "./server-address.js";
 import { type Encryption, encryptionsToTry, isLoopback } from "./ssl-mode.js";
-import { socketFolders, userName, variable } from "./this-machine.js";
+import { socketFolders, passwordInFile, userName, variable } from "./this-machine.js";
 
 const CONNECT_TIMEOUT_MS = 10_000;
 /** The longest delay that a timer accepts. */
@@ -121,14 +121,15 @@ export class Connector {
   #clientFor({ host, port, hostaddr }: Host, ssl: Encryption, purpose: string): pg.Client {
     const { parameters } = this.address;
     const user = parameters.get("user") || variable("PGUSER") || userName();
-    const password = parameters.get("password");
+    // The driver can read the password file itself, but has deprecated that.
+    const password = parameters.get("password") || variable("PGPASSWORD") || passwordInFile;
     const options = parameters.get("options");
     const config = {
       host,
       port,
       ssl,
       ...(user && { user }),
-      ...(password && { password }),
+      password,
       ...(options && { options }),
       database: parameters.get("dbname") || variable("PGDATABASE") || user,
       sslnegotiation: (ssl && parameters.get("sslnegotiation")) || "postgres",

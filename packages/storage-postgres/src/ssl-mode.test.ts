@@ -3,6 +3,7 @@ import dns from "node:dns";
 import { chownSync, mkdtempSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { getCACertificates } from "node:tls";
 import { afterAll, beforeAll, describe, expect, inject, it, onTestFinished, vi } from "vitest";
 import { Connection } from "./connection.js";
 import { Connector } from "./connector.js";
@@ -122,8 +123,18 @@ describe.runIf(inject("postgresUrl") !== undefined)("sslmode compatibility with 
 
 it("uses the system trust store for sslrootcert=system, and requires verify-full with it", () => {
   const { parameters } = parseAddress("postgres://db.example/x?sslrootcert=system");
-  expect(encryptionsToTry(parameters)).toEqual([{}]);
+  const ca = getCACertificates("system");
+  if (ca.length > 0) expect(encryptionsToTry(parameters)).toEqual([{ ca }]);
+  else expect(() => encryptionsToTry(parameters)).toThrow(/no certificates/);
   expect(() => encryptionsToTry(new Map([...parameters, ["sslmode", "require"]]))).toThrow(/verify-full/);
+});
+
+it.for(["require", "verify-ca", "verify-full"])("rejects an empty file of authorities with sslmode=%s", (mode) => {
+  const directory = mkdtempSync(join(tmpdir(), "concordat-ca-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const sslrootcert = join(directory, "root.crt");
+  writeFileSync(sslrootcert, "");
+  expect(() => encryptionsToTry(new Map(Object.entries({ sslmode: mode, sslrootcert })))).toThrow(/is empty/);
 });
 
 it("verifies the server if sslmode is not set, but on localhost uses TLS only if the server requires it", () => {

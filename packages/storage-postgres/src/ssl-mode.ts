@@ -1,6 +1,6 @@
 import type { ClientConfig } from "pg";
 import { unusableAddress } from "./server-address.js";
-import { defaultFile, readText, variable } from "./this-machine.js";
+import { defaultFile, readText, systemCertificates, variable } from "./this-machine.js";
 
 /** The driver's TLS options, or `false` for no encryption. */
 export type Encryption = Exclude<ClientConfig["ssl"], true | undefined>;
@@ -34,7 +34,14 @@ export const encryptionsToTry = (
 
   // `ssl=true` comes from other drivers, which use the system trust store instead of libpq's default CA file.
   const isOfDriver = given("sslmode") === undefined && parameters.has("ssl");
-  const ca = isSystem ? undefined : file("sslrootcert", isOfDriver ? undefined : "root.crt");
+  const ca = isSystem ? systemCertificates() : file("sslrootcert", isOfDriver ? undefined : "root.crt");
+  // Node.js would silently fall back to the authorities that it bundles, or `require` would verify nothing.
+  if (ca?.length === 0)
+    throw unusableAddress(
+      isSystem
+        ? "sslrootcert=system found no certificates on this machine. Install them, or use sslrootcert=FILE"
+        : "the file for sslrootcert is empty. Put the certificate of the server's authority into it",
+    );
   const sendsCertificate = parameters.get("sslcertmode") !== "disable";
   const cert = sendsCertificate && file("sslcert", "postgresql.crt");
   const key = sendsCertificate && file("sslkey", cert ? "postgresql.key" : undefined);

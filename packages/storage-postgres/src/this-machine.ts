@@ -1,7 +1,10 @@
+/// <reference path="./pgpass.d.ts" />
 import { existsSync, readFileSync } from "node:fs";
 import { homedir, userInfo } from "node:os";
 import { join } from "node:path";
 import { emitWarning, env } from "node:process";
+import { getCACertificates } from "node:tls";
+import pgpass from "pgpass";
 
 /** Returns a libpq environment variable such as `PGHOST`, or `undefined` if it is unset or empty. */
 export const variable = (name: `PG${string}`): string | undefined => env[name] || undefined;
@@ -29,6 +32,13 @@ export const defaultFile = (name: string): string | undefined => {
     return undefined;
   }
 };
+
+/** Returns the certificates in the operating system's trust store. */
+export const systemCertificates = (): string[] => getCACertificates("system");
+
+/** Looks up a connection's password in `~/.pgpass`, or in the file that `PGPASSFILE` names. */
+export const passwordInFile = (connection: object): Promise<string | undefined> =>
+  new Promise((resolve) => pgpass(connection, resolve));
 
 export const readText = (path: string): string => readFileSync(path, "utf8");
 

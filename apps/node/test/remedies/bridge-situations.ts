@@ -56,6 +56,9 @@ export const BRIDGE_SITUATIONS = {
       "delete from sales",
     ),
   ],
+  "bridge-archive-lost": [
+    withFault(`update bridge_position set view_checks = '{"lostArchive": {"sinceMs": 0, "untilMs": 1}}'`, "active 1"),
+  ],
   "bridge-unwatched": [withFault("drop trigger bridge_changed on sales", "unwatched_tables 1")],
   "bridge-misconfigured": [withFault("drop function bridge_decide", "active 0", POSTGRES_BRIDGE_SQL)],
 } as const;

@@ -188,7 +188,7 @@ describe.runIf(hasChromium)("the Overview, Nodes and Settings sections", () => {
     await dialog.getByLabel("Default").fill("");
     await dialog.getByRole("button", { name: "Save" }).click();
     // The shirt is older than the default, and would lose its size.
-    await dialog.getByText(`Cannot change the default of shirt.size, because entries such as ${shirt}`).waitFor();
+    await dialog.getByText(`Cannot remove the default of shirt.size, because entries such as ${shirt}`).waitFor();
     // The browser logs the rejected request. The last test reports any further rejection.
     await expect.poll(() => complaints.at(-1)).toContain("status of 422");
     complaints.pop();

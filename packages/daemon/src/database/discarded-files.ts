@@ -94,7 +94,7 @@ const writeEntries = async (
       // included, an import would recover only the values that were written concurrently with the deletion or after it.
       if (name === "removed" && entry.deletedAt) continue;
       const json = name === "removed" ? entryToJson(entry) : discardedToJson(entry);
-      await file.write(`${JSON.stringify(json)}\n`);
+      await file.appendFile(`${JSON.stringify(json)}\n`);
       count += 1;
     }
     await syncFile(file);

@@ -21,7 +21,7 @@ import type { DiskSpace } from "./disk-space.js";
 import { keepDiscarded } from "./keep-discarded.js";
 import { liveSettings } from "./live-settings.js";
 import { hasNewClusterMark, removeNewClusterMark } from "./new-cluster-mark.js";
-import { nodeStorage } from "./node-storage.js";
+import { allowingNetworkDisk, nodeStorage } from "./node-storage.js";
 import { retentionRules } from "./retention-rules.js";
 import { type ObserveCommit, timedStorage } from "./timed-storage.js";
 
@@ -103,7 +103,7 @@ export const openStoppedReplica = async (config: Config, { converts = false } = 
   if (!(await isDirectory(dbPath))) return undefined;
   const copy = kept.type === "lmdb" && (await isReadOnly(dbPath)) ? await copyOfDatabase(dbPath) : undefined;
   try {
-    const place = copy === undefined ? config : { ...config, dbPath: copy.path };
+    const place = allowingNetworkDisk({ ...config, dbPath: copy?.path ?? dbPath });
     const isThere = await hasReplica(await nodeStorage(place));
     const storage = await nodeStorage(place);
     if (copy !== undefined) {

@@ -16,10 +16,14 @@ export const nodeStorage = async ({ storage, dbPath }: Config): Promise<Storage>
     }
     case "lmdb": {
       const { lmdbStorage } = await import("@concordat/storage-lmdb");
-      return lmdbStorage(dbPath);
+      return lmdbStorage(dbPath, { allowNetworkDisk: storage.allowNetworkDisk });
     }
   }
 };
+
+/** Lets a command open a stopped node on a network file system, so that an operator can still get the data out. */
+export const allowingNetworkDisk = (config: Config): Config =>
+  config.storage.type === "lmdb" ? { ...config, storage: { type: "lmdb", allowNetworkDisk: true } } : config;
 
 /**
  * Returns whether the node uses a PostgreSQL server that is known to have `data_checksums` turned off.
@@ -35,3 +39,11 @@ export const lacksDataChecksums = async ({ storage }: Config): Promise<boolean> 
     return false;
   }
 };
+
+/**
+ * Returns the type of the network file system that the node's LMDB files are on, if they are on one.
+ *
+ * @internal
+ */
+export const networkDiskOf = async ({ dbPath, storage }: Config): Promise<string | undefined> =>
+  storage.type === "lmdb" ? (await import("@concordat/storage-lmdb/internal")).networkDisk(dbPath) : undefined;

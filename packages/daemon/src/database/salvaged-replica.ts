@@ -4,7 +4,7 @@ import { openUnmaintained, type Replica, salvagedCopy } from "@concordat/replica
 import { CommandError } from "@concordat/system";
 import { streamInput } from "@concordat/system/internal";
 import { copyOfDatabase, isReadOnly } from "./database-copy.js";
-import { nodeStorage } from "./node-storage.js";
+import { allowingNetworkDisk, nodeStorage } from "./node-storage.js";
 
 /**
  * Opens the readable entries of a node's database in a temporary directory, which is deleted when the replica closes.
@@ -28,7 +28,7 @@ export const openSalvagedReplica = async (
   // The directory cannot be locked in either case.
   const files = isRunning || (await isReadOnly(dbPath)) ? await copyOfDatabase(dbPath) : undefined;
   const storage = await salvagedCopy(
-    await nodeStorage({ ...config, dbPath: files?.path ?? dbPath }),
+    await nodeStorage(allowingNetworkDisk({ ...config, dbPath: files?.path ?? dbPath })),
     backupFiles.map(readLazily),
   ).finally(files?.remove);
   if (storage === undefined) throw missing;

@@ -14,7 +14,7 @@ export interface SharingNode {
   readonly logger: Logger;
   /** Returns the node's origin, or `undefined` if `[replication]` is not configured. */
   readonly origin: () => string | undefined;
-  readonly membership: () => Pick<MembershipService, "key" | "members"> | undefined;
+  readonly membership: () => Pick<MembershipService, "key" | "memberOrigins"> | undefined;
 }
 
 /** Publishes a running node's backup settings, and compares them with those of the other full nodes. */
@@ -72,7 +72,6 @@ export class SharedBackupSettings {
   /** Returns whether the node at an origin is a member, or a partner that the operator has configured. */
   readonly #isCurrent = (origin: string): boolean => {
     const { membership, replica } = this.node;
-    const members = membership()?.members ?? [];
-    return members.some((one) => one.origin === origin) || memberLinksOf(replica).linkTo(origin) !== undefined;
+    return membership()?.memberOrigins().includes(origin) || memberLinksOf(replica).linkTo(origin) !== undefined;
   };
 }

@@ -24,7 +24,7 @@ export const rewriteLines = async (
       const changed = await change(line);
       isChanged ||= changed !== line;
       if (changed === undefined) continue;
-      await file.write(`${changed}\n`);
+      await file.appendFile(`${changed}\n`);
       count += 1;
     }
     await syncFile(file);

@@ -1,5 +1,5 @@
 import type { ApiConfig, Config } from "@concordat/config";
-import { networkDisk } from "../files/network-disk.js";
+import { networkDiskOf } from "../database/node-storage.js";
 import type { ConfigCaution } from "./config-caution.js";
 
 /** Checks the environment of a node with a valid configuration, without changing anything. */
@@ -34,9 +34,8 @@ const ignoredParameters = async ({ storage }: Config): Promise<readonly ConfigCa
   return cautions;
 };
 
-const remoteDatabase = async ({ dbPath, storage }: Config): Promise<ConfigCaution | undefined> => {
-  if (storage.type !== "lmdb") return undefined;
-  const kind = await networkDisk(dbPath);
+const remoteDatabase = async (config: Config): Promise<ConfigCaution | undefined> => {
+  const [{ dbPath }, kind] = [config, await networkDiskOf(config)];
   return kind === undefined ? undefined : { about: dbPath, message: onNetworkDisk(dbPath, kind) };
 };
 

@@ -20,6 +20,8 @@ export interface RowFacts {
   readonly parent?: Uuid | undefined;
   /** The number of the table's column `uuid`, which changes if the column is dropped and added again. */
   readonly column?: number | undefined;
+  /** The checksum of the mapped values that were last written, if a trigger of the table can alter them. */
+  readonly checksum?: number | undefined;
   /** The entry's date under the kind's retention rule, and the period of that rule. */
   readonly dateMs?: number | undefined;
   readonly keepMs?: number | undefined;

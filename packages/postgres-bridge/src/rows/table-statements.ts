@@ -55,6 +55,10 @@ export interface TableWrite {
   readonly values?: EncodedRow;
   /** Whether the write brings a change of the entry. A trigger may skip any other update. */
   readonly isEdit?: boolean;
+  /** Whether that change affects a mapped value, so that the row must not stay as it is. */
+  readonly changesColumn?: boolean;
+  /** The checksum of `values`, if a trigger of the table can alter them. */
+  readonly checksum?: number;
   /** Whether the row outlives its parent. It has to drop its reference before the parent can be deleted. */
   readonly isOrphan?: boolean;
   /** Whether the row must not be inserted, because only the application can have deleted it. */
@@ -204,23 +208,34 @@ const deleteStatements = ({ canVeto, name }: Table, uuids: readonly Uuid[], chec
     value: uuidArray(uuids),
   };
   const rows = { text: `${name} as stored where stored.uuid = any(${GIVEN_UUIDS})`, value: uuidArray(checked) };
-  return canVeto ? expectTouched(deletion, rows, SKIPPED.delete) : [deletion];
+  return canVeto ? expectChanged([deletion], rows, "location", SKIPPED.delete) : [deletion];
 };
 
 /**
- * Fails the attempt if `statement` leaves one of `rows` untouched. Plain SQL cannot raise an error, so an invalid cast
- * does that. A trigger that writes the row itself, as for a soft deletion, changes the row's location.
+ * What a statement must change about a row. A trigger that writes the row itself, as for a soft deletion, changes the
+ * location. So does a trigger that returns `old`, which leaves the content as it is.
+ */
+const ROW_ASPECTS = {
+  location: "stored.tableoid::text || stored.ctid::text",
+  content: "sha256(textsend(row(stored.*)::text))::text",
+} as const;
+
+type RowAspect = keyof typeof ROW_ASPECTS;
+
+/**
+ * Fails the attempt if `statements` leave an aspect of one of `rows` unchanged. Plain SQL cannot raise an error, so an
+ * invalid cast does that.
  *
  * @param rows a `from` and a `where` clause, in which the table is named `stored`.
  */
-const expectTouched = (statement: Statement, rows: Statement, error: string): Statement[] => {
-  const [location, setting] = ["stored.tableoid::text || stored.ctid::text", "'concordat.locations'"];
-  // Without the lock, another transaction could move the row in the meantime.
-  const locations = `array(select ${location} from ${rows.text} for no key update of stored)`;
-  const remember = `select null where set_config(${setting}, ${locations}::text, true) is null`;
+const expectChanged = (statements: Statement[], rows: Statement, aspect: RowAspect, error: string): Statement[] => {
+  const [value, setting] = [ROW_ASPECTS[aspect], `'concordat.${aspect}s'`];
+  // Without the lock, another transaction could change the row in the meantime.
+  const values = `array(select ${value} from ${rows.text} for no key update of stored)`;
+  const remember = `select null where set_config(${setting}, ${values}::text, true) is null`;
   const check = `select ('${error} ' || stored.uuid)::integer from ${rows.text}
-    and ${location} in (select unnest(nullif(current_setting(${setting}, true), '')::text[]))`;
-  return [{ ...rows, text: remember }, statement, { ...rows, text: check }];
+    and ${value} in (select unnest(nullif(current_setting(${setting}, true), '')::text[]))`;
+  return [{ ...rows, text: remember }, ...statements, { ...rows, text: check }];
 };
 
 /** Returns statements that select the UUIDs of the rows that `writes` would not change. */
@@ -236,8 +251,8 @@ interface RowGroup extends Pick<Table, "isIndexed" | "name"> {
   readonly value: string;
   /** The part of `value` that may be inserted. */
   readonly insertable: string;
-  /** The part of `value` whose updates no trigger may skip, if there is such a part. */
-  readonly checked: string | undefined;
+  /** For each aspect, the part of `value` whose updates must change it, if there is such a part. */
+  readonly checked: Readonly<Record<RowAspect, string | undefined>>;
   /** The item of a `from` clause that reads the rows from the parameter. */
   readonly given: string;
   /** The condition that the rows `stored` and `given` differ. It compares text, because `json` has no equality. */
@@ -257,14 +272,18 @@ const groupRows = (tables: readonly Table[], writes: readonly TableWrite[]): Row
           `The table ${name} has no column "${unknown}". Add the column, or correct the mapping of the kind "${kind}".`,
         );
       const list = (prefix = ""): string => columns.map((column) => prefix + quote(column)).join();
-      const checked = canVeto && !skipsRedundant ? group.filter(({ isEdit }) => isEdit) : [];
+      const edits = canVeto ? group.filter(({ isEdit }) => isEdit) : [];
+      const [content, location] = [
+        edits.filter(({ changesColumn }) => changesColumn),
+        edits.filter(({ changesColumn }) => !changesColumn && !skipsRedundant),
+      ].map((some) => (some.length > 0 ? toJsonArray(some) : undefined));
       return {
         name,
         isIndexed,
         uuids: group.map(({ uuid }) => uuid),
         value: toJsonArray(group),
         insertable: toJsonArray(group.filter(({ isUpdate }) => !isUpdate)),
-        checked: checked.length > 0 ? toJsonArray(checked) : undefined,
+        checked: { content, location },
         given: `jsonb_to_recordset($1::jsonb) as given (${columns.map((column) => `${quote(column)} ${types[column]}`).join()})`,
         differs: `row(${list("stored.")})::text <> row(${list("given.")})::text`,
         list,
@@ -299,8 +318,10 @@ const upsert = ({
     value,
   };
   const rows = `${name} as stored, ${changed}`;
+  const checking = (statements: Statement[], aspect: RowAspect): Statement[] =>
+    checked[aspect] ? expectChanged(statements, { text: rows, value: checked[aspect] }, aspect, SKIPPED.write) : statements;
   return [
-    ...(checked ? expectTouched(update, { text: rows, value: checked }, SKIPPED.write) : [update]),
+    ...checking(checking([update], "location"), "content"),
     {
       text: `insert into ${name} (${list()}) select * from ${given} where ${isMissing} returning null`,
       value: insertable,

@@ -4,6 +4,7 @@ import { isKnown } from "../rows/row-version.js";
 import { hasRow, writeStoredRows } from "../rows/stored-rows.js";
 import { readTables } from "../rows/table-statements.js";
 import { inTransaction, type Sql, uuidArray } from "../sql/sql-transaction.js";
+import { recordArchiving } from "../turn/archive-check.js";
 import type { PostgresBridgeOptions } from "../turn/bridge-options.js";
 import { type Rejection, recordOutcomes } from "../turn/rejections.js";
 import { readProgress } from "../turn/turn.js";
@@ -64,7 +65,10 @@ const tryArchiving = async (
   const plans = members.map((member) => planArchivedRow(context, member));
   await sql.run("savepoint archiving");
   const rejections = await storePlans(destination, tables, plans);
-  if (rejections.length === 0) return rejections;
+  if (rejections.length === 0) {
+    await recordArchiving(sql, destination.progress);
+    return rejections;
+  }
   await sql.run("rollback to archiving");
   // The operator can decide only about an entry that is set aside, and no turn would look at an unchanged entry.
   const undecided = rejections.filter(({ error }) => offersDecision(error));

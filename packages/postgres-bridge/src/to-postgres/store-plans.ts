@@ -1,3 +1,4 @@
+import { crc32 } from "node:zlib";
 import type { Uuid } from "@concordat/crdt";
 import { hasRow, type StoredRow, writeStoredRows } from "../rows/stored-rows.js";
 import {
@@ -35,7 +36,7 @@ export const storePlans = async (
   plans: readonly RowPlan[],
 ): Promise<Rejection[]> => {
   const { progress, sql, tables } = destination;
-  const mapped = plans.map((plan) => toStep(tables, plan));
+  const mapped = plans.map((plan) => toStep(tables, described, plan));
   const agreeing = await findAgreeing(destination, described, mapped);
   const steps = mapped.map((step): Step => {
     const { plan } = step;
@@ -59,7 +60,7 @@ export const storePlans = async (
     const { entry, kind, stored } = step.plan.member;
     const failure = discarded.has(entry.uuid) ? explainAbsence(destination, step) : failures.get(step);
     if (failure) rejections.push({ uuid: entry.uuid, kind, error: describeFailure(destination, step, failure) });
-    const record = failure ? toHeldRecord(step.plan) : step.plan.record;
+    const record = failure ? toHeldRecord(step.plan) : toWrittenRecord(step);
     if (record === stored) continue;
     if (record) records[stored ? "changed" : "added"].push(record);
     else records.forgotten.push(entry.uuid);
@@ -67,6 +68,9 @@ export const storePlans = async (
   await writeStoredRows(sql, records);
   return rejections;
 };
+
+const toWrittenRecord = ({ plan: { record }, write }: Step): StoredRow | undefined =>
+  record && write?.checksum !== undefined ? { ...record, facts: { ...record.facts, checksum: write.checksum } } : record;
 
 const DISCARDED = "A trigger of the table has discarded the row. Correct the entry or the trigger.";
 
@@ -88,7 +92,7 @@ const describeFailure = ({ progress }: Destination, step: Step, { error, source 
   return source === step ? reason : `Waiting: the ${kind} ${entry.uuid} of the same family is set aside. ${reason}`;
 };
 
-const toStep = (tables: Tables, plan: RowPlan): Step => {
+const toStep = (tables: Tables, described: readonly Table[], plan: RowPlan): Step => {
   const { entry, isChanged, parent, stored } = plan.member;
   const [{ row, uuid }, kind] = [entry, plan.member.kind as string];
   if (plan.action === "delete") return { plan, write: { uuid, kind, deleteFrom: kind, parent: parent?.entry.uuid } };
@@ -104,7 +108,11 @@ const toStep = (tables: Tables, plan: RowPlan): Step => {
     const isUpdate = hasRow(stored) && deleteFrom === undefined && !isOrphan && !plan.isAbsent;
     const isEdit = isChanged && entry.state === "live";
     const values = encodeRow(uuid, columns);
-    return { plan, write: { uuid, kind, deleteFrom, values, isEdit, isOrphan, isUpdate, parent: entry.parent?.uuid } };
+    const write = { uuid, kind, deleteFrom, values, isEdit, isOrphan, isUpdate, parent: entry.parent?.uuid };
+    if (!described.find((table) => table.kind === kind)?.canVeto) return { plan, write };
+    // The row cannot tell which values are new, because a trigger may have adjusted the earlier ones.
+    const checksum = crc32(values.json);
+    return { plan, write: { ...write, checksum, changesColumn: checksum !== stored?.facts.checksum } };
   } catch (error) {
     return { plan, error: `toColumns failed: ${String(error)}` };
   }

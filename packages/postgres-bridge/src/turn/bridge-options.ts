@@ -90,3 +90,7 @@ export const expectBridgeNode = (db: Replica, { published, tables }: PostgresBri
 };
 
 const invalid = (message: string): ReplicaError => new ReplicaError("invalid_argument", message);
+
+/** Identifies a mapping, because an application may create a new bridge for each call. */
+export const keyOfMapping = ({ published, searchPath, tables }: PostgresBridgeOptions): string =>
+  JSON.stringify([searchPath, published, Object.entries(tables).map(([kind, { name }]) => [kind, name])]);

@@ -5,6 +5,7 @@ import { BRIDGE_NOTE, internalsOf, withEntrySnapshot } from "@concordat/replica/
 import { type ConnectionOptions, inTransaction, type Sql } from "../sql/sql-transaction.js";
 import type { UnwatchedTable, ViewNames } from "../sql/view-sources.js";
 import type { PostgresBridgeOptions } from "./bridge-options.js";
+import { checkArchive } from "./archive-check.js";
 import { type Heartbeat, nextHeartbeat } from "./standby.js";
 
 /** Limits the time for which one direction holds its locks, and keeps the other direction waiting. */
@@ -51,6 +52,10 @@ interface ViewChecks {
   /** For each kind, the attributes that any row of the view has ever had. */
   readonly publishedKeys?: Readonly<Record<string, readonly string[]>>;
   readonly heartbeat?: Heartbeat;
+  /** When the archive last stored a batch. */
+  readonly archivedAtMs?: number;
+  /** The period whose archived rows a restore of PostgreSQL may have lost. The operator removes it. */
+  readonly lostArchive?: { readonly sinceMs: number; readonly untilMs: number };
 }
 
 interface ViewComparison {
@@ -107,6 +112,7 @@ export const takeTurn = (
     const progress = { ...stored };
     if (stored.checkpoint === null || (await isReset(db, stored.checkpoint))) progress.position = null;
     const turn: Turn = { ...options, db, sql, progress };
+    await checkArchive(turn);
     const hasMore = await work(turn);
     if (db.serverUuid !== serverUuid) {
       // The database was replaced during the turn, so a lost entry may have looked like a deleted entry.

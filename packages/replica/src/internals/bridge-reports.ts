@@ -8,6 +8,7 @@ export interface BridgeProblem {
     | "bridge-stalled"
     | "bridge-standby"
     | "bridge-rows-rejected"
+    | "bridge-archive-lost"
     | "bridge-unwatched"
     | "bridge-misconfigured";
   readonly message: string;

@@ -59,6 +59,6 @@ it("a follower that restarts through outages gets each transaction once and whol
       const hasGap = logged.length < events.length;
       expect(hasGap ? !isDiligent : logged.length === sizes.size).toBe(true);
     }),
-    { numRuns: Number(process.env.CONCORDAT_PROPERTY_RUNS ?? 20) },
+    { numRuns: Number(process.env.CONCORDAT_PROPERTY_RUNS ?? 6) },
   );
 });

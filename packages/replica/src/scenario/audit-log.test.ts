@@ -37,23 +37,19 @@ describe("a follower", () => {
   it("waits for the rest of an interrupted pull, but not indefinitely", async () => {
     const [a, b] = await historyNodes(2, { chunk: { entriesMax: 1, bytesMax: 1024 } });
     const feed = a.replica.followHistory()[Symbol.asyncIterator]();
-    let uuid = "";
-    await writeAs(b, "created", async (tx) => (uuid = await tx.create({ title: "new" })));
-    await writeAs(b, "changed", (tx) => tx.modify(uuid as never, { note: "later" }));
+    const uuid = await b.replica.create({ title: "new" });
+    for (const _ of [1, 2, 3]) await createEntries(b, 3, "x".repeat(1_000));
+    await writeAs(b, "changed", (tx) => tx.modify(uuid, { note: "later" }));
     for (let afterFrames = 1; (await actorsAt(a)).length === 0; afterFrames += 1) await pullOnce(a, b, { afterFrames });
-    console.log("DEBUG", await actorsAt(a), a.replica.ruv(), b.replica.ruv());
     const first = feed.next();
-    first.then(console.log, console.log);
     await expect.poll(() => a.clock.sleepsMs).toContain(60_000);
     await pullOnce(a, b);
-    expect([(await first).value.entries[0].after, (await feed.next()).value.by]).toEqual([
-      { title: "new" },
-      "app changed",
-    ]);
+    expect((await first).value.entries[0].after).toEqual({ title: "new" });
+    for (const by of ["app", "app", "app", "app changed"]) expect((await feed.next()).value.by).toBe(by);
 
     await writeAs(b, "stuck", (tx) => tx.create({}));
-    await createEntries(b, 5);
-    for (let afterFrames = 1; (await actorsAt(a)).length === 2; afterFrames += 1) await pullOnce(a, b, { afterFrames });
+    for (const _ of [1, 2, 3]) await createEntries(b, 3, "x".repeat(1_000));
+    for (let afterFrames = 1; (await actorsAt(a)).length === 5; afterFrames += 1) await pullOnce(a, b, { afterFrames });
     const stuck = feed.next();
     await expect.poll(() => a.clock.sleepsMs).toContain(60_000);
     a.clock.advance(60_000);

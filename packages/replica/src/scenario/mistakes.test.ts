@@ -269,23 +269,23 @@ describe("a default", () => {
     expect([await taxOf(order, id), await taxOf(order, await order.create({}))]).toEqual([19, 21]);
   });
 
-  test.for([{ default: 21 }, {}])("cannot become %j while an entry returns it without storing it", async (changed) => {
+  test("cannot be removed while an entry returns it without storing it", async () => {
     const storage = memoryStorage();
     const first = await withTax(storage, {});
     const id = await first.order.create({});
     await first.db.close();
     await (await withTax(storage, { default: 19 })).db.close();
-    await expect(withTax(storage, changed)).rejects.toMatchObject({ code: "invalid_schema", entry: id });
+    await expect(withTax(storage, {})).rejects.toMatchObject({ code: "invalid_schema", entry: id });
 
     const daemon = await open({ storage, kinds: undefined, rules: "domain" });
-    const change = { kind: "order", attribute: "tax", rules: { default: undefined, ...changed } };
+    const change = { kind: "order", attribute: "tax", rules: { default: undefined } };
     await expect(domainRules(daemon.db).state(change)).rejects.toMatchObject({ code: "invalid_schema" });
     await daemon.db.close();
 
     const again = await withTax(storage, { default: 19 });
     await again.order.modifyAll({ tax: 19 }, { tax: 19 });
     await again.db.close();
-    expect(await taxOf((await withTax(storage, changed)).order, id)).toBe(19);
+    expect(await taxOf((await withTax(storage, {})).order, id)).toBe(19);
   });
 
   test("loses to a value that another node has saved earlier under the same key, without a conflict", async () => {

@@ -10,7 +10,7 @@ import {
 import { encodeValue } from "@concordat/protocol";
 import { ofAttribute } from "../api/arguments.js";
 import type { Attributes } from "../api/entry.js";
-import { type EntryKind, KIND, kindNamed } from "../api/entry-kinds.js";
+import { declaredDefaultOf, type EntryKind, KIND, kindNamed } from "../api/entry-kinds.js";
 import { AREA } from "../api/site.js";
 import { isTransforming } from "../api/stored-change.js";
 import { validatorDefaultOf } from "../api/validator-default.js";
@@ -67,7 +67,8 @@ export const withDefaults = (entry: LiveEntry, { area = AREA, changeId, constrai
 /** Lists the registers that have or may have a default. The default of any other merge type is always empty. */
 const defaultsOf = /* @__PURE__ */ cachedByPair(({ schema }: Constraints, kind: EntryKind | undefined) =>
   [...(kind?.attributes.values() ?? [])].flatMap((attribute) => {
-    const { default: declared, rules, stored } = attribute;
+    const { rules, stored } = attribute;
+    const declared = declaredDefaultOf(attribute);
     if ((rules.merge ?? "register") !== "register" || (declared === undefined && !isTransforming(rules))) return [];
     const isClaimed = [rules, schema[stored]].some((one) => one?.unique || one?.uniqueWith);
     return [{ attribute, bytes: declared === undefined ? undefined : encodeValue(declared), isClaimed }];

@@ -18,6 +18,18 @@ export const deliveredValuesOf = (entry: Entry, kind: EntryKind): (readonly [sto
   return values;
 };
 
+/**
+ * Returns the first defaults that an entry returns instead of a stored value, for the attributes whose default has
+ * changed. A client receives them like stored values, because it knows only the default in its own schema.
+ */
+export const formerDefaultsOf = (entry: Entry, kind: EntryKind): (readonly [stored: string, value: Value])[] => {
+  const values: (readonly [string, Value])[] = [];
+  for (const attribute of kind.attributes.values())
+    if (attribute.newDefault !== undefined && acceptedOf(entry, attribute) === undefined)
+      values.push([attribute.stored, attribute.default as Value]);
+  return values;
+};
+
 export const descriptorOf = ({ bytes, name, type }: StoredFile): FileDescriptor => ({
   name,
   type,

@@ -84,7 +84,7 @@ export class HistoryFollower {
     const page = new FollowedPage(position);
     // Only a time is meaningful in another feed, and that misses the older transactions that have arrived late.
     if (!(await isInFeed(database, snapshot, feed)))
-      return page.advance({ feed: newest, gapSequence: 0, backlog: backlog ?? { sinceMicros: reachedMicros + 1 } }).addGap();
+      return page.advance({ feed: newest, gapSequence: 0, backlog: { sinceMicros: reachedMicros + 1, ...backlog, floorMicros: undefined } }).addGap();
     const gapSequence = (await HISTORY_GAP.read(snapshot)) ?? 0;
     const floorMicros = (await HISTORY_FLOOR.read(snapshot)) ?? 0;
     page.advance({ feed: { ...newest, sequence: feed.sequence }, gapSequence, backlog: backlog && { ...backlog, floorMicros } });

@@ -1,5 +1,6 @@
 import { readFile, statfs } from "node:fs/promises";
 import { dirname } from "node:path";
+import { StorageError } from "@concordat/storage";
 
 /**
  * The `f_type` values from statfs(2) that identify network file systems, as defined in linux/magic.h and the kernel
@@ -29,6 +30,21 @@ export const networkDisk = async (path: string): Promise<string | undefined> => 
   if (found === undefined) return dirname(path) === path ? undefined : networkDisk(dirname(path));
   const type = found.type >>> 0;
   return type === FUSE ? fuseOverNetwork(path) : NETWORK_TYPES.get(type);
+};
+
+/**
+ * Rejects a directory on NFS or SMB. Other network file systems pass, because some of them, such as WSL's 9P, serve a
+ * single machine.
+ *
+ * @throws StorageError `store_io`.
+ */
+export const expectNoNetworkShare = async (directory: string): Promise<void> => {
+  const type = await networkDisk(directory);
+  if (type === undefined || !/nfs|smb/i.test(type)) return;
+  throw new StorageError(
+    "store_io",
+    `Cannot open ${directory}, because it is on a network file system (${type}), where unreliable locks and memory mapping can corrupt the database. Move it to a local disk. To accept the risk, set allow_network_disk = true under [storage], or pass allowNetworkDisk to lmdbStorage().`,
+  );
 };
 
 /** Looks up a FUSE mount in the mount table, because FUSE is used for both local and network file systems. */

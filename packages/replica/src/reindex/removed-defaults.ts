@@ -1,18 +1,19 @@
 import type { EntryState } from "@concordat/crdt";
 import { type EntryKinds, entryKindsOf, fitsType, KIND, kindNamed, type StoredSchema } from "../api/entry-kinds.js";
 import { ReplicaError } from "../api/replica-error.js";
-import { isSameGiven } from "../api/same-given.js";
 import { describedBy } from "../constraint/constraints.js";
 import type { Database } from "../database/database.js";
 import { ROWS_DESCRIPTION } from "../database/meta.js";
 import type { RuleList } from "../database/rule-list.js";
 import { visibleValue } from "../merge-type/visible-value.js";
 import { shownStates } from "./apply-schema.js";
+import { servingFirstDefaults } from "./first-defaults.js";
 import { schemaOfRules } from "./stated-rules.js";
 
 /**
- * Rejects kinds that change or remove a default which an entry still returns without storing it. Such an entry is older
- * than its default, or its value has been removed. The entries are read only if a default has changed.
+ * Rejects kinds that remove a default which an entry still returns without storing it. The first default cannot keep
+ * serving such an entry, because it could not be told from a new entry without a value. The entries are read only if a
+ * default has been removed.
  *
  * @throws ReplicaError `invalid_schema`.
  */
@@ -21,7 +22,7 @@ export const expectKeptDefaults = async (
   before: EntryKinds | undefined,
   now: EntryKinds,
 ): Promise<void> => {
-  const changes = before ? changedDefaults(before, now) : [];
+  const changes = before ? removedDefaults(before, now) : [];
   if (changes.length === 0) return;
   for await (const states of shownStates(database, new Set([KIND, ...changes.map(({ stored }) => stored)])))
     for (const state of states) {
@@ -32,7 +33,7 @@ export const expectKeptDefaults = async (
       const value = JSON.stringify(former, (_, part) => (typeof part === "bigint" ? Number(part) : part));
       throw new ReplicaError(
         "invalid_schema",
-        `Cannot change the default of ${kind}.${name}, because entries such as ${state.uuid} store no value, and would no longer return ${value}. Keep that default, write it to the entries of the kind that return it, and then change the default. In an application, call modifyAll({ ${name}: ${value} }, { ${name}: ${value} }).`,
+        `Cannot remove the default of ${kind}.${name}, because entries such as ${state.uuid} store no value, and would no longer return ${value}. Keep that default, write it to the entries of the kind that return it, and then remove the default. In an application, call modifyAll({ ${name}: ${value} }, { ${name}: ${value} }).`,
         { entry: state.uuid, attribute: name },
       );
     }
@@ -44,18 +45,22 @@ export const expectDefaultsAtStart = async (database: Database, now: EntryKinds)
 
 /** Compares the shared schema after an operator's change with the present one. */
 export const expectStatedDefaults = (database: Database, list: RuleList): Promise<void> =>
-  expectKeptDefaults(database, kindsIn(schemaOfRules(database.rules)), kindsIn(schemaOfRules(list)));
+  expectKeptDefaults(
+    database,
+    servingFirstDefaults(kindsIn(schemaOfRules(database.rules)), database.rules),
+    kindsIn(schemaOfRules(list)),
+  );
 
 const kindsIn = ({ kinds = {}, unnamed }: Partial<StoredSchema>): EntryKinds => entryKindsOf(kinds, unnamed);
 
 /** A default that no longer fits its attribute's type could not be kept by storing it. */
-const changedDefaults = (before: EntryKinds, now: EntryKinds) =>
+const removedDefaults = (before: EntryKinds, now: EntryKinds) =>
   [...now.byName.values()].flatMap(({ attributes, name: kind }) =>
     [...attributes.values()].flatMap(({ default: current, rules, stored }) => {
       const { default: former, name = stored } = before.byName.get(kind)?.byStored.get(stored) ?? {};
       const isRegister = (rules.merge ?? "register") === "register";
-      const isChanged = former !== undefined && isRegister && fitsType(former, rules) && !isSameGiven(former, current);
-      return isChanged ? [{ kind, name, stored, former }] : [];
+      const isRemoved = former !== undefined && current === undefined && isRegister && fitsType(former, rules);
+      return isRemoved ? [{ kind, name, stored, former }] : [];
     }),
   );
 

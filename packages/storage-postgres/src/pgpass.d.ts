@@ -1,0 +1,4 @@
+declare module "pgpass" {
+  /** Passes the password for the `host`, `port`, `database` and `user` of `connection` to `onResult`. */
+  export default function pgpass(connection: object, onResult: (password: string | undefined) => void): void;
+}
