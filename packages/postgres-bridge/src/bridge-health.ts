@@ -180,7 +180,9 @@ function* checkDatabase(findings: Findings): Generator<BridgeProblem> {
       remedy: `Give each row a UUID. Then run: insert into ${home}.outbox default values`,
     };
   if (viewChecks?.lostArchive) {
-    const [since, until] = [viewChecks.lostArchive.sinceMs, viewChecks.lostArchive.untilMs].map((ms) => new Date(ms).toISOString());
+    const [since, until] = [viewChecks.lostArchive.sinceMs, viewChecks.lostArchive.untilMs].map((ms) =>
+      new Date(ms).toISOString(),
+    );
     yield {
       code: "bridge-archive-lost",
       message: `PostgreSQL was restored to ${since}, but rows were archived until ${until}. The node has already purged some of those entries.`,

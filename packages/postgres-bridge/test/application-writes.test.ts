@@ -229,7 +229,9 @@ describe.skipIf(!server)("a trigger", () => {
     ["has adjusted an earlier edit", "new.total = 9; return new", { area: "shop" }, []],
   ] as const)("that %s sets the entry aside only if a new value is lost", async ([, body, edit, reasons]) => {
     const { company, copy, db } = await startSingleHub(server);
-    await company.query(trigger("insert or update", `if tg_op = ''INSERT'' then new.total = 9; return new; end if; ${body}`));
+    await company.query(
+      trigger("insert or update", `if tg_op = ''INSERT'' then new.total = 9; return new; end if; ${body}`),
+    );
     const order = await sell(db, 0);
     await copy();
     await db.kinds.order.modify(order, edit);

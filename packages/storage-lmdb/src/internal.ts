@@ -1,5 +1,5 @@
 // Exports for sibling packages. They may change in any release.
 
 export { checkBuildOutput, resolveLinks } from "./build-output.js";
-export { sharedLmdb } from "./shared-lmdb.js";
 export { networkDisk } from "./network-disk.js";
+export { sharedLmdb } from "./shared-lmdb.js";

@@ -10,18 +10,26 @@ it.for([
   ["SMB", 0xfe534d42, false, "store_io"],
   ["NFS", 0x6969, true, "opened"],
   ["9P", 0x01021997, false, "opened"],
-] as const)("opens a directory on %s only if that is safe or allowed (%#)", async ([, type, allowNetworkDisk, outcome]) => {
-  const share = await promises.mkdtemp(join(tmpdir(), "concordat-share-"));
-  const disk = await promises.statfs(share);
-  const spy = vi.spyOn(promises, "statfs").mockResolvedValue({ ...disk, type });
-  syncBuiltinESMExports();
-  const storage = lmdbStorage(join(share, "data"), { allowNetworkDisk });
-  onTestFinished(async () => {
-    spy.mockRestore();
+] as const)(
+  "opens a directory on %s only if that is safe or allowed (%#)",
+  async ([, type, allowNetworkDisk, outcome]) => {
+    const share = await promises.mkdtemp(join(tmpdir(), "concordat-share-"));
+    const disk = await promises.statfs(share);
+    const spy = vi.spyOn(promises, "statfs").mockResolvedValue({ ...disk, type });
     syncBuiltinESMExports();
-    await storage.close();
-    await promises.rm(share, { recursive: true });
-  });
-  expect(await storage.open().then(() => "opened", ({ code }) => code)).toBe(outcome);
-  expect(await promises.readdir(share)).toEqual(outcome === "opened" ? ["data"] : []);
-});
+    const storage = lmdbStorage(join(share, "data"), { allowNetworkDisk });
+    onTestFinished(async () => {
+      spy.mockRestore();
+      syncBuiltinESMExports();
+      await storage.close();
+      await promises.rm(share, { recursive: true });
+    });
+    expect(
+      await storage.open().then(
+        () => "opened",
+        ({ code }) => code,
+      ),
+    ).toBe(outcome);
+    expect(await promises.readdir(share)).toEqual(outcome === "opened" ? ["data"] : []);
+  },
+);

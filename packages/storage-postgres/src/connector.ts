@@ -6,7 +6,7 @@ import { parseBytea } from "./bytea.js";
 import { sqlState } from "./medium-error.js";
 import { type ServerAddress, unusableAddress } from "./server-address.js";
 import { type Encryption, encryptionsToTry, isLoopback } from "./ssl-mode.js";
-import { socketFolders, passwordInFile, userName, variable } from "./this-machine.js";
+import { passwordInFile, socketFolders, userName, variable } from "./this-machine.js";
 
 const CONNECT_TIMEOUT_MS = 10_000;
 /** The longest delay that a timer accepts. */

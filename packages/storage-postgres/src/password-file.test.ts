@@ -16,13 +16,15 @@ it("sends the password from the password file, without a warning", async () => {
   const warn = vi.spyOn(process, "emitWarning");
   let sent = "";
   const server = createServer((client) => {
-    client.on("error", () => undefined).once("data", () => {
-      client.write(PASSWORD_REQUEST);
-      client.once("data", (bytes) => {
-        sent = bytes.toString("latin1");
-        client.destroy();
+    client
+      .on("error", () => undefined)
+      .once("data", () => {
+        client.write(PASSWORD_REQUEST);
+        client.once("data", (bytes) => {
+          sent = bytes.toString("latin1");
+          client.destroy();
+        });
       });
-    });
   }).listen(0, "127.0.0.1");
   onTestFinished(async () => {
     warn.mockRestore();

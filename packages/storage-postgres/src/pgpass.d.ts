@@ -1,4 +1,5 @@
 declare module "pgpass" {
   /** Passes the password for the `host`, `port`, `database` and `user` of `connection` to `onResult`. */
-  export default function pgpass(connection: object, onResult: (password: string | undefined) => void): void;
+  function pgpass(connection: object, onResult: (password: string | undefined) => void): void;
+  export = pgpass;
 }

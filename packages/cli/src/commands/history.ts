@@ -52,7 +52,8 @@ export const addHistory = (program: Command): void => {
     if (deleted && subject.entry) throw usageError("--deleted cannot be combined with the UUID of an entry.");
     if (follow && (deleted ?? limit ?? cursor ?? until ?? subject.transactions) !== undefined)
       throw usageError("--follow can be combined only with --after, --by, --site, --since and the UUID of an entry.");
-    if (after !== undefined && !follow) throw usageError("--after needs --follow.", "To get the next page, use --cursor.");
+    if (after !== undefined && !follow)
+      throw usageError("--after needs --follow.", "To get the next page, use --cursor.");
     const now = new Date();
     const query = { ...historyFilterOf(options, now), ...subject, ...(limit && { limit }), ...(cursor && { cursor }) };
     return withDaemon(async (daemon) => {
@@ -184,7 +185,11 @@ const EVENT_DATA = "data: ";
 const followTransactions = (listing: Listing, after: string | undefined): Promise<ExitCode> =>
   interruptible(async (signal) => {
     const { daemon, terminal, query, view } = listing;
-    const path = pathOf("/feed", { ...query, ...(after !== undefined && { after }), ...(!terminal.json && { entries: "1" }) });
+    const path = pathOf("/feed", {
+      ...query,
+      ...(after !== undefined && { after }),
+      ...(!terminal.json && { entries: "1" }),
+    });
     let position = after;
     const print = async (json: string): Promise<void> => {
       if (terminal.json) return terminal.print(json);

@@ -1,5 +1,5 @@
 import { isoMicros, Problem } from "@concordat/json";
-import { type HistoryFilter, type HistoryEvent, ReplicaError } from "@concordat/replica";
+import { type HistoryEvent, type HistoryFilter, ReplicaError } from "@concordat/replica";
 import type { Hono } from "hono";
 import { deletedEntryToJson, pastEntryToJson, transactionToJson } from "../history/history-json.js";
 import { EVENT_STREAM_HEADERS, eventStream } from "../request/event-stream.js";
@@ -118,12 +118,12 @@ const historyFilterOf = ({ transactions, by, site, since, until }: Query<(typeof
   };
 };
 
-const entryOptionsOf = ({ entry, entries }: Query<"entry" | "entries">, byDefault: number = HTTP_LIMITS.transactionEntriesDefault) => ({
+const entryOptionsOf = (
+  { entry, entries }: Query<"entry" | "entries">,
+  byDefault: number = HTTP_LIMITS.transactionEntriesDefault,
+) => ({
   entry: entry === undefined ? undefined : uuidParameter(entry),
-  entriesMax:
-    entries === undefined
-      ? byDefault
-      : countOf("entries", entries, HTTP_LIMITS.pageEntriesMax),
+  entriesMax: entries === undefined ? byDefault : countOf("entries", entries, HTTP_LIMITS.pageEntriesMax),
 });
 
 const countOf = (name: string, text: string, max: number): number => {

@@ -319,7 +319,9 @@ const upsert = ({
   };
   const rows = `${name} as stored, ${changed}`;
   const checking = (statements: Statement[], aspect: RowAspect): Statement[] =>
-    checked[aspect] ? expectChanged(statements, { text: rows, value: checked[aspect] }, aspect, SKIPPED.write) : statements;
+    checked[aspect]
+      ? expectChanged(statements, { text: rows, value: checked[aspect] }, aspect, SKIPPED.write)
+      : statements;
   return [
     ...checking(checking([update], "location"), "content"),
     {

@@ -70,7 +70,9 @@ export const storePlans = async (
 };
 
 const toWrittenRecord = ({ plan: { record }, write }: Step): StoredRow | undefined =>
-  record && write?.checksum !== undefined ? { ...record, facts: { ...record.facts, checksum: write.checksum } } : record;
+  record && write?.checksum !== undefined
+    ? { ...record, facts: { ...record.facts, checksum: write.checksum } }
+    : record;
 
 const DISCARDED = "A trigger of the table has discarded the row. Correct the entry or the trigger.";
 

@@ -1,7 +1,8 @@
 // Notices a restore of PostgreSQL that has lost archived rows. Both sides keep the time of the last archived batch.
 import { crc32 } from "node:zlib";
 import { ruvSummary } from "@concordat/crdt";
-import { internalsOf, notesIn, readLocalNotes } from "@concordat/replica/internal";
+import { notesIn } from "@concordat/replica";
+import { internalsOf, readLocalNotes } from "@concordat/replica/internal";
 import type { Sql } from "../sql/sql-transaction.js";
 import { keyOfMapping } from "./bridge-options.js";
 import type { Turn } from "./turn.js";

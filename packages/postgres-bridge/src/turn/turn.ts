@@ -4,8 +4,8 @@ import { notesIn, type Replica, ReplicaError } from "@concordat/replica";
 import { BRIDGE_NOTE, internalsOf, withEntrySnapshot } from "@concordat/replica/internal";
 import { type ConnectionOptions, inTransaction, type Sql } from "../sql/sql-transaction.js";
 import type { UnwatchedTable, ViewNames } from "../sql/view-sources.js";
-import type { PostgresBridgeOptions } from "./bridge-options.js";
 import { checkArchive } from "./archive-check.js";
+import type { PostgresBridgeOptions } from "./bridge-options.js";
 import { type Heartbeat, nextHeartbeat } from "./standby.js";
 
 /** Limits the time for which one direction holds its locks, and keeps the other direction waiting. */

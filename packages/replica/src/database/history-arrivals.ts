@@ -60,7 +60,8 @@ export class HistoryArrivals {
   async operations(): Promise<Operation[]> {
     const { gracePeriod, store } = this.database;
     const operations: Operation[] = [];
-    if (this.#gapSequence > ((await HISTORY_GAP.read(store)) ?? 0)) operations.push(HISTORY_GAP.write(this.#gapSequence));
+    if (this.#gapSequence > ((await HISTORY_GAP.read(store)) ?? 0))
+      operations.push(HISTORY_GAP.write(this.#gapSequence));
     if (this.#lateSequence === undefined || gracePeriod === undefined) return operations;
     const grace = gracePeriod();
     const recent = await arrivalsWithin(store, grace);

@@ -1,4 +1,4 @@
-import { type ChangeId, type EntryState, type ServerUuid } from "@concordat/crdt";
+import type { ChangeId, EntryState, ServerUuid } from "@concordat/crdt";
 import { ownChangeIn } from "../batch/own-change.js";
 import type { WriteBatch } from "../batch/write-batch.js";
 import type { Database } from "../database/database.js";

@@ -62,7 +62,9 @@ export const announceChangedDefaults = async (database: Database, kinds: EntryKi
   const changed = listNewDefaults(kinds).map(([kind, attribute]) => nameOfRule(kind, attribute));
   const announced = changed.length === 0 ? [] : ((await ANNOUNCED_DEFAULTS.read(database.store)) ?? []);
   if (changed.every((name) => announced.includes(name))) return;
-  await new CommitBuilder(database).endFeed().commit([ANNOUNCED_DEFAULTS.write([...new Set([...announced, ...changed])])]);
+  await new CommitBuilder(database)
+    .endFeed()
+    .commit([ANNOUNCED_DEFAULTS.write([...new Set([...announced, ...changed])])]);
 };
 
 /** Returns the first defaults of each attribute, earliest first. An attribute has several if its type has changed. */
@@ -70,6 +72,7 @@ const readFirstDefaults = (list: RuleList): Map<string, Value[]> => {
   const statements = Object.entries(list).filter(([name]) => name.startsWith(FIRST_DEFAULT));
   const byRule = new Map<string, Value[]>();
   for (const [name, [, , { value }]] of statements.sort(([a, [one]], [b, [other]]) => other - one || (a < b ? -1 : 1)))
-    if (value !== undefined) byRule.getOrInsert(name.slice(name.indexOf("/", FIRST_DEFAULT.length) + 1), []).push(value);
+    if (value !== undefined)
+      byRule.getOrInsert(name.slice(name.indexOf("/", FIRST_DEFAULT.length) + 1), []).push(value);
   return byRule;
 };

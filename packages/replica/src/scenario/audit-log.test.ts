@@ -73,18 +73,21 @@ describe("a follower", () => {
 });
 
 describe("after an outage that outlasts the history", () => {
-  it.for(["north", "spare"] as const)("the log gets the old transactions of %s, even a few hours later", async (name) => {
-    const chain = await openChain();
-    await writeAs(chain.nodes[name], "offline", (tx) => tx.create({ area: name }));
-    await chain.elapse(8 * DAY_MS, allBut(name));
-    await chain.sync(name);
-    await chain.elapse(HOUR_MS, []);
-    await chain.syncAll();
-    await chain.elapse(6 * HOUR_MS, LINK_NAMES);
-    expect(namesOf(await chain.audit())).toEqual(["app offline"]);
-    await chain.elapse(DAY_MS, LINK_NAMES);
-    for (const node of Object.values(chain.nodes)) expect(await actorsAt(node)).toEqual([]);
-  });
+  it.for(["north", "spare"] as const)(
+    "the log gets the old transactions of %s, even a few hours later",
+    async (name) => {
+      const chain = await openChain();
+      await writeAs(chain.nodes[name], "offline", (tx) => tx.create({ area: name }));
+      await chain.elapse(8 * DAY_MS, allBut(name));
+      await chain.sync(name);
+      await chain.elapse(HOUR_MS, []);
+      await chain.syncAll();
+      await chain.elapse(6 * HOUR_MS, LINK_NAMES);
+      expect(namesOf(await chain.audit())).toEqual(["app offline"]);
+      await chain.elapse(DAY_MS, LINK_NAMES);
+      for (const node of Object.values(chain.nodes)) expect(await actorsAt(node)).toEqual([]);
+    },
+  );
 
   it.for([
     ["office", ["gap"]],

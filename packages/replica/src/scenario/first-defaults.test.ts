@@ -2,14 +2,25 @@
 import { memoryStorage } from "@concordat/storage";
 import { expect, it, onTestFinished } from "vitest";
 import { domainRules, type KindReplica, type Kinds, storedSchema } from "../index.js";
-import { closeAll, expectSound, heal, refreshFrom, restart, type TestNode, testNode } from "../testing/test-topology.js";
+import {
+  closeAll,
+  expectSound,
+  heal,
+  refreshFrom,
+  restart,
+  type TestNode,
+  testNode,
+} from "../testing/test-topology.js";
 
 const withRate = (rules: object) => ({
   attributes: {},
-  kinds: { fee: { city: { type: "string", indexWith: ["rate"] }, rate: { type: "integer", ordered: true, ...rules } } } as Kinds,
+  kinds: {
+    fee: { city: { type: "string", indexWith: ["rate"] }, rate: { type: "integer", ordered: true, ...rules } },
+  } as Kinds,
 });
 
-const feesOf = ({ replica }: TestNode) => (replica as KindReplica<Kinds>).kinds.fee as KindReplica<Kinds>["kinds"][string];
+const feesOf = ({ replica }: TestNode) =>
+  (replica as KindReplica<Kinds>).kinds.fee as KindReplica<Kinds>["kinds"][string];
 
 /** Returns each entry's rate by city, and checks that the indexes agree. */
 const ratesAt = async (node: TestNode): Promise<Record<string, unknown>> => {

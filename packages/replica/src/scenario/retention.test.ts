@@ -3,6 +3,7 @@ import { memoryStorage } from "@concordat/storage";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { z } from "zod";
 import {
+  type ArchiveMarker,
   type ArchiveRow,
   connect,
   defineKinds,

@@ -63,8 +63,9 @@ export class AuditedChain {
   /** Starts a follower at the log's last position, and stops it after `eventsMax` events. Returns the new events. */
   async audit(eventsMax = Number.POSITIVE_INFINITY): Promise<HistoryEvent[]> {
     const start = this.log.length;
-    const after = this.log.at(-1)?.position;
-    for await (const event of this.nodes.office.replica.followHistory({ after, since: new Date(0), follow: false }))
+    const { replica } = this.nodes.office;
+    const [after, since] = [this.log.at(-1)?.position, { ts: 0, server: replica.serverUuid }];
+    for await (const event of replica.followHistory({ after, since, follow: false }))
       if (this.log.push(event) - start >= eventsMax) break;
     return this.log.slice(start);
   }

@@ -84,10 +84,20 @@ export class HistoryFollower {
     const page = new FollowedPage(position);
     // Only a time is meaningful in another feed, and that misses the older transactions that have arrived late.
     if (!(await isInFeed(database, snapshot, feed)))
-      return page.advance({ feed: newest, gapSequence: 0, backlog: { sinceMicros: reachedMicros + 1, ...backlog, floorMicros: undefined } }).addGap();
+      return page
+        .advance({
+          feed: newest,
+          gapSequence: 0,
+          backlog: { sinceMicros: reachedMicros + 1, ...backlog, floorMicros: undefined },
+        })
+        .addGap();
     const gapSequence = (await HISTORY_GAP.read(snapshot)) ?? 0;
     const floorMicros = (await HISTORY_FLOOR.read(snapshot)) ?? 0;
-    page.advance({ feed: { ...newest, sequence: feed.sequence }, gapSequence, backlog: backlog && { ...backlog, floorMicros } });
+    page.advance({
+      feed: { ...newest, sequence: feed.sequence },
+      gapSequence,
+      backlog: backlog && { ...backlog, floorMicros },
+    });
     if (gapSequence > Math.max(feed.sequence, position.gapSequence) || (backlog && isCutOff(backlog, floorMicros)))
       return page.addGap();
     await (backlog ? this.#readBacklog(log, page, { ...backlog, floorMicros }) : this.#readFeed(log, page));
@@ -121,7 +131,8 @@ export class HistoryFollower {
       if (this.#mustWait(log, page, transaction)) return;
       page.advance({ feed: { ...feed, sequence } });
       const query = { ...this.query, filter: { ...this.query.filter, names: [transaction.id] } };
-      if (hasLastRecord(transaction)) for await (const match of matchesOf(log, query)) await page.add(match, query.bytesMax);
+      if (hasLastRecord(transaction))
+        for await (const match of matchesOf(log, query)) await page.add(match, query.bytesMax);
       if (page.isFull) return;
     }
     const last = more ? rows.at(-1) : undefined;
