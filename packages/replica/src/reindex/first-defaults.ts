@@ -1,4 +1,5 @@
 import type { Value } from "@concordat/crdt";
+import { encodeValue } from "@concordat/protocol";
 import { type EntryAttribute, type EntryKinds, fitsType, KIND, withFormerDefaults } from "../api/entry-kinds.js";
 import { isSameGiven } from "../api/same-given.js";
 import type { AttributeSchema } from "../api/schema.js";
@@ -11,6 +12,9 @@ import { LATEST_MICROS, nameOfRule, type RuleList, type Statement } from "../dat
 
 /** Starts the key of a first default. The attribute's type and the key of the attribute's rules follow. */
 const FIRST_DEFAULT = nameOfRule("", "x.concordat/default/");
+
+/** A larger default is copied only once it changes, because the size of the rule list is limited. */
+const COPIED_BYTES_MAX = 1_024;
 
 /** The attributes whose default had changed when the change feed last started over. */
 const ANNOUNCED_DEFAULTS = jsonRow<readonly string[]>("announced-defaults");
@@ -32,6 +36,8 @@ export const withFirstDefaults = (list: RuleList, before: RuleList, nowMicros: n
     const name = `${FIRST_DEFAULT}${typed.type ?? "json"}/${ruleName}`;
     if (known.some((one) => fitsType(one, typed)) || name in list || name in added) continue;
     known.push(value);
+    const current = list[ruleName]?.[2].default;
+    if (encodeValue(value).length > COPIED_BYTES_MAX && isSameGiven(current ?? value, value)) continue;
     // The later statement wins everywhere, so the time is inverted. A rule from another cluster has the time 0.
     added[name] = [LATEST_MICROS - 1 - (atMicros || nowMicros), server, { value }];
   }
@@ -47,7 +53,9 @@ export const servingFirstDefaults = (kinds: EntryKinds, list: RuleList): EntryKi
   const formerOf = (kind: string, { default: declared, rules, stored }: EntryAttribute): Value | undefined => {
     if (declared === undefined || (rules.merge ?? "register") !== "register") return undefined;
     // A default that no longer fits its attribute's type cannot be returned.
-    const first = firstDefaults.get(nameOfRule(kind, stored))?.find((value) => fitsType(value, rules));
+    const ruleName = nameOfRule(kind, stored);
+    const published = [...(firstDefaults.get(ruleName) ?? []), list[ruleName]?.[2].default];
+    const first = published.find((value) => value !== undefined && fitsType(value, rules));
     return isSameGiven(first, declared) ? undefined : first;
   };
   const served = withFormerDefaults(kinds, formerOf);

@@ -36,11 +36,18 @@ describe("a follower", () => {
 
   it("waits for the rest of an interrupted pull, but not indefinitely", async () => {
     const [a, b] = await historyNodes(2, { chunk: { entriesMax: 1, bytesMax: 1024 } });
+    const pullOneRecord = async (): Promise<void> => {
+      const { length } = await actorsAt(a);
+      for (let afterFrames = 1; (await actorsAt(a)).length === length; afterFrames += 1)
+        expect(await pullOnce(a, b, { afterFrames })).toBe("cut");
+    };
+    await createEntries(b, 1);
+    await pullOnce(a, b);
     const feed = a.replica.followHistory()[Symbol.asyncIterator]();
     const uuid = await b.replica.create({ title: "new" });
-    for (const _ of [1, 2, 3]) await createEntries(b, 3, "x".repeat(1_000));
+    for (const _ of [1, 2, 3]) await createEntries(b, 3);
     await writeAs(b, "changed", (tx) => tx.modify(uuid, { note: "later" }));
-    for (let afterFrames = 1; (await actorsAt(a)).length === 0; afterFrames += 1) await pullOnce(a, b, { afterFrames });
+    await pullOneRecord();
     const first = feed.next();
     await expect.poll(() => a.clock.sleepsMs).toContain(60_000);
     await pullOnce(a, b);
@@ -48,8 +55,8 @@ describe("a follower", () => {
     for (const by of ["app", "app", "app", "app changed"]) expect((await feed.next()).value.by).toBe(by);
 
     await writeAs(b, "stuck", (tx) => tx.create({}));
-    for (const _ of [1, 2, 3]) await createEntries(b, 3, "x".repeat(1_000));
-    for (let afterFrames = 1; (await actorsAt(a)).length === 5; afterFrames += 1) await pullOnce(a, b, { afterFrames });
+    for (const _ of [1, 2, 3]) await createEntries(b, 3);
+    await pullOneRecord();
     const stuck = feed.next();
     await expect.poll(() => a.clock.sleepsMs).toContain(60_000);
     a.clock.advance(60_000);
