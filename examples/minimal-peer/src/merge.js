@@ -195,12 +195,22 @@ function* elementTombstonesIn({ attributes }) {
   }
 }
 
+/** Returns whether a tombstone holds an update that no deletion had seen. In an archived entry, a removal counts too. */
+const hasLostUpdate = ({ attributes, deletion }) => {
+  const changesOf = (name) => [...(attributes.get(name) ?? [])].flatMap(([kind, one]) => [...changesInState(kind, one)]);
+  const isDeletion = ({ server, ts }) => deletion.some((one) => one.server === server && one.ts === ts);
+  const isArchived = changesOf("x.concordat/archived").some(isDeletion);
+  return [...attributes.keys()].some((name) => {
+    const countsRemovals = isArchived && (name === "x.concordat/removed" || !name.startsWith("x.concordat/"));
+    const isUnseen = (change) => !deletion.some((one) => knows(one, change));
+    return changesOf(name).some((change) => (countsRemovals || !isRemoval(change)) && isUnseen(change));
+  });
+};
+
 /** Removes the tombstones for which `isDue` is true. Returns `undefined` if the whole entry is purged. */
 export const purged = (entry, isDue) => {
   const { deletion } = entry;
-  const isLost = (change) => !isRemoval(change) && !deletion.some((one) => knows(one, change));
-  const [, ...held] = changesIn({ ...entry, deletion: undefined });
-  if (deletion?.every(isDue) && !held.some(isLost)) return undefined;
+  if (deletion?.every(isDue) && !hasLostUpdate(entry)) return undefined;
   const due = [...elementTombstonesIn(entry)].filter(isDue);
   if (due.length === 0) return entry;
   const attributes = structuredClone(entry.attributes);

@@ -4,28 +4,39 @@ import { compareChangeIds } from "./change-id.js";
 import { isElsewhere } from "./elsewhere.js";
 import type { EntryState, LiveEntry, Tombstone } from "./entry-state.js";
 import { filteredAttribute, unseenAttribute } from "./filtered-attribute.js";
+import { ARCHIVED, isHiddenNote, REMOVED } from "./hidden-notes.js";
 import { filteredRegister, type RegisterState, type Version, versionsOf } from "./register-state.js";
 import { isUnseen, type Seen } from "./ruv.js";
 
 /**
  * Returns the attributes with lost updates: values, elements or increments that were concurrent with all of the entry's
- * deletions. Returns `undefined` if there are none, or if a site has hidden the entry. Removals are never treated as
- * lost updates. See ./README.md.
+ * deletions. Returns `undefined` if there are none, or if a site has hidden the entry. A removal is a lost update
+ * only if the entry was archived, because the archive still has the removed value. See ./README.md.
  *
  * @internal
  */
 export const lostUpdates = (tombstone: Tombstone): ReadonlyMap<string, AttributeState> | undefined => {
   if (isElsewhere(tombstone)) return undefined;
   const known = knownToAny(tombstone);
+  const isArchived = wasArchived(tombstone);
   let lost: Map<string, AttributeState> | undefined;
   for (const [name, state] of tombstone.attributes) {
     const unknown = unseenAttribute(state, known);
-    if (unknown === undefined || !hasUnseenValue(state, known)) continue;
+    // The stamp keeps the conflict listed after the removal of a set element or a map key has been purged.
+    const countsRemovals = isArchived && (name === REMOVED || !isHiddenNote(name));
+    if (unknown === undefined || !(countsRemovals || hasUnseenValue(state, known))) continue;
     lost ??= new Map();
     // A client's row also includes the increments that the deletion had seen, so it means nothing on its own.
     lost.set(name, state.counter?.clients ? state : unknown);
   }
   return lost;
+};
+
+const wasArchived = ({ attributes, deletion }: Tombstone): boolean => {
+  const note = attributes.get(ARCHIVED)?.register;
+  const isDeletion = ({ changeId }: Version): boolean =>
+    versionsOf(deletion).some((one) => compareChangeIds(one.changeId, changeId) === 0);
+  return note !== undefined && versionsOf(note).some(isDeletion);
 };
 
 /**

@@ -5,7 +5,7 @@ import type { EntryTransaction } from "../transaction/entry-transaction.js";
 import { ARCHIVE_SOURCE } from "./archive-row.js";
 import { type Deletion, DeletionBatch } from "./deletion-batch.js";
 import { type ActiveRule, DeletionOrder, type OrderContext } from "./deletion-order.js";
-import { writeExpiryReceipt } from "./expiry-receipt.js";
+import { markArchived, writeExpiryReceipt } from "./expiry-receipt.js";
 import { familyVersion, readFamily } from "./family.js";
 import { historyAllowance, historyBytes, spendHistory } from "./history-allowance.js";
 import type { JobRecord } from "./job-record.js";
@@ -114,6 +114,7 @@ export class RetentionPass {
     // Children and references cannot be found without the indexes.
     if (database.index.rows !== "whole" || !this.context.isCurrent()) return [];
     const unchanged: Deletion[] = [];
+    const archived: Uuid[] = [];
     await calls.run(() =>
       withVisible(database, async (visible) => {
         await batch.load(deletions.flatMap(({ roots }) => roots.map(({ uuid }) => uuid)));
@@ -122,11 +123,13 @@ export class RetentionPass {
           const members = await unreferencedMembers(batch, visible, deletion, gone);
           if (!members || familyVersion(members) !== deletion.version) continue;
           for (const { uuid } of members) gone.add(uuid);
+          if (deletion.roots.some(({ rule }) => rule.archive)) archived.push(...members.map(({ uuid }) => uuid));
           unchanged.push(deletion);
         }
       }),
     );
     const roots = unchanged.flatMap((deletion) => deletion.roots);
+    for (const uuid of archived) await markArchived(transaction, uuid);
     for (const { uuid } of roots) await transaction.delete(uuid);
     if (roots.length > 0) await writeExpiryReceipt(transaction);
     return roots;
