@@ -226,7 +226,7 @@ describe.skipIf(!server)("a trigger", () => {
   it.for([
     ["drops the whole edit", "return old", { note: 1 }, ["A"]],
     ["adjusts the edit", "new.note = 9; return new", { note: 1 }, []],
-    ["has adjusted an earlier edit", "new.total = 9; return new", { area: "shop" }, []],
+    ["has adjusted an earlier edit", "new.total = 9; return new", { placedAt: new Date() }, []],
   ] as const)("that %s sets the entry aside only if a new value is lost", async ([, body, edit, reasons]) => {
     const { company, copy, db } = await startSingleHub(server);
     await company.query(

@@ -1,5 +1,6 @@
 // Checks that the bridge deletes a row only if somebody has deleted its entry, and that it keeps families together.
-import { connect, openReplica, type Uuid } from "@concordat/replica";
+import { connect, openReplica, setRetention, type Uuid } from "@concordat/replica";
+import { internalsOf } from "@concordat/replica/internal";
 import { memoryStorage } from "@concordat/storage";
 import { afterAll, describe, expect, it, onTestFinished } from "vitest";
 import { postgresBridge } from "../src/index.js";
@@ -18,6 +19,12 @@ const purge = async (db: Node): Promise<void> => {
   await db.setHistory({ enabled: false });
   db.adjust({ changelogMaxAgeMs: 1_000 });
   await expect.poll(() => db.purge().then(() => db.status().totals.tombstones)).toBe(0);
+};
+
+/** Removes a partner's retention rules, and waits until `db` no longer knows them. */
+const removeRules = async (partner: Node, db: Node): Promise<void> => {
+  setRetention(partner, {});
+  await expect.poll(() => internalsOf(db).retention.published.foreign, { timeout: 10_000 }).toEqual([]);
 };
 
 describe.skipIf(!server)("a deletion that may be an expiry", () => {
@@ -55,6 +62,7 @@ describe.skipIf(!server)("a deletion that may be an expiry", () => {
     await partner.delete(cancelled);
     await partner.runRetention({ includeRecent: true });
     await db.waitFor(partner.token());
+    await removeRules(partner, db);
     expect(await copy(db)).toEqual({ ...ONE_ORDER, reasons: ["Expired"] });
     await decide("keep");
     expect(await copy(db)).toEqual(ONE_ORDER);
@@ -86,9 +94,10 @@ describe.skipIf(!server)("a deletion that may be an expiry", () => {
     onTestFinished(connect(db, partner).disconnect);
     await partner.waitFor(db.token());
     // A rule deletes nothing until its node's first pull has ended.
-    const countAfterPass = () => partner.runRetention({ includeRecent: true }).then(() => partner.kinds.order.count());
+    const countAfterPass = () => partner.runRetention({ includeRecent: true, takeOver: true }).then(() => partner.kinds.order.count());
     await expect.poll(countAfterPass, { timeout: 10_000 }).toBe(0);
     await db.waitFor(partner.token());
+    await removeRules(partner, db);
     await purge(db);
     expect(await copy()).toEqual({ ...ONE_ORDER, reasons: ["Purged"] });
     await decide("keep");

@@ -272,10 +272,10 @@ const groupRows = (tables: readonly Table[], writes: readonly TableWrite[]): Row
           `The table ${name} has no column "${unknown}". Add the column, or correct the mapping of the kind "${kind}".`,
         );
       const list = (prefix = ""): string => columns.map((column) => prefix + quote(column)).join();
-      const edits = canVeto ? group.filter(({ isEdit }) => isEdit) : [];
+      const edits = canVeto && !skipsRedundant ? group.filter(({ isEdit }) => isEdit) : [];
       const [content, location] = [
         edits.filter(({ changesColumn }) => changesColumn),
-        edits.filter(({ changesColumn }) => !changesColumn && !skipsRedundant),
+        edits.filter(({ changesColumn }) => !changesColumn),
       ].map((some) => (some.length > 0 ? toJsonArray(some) : undefined));
       return {
         name,
