@@ -197,7 +197,8 @@ function* elementTombstonesIn({ attributes }) {
 
 /** Returns whether a tombstone holds an update that no deletion had seen. In an archived entry, a removal counts too. */
 const hasLostUpdate = ({ attributes, deletion }) => {
-  const changesOf = (name) => [...(attributes.get(name) ?? [])].flatMap(([kind, one]) => [...changesInState(kind, one)]);
+  const changesOf = (name) =>
+    [...(attributes.get(name) ?? [])].flatMap(([kind, one]) => [...changesInState(kind, one)]);
   const isDeletion = ({ server, ts }) => deletion.some((one) => one.server === server && one.ts === ts);
   const isArchived = changesOf("x.concordat/archived").some(isDeletion);
   return [...attributes.keys()].some((name) => {

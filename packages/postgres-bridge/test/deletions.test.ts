@@ -94,7 +94,8 @@ describe.skipIf(!server)("a deletion that may be an expiry", () => {
     onTestFinished(connect(db, partner).disconnect);
     await partner.waitFor(db.token());
     // A rule deletes nothing until its node's first pull has ended.
-    const countAfterPass = () => partner.runRetention({ includeRecent: true, takeOver: true }).then(() => partner.kinds.order.count());
+    const countAfterPass = () =>
+      partner.runRetention({ includeRecent: true, takeOver: true }).then(() => partner.kinds.order.count());
     await expect.poll(countAfterPass, { timeout: 10_000 }).toBe(0);
     await db.waitFor(partner.token());
     await removeRules(partner, db);
