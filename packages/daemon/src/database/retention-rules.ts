@@ -8,8 +8,8 @@ export type RetentionRules = Parameters<typeof setRetention>[1];
 export const retentionRules = async (config: Config): Promise<RetentionRules> => {
   const rules = (config.retention ?? []).map(async (rule) => {
     const { by, filter: conditionText, keepMs, kind } = rule;
-    const [condition, archive] = [retentionFilter(rule), await archiveOf(rule, config)];
-    return [kind, { by, keepMs, condition, conditionText, archive }] as const;
+    const archive = await archiveOf(rule, config);
+    return [kind, { by, keepMs, condition: retentionFilter(rule), conditionText, archive }] as const;
   });
   return Object.fromEntries(await Promise.all(rules));
 };
