@@ -146,14 +146,18 @@ describe.for([
     expect(await hub.db.kinds.task.get(deleted)).toBeUndefined();
   });
 
-  test("an undeleted entry survives the retry of its deletion", async () => {
+  test("an undelete that loses to the retry of its deletion is listed as a conflict", async () => {
     const { db, first, hub, id, loseResponseOf, replicate, second, syncWith } = await twoNodes({ site });
     await db.kinds.task.delete(id);
     await loseResponseOf(first);
     await first.db.transact((transaction) => undelete(transaction, id));
     await syncWith(second);
     await replicate();
-    expect(await hub.db.kinds.task.get(id)).toBeDefined();
+    const { conflicts } = await hub.db.conflicts();
+    expect(conflicts).toMatchObject([{ kind: "deletion", uuid: id }]);
+    await hub.db.resolveConflict(conflicts[0]?.id ?? "", { action: "keep-loser" });
+    await replicate();
+    expect(await second.db.kinds.task.get(id)).toBeDefined();
   });
 });
 
