@@ -39,7 +39,7 @@ export const hasOnlyNumbers = ({ register, set, map, named }: AttributeState): b
   [...(named?.keys() ?? [])].every(isHiddenNote) &&
   valuesIn(register).every((value) => Number.isSafeInteger(readValue(value)));
 
-export const hasClientCounts = ({ counter, named }: AttributeState): boolean =>
+const hasClientCounts = ({ counter, named }: AttributeState): boolean =>
   counter?.clients !== undefined || named?.has(COUNTED) === true;
 
 /** Adds the clients' running totals in `creations` to the counters of their combined entry. */
@@ -80,7 +80,7 @@ const withCounts = (
  * Adds the totals to an attribute in which plain values have replaced every increment. The totals go into a note whose
  * rows add up to 0, so that a removed counter still has no value.
  */
-export const withReplacedCounts = (
+const withReplacedCounts = (
   state: AttributeState,
   stored: readonly AttributeState[],
 ): AttributeState | undefined => {
