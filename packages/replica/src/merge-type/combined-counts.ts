@@ -80,10 +80,7 @@ const withCounts = (
  * Adds the totals to an attribute in which plain values have replaced every increment. The totals go into a note whose
  * rows add up to 0, so that a removed counter still has no value.
  */
-const withReplacedCounts = (
-  state: AttributeState,
-  stored: readonly AttributeState[],
-): AttributeState | undefined => {
+const withReplacedCounts = (state: AttributeState, stored: readonly AttributeState[]): AttributeState | undefined => {
   const register = state.register ?? newestRemovalIn(stored);
   if (register === undefined || !hasOnlyNumbers(state)) return undefined;
   const { changeId } = register;

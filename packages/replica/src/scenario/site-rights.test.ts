@@ -291,7 +291,10 @@ describe("a restore", () => {
 
 test("a site discards nothing if its new copy omits a removal from before an entry's move", async () => {
   const reading = (area: string) => (site: TestNode) => ({ reads: [site.name, area], writes: [site.name] });
-  const { hq, north, south, sync } = await openShops({ attributes: { tags: { merge: "set" } }, rights: reading("east") });
+  const { hq, north, south, sync } = await openShops({
+    attributes: { tags: { merge: "set" } },
+    rights: reading("east"),
+  });
   const order = await hq.replica.create({ area: "east", tags: ["urgent"] });
   await hq.replica.modify(order, { tags: { remove: ["urgent"] } });
   await sync();

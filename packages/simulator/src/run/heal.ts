@@ -1,7 +1,7 @@
 import type { PartnerStatus } from "@concordat/replica";
 import { EPOCH_MICROS } from "../clock/node-clock.js";
 import { storedStates } from "../disk/stored-states.js";
-import { nodeKeyOf } from "../model/history.js";
+import { claims, nodeKeyOf, type RecordedChange } from "../model/history.js";
 import { recordingWriter } from "../model/recording-replica.js";
 import type { SimulatedNode } from "../node/simulated-node.js";
 import { Violation } from "../violation.js";
@@ -146,6 +146,9 @@ const areVectorsEqual = (world: World): boolean => {
   if (supplyOnly === undefined) return true;
   const { domain, ruv, server } = world.node(supplyOnly);
   if (domain !== first.domain) return false;
+  // A restored node can still be the only one with the changes of its former server UUID.
+  const isDue = (change: RecordedChange): boolean => change.node === supplyOnly && !change.mayBeMissing;
+  if (!world.history.changes.filter(isDue).every((change) => claims(first.ruv, change))) return false;
   const own = [...ruv].filter(([writer]) => server !== undefined && nodeKeyOf(writer) === nodeKeyOf(server));
   return own.every(([writer, { seen }]) => (first.ruv.get(writer)?.seen ?? 0) >= seen);
 };

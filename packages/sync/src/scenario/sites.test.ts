@@ -49,7 +49,7 @@ const RACES = [true, false].flatMap((isTabletFirst) =>
 );
 
 test.for(RACES)(
-  "repeating a revert deletes a child that a tablet has incremented and deleted: %o",
+  "a revert, even a repeated one, leaves a child deleted that a tablet has incremented and deleted: %o",
   async ({ isTabletFirst, sent }) => {
     const kinds = { ...KINDS, comment: { ...KINDS.comment, votes: { merge: "counter" } } } as const;
     const { world, node: hub, id: task } = await oneDevice(1, { replica: { kinds, history: true } });
@@ -76,7 +76,7 @@ test.for(RACES)(
       await act();
     }
     await world.meet();
-    expect(await hub.db.get(comment)).toBeDefined();
+    expect((await hub.db.conflicts()).conflicts).toMatchObject([{ kind: "deletion", uuid: comment }]);
     await hub.db.revert({ transactions });
     await world.meet();
     await db.sync();
