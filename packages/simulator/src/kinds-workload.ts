@@ -1,6 +1,6 @@
 import { defineKinds, type Kinds, type KindTransaction, type KindWriter, type Transaction } from "@concordat/replica";
 import type { SeededRandom } from "./seeded-random.js";
-import { drawChanges, WORKLOAD_UUIDS, type WorkloadContext } from "./workload.js";
+import { drawChanges, WORKLOAD_UUIDS, type WorkloadContext, withStocktake } from "./workload.js";
 
 type Note = KindWriter<Kinds, Kinds[string]>;
 type NoteChanges = Parameters<Note["modify"]>[1];
@@ -51,7 +51,7 @@ const writeOnce = async (transaction: Transaction, { kinds, random, turn }: Work
   else if ((await note.get(uuid)) === undefined) await transaction.modify(uuid, drawChanges(random, turn));
   else if (draw < 0.17) await note.delete(uuid);
   else if (draw < 0.25) await note.put(uuid, { ...values, tags: [`t${random.below(4)}`], rank: random.between(1, 3) });
-  else await note.modify(uuid, drawKindChanges(random, turn, title));
+  else await note.modify(uuid, withStocktake(drawKindChanges(random, turn, title), found.entry.attributes.hits, turn));
 };
 
 /** Draws a change like the default workload. The kind has its own unique value, reference and integer. */

@@ -88,9 +88,13 @@ const writeOnce = async (transaction: Transaction, random: SeededRandom, turn: n
   } else if (random.chance(0.1)) {
     await transaction.delete(uuid);
   } else {
-    await transaction.modify(uuid, drawChanges(random, turn));
+    await transaction.modify(uuid, withStocktake(drawChanges(random, turn), found.entry.attributes.hits, turn));
   }
 };
+
+/** Replaces some increments with a count that confirms the counter's value, `hits`. */
+export const withStocktake = <Changes extends object>(changes: Changes, hits: unknown, turn: number): Changes =>
+  "hits" in changes && typeof hits === "number" && turn % 4 === 0 ? { ...changes, hits: { count: hits } } : changes;
 
 /** Recreates a deleted entry under its old UUID, so that references to it stay valid. */
 export const bringBack = (transaction: Transaction, uuid: Uuid, turn: number): Promise<Uuid> =>

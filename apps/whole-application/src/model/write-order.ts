@@ -32,6 +32,8 @@ export class WriteOrder {
   readonly lost = new Set<readonly Write[]>();
   /** The transactions that a client has sent again without a confirmation. */
   readonly unanswered = new Set<readonly Write[]>();
+  /** The entries whose counter somebody has counted. A node reports an increment that is resent after a count. */
+  readonly counted = new Set<string>();
   /** For each transaction, the number of assignments up to and including its own. */
   readonly #ends = new Map<readonly Write[], number>();
 
@@ -42,9 +44,11 @@ export class WriteOrder {
   /** Records an execution. Only the first execution of a transaction counts. */
   execute(writes: readonly Write[], author: string): void {
     if (this.has(writes)) return;
-    for (const write of writes.filter(({ isCondition, op }) => op === "modify" && !isCondition))
+    for (const write of writes.filter(({ isCondition, op }) => op === "modify" && !isCondition)) {
       for (const [field, value] of assignedBy(write))
         this.assignments.push({ writes, author, uuid: write.uuid, field, value });
+      if (write.count !== undefined) this.counted.add(write.uuid);
+    }
     this.#ends.set(writes, this.assignments.length);
   }
 
@@ -55,6 +59,7 @@ export class WriteOrder {
 
   /** Returns whether a user's resend may have met another party's write that was not a confirmed resend. */
   isUnproven(user: string, uuid: string, attribute: string): boolean {
+    if (attribute === "points") return this.counted.has(uuid);
     const written = this.assignments.filter((one) => one.uuid === uuid && attributeOf(one.field) === attribute);
     const hasUnanswered = written.some(({ writes }) => this.unanswered.has(writes));
     const deletions = [...this.#ends.keys()].filter((writes) =>

@@ -22,6 +22,8 @@ export interface Write {
   readonly addedTags: readonly string[];
   readonly removedTags: readonly string[];
   readonly increment: number;
+  /** The number of a count, which confirms the value that the writer sees. */
+  readonly count?: number | undefined;
   /** The values that a client has seen in the fields that it writes. */
   readonly seen?: Fields;
   /** Makes the write a condition from `expect`. It changes nothing, and requires `fields` to be the current values. */
@@ -90,6 +92,7 @@ export const uniqueViolationOf = (
 
 export const describeWrite = ({
   addedTags,
+  count,
   fields,
   increment,
   isCondition,
@@ -104,6 +107,7 @@ export const describeWrite = ({
     ...addedTags.map((tag) => `+${tag}`),
     ...removedTags.map((tag) => `-${tag}`),
     ...(increment === 0 ? [] : [`points+=${increment}`]),
+    ...(count === undefined ? [] : [`points=${count}`]),
   ].join(" ");
 
 export const describeWrites = (writes: readonly Write[]): string => writes.map(describeWrite).join("; ");

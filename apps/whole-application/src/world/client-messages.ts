@@ -35,7 +35,7 @@ export const writeOfOperation = (operation: Operation): Write => {
     isGuarded: "seen" in operation,
   };
   for (const [name, change] of Object.entries(changes)) {
-    if (change.merge === "counter") write = { ...write, increment: change.increment };
+    if (change.merge === "counter") write = { ...write, increment: change.increment, count: change.value };
     else if (change.merge === "set")
       write = { ...write, addedTags: change.add.map(String), removedTags: change.remove.map(String) };
     else if (change.merge === "register") {

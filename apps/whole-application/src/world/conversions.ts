@@ -53,7 +53,8 @@ export const readRows = async (kinds: AllKindCalls): Promise<Row[]> => {
 };
 
 /** Returns the argument of `create`, `save` or `modify`. */
-export const changesOf = ({ addedTags, fields, increment, op, removedTags }: Write, version: SchemaVersion): Values => {
+export const changesOf = (write: Write, version: SchemaVersion): Values => {
+  const { addedTags, count, fields, increment, op, removedTags } = write;
   const isNew = op === "create";
   const changes: Record<string, unknown> = {};
   for (const [field, value] of Object.entries(fields)) {
@@ -65,6 +66,7 @@ export const changesOf = ({ addedTags, fields, increment, op, removedTags }: Wri
   if (addedTags.length + removedTags.length > 0)
     changes.tags = isNew ? addedTags : { add: addedTags, remove: removedTags };
   if (increment !== 0) changes.points = isNew ? increment : { increment };
+  if (count !== undefined) changes.points = { count };
   return isNew ? changes : withRemovals(changes as AttributeChanges);
 };
 

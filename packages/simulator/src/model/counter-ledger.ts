@@ -1,4 +1,4 @@
-import type { ChangeId, CounterTotal, EntryState, ServerUuid } from "@concordat/crdt";
+import { ASSIGNED, type ChangeId, type CounterTotal, type EntryState, type ServerUuid } from "@concordat/crdt";
 import { mayMiscount } from "./entry-exemption.js";
 import { type History, nameOfCreation } from "./history.js";
 
@@ -9,6 +9,8 @@ interface LedgerRow {
   readonly createdAt: ChangeId;
   readonly writer: ServerUuid;
   readonly total: CounterTotal;
+  /** Whether the counter has been assigned. A count that confirms the value renews a total without changing it. */
+  readonly isAssigned: boolean;
 }
 
 /**
@@ -29,7 +31,7 @@ export class CounterLedger {
   note(states: readonly EntryState[]): void {
     for (const [name, row] of rowsOf(states)) {
       const known = this.#rows.get(name);
-      if (known && !areOfOneHistory(known.total, row.total)) this.#contradictions.set(name, [row, known.total]);
+      if (known && !areOfOneHistory(known, row)) this.#contradictions.set(name, [row, known.total]);
       if (known === undefined || row.total.ts > known.total.ts) this.#rows.set(name, row);
     }
   }
@@ -52,8 +54,9 @@ export class CounterLedger {
       const { uuid, creation, total } = row;
       const kind = kinds.get(creation);
       if (kind === "tombstone" || (kind === undefined && mayBeGone(uuid))) continue;
-      const found = final.get(name)?.total;
-      const isKept = found !== undefined && found.ts >= total.ts && areOfOneHistory(total, found);
+      const last = final.get(name);
+      const found = last?.total;
+      const isKept = last !== undefined && last.total.ts >= total.ts && areOfOneHistory(row, last);
       if (!isKept && !this.#isRestampedAs(row, found) && !this.#isExempt(row))
         return `The counter ${name} was ${JSON.stringify(total)} on a surviving disk, but its final value is ${JSON.stringify(found)}.`;
     }
@@ -84,21 +87,23 @@ function* rowsOf(states: readonly EntryState[]): Generator<[name: string, row: L
   for (const state of states) {
     if (state.kind !== "live") continue;
     const [uuid, creation] = [state.conflictOf ?? state.uuid, creationOf(state)];
-    for (const [attribute, { counter }] of state.attributes)
+    for (const [attribute, { counter, named }] of state.attributes)
       for (const [writer, total] of counter?.totals ?? [])
         yield [
           `"${attribute}" of writer ${writer} in ${creation}`,
-          { uuid, creation, createdAt: state.createdAt, writer, total },
+          { uuid, creation, createdAt: state.createdAt, writer, total, isAssigned: named?.has(ASSIGNED) ?? false },
         ];
   }
 }
 
 /**
  * Unless a writer's history has forked, its later total includes all the increments in its earlier total, plus at least
- * one more.
+ * one more, or else belongs to a count.
  */
-const areOfOneHistory = (one: CounterTotal, other: CounterTotal): boolean => {
-  const [earlier, later] = one.ts <= other.ts ? [one, other] : [other, one];
+const areOfOneHistory = (one: LedgerRow, other: LedgerRow): boolean => {
+  const [{ total: earlier }, { total: later, isAssigned }] =
+    one.total.ts <= other.total.ts ? [one, other] : [other, one];
   const [added, subtracted] = [later.increments - earlier.increments, later.decrements - earlier.decrements];
+  if (isAssigned && added === 0 && subtracted === 0) return true;
   return added >= 0 && subtracted >= 0 && added + subtracted > 0 === later.ts > earlier.ts;
 };

@@ -141,6 +141,7 @@ export class SiteWrites {
     const modify = (changes: AttributeChanges): Promise<void> => replica.modify(uuid, changes);
     const draw = random.fraction();
     if (draw < 0.06) return tallied(item.deletions, replica.delete(uuid));
+    if (draw < 0.1) return confirmHits(replica, uuid);
     if (draw < 0.3) return tallied(item.counts, modify({ hits: { increment: 1 } }));
     if (draw < 0.42) {
       item.notes.add(turn);
@@ -163,4 +164,12 @@ const tallied = async (tally: Tally, writing: Promise<unknown>): Promise<void> =
   tally.begun += 1;
   await writing;
   tally.acknowledged += 1;
+};
+
+/** Makes a count that confirms an item's counter, and so must leave every sum unchanged. */
+const confirmHits = async (replica: WorkloadContext["replica"], uuid: Uuid): Promise<void> => {
+  await replica.transact(async (transaction) => {
+    const hits = (await transaction.get(uuid))?.attributes.hits;
+    if (typeof hits === "number") await transaction.modify(uuid, { hits: { count: hits } });
+  });
 };
