@@ -4,7 +4,7 @@ import type { EntryKind, EntryKinds } from "../api/entry-kinds.js";
 import { KIND } from "../api/entry-kinds.js";
 import { AREA } from "../api/site.js";
 import type { Database } from "../database/database.js";
-import type { RuleList } from "../database/rule-list.js";
+import { nameOfRule, type RuleList } from "../database/rule-list.js";
 import { visibleValue } from "../merge-type/visible-value.js";
 
 /** A `belongs` rule: the reference that points from each entry of a kind to its parent. */
@@ -39,6 +39,13 @@ export const parentRulesOf = ({ rules }: Pick<Database, "rules">): ParentRules =
 /** Returns the `belongs` rule for entries of the given `kind`. */
 export const parentRuleFor = (database: Database, kind: unknown): ParentRule | undefined =>
   kind === undefined || typeof kind === "string" ? parentRulesOf(database).get(kind) : undefined;
+
+/** Returns whether entries of the given `kind` can have children that are deleted with them. */
+export const hasCascadingChildren = (database: Database, kind: unknown): boolean =>
+  [...parentRulesOf(database)].some(([child, { attribute, cascades }]) => {
+    const target = child === undefined ? undefined : database.rules[nameOfRule(child, attribute)]?.[2].reference;
+    return cascades && child !== undefined && (typeof target !== "string" || kind === undefined || target === kind);
+  });
 
 /** Returns the parent that `entry` refers to. A deleted entry has no parent. */
 export const parentOf = (database: Database, entry: EntryState | undefined): Parent | undefined => {

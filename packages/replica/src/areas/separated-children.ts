@@ -14,15 +14,16 @@ import { parentOf, parentRulesOf } from "./parents.js";
 
 /** The result of comparing some references with the areas of their targets. */
 export interface Separations {
-  /** The children whose fixed area differs from their parent's area, by the key of their reference. */
+  /** The children that stay in an area which differs from their parent's area, by the key of their reference. */
   readonly children: ReadonlyMap<Uint8Array, EntryState>;
   /** The targets whose kind can have such children. */
   readonly parents: ReadonlySet<Uuid>;
 }
 
 /**
- * Finds the children that cannot follow their live parent, because their area is fixed. Like other references, they are
- * checked only on full nodes. Only the entries whose areas differ are decoded.
+ * Finds the children that cannot follow their live parent, because their area is fixed, or because the parent's UUID
+ * was created in several areas. Like other references, they are checked only on full nodes. Only the entries whose
+ * areas differ are decoded.
  *
  * @param keys the keys of reference rows.
  */
@@ -31,7 +32,7 @@ export const findSeparations = async (
   source: RowSource,
   keys: readonly Uint8Array[],
 ): Promise<Separations> => {
-  const [attribute, parentKinds] = [fixedAttributeOf(database), parentKindsOf(database)];
+  const [attribute, parentKinds] = [separatingAttributeOf(database), parentKindsOf(database)];
   const children = new Map<Uint8Array, EntryState>();
   if (attribute === undefined || database.site || parentKinds.size === 0) return { children, parents: new Set() };
   const areaOf = (record: Uint8Array) => placementOfRecord(record, database.table.servers, attribute).area;
@@ -45,17 +46,21 @@ export const findSeparations = async (
     const record = referrers.get(referrer);
     if (record === undefined || areaOf(record) === parentAreas.get(target)) continue;
     const child = stateOfRecord(database, record);
-    if (parentOf(database, child)?.uuid === target && fixedAreaOf(database, child) !== undefined)
-      children.set(key, child);
+    if (parentOf(database, child)?.uuid !== target) continue;
+    if (database.hasCombined || fixedAreaOf(database, child) !== undefined) children.set(key, child);
   }
   return { children, parents: new Set(parentAreas.keys()) };
 };
 
-/** Returns the kinds that have children with a fixed area. */
+/** Returns the area attribute, or `undefined` if every child follows its parent. */
+export const separatingAttributeOf = (database: Database): string | undefined =>
+  fixedAttributeOf(database) ?? (database.hasCombined ? database.state.areaFeed?.attribute : undefined);
+
+/** Returns the kinds whose children may stay behind. */
 const parentKindsOf = (database: Database): ReadonlySet<unknown> => {
   const kinds = new Set<unknown>();
   for (const [kind, { attribute }] of parentRulesOf(database))
-    if (kind !== undefined && fixedKindsOf(database).has(kind))
+    if (kind !== undefined && (database.hasCombined || fixedKindsOf(database).has(kind)))
       kinds.add(database.rules[nameOfRule(kind, attribute)]?.[2].reference);
   return kinds;
 };

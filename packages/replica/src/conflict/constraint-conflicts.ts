@@ -11,10 +11,10 @@ import {
 } from "@concordat/crdt";
 import { readValue } from "@concordat/protocol";
 import type { Conflict, ConflictSide } from "../api/conflict.js";
+import { hasApart } from "../areas/area-notes.js";
 import { fixedAreaOf } from "../areas/fixed-areas.js";
-import { fixedAttributeOf } from "../areas/fixed-kinds.js";
 import { type Parent, parentOf } from "../areas/parents.js";
-import { findSeparations } from "../areas/separated-children.js";
+import { findSeparations, separatingAttributeOf } from "../areas/separated-children.js";
 import { ruledAttribute } from "../constraint/constraints.js";
 import { readTargets, referencesOf, uniqueValuesOf, valueKeyOfBytes } from "../constraint/ruled-values.js";
 import { readUniqueRows } from "../constraint/unique-index.js";
@@ -69,17 +69,22 @@ const separatedChildren: ConflictsAt = async ({ database, stored, visible }, key
   for (const child of (await findSeparations(database, visible, keys)).children.values()) {
     const { uuid } = child;
     const { attribute, changeId, uuid: parent } = parentOf(database, child) as Parent;
-    const area = fixedAreaOf(database, child);
-    const isInSameArea = (one: EntryState): boolean =>
-      one.kind === "live" && placementOf(one, fixedAttributeOf(database) as string).area === area;
+    const areaOf = (one: EntryState) => placementOf(one, separatingAttributeOf(database) as string).area;
+    const [area, isFixed] = [areaOf(child), fixedAreaOf(database, child) !== undefined];
+    const creations = await creationsOf(database, stored, parent);
     // If the parent's UUID was created in several areas, the child belongs to the creation in its own area.
-    if ((await creationsOf(database, stored, parent)).some(isInSameArea)) continue;
+    if (creations.some((one) => one.kind === "live" && areaOf(one) === area)) continue;
+    // Any other child is only ahead of its parent's move.
+    if (!isFixed && !hasApart(creations)) continue;
+    const message = isFixed
+      ? `Entry ${uuid} has the fixed area ${JSON.stringify(area)}, but its parent, entry ${parent}, is not in that area. Give it a parent in its own area, or replace it with a new entry in the parent's area.`
+      : `Entry ${uuid} has stayed in the area ${JSON.stringify(area)}, because its parent, entry ${parent}, was created in several areas. Merge the parent's creations, or give the entry another parent.`;
     conflicts.push({
       ...conflictNames("reference", [parent, uuid, attribute], [parent]),
       uuid,
       attribute,
       key: undefined,
-      message: `Entry ${uuid} has the fixed area ${JSON.stringify(area)}, but its parent, entry ${parent}, is not in that area. Give it a parent in its own area, or replace it with a new entry in the parent's area.`,
+      message,
       winner: undefined,
       losers: [{ uuid, changeId, value: parent }],
       resolutions: [],

@@ -1,7 +1,7 @@
 import { type Uuid, uuidFromBytes } from "@concordat/crdt";
 import { compareKeys, type KeyRange, type Snapshot } from "@concordat/storage";
-import { type FixedKinds, fixedAttributeOf, fixedKindsOf } from "../areas/fixed-kinds.js";
-import { findSeparations } from "../areas/separated-children.js";
+import { type FixedKinds, fixedKindsOf } from "../areas/fixed-kinds.js";
+import { findSeparations, separatingAttributeOf } from "../areas/separated-children.js";
 import { readTargets, referencesOf, targetsOf } from "../constraint/ruled-values.js";
 import { placementOf } from "../database/area.js";
 import type { ConstraintIndex } from "../database/constraint-index.js";
@@ -45,8 +45,8 @@ const SCANS = new WeakMap<ConstraintIndex, Promise<void>>();
 
 /**
  * Yields the keys of possibly dangling references in order, starting after the key `after`. The first call checks all
- * targets. Later calls check only the cached ones and the entries that have changed. The reference from a child with a
- * fixed area to a parent in another area is included.
+ * targets. Later calls check only the cached ones and the entries that have changed. The reference from a child that
+ * cannot follow its parent to another area is included.
  *
  * @param index the database's constraints from just before the snapshot was taken, so that the snapshot contains their
  * index rows.
@@ -137,7 +137,7 @@ const followFeed = async (
   if (sequence === position.sequence) return before;
   const rowsMax = Math.max(FOLLOWED_ROWS_MIN, before.scanRows);
   if (await hasMoreFeedRows(snapshot, position.sequence, sequence, rowsMax)) return undefined;
-  const area = fixedAttributeOf(database);
+  const area = separatingAttributeOf(database);
   // These sets only lose members, so that the memory does not grow with the number of changes.
   const unchangedReferrers = new Set(keys.map((key) => uuidAtEnd<Uuid>(key)));
   const unmovedTargets = new Set(keys.map((key) => uuidsOfReferenceKey(key).target));
@@ -161,7 +161,7 @@ const followFeed = async (
     });
     scanRows += referring.length;
     remember((await checkReferences(database, snapshot, referring)).doubtful);
-    // A child with a fixed area does not change when its parent moves, or when another creation becomes visible.
+    // Such a child does not change when its parent moves, or when another creation becomes visible.
     for (const parent of moved) {
       unmovedTargets.delete(parent);
       for await (const doubtful of scanReferences(database, snapshot, referencesTo(parent))) remember(doubtful);

@@ -40,6 +40,11 @@ export class PartnerPullTimes {
     return this.#times.get(origin);
   }
 
+  /** The last time at which this node was in sync with all partners that it has pulled from. */
+  get oldestWholeMicros(): number {
+    return this.#times.values().reduce((oldest, { wholeAtMicros }) => Math.min(oldest, wholeAtMicros), Infinity);
+  }
+
   observePulled(origin: string, times: PullTimes): void {
     this.#times.set(origin, times);
     this.#unwrittenMicrosMax = Math.max(this.#unwrittenMicrosMax, this.#unwrittenMicros(origin, times));

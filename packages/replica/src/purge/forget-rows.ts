@@ -9,6 +9,7 @@ import { isWriterOf } from "../database/writer-uuid.js";
 import { type ForgetScope, forgetHistoryOperations, ownCommitBefore } from "../lineage/own-history.js";
 import { newestChangeBy, newestShared } from "../lineage/own-writers.js";
 import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
+import { forgetMissedDeletions } from "./missed-deletions.js";
 
 /**
  * Removes old bookkeeping rows whose only purpose is to let partners resume. A partner that reconnects later is served
@@ -19,6 +20,7 @@ export const forgetRows = async (context: ReplicaContext, scope: ForgetScope): P
   // Store the agreements now. An idle node makes no other commit that would store them, and they are needed if its disk
   // is copied.
   await inPages(context, async ({ agreements }) => agreements.takeOperations());
+  await inPages(context, (database) => forgetMissedDeletions(database, scope.throughMicros));
   // Remove the history of local commits last, because it is used to determine the age of the other rows.
   await inPages(context, (database) => forgetCommits(database, scope));
   await inPages(context, (database) => forgetHistoryOperations(database, database.writerUuid, scope));

@@ -19,7 +19,7 @@ const DAY_MS = 86_400_000;
 
 /**
  * For each key space (see `database/key-space.ts`), the mechanism that removes its rows, and the number of rows that
- * may remain two months after a busy replica has lost its partners.
+ * may remain fourteen months after a busy replica has lost its partners.
  */
 const ROW_KINDS: Readonly<Record<string, { readonly goesWith: string; readonly leftMax: number }>> = {
   A: { goesWith: "nothing: a file with checksums has one row, and one more for every 64 servers", leftMax: 2 },
@@ -145,8 +145,8 @@ test("the rows of every key space are eventually removed or bounded in number", 
   expect(["A", "s", ...Object.keys(full)].sort()).toEqual(Object.keys(ROW_KINDS).sort());
 
   for (const uuid of [counted, ...others]) await a.replica.delete(uuid);
-  for (let month = 0; month < 2; month += 1) {
-    a.clock.advance(30 * DAY_MS);
+  for (const days of [30, 30, 365]) {
+    a.clock.advance(days * DAY_MS);
     await a.replica.purge();
   }
   const left = await countsOf(a);

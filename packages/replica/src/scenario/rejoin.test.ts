@@ -311,7 +311,8 @@ test("a deleted entry stays deleted even if another pull moves it to a UUID that
   expect((await n.replica.conflicts()).conflicts).not.toEqual([]);
   await heal(nodes);
   for (const { replica } of nodes) {
-    expect((await replica.conflicts()).conflicts).toEqual([]);
+    // The deletions have missed the first creations.
+    expect((await replica.conflicts()).conflicts).toMatchObject(uuids.map((uuid) => ({ kind: "deletion", uuid })));
     expect((await replica.getMany(uuids)).map((entry) => entry?.attributes)).toEqual(
       uuids.map(() => ({ title: "first" })),
     );

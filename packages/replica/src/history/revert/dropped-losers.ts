@@ -18,6 +18,7 @@ export const hasDroppedLoser = (
   entry: EntryLog,
   { fields }: Timeline<LoggedChange>,
   targets: readonly Target[],
+  isSite: boolean,
 ): boolean => {
   const written = new Map(targets.filter(({ isDifferent }) => isDifferent).map((one) => [fieldKey(one), one]));
   return fields.some((field) => {
@@ -25,7 +26,7 @@ export const hasDroppedLoser = (
     if (target === undefined) return false;
     // The writes to a creation that the entry's content has replaced no longer count.
     const states = entry.content?.creations.flatMap(({ attributes }) => attributes.get(field.attribute) ?? []) ?? [];
-    return states.some((state) => hasUnknownWriteAfter(entry, field, state, target.originMicros));
+    return states.some((state) => hasUnknownWriteAfter(entry, field, state, target.originMicros, isSite));
   });
 };
 
@@ -34,13 +35,15 @@ const hasUnknownWriteAfter = (
   { part, type, values, writes }: FieldTimeline<LoggedChange>,
   state: AttributeState,
   originMicros: number,
+  isSite: boolean,
 ): boolean => {
   const register = type === "map" ? state.map?.keys.get(part) : type === "register" ? state.register : undefined;
   const replaced = (register ? versionsOf(register) : []).flatMap(({ context }) => [...context.values()]);
   const later = replaced.filter((micros) => micros > originMicros);
   if (later.length === 0) return false;
   // A write with a note, such as a conflict's resolution, has only repeated a value under a new change ID.
-  const notes = [...causalChangesOfAttribute({ named: state.named })];
+  // A site cannot tell that, because it has no records of its hub's writes.
+  const notes = isSite ? [] : [...causalChangesOfAttribute({ named: state.named })];
   // A write that has emptied the `STANDING` note has changed the value instead.
   const emptied = standingsOf(state).length === 0 ? state.named?.get(STANDING) : undefined;
   const changed = (emptied ? versionsOf(emptied) : []).map(({ changeId }) => changeId.ts);

@@ -1,0 +1,36 @@
+import type { EntryState, Uuid } from "@concordat/crdt";
+import { hasReusableUuid } from "../../batch/reusable-uuid.js";
+import type { WriteBatch } from "../../batch/write-batch.js";
+import { referencesOf } from "../../constraint/ruled-values.js";
+import { isRead } from "./site-permissions.js";
+import type { KnownSite } from "./site-rights.js";
+
+/**
+ * Returns the new entries among a site's `states` that would inherit a reference to an earlier entry with the same
+ * UUID. `save` avoids such a UUID, but a site knows neither the references in other areas nor the purged entries.
+ *
+ * @param batch has the `states` loaded.
+ */
+export const findHeirs = async (
+  site: KnownSite,
+  batch: WriteBatch,
+  states: readonly EntryState[],
+): Promise<ReadonlySet<Uuid>> => {
+  const { constraints } = batch.database.index;
+  const createdMicros = new Map<Uuid, number>();
+  for (const state of constraints.referring.length > 0 ? states : []) {
+    if (state.kind !== "live" || !hasReusableUuid(state)) continue;
+    const uuid = state.conflictOf ?? state.uuid;
+    // A site that has the tombstone can reuse the UUID only on purpose.
+    const isUnknown = (one: EntryState): boolean => one.kind === "tombstone" && !isRead(site, one);
+    if (!batch.held(state) && batch.creationsOf(uuid).every(isUnknown)) createdMicros.set(uuid, state.createdAt.ts);
+  }
+  const heirs = new Set<Uuid>();
+  if (createdMicros.size === 0) return heirs;
+  const referrers = [...(await batch.referrersOf([...createdMicros.keys()]))];
+  await batch.load(referrers);
+  for (const referrer of referrers.flatMap((uuid) => batch.visible(uuid) ?? []))
+    for (const { changeId, target } of isRead(site, referrer) ? [] : referencesOf(referrer, constraints))
+      if (target && changeId.ts < (createdMicros.get(target) ?? 0)) heirs.add(target);
+  return heirs;
+};
