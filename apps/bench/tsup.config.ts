@@ -6,4 +6,6 @@ export default defineConfig({
   target: "node26",
   sourcemap: true,
   clean: true,
+  // `node:sqlite` exists only with its prefix.
+  removeNodeProtocol: false,
 });

@@ -32,7 +32,10 @@ const SEARCHES = [
 ] as const;
 
 const PRODUCTS_TOGETHER = 2_000;
-const WRITES = 3_000;
+
+/** A node stores its indexes at this interval, during which the benchmark makes 50 writes in each second. */
+const INTERVAL_MS = 120_000;
+const WRITES = 6_000;
 
 /** Long enough for a node to store its index, whose cost then belongs to the step before. */
 const SETTLING_MS = 500;
@@ -57,7 +60,7 @@ export const measureSearchCost = async (entries: number): Promise<string> => {
     cpuMs(async () => {
       for (let at = 0; at < WRITES; at += 1)
         await db.kinds.product.modify(uuids[(at * 7_919) % entries] as Uuid, { cents: at + round });
-      skip(60_000);
+      skip(INTERVAL_MS);
       await setTimeout(SETTLING_MS);
     });
   await writeMs(1);
@@ -68,7 +71,8 @@ export const measureSearchCost = async (entries: number): Promise<string> => {
     db = await open();
     return db.kinds.product;
   });
-  const searchedMs = await writeMs(3);
+  await writeMs(3);
+  const searchedMs = await writeMs(4);
   const mebibytes = (db.status().searchIndex?.bytes ?? 0) / 2 ** 20;
 
   const route = createSync(db, { rightsOf: () => ({ user: "ann", reads: ["all"], writes: [], kinds: ["product"] }) });

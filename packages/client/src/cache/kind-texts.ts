@@ -59,8 +59,15 @@ class LeafBlock implements TextBlock {
   readonly #uuids: string;
 
   constructor(lines: readonly string[]) {
-    this.text = [...lines.map((line) => line.slice(UUID_LENGTH + 1)), ""].join("\n");
-    this.#uuids = lines.map((line) => line.slice(0, UUID_LENGTH)).join("");
+    const [uuids, texts]: [string[], string[]] = [[], []];
+    for (const line of lines) {
+      uuids.push(line.slice(0, UUID_LENGTH));
+      texts.push(line.slice(UUID_LENGTH + 1));
+    }
+    // Joining copies the parts, so the block does not keep the page in memory.
+    texts.push("");
+    this.text = texts.join("\n");
+    this.#uuids = uuids.join("");
   }
 
   uuidAt(line: number): Uuid {

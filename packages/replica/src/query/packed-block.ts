@@ -41,8 +41,7 @@ export class PackedBlock implements TextBlock {
         uuids += line[0];
         text += `${line[1]}\n`;
       }
-      // Decoding gives a flat string with the narrowest characters.
-      blocks.push(new PackedBlock(DECODER.decode(ENCODER.encode(text)), elementBytes(uuids)));
+      blocks.push(new PackedBlock(narrowed(text), elementBytes(uuids)));
     }
     return blocks;
   }
@@ -75,13 +74,39 @@ export class PackedBlock implements TextBlock {
     return elementKey(this.uuids.subarray(line * UUID_BYTES, (line + 1) * UUID_BYTES));
   }
 
-  lines(): IndexedLine[] {
+  /**
+   * Returns the blocks that replace this block, or the block itself if the changes make no difference.
+   *
+   * @param changed sorted lines. A line without a text removes its entry.
+   */
+  with(changed: readonly ChangedLine[]): readonly PackedBlock[] {
     const uuids = elementKey(this.uuids);
-    return this.text
-      .split("\n", this.count)
-      .map((text, at) => [uuids.slice(at * UUID_BYTES, (at + 1) * UUID_BYTES), text]);
+    const uuidOf = (line: number): string => uuids.slice(line * UUID_BYTES, (line + 1) * UUID_BYTES);
+    const [ownUuids, texts]: [string[], string[]] = [[], []];
+    let [line, offset, isDifferent] = [0, 0, false];
+    for (const [uuid, text] of changed) {
+      const [fromLine, fromOffset] = [line, offset];
+      for (; line < this.count && uuidOf(line) < uuid; line += 1) offset = this.text.indexOf("\n", offset) + 1;
+      ownUuids.push(uuids.slice(fromLine * UUID_BYTES, line * UUID_BYTES), text === undefined ? "" : uuid);
+      texts.push(this.text.slice(fromOffset, offset), text === undefined ? "" : narrowed(`${text}\n`));
+      const end = uuidOf(line) === uuid ? this.text.indexOf("\n", offset) : undefined;
+      isDifferent ||= text !== (end === undefined ? end : this.text.slice(offset, end));
+      if (end !== undefined) [line, offset] = [line + 1, end + 1];
+    }
+    if (!isDifferent) return [this];
+    const next = new PackedBlock(
+      [...texts, this.text.slice(offset)].join(""),
+      elementBytes([...ownUuids, uuids.slice(line * UUID_BYTES)].join("")),
+    );
+    if (next.count > 0 && next.uuids.length + next.text.length < 2 * BLOCK_LENGTH) return [next];
+    return PackedBlock.pack(next.text.split("\n", next.count).map((text, at) => [next.keyAt(at), text]));
   }
 }
+
+/** Returns a flat copy of a string with the narrowest characters. Folding can leave a string with two bytes for each. */
+const narrowed = (text: string): string => DECODER.decode(ENCODER.encode(text));
+
+type ChangedLine = readonly [uuid: string, text: string | undefined];
 
 /** The new line of each changed entry, or `undefined` if the entry has none. */
 export type ChangedLines = ReadonlyMap<string, string | undefined>;
@@ -89,32 +114,16 @@ export type ChangedLines = ReadonlyMap<string, string | undefined>;
 /** Returns the blocks after some changes. The blocks that stay the same are shared. */
 export const withChangedLines = (blocks: readonly PackedBlock[], changes: ChangedLines): readonly PackedBlock[] => {
   const uuids = [...changes.keys()].sort();
-  if (blocks.length === 0) return PackedBlock.pack(mergedLines([], uuids, changes) ?? []);
-  const next: PackedBlock[] = [];
+  const linesBetween = (from: number, to: number): ChangedLine[] =>
+    uuids.slice(from, to).map((uuid) => [uuid, changes.get(uuid)]);
+  if (blocks.length === 0)
+    return PackedBlock.pack(linesBetween(0, uuids.length).filter((line): line is IndexedLine => line[1] !== undefined));
   let from = 0;
-  for (const [at, block] of blocks.entries()) {
+  return blocks.flatMap((block, at) => {
     const bound = from < uuids.length ? blocks[at + 1]?.keyAt(0) : undefined;
     const to = bound === undefined ? uuids.length : firstIndex(uuids, (uuid) => uuid < bound);
-    const lines = to > from ? mergedLines(block.lines(), uuids.slice(from, to), changes) : undefined;
-    next.push(...(lines ? PackedBlock.pack(lines) : [block]));
+    const changed = linesBetween(from, to);
     from = to;
-  }
-  return next;
-};
-
-/** Returns `undefined` if the changes make no difference. */
-const mergedLines = (
-  lines: readonly IndexedLine[],
-  changed: readonly string[],
-  changes: ChangedLines,
-): IndexedLine[] | undefined => {
-  const merged: IndexedLine[] = [];
-  let [at, isDifferent] = [0, false];
-  for (const uuid of changed) {
-    for (; at < lines.length && (lines[at] as IndexedLine)[0] < uuid; at += 1) merged.push(lines[at] as IndexedLine);
-    const [former, text] = [lines[at]?.[0] === uuid ? lines[at++]?.[1] : undefined, changes.get(uuid)];
-    if (text !== undefined) merged.push([uuid, text]);
-    isDifferent ||= text !== former;
-  }
-  return isDifferent ? merged.concat(lines.slice(at)) : undefined;
+    return changed.length > 0 ? block.with(changed) : block;
+  });
 };

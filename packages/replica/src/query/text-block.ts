@@ -1,7 +1,8 @@
 import type { Uuid } from "@concordat/crdt";
 import { decodedExactly, longSortKey } from "../constraint/ordered-value.js";
 import type { Search } from "../read/search.js";
-import { NO_MATCH, rankOfLine } from "../read/search-rank.js";
+import { findCheaper, NO_MATCH, rankOfLine } from "../read/search-rank.js";
+import type { SearchWord } from "../read/search-words.js";
 import type { OrderPosition } from "./order-position.js";
 import type { ParsedQuery } from "./parsed-query.js";
 
@@ -78,10 +79,12 @@ const bestLines = (
   const compare = (one: Ranked, other: Ranked): number =>
     sign * (one.rank - other.rank || (one.uuid < other.uuid ? -1 : Number(one.uuid > other.uuid)));
   let best: Ranked[] = [];
-  let worst = sign * Number.POSITIVE_INFINITY;
+  let worst = reverse ? 0 : NO_MATCH;
   for (const block of blocks) {
     const matches = new BlockMatches(block, search, withTypos);
-    for (let rank = matches.nextRank(); rank !== NO_MATCH; rank = matches.nextRank()) {
+    for (;;) {
+      const rank = matches.nextRank(reverse ? NO_MATCH : worst);
+      if (rank === NO_MATCH) break;
       // The UUIDs ascend, so a later line wins a tie only in the reverse order.
       if ((reverse ? rank < worst : rank >= worst) || (after && sign * (rank - after.rank) < 0)) continue;
       const line = { rank, uuid: matches.uuid() };
@@ -108,28 +111,42 @@ class BlockMatches {
     private readonly withTypos: boolean,
   ) {}
 
-  /** Moves to the next match, and returns its rank. Returns `NO_MATCH` at the end of the block. */
-  nextRank(): number {
+  /**
+   * Moves to the next match, and returns its rank. Returns `NO_MATCH` at the end of the block.
+   *
+   * @param rankMax a match with this rank or a worse one may be skipped.
+   */
+  nextRank(rankMax = NO_MATCH): number {
     const { text } = this.block;
     const { fields, words } = this.search;
     while (this.#end < text.length && words.length > 0) {
-      let start = this.#end;
-      let end = text.indexOf("\n", start);
-      // Each word skips the lines that lack it, in native code.
+      let at = this.#end;
+      let start = at;
+      // Each word skips the lines that lack it.
       for (const word of words) {
-        const pattern = this.withTypos ? word.tolerant : word.exact;
-        pattern.lastIndex = start;
-        if (!pattern.test(text)) return NO_MATCH;
-        if (pattern.lastIndex <= end) continue;
-        end = text.indexOf("\n", pattern.lastIndex);
-        for (start = pattern.lastIndex; text.charCodeAt(start - 1) !== LINE_BREAK;) start -= 1;
+        at = this.#find(word, start, rankMax);
+        if (at < 0) return NO_MATCH;
+        const from = start;
+        for (start = at; start > from && text.charCodeAt(start - 1) !== LINE_BREAK;) start -= 1;
       }
+      const end = text.indexOf("\n", at);
       this.#start = start;
       this.#end = end + 1;
-      const rank = rankOfLine(text.slice(start, end), words, fields.indexedPriorityOf, this.withTypos);
+      const rank = rankOfLine({ text, start, end }, words, fields.indexedPriorityOf, this.withTypos);
       if (rank !== NO_MATCH) return rank;
     }
     return NO_MATCH;
+  }
+
+  /** Returns a position in the next line that may contain the word, or -1. */
+  #find({ exact, offset, spellings, tolerant, typosMax }: SearchWord, from: number, rankMax: number): number {
+    const { text } = this.block;
+    const hasTypos = this.withTypos && typosMax > 0;
+    if (!hasTypos && spellings.length === 1 && rankMax !== NO_MATCH)
+      return findCheaper(text, from, spellings[0] as string, offset, rankMax);
+    const pattern = hasTypos ? tolerant : exact;
+    pattern.lastIndex = from;
+    return pattern.test(text) ? pattern.lastIndex - 1 : -1;
   }
 
   uuid(): Uuid {
