@@ -118,6 +118,12 @@ export const CAMPAIGNS = {
     tests: ["@concordat/replica", "--testTimeout=3600000", "audit-log.property"],
     env: ({ first, count }) => ({ FC_SEED: first, CONCORDAT_PROPERTY_RUNS: count }),
   },
+  imports: {
+    about: "Editions of a list on two nodes and a site, with edits, deletions and purges",
+    count: 500,
+    tests: ["@concordat/import", "src/read/editions.property.test.ts"],
+    env: ({ first, count }) => ({ FC_SEED: first, CONCORDAT_PROPERTY_RUNS: count }),
+  },
   outbox: {
     about: "Histories of the client's outbox",
     count: 2_000,

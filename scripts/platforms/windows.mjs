@@ -42,7 +42,7 @@ const testDaemon = async (windows, linux) => {
   await inviter.receives("after the restore");
 
   writeFileSync(join(windows.directory, "rows.csv"), "title,price\r\nimported,3\r\n");
-  await node.run("import", "rows.csv");
+  await node.run("import", "rows.csv", "--no-key");
   await inviter.receives("imported");
   for (const command of ["status", "configtest", "reload", "digest", "members", "renew-replication-certificate"])
     await node.run(command);

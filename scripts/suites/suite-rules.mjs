@@ -40,8 +40,7 @@ export const SUITE_RULES = [
     [
       "apps/node/test/import/**",
       "packages/import/src/**/*.property",
-      "packages/import/src/read/{composite-keys,references}",
-      "packages/import/src/write/import-notes",
+      "packages/import/src/read/{composite-keys,decisions,references}",
     ],
   ],
   ["retention", ["apps/node/test/retention/**"]],

@@ -151,7 +151,20 @@ const command = (node, ...args) =>
     maxBuffer: 2 ** 30,
   });
 const importTitles = (node) =>
-  command(node, "import", at("titles.csv"), "--kind", "title", "--area", "catalogue", "--key", "isbn", "--yes");
+  command(
+    node,
+    "import",
+    at("titles.csv"),
+    "--kind",
+    "title",
+    "--area",
+    "catalogue",
+    "--key",
+    "isbn",
+    "--update",
+    "year",
+    "--yes",
+  );
 const importCopies = (node, file = "copies.csv") =>
   command(
     node,

@@ -54,9 +54,9 @@ it("reads, imports and reverts through the application's kinds and validators", 
   for (const line of ["entry list", "export"]) expect(await run(line)).toContain("First");
   for (const line of ["doctor", "conflicts list", "schema"]) await run(line);
   writeFileSync(join(cwd, "bad.csv"), "title\nlower\n");
-  expect((await attempt("import bad.csv --kind note")).stderr).toContain("must start with a capital");
+  expect((await attempt("import bad.csv --kind note --no-key")).stderr).toContain("must start with a capital");
   writeFileSync(join(cwd, "good.csv"), "title\nSecond\nThird\n");
-  await run("import good.csv --kind note");
+  await run("import good.csv --kind note --no-key");
   await db.kinds.note.create({ title: "Mistake" });
   const [latest = ""] = (await run("history --json")).split("\n");
   await run(`revert ${JSON.parse(latest).id} --yes`);

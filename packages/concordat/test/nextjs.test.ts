@@ -73,7 +73,7 @@ it.runIf(browserPath !== "")(
     // These notes take 100 KB, so the route compresses its response.
     const rows = Array.from({ length: 200 }, (_, at) => `home,${`Note ${at} `.padEnd(500, "x")}\n`);
     await writeFile(join(project, "notes.csv"), `area,text\n${rows.join("")}`);
-    await concordat("import notes.csv --kind note");
+    await concordat("import notes.csv --kind note --no-key");
 
     const browser = await chromium.launch({
       executablePath: browserPath,

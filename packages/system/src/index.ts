@@ -4,7 +4,7 @@ export { codeOf, describeFailure, type Failure } from "./errors/describe-failure
 export { EXIT_CODE, EXIT_CODE_HELP, type ExitCode } from "./errors/exit-code.js";
 export { systemFailure, systemReason } from "./errors/system-reason.js";
 export { allowsColour } from "./text/allows-colour.js";
-export { forShell, optionValue } from "./text/for-shell.js";
+export { forShell, shellCommand, shellWord } from "./text/for-shell.js";
 export { formatBytes, formatCount, formatDuration, formatEntries } from "./text/quantity.js";
 export { formatAddress } from "./text/socket-address.js";
 export { textLines } from "./text/text-lines.js";

@@ -34,16 +34,26 @@ const open = async (isReadOnly = false) => {
 
 it("plans, imports and undoes an uploaded file", async () => {
   const { post, upload, prices } = await open();
-  await upload(PRODUCTS, gzipSync("sku,name,price\nA,tea,1\nB,cup,2\n"));
+  const first = gzipSync("sku,name,price\nA,tea,1\nB,cup,2\n");
+  await upload(PRODUCTS, first);
   const file = "sku,name,price\nA,tea,3\nB,cup,2\nC,pot,4\n";
 
-  const plan = await upload(`${PRODUCTS}&dry-run=true`, file);
+  const asked = { openColumns: [{ column: "price", count: 1 }] };
+  expect(await upload(PRODUCTS, file)).toMatchObject({
+    ...asked,
+    rejection: { remedy: expect.stringContaining("--update") },
+  });
+  const plan = await upload(`${PRODUCTS}&update=price&dry-run=true`, file);
+  expect(plan).toMatchObject(asked);
   expect(plan.format?.columns.map(({ name, type }) => `${name} ${type}`)).toContain("price number");
   expect(plan.outcome).toMatchObject({ created: 1, updated: 1, unchanged: 1, key: "sku" });
   expect(plan.outcome?.edits).toMatchObject([{ line: 2, name: "price", here: 1, file: 3 }]);
   expect(await prices()).toEqual([1, 2]);
 
-  const { outcome } = await upload(PRODUCTS, file);
+  const { outcome } = await upload(
+    `${PRODUCTS}&previous=old.csv&previous-bytes=${first.length}`,
+    Buffer.concat([first, Buffer.from(file)]),
+  );
   expect(await prices()).toEqual([2, 3, 4]);
   expect(await (await post(`/${outcome?.id}/undo`)).json()).toMatchObject({ removed: 1, restored: 1, left: 0 });
   expect(await prices()).toEqual([1, 2]);
@@ -55,7 +65,7 @@ it("an import plan's hash changes if any value to be replaced changes, even if t
   const uuids = [];
   for (const sku of skus) uuids.push(await replica.create({ kind: "product", sku, name: sku, price: 1 }));
   const file = `sku,price\n${skus.map((sku) => `${sku},2\n`).join("")}`;
-  const plan = async () => (await upload(`${PRODUCTS}&dry-run=true`, file)).outcome;
+  const plan = async () => (await upload(`${PRODUCTS}&update=price&dry-run=true`, file)).outcome;
   const first = await plan();
   for (const uuid of uuids) await replica.modify(uuid, { note: "not in the file" });
   expect(await plan()).toEqual(first);
@@ -78,7 +88,7 @@ it("importing an unedited export reverts the entries only if the replace option 
   const uuid = await replica.create({ name: "tea", price: 1 });
   const exported = await (await source.data(new Request("http://localhost/v1/export"))).text();
   await replica.modify(uuid, { price: 2 });
-  const plan = await upload("name=all.ndjson&dry-run=true", exported);
+  const plan = await upload("name=all.ndjson&keep-changes=true&dry-run=true", exported);
   expect(plan.outcome).toMatchObject({ updated: 0, skipped: { changed: 1 } });
   await upload("name=all.ndjson", exported);
   expect(await prices()).toEqual([2]);
@@ -86,14 +96,18 @@ it("importing an unedited export reverts the entries only if the replace option 
   expect(await prices()).toEqual([1]);
 });
 
-it.each(["key=sku", `${PRODUCTS}&dry-run=false`, `${PRODUCTS}&dryrun=true`, `${PRODUCTS}&no-key=true`])(
-  "rejects the options %s without writing",
-  async (query) => {
-    const { post, prices } = await open();
-    expect((await post(`?${query}`, "sku,name,price\nA,tea,1\n")).status).toBe(400);
-    expect(await prices()).toEqual([]);
-  },
-);
+it.each([
+  "key=sku",
+  `${PRODUCTS}&dry-run=false`,
+  `${PRODUCTS}&dryrun=true`,
+  `${PRODUCTS}&no-key=true`,
+  `${PRODUCTS}&previous=old.csv`,
+  `${PRODUCTS}&previous=old.csv&previous-bytes=999`,
+])("rejects the options %s without writing", async (query) => {
+  const { post, prices } = await open();
+  expect((await post(`?${query}`, "sku,name,price\nA,tea,1\n")).status).toBe(400);
+  expect(await prices()).toEqual([]);
+});
 
 it("accepts an upload only from the web UI's own session, within the size limit, and not in read-only mode", async () => {
   const file = "sku,name,price\nA,tea,1\n";

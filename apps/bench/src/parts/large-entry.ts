@@ -118,7 +118,11 @@ export const openLargeEntry = async (shape: Shape, size: number): Promise<Step[]
     { name: "Pull the assignment", run: pull },
     { name: "Read the history", run: () => groups.history(own) },
     { name: "Revert the assignment", run: revert },
-    { name: "Import over other values", prepare: () => write(second), run: () => importFile(hub.db, file) },
+    {
+      name: "Import over other values",
+      prepare: () => write(second),
+      run: () => importFile(hub.db, file, { applyEdits: true }),
+    },
     { name: "Delete", run: () => groups.delete(own) },
     {
       name: "Undelete",

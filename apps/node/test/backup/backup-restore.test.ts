@@ -12,7 +12,7 @@ const lines = (count: number, text: string): string =>
   Array.from({ length: count }, (_, index) => `{"attributes":{"title":"${text} ${index}"}}\n`).join("");
 
 const load = async (node: TestNode, count: number, text = "entry"): Promise<void> => {
-  expect((await node.runWith(lines(count, text), "import", "-")).exitCode).toBe(0);
+  expect((await node.runWith(lines(count, text), "import", "-", "--no-key")).exitCode).toBe(0);
 };
 
 const startedPair = async (entries: number): Promise<[TestNode, TestNode]> => {

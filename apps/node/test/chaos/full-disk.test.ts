@@ -65,7 +65,12 @@ describe("a node whose disk is full", () => {
     expect(answer.headers["retry-after"]).toBeDefined();
     for (const uuid of stored) expect((await get(node, uuid)).status).toBe(200);
     expect((await put(node, randomUUID())).status).toBe(507);
-    const imported = await node.runWith(`{"attributes":{"text":"${"x".repeat(400_000)}"}}\n`, "import", "-");
+    const imported = await node.runWith(
+      `{"attributes":{"text":"${"x".repeat(400_000)}"}}\n`,
+      "import",
+      "-",
+      "--no-key",
+    );
     expect(imported.exitCode).not.toBe(0);
     expect(imported.stderr).toContain("space");
     expect(await node.daemon.logged("http_request_failed")).toMatchObject({ level: "error" });

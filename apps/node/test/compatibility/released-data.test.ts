@@ -81,7 +81,7 @@ describe.each(RELEASES)("data stored by release %s", (release) => {
     expect(uuids).toEqual([...shown.node.entries.map(({ uuid }) => uuid), written, returned].sort());
   });
 
-  it("a stopped node opens with all its data, accepts its tokens, and resumes its import", async () => {
+  it("a stopped node opens with all its data, accepts its tokens, and finishes its import", async () => {
     const opened = await openReleasedNode(release, "stopped-node");
     node = opened.node;
     expect(await shownFiles(async (...args) => (await node.run(...args)).stdout)).toMatchObject(shown.files);
@@ -93,18 +93,9 @@ describe.each(RELEASES)("data stored by release %s", (release) => {
     expect(status).toBe(200);
 
     const file = join(node.directory, "entries.ndjson");
-    if (RELEASES.indexOf(release) >= RELEASES.indexOf("bba23fc")) {
-      // This version imports nothing from a file that has an invalid line. The earlier partial import can be undone.
-      expect(await node.run("import", "--undo")).toMatchObject({
-        exitCode: 0,
-        stderr: expect.stringContaining("removed 5"),
-      });
-      expect(entriesIn(await node.export())).toHaveLength(shown.node.entries.length - 5);
-      return;
-    }
     // The earlier import failed on the file's last line, so correct that line.
     await writeFile(file, (await readFile(file, "utf8")).replace("not yet", '{"attributes":{"class":"imported"}}'));
-    expect(await node.run("import", file)).toMatchObject({ exitCode: 0 });
+    expect(await node.run("import", file, "--no-key")).toMatchObject({ exitCode: 0 });
     expect(entriesIn(await node.export())).toHaveLength(shown.node.entries.length + 1);
   });
 
@@ -115,7 +106,7 @@ describe.each(RELEASES)("data stored by release %s", (release) => {
     const data = join(node.directory, "data");
     const discarded = (await readdir(data)).find((name) => name.startsWith("discarded-")) ?? "";
     for (const file of [join(data, discarded), join(node.directory, "export.ndjson")]) {
-      expect(await target.run("import", file)).toMatchObject({ exitCode: 0 });
+      expect(await target.run("import", file, "--apply-edits")).toMatchObject({ exitCode: 0 });
       const imported = contentOf(entriesIn(await target.export()));
       expect(imported).toEqual(expect.arrayContaining(contentOf(entriesIn(await readFile(file, "utf8")))));
     }

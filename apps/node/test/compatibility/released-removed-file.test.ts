@@ -11,12 +11,11 @@ it("import restores the entries that version 0.2.0 moved to a file during a rejo
   expect(state).toEqual(expect.any(String));
 
   await node.start();
-  // When `import` reads from stdin, it cannot see the file name, so it treats the lines as discarded changes. Importing
-  // discarded changes restores a deleted entry only with --replace.
-  expect((await node.runWith(text, "import", "-")).stderr).toContain("Add --replace");
+  // The lines have a state, so they count as discarded changes, which restore a deleted entry only with --replace.
+  expect((await node.run("import", file)).stderr).toContain("Add --replace");
   expect(await node.has(uuid)).toBe(false);
 
-  expect(await node.json("import", file)).toMatchObject({ created: 1 });
+  expect(await node.json("import", file, "--replace")).toMatchObject({ created: 1 });
   expect((await node.entry(uuid)).attributes).toEqual({ name: "Ann" });
   expect(await node.json("import", file)).toMatchObject({ created: 0, same: 1 });
 

@@ -209,7 +209,7 @@ describe("concordat server", () => {
     const lines = ["free", "free too"].map((name) => JSON.stringify({ attributes: { name } }));
     const importWith = async (row: object) => {
       await writeFile(file, [...lines, JSON.stringify(row)].join("\n"));
-      return node.run("import", file);
+      return node.run("import", file, "--no-update");
     };
     for (const row of [{ uuid: randomUUID(), attributes: { name: "taken" } }, { attributes: { title: "no name" } }]) {
       const { exitCode, stderr } = await importWith(row);

@@ -175,7 +175,7 @@ describe("concordat conflicts", () => {
   it("does not duplicate rows when two nodes import the same file", async () => {
     const file = join(a.directory, "people.csv");
     await writeFile(file, "id,title,note\n1,Ada,of both\n2,Bob,of both\n");
-    const load = (node: TestNode) => () => succeeds(node, "import", file, "--yes");
+    const load = (node: TestNode) => () => succeeds(node, "import", file, "--no-key", "--yes");
     await apart(load(a), load(b));
     for (const node of pair)
       expect((await notedBy(node, "both")).map(({ title }) => title).sort()).toEqual(["Ada", "Bob"]);

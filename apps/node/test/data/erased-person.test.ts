@@ -60,11 +60,11 @@ it("no personal data remains after a deletion, a purge and `compact`, except in 
   const uuid = await node.put({ name: PERSON, town: "Zug" });
   // The history records the old and the new name.
   for (const name of [`Dr. ${PERSON}`, PERSON]) await node.patch(uuid, { name });
-  // An import keeps a copy of the replaced values alongside the entry.
+  // So does the record of an import.
   const changed = JSON.stringify({ uuid, attributes: { town: "Bern" } });
-  expect(await node.runWith(changed, "import", "--yes", "-")).toMatchObject({ exitCode: 0 });
+  expect(await node.runWith(changed, "import", "--apply-edits", "--yes", "-")).toMatchObject({ exitCode: 0 });
   expect(
-    await node.runWith(JSON.stringify({ uuid, attributes: { name: PERSON } }), "import", "--yes", "-"),
+    await node.runWith(JSON.stringify({ uuid, attributes: { name: PERSON } }), "import", "--apply-edits", "--yes", "-"),
   ).toMatchObject({ exitCode: 0 });
   const backup = join(node.directory, "before.concordat");
   expect(await node.run("backup", backup)).toMatchObject({ exitCode: 0 });

@@ -196,7 +196,9 @@ it.each([
   const before = await attributesByUuid(node);
   const rows = [{ uuid, attributes: { name: "Tea", price: 0, stock: 3 } }, { attributes: { name: "Cocoa" } }];
   await writeFile(join(node.directory, "prices.ndjson"), rows.map((row) => JSON.stringify(row)).join("\n"));
-  expect(await node.run("import", "prices.ndjson", "--yes")).toMatchObject({ exitCode: 0 });
+  expect(await node.run("import", "prices.ndjson", "--apply-edits", "--no-key", "--yes")).toMatchObject({
+    exitCode: 0,
+  });
   const [{ by = "" } = {}] = await historyOf(node);
   expect(by).toMatch(/^import [\da-f-]{36} prices\.ndjson$/);
   const revert = ["revert", "--by", by.replace(" prices.ndjson", "")];

@@ -21,7 +21,7 @@ it("writes, refreshes, changes and pulls an entry of 1 MiB with the default limi
   await converge(a, b);
 
   await writeFile(file, `${JSON.stringify({ attributes: { title: "another", text: text() } })}\n`);
-  expect((await b.run("import", file)).exitCode).toBe(0);
+  expect((await b.run("import", file, "--no-key")).exitCode).toBe(0);
   await converge(a, b);
   const { totals } = await a.status();
   expect(totals.recordBytes).toBeGreaterThan(2 * MIB);

@@ -1,4 +1,4 @@
-import { readdir, writeFile } from "node:fs/promises";
+import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { EntryJson } from "@concordat/http-api/json";
 import { expect, it } from "vitest";
@@ -11,6 +11,13 @@ const entriesOf = async (node: TestNode): Promise<EntryJson[]> =>
 
 const contentOf = async (node: TestNode): Promise<object[]> =>
   (await entriesOf(node)).map(({ uuid, attributes, hidden }) => ({ uuid, attributes, hidden }));
+
+/** Returns the words of the command that a stopped import has printed for a purpose, with its placeholder replaced. */
+const printedAfter = (purpose: string, { stderr }: CommandResult, value: string): string[] =>
+  new RegExp(`${purpose}:\n +concordat (.*)`)
+    .exec(stderr)?.[1]
+    ?.replace(/COLUMN|FILE/, value)
+    .split(" ") ?? [stderr];
 
 /** Runs the undo command that an import has printed. */
 const typeUndo = async (node: TestNode, { stderr }: CommandResult): Promise<CommandResult> => {
@@ -38,11 +45,11 @@ it("following the import command's suggestions preserves references and a partne
   await b.patch(ann, { phone: 999 });
   await converge(a, b);
   const before = await contentOf(b);
-  expect((await importing("january (1).csv", JANUARY)).stderr).toContain("1 entry was changed in the database");
+  expect((await importing("january (1).csv", JANUARY)).stderr).toContain("phone keeps the value 999");
 
   const FEBRUARY = "1,Ann,Zug,555\n2,Ben,Zug,556\n3,Cy,Bern,557\n4,Dora,Zug,558\n";
-  const [, key = ""] = /existing entries: +(--key \w+)/.exec((await importing("february.csv", FEBRUARY)).stderr) ?? [];
-  const february = await importing("february.csv", FEBRUARY, ...key.split(" "));
+  const withKey = printedAfter("existing entries", await importing("february.csv", FEBRUARY), "number");
+  const february = await a.run(...printedAfter("imported last", await a.run(...withKey), "january.csv"));
   expect(february.stderr).toContain("1 created, 2 updated, 1 unchanged");
   await converge(a, b);
   expect((await b.entry(ann)).attributes).toMatchObject({ town: "Zug", phone: 999 });
@@ -57,23 +64,13 @@ it("following the import command's suggestions preserves references and a partne
   expect(await contentOf(b)).toEqual(before.filter((entry) => Object(entry).uuid !== cy));
 });
 
-it("the printed undo command works for an import from a pipe and for an import of discarded changes", async () => {
+it("the printed undo command works for an import from a pipe", async () => {
   const node = await createNode();
   await node.start();
   const first = await node.runWith("name,town\nAnn,Basel\n", "import", "-");
-  await node.runWith("article,price\ntea,3\n", "import", "-");
+  await node.runWith("article,price\ntea,3\n", "import", "-", "--no-key");
   await typeUndo(node, first);
-  const before = await contentOf(node);
-  expect(before).toMatchObject([{ attributes: { article: "tea" } }]);
-
-  await node.run("backup", "backup");
-  await node.put({ name: "later" });
-  await node.run("restore", "backup", "--discard-local-changes");
-  const discarded = (await readdir(join(node.directory, "data"))).find((name) => name.startsWith("discarded-"));
-  const recovered = await node.run("import", `data/${discarded}`);
-  expect(await contentOf(node)).toHaveLength(2);
-  await typeUndo(node, recovered);
-  expect(await contentOf(node)).toEqual(before);
+  expect(await contentOf(node)).toMatchObject([{ attributes: { article: "tea" } }]);
 });
 
 it("import and export warn about a repeated option only if it takes one value", async () => {
@@ -83,16 +80,4 @@ it("import and export warn about a repeated option only if it takes one value", 
   const options = "--kind a --kind b --key x --key y --columns y,x --columns x,y --text x --text y".split(" ");
   expect(repeated(await node.runWith("1,2\n", "import", "-", ...options))).toEqual(["--kind", "--columns"]);
   expect(repeated(await node.run("export", "--filter", "x pr", "--filter", "y pr"))).toEqual(["--filter"]);
-});
-
-it("an undo names a later file with the same rows, and importing that file again restores them", async () => {
-  const node = await createNode();
-  await node.start();
-  await writeFile(join(node.directory, "all.csv"), "name,town\nAnn,Basel\nBen,Chur\n");
-  await writeFile(join(node.directory, "some.csv"), "name,town\nBen,Chur\n");
-  const first = await node.run("import", "all.csv", "--key", "name");
-  await node.run("import", "some.csv", "--key", "name");
-  expect((await typeUndo(node, first)).stderr).toMatch(/some\.csv.*Undid/s);
-  await node.run("import", "some.csv", "--key", "name");
-  expect(await entriesOf(node)).toMatchObject([{ attributes: { name: "Ben", town: "Chur" } }]);
 });

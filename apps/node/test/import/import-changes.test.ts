@@ -6,8 +6,6 @@ const BY_NAME = ["--key", "name"];
 /** Exports Ann and Bob, and then changes Bob's phone number as a colleague would. */
 const exported = async (format: "table" | "lines" = "table") => {
   const desk = await ImportingNode.start();
-  // Only the history shows which values of a line are unedited.
-  if (format === "lines") await desk.node.run("history", "on");
   const ann = await desk.node.put({ name: "Ann Łąka-Müller", town: "Bern" });
   const bob = await desk.node.put({ name: "Bob", phone: "old" });
   const text = format === "table" ? await desk.table() : await desk.node.export();
@@ -15,12 +13,15 @@ const exported = async (format: "table" | "lines" = "table") => {
   return { desk, ann, text, phone: async () => (await desk.node.entry(bob)).attributes.phone };
 };
 
+/** A line of an export does not show that a value which has changed since is unedited. */
+const decisionFor = (format: "table" | "lines"): string[] => (format === "lines" ? ["--keep-changes"] : []);
+
 describe("importing an edited export", () => {
   it.each(["table", "lines"] as const)(
     "does not revert other people's changes when an edited export is imported twice (%s)",
     async (format) => {
       const { desk, text, phone } = await exported(format);
-      for (const _ of ["first", "again"]) await desk.import(text.replace("Bern", "Zug"));
+      for (const _ of ["first", "again"]) await desk.import(text.replace("Bern", "Zug"), ...decisionFor(format));
       expect(await phone()).toBe("new");
     },
   );
@@ -54,7 +55,7 @@ describe("an edit that does not match its column's type", () => {
     const desk = await ImportingNode.start();
     for (const room of [12, 14, 15]) await desk.node.put({ name: `in room ${room}`, room });
     const text = (await desk.table()).replace(",14,", ",14a,");
-    expect(await desk.refusal(text)).toContain('--text "room"');
+    expect(await desk.refusal(text)).toContain("--text room");
     await desk.import(text, "--text", "room");
     expect((await desk.content()).map(({ room }) => room)).toEqual([12, "14a", 15]);
   });
@@ -70,7 +71,7 @@ describe("an edit that does not match its column's type", () => {
 describe("importing an unedited export", () => {
   it("reverts entries only with --replace, as the dry run predicts", async () => {
     const { desk, text, phone } = await exported();
-    expect(await desk.import(text)).toContain("--replace");
+    expect(await desk.import(text)).toContain('phone keeps the value "new"');
     expect(await desk.import(text, "--dry-run", "--replace")).toContain("phone new → old");
     expect(await phone()).toBe("new");
     await desk.import(text, "--replace");
@@ -103,9 +104,9 @@ describe("importing an unedited export", () => {
       texts.push(await source.node.export());
     }
     const desk = await ImportingNode.start("stock merge=counter");
-    for (const [day, text] of texts.slice(0, 2).entries()) await desk.importAs(`day-${day}`, text);
+    for (const [day, text] of texts.slice(0, 2).entries()) await desk.importAs(`day-${day}`, text, "--apply-edits");
     await source.node.patch(rum, { note: "new" });
-    await desk.import(await source.node.export());
+    await desk.import(await source.node.export(), "--apply-edits");
     expect(await desk.content()).toEqual(await source.content());
   });
 
@@ -124,7 +125,7 @@ describe("importing an unedited export", () => {
     const desk = await ImportingNode.start();
     for (const town of ["Bern", "Zug", "Bern"]) {
       await source.node.patch(ann, { town });
-      await desk.import(await source.table());
+      await desk.import(await source.table(), "--apply-edits");
     }
     expect(await desk.content()).toEqual(await source.content());
   });
@@ -142,8 +143,8 @@ describe("importing an unedited export", () => {
   });
 });
 
-it("imports a corrected line after the import of the incorrect line was undone", async () => {
-  const { desk, ann, text, phone } = await exported("lines");
+it("imports a corrected cell after the import of the incorrect cell was undone", async () => {
+  const { desk, ann, text, phone } = await exported();
   await desk.import(text.replace("Bern", "Zugg"));
   await desk.undo();
   await desk.import(text.replace("Bern", "Zug"));
@@ -152,15 +153,16 @@ it("imports a corrected line after the import of the incorrect line was undone",
 });
 
 describe.each(["table", "lines"] as const)("a cell that was edited in an export (%s)", (format) => {
-  it("applies a second edit to the same cell of an export", async () => {
+  it("applies a second edit to the same cell on request", async () => {
     const { desk, text } = await exported(format);
-    for (const town of ["Zgu", "Zug"]) await desk.import(text.replace("Bern", town));
+    await desk.import(text.replace("Bern", "Zgu"), ...decisionFor(format));
+    await desk.import(text.replace("Bern", "Zug"), "--update", "town");
     expect(await desk.content()).toMatchObject([{ town: "Zug" }, { phone: "new" }]);
   });
 
   it("keeps an imported edit when another copy of the export with different edits is imported", async () => {
     const { desk, text } = await exported(format);
-    await desk.import(text.replace("Bern", "Zug"));
+    await desk.import(text.replace("Bern", "Zug"), ...decisionFor(format));
     const copy = text.replace("Bern", "Sion");
     expect((await desk.importAs("copy", copy)).stderr).toContain('town has "Sion" in the file, but "Zug"');
     expect((await desk.importAs("copy", copy, "--keep-changes")).stderr).toContain('town keeps the value "Zug"');
@@ -174,7 +176,7 @@ describe("importing a file again", () => {
     await desk.import("name,town\nAnn,Bern\n");
     await desk.node.patch(await desk.uuidOf("Ann"), { town: "Zug" });
     await desk.undo();
-    await desk.import("name,town\nAnn,Bern\n");
+    await desk.refusal("name,town\nAnn,Bern\n");
     expect(await desk.content()).toEqual([{ name: "Ann", town: "Zug" }]);
   });
 
@@ -182,17 +184,8 @@ describe("importing a file again", () => {
     const desk = await ImportingNode.start("name unique", "stock merge=counter");
     await desk.import("name,stock,price\ntea,10,1\n");
     await desk.node.patch(await desk.uuidOf("tea"), { stock });
-    for (const cells of [",2", "10,3"]) await desk.import(`name,stock,price\ntea,${cells}\n`);
+    for (const cells of [",2", "10,3"]) await desk.importEdition(`name,stock,price\ntea,${cells}\n`, "--keep-changes");
     expect((await desk.content())[0]?.stock ?? 0).toBe(stock);
-  });
-
-  it("records an import that changed nothing, so that repeating the import does not revert later changes", async () => {
-    const desk = await ImportingNode.start("name unique");
-    const ann = await desk.node.put({ name: "Ann", phone: "old" });
-    await desk.import("name,phone\nAnn,old\n");
-    await desk.node.patch(ann, { phone: "new" });
-    await desk.import("name,phone\nAnn,old\n");
-    expect(await desk.content()).toEqual([{ name: "Ann", phone: "new" }]);
   });
 
   it.each([
@@ -205,17 +198,9 @@ describe("importing a file again", () => {
       await desk.import("name,town,phone\nAnn,Bern,a\n");
       await desk.node.patch(await desk.uuidOf("Ann"), { town });
       for (const _ of ["first", "again"])
-        expect(await desk.import(`name,town,phone\nAnn,${cell},a\n`)).toContain(words);
+        expect(await desk.importEdition(`name,town,phone\nAnn,${cell},a\n`, "--keep-changes")).toContain(words);
     },
   );
-
-  it("applies a file's changes after an earlier version of the file has been imported again", async () => {
-    const desk = await ImportingNode.start("name unique");
-    for (const town of ["Bern", "Zug"]) await desk.import(`name,town\nAnn,${town}\n`);
-    await desk.node.patch(await desk.uuidOf("Ann"), { town: "Bern" });
-    for (const town of ["Bern", "Sion"]) await desk.import(`name,town\nAnn,${town}\n`);
-    expect(await desk.content()).toEqual([{ name: "Ann", town: "Sion" }]);
-  });
 
   it.each([
     ["a number that became a string", "name,phone\nAnn,1\nBob,2\nCy,3\n", ""],
@@ -228,12 +213,14 @@ describe("importing a file again", () => {
     const desk = await ImportingNode.start("name unique");
     await desk.import(list);
     await desk.node.patch(await desk.uuidOf("Ann"), { phone: "+41" });
-    expect(await desk.import(list + more)).not.toContain("the file has");
+    await desk.importEdition(list + more);
+    expect(await desk.content()).toContainEqual(expect.objectContaining({ name: "Ann", phone: "+41" }));
   });
 
   it("undoing an earlier import preserves the counter value that a later import wrote", async () => {
     const desk = await ImportingNode.start("name unique", "stock merge=counter");
-    for (const stock of [10, 100, 12]) await desk.importAs(`list-${stock}`, `name,stock\ntea,${stock}\n`);
+    for (const stock of [10, 100, 12])
+      await desk.importAs(`list-${stock}`, `name,stock\ntea,${stock}\n`, "--update", "stock");
     for (const [name, stock] of [
       ["list-100", 12],
       ["list-12", 10],
@@ -247,28 +234,28 @@ describe("importing a file again", () => {
     const desk = await ImportingNode.start("name unique");
     await desk.import("name,stock\ntea,10\n");
     await desk.node.run("schema", "set", "stock", "merge=counter");
-    await desk.import("name,stock\ntea,12\n");
+    await desk.import("name,stock\ntea,12\n", "--update", "stock");
     expect(await desk.content()).toEqual([{ name: "tea", stock: 12 }]);
   });
 
   it("keeps the existing type of a nested value", async () => {
     const desk = await ImportingNode.start();
     await desk.node.put({ name: "Ann", address: { zip: "3000" } });
-    await desk.import("name,address.zip\nAnn,3001\nBob,8000\n", ...BY_NAME);
+    await desk.import("name,address.zip\nAnn,3001\nBob,8000\n", ...BY_NAME, "--update", "address");
     expect((await desk.content()).map(({ address }) => address)).toEqual([{ zip: "3001" }, { zip: "8000" }]);
   });
 
   it("converts numbers to strings with --text", async () => {
     const desk = await ImportingNode.start();
     await desk.import("name,version\nAnn,1.10\n");
-    await desk.import("name,version\nAnn,1.10\n", "--text", "version");
+    await desk.import("name,version\nAnn,1.10\n", "--text", "version", ...BY_NAME, "--update", "version");
     expect(await desk.content()).toEqual([{ name: "Ann", version: "1.10" }]);
   });
 
   it("updates a date, and treats it as unchanged on the next import", async () => {
     const desk = await ImportingNode.start("due type=date");
     await desk.import("name,due\nAnn,2026-01-02\n", ...BY_NAME);
-    await desk.import("name,due\nAnn,2026-02-03\n", ...BY_NAME);
+    await desk.importEdition("name,due\nAnn,2026-02-03\n", ...BY_NAME);
     expect(await desk.content()).toEqual([{ name: "Ann", due: "2026-02-03T00:00:00.000Z" }]);
     expect(await desk.import("name,due\nAnn,2026-02-03\n", ...BY_NAME)).toContain("Nothing was changed");
   });
@@ -281,24 +268,21 @@ describe("importing a file again", () => {
     async (_, first, next, options) => {
       const desk = await ImportingNode.start("name unique");
       await desk.import(first, ...options);
-      await desk.import("name,phone\nAnn,a\n");
-      await desk.import(next, ...options);
+      await desk.importAs("phones", "name,phone\nAnn,a\n", "--update", "phone");
+      await desk.importEdition(next, ...options);
       expect((await desk.content()).map(({ dn: _dn, ...rest }) => rest)).toEqual([{ name: "Ann", phone: "a" }]);
     },
   );
 
-  it("applies an edit to an exported counter as an increment, and only once", async () => {
+  it("keeps the sales since the export when it writes an edited count, which it does only once", async () => {
     const desk = await ImportingNode.start("stock merge=counter");
     const tea = await desk.node.put({ name: "tea", stock: 10 });
-    const table = await desk.table();
-    await desk.node.patch(tea, { stock: 8 });
-    const stockAfter = async (cell: number) => {
-      await desk.import(table.replace(",10,", `,${cell},`));
-      return (await desk.content())[0]?.stock;
-    };
-    expect([await stockAfter(15), await stockAfter(15), await stockAfter(16)]).toEqual([13, 13, 14]);
+    const edited = (await desk.table()).replace(",10,", ",15,");
+    await desk.node.patch(tea, { stock: { increment: -2 } });
+    await desk.import(edited);
+    expect(await desk.refusal(edited)).toContain("stock has 15 in the file, but 13");
     await desk.undo();
-    expect(await stockAfter(17)).toBe(15);
+    expect(await desk.content()).toEqual([{ name: "tea", stock: 8 }]);
   });
 
   it("increments a counter that was zero when it was exported", async () => {
@@ -313,9 +297,10 @@ describe("importing a file again", () => {
     await desk.import("name,stock,prices.chf\ntea,10,1\n");
     await desk.node.patch(await desk.uuidOf("tea"), { stock: 5 });
     const next = "name,stock,prices.chf\ntea,20,2\n";
-    expect(await desk.import(next, "--dry-run")).toContain("line 2: stock 5 → 15\nline 2: prices.chf 1 → 2");
-    await desk.import(next);
-    expect(await desk.content()).toMatchObject([{ stock: 15 }]);
+    const flags = ["--update", "stock", "--update", "prices.chf"];
+    expect(await desk.import(next, ...flags, "--dry-run")).toContain("line 2: stock 5 → 20\nline 2: prices.chf 1 → 2");
+    await desk.import(next, ...flags);
+    expect(await desk.content()).toMatchObject([{ stock: 20 }]);
   });
 });
 
@@ -323,7 +308,7 @@ describe("importing with the schema of a kind", () => {
   it("removes a set element that is no longer in the file", async () => {
     const desk = await ImportingNode.start("user.roles merge=set");
     await desk.import('kind,name,roles\nuser,Ann,"[""write"",""read""]"\n', ...BY_NAME);
-    await desk.import("kind,name,roles\nuser,Ann,read\n", ...BY_NAME);
+    await desk.importEdition("kind,name,roles\nuser,Ann,read\n", ...BY_NAME);
     expect(await desk.content()).toMatchObject([{ roles: ["read"] }]);
   });
 
@@ -337,8 +322,9 @@ describe("importing with the schema of a kind", () => {
     await desk.import(
       'kind,name,stock,tags\nproduct,tea,15,"[""a"",""b""]"\nproduct,cup,1,\nproduct,pot,1,\n',
       ...BY_NAME,
+      "--replace",
     );
-    await desk.node.patch(tea, { stock: 13, tags: ["a", "b", "c"] });
+    await desk.node.patch(tea, { stock: { increment: -2 }, tags: ["a", "b", "c"] });
     await desk.node.put({ kind: "order", name: "a", product: await desk.uuidOf("cup") });
     await desk.undo();
     expect(await desk.content()).toMatchObject([{ name: "a" }, { name: "cup" }, { stock: 8, tags: ["a", "c"] }]);
@@ -349,7 +335,7 @@ it("undo reports an entry whose old unique value is now in use, and reverts the 
   const desk = await ImportingNode.start("number unique");
   const ann = await desk.node.put({ number: 1, name: "Ann" });
   const bob = await desk.node.put({ number: 2, name: "Bob" });
-  await desk.import(`uuid,number,name\n${ann},5,Ann\n${bob},2,Bobby\n`);
+  await desk.import(`uuid,number,name\n${ann},5,Ann\n${bob},2,Bobby\n`, "--apply-edits");
   await desk.node.put({ number: 1, name: "Cy" });
   expect(await desk.undo()).toContain(ann);
   expect(await desk.content()).toMatchObject([{ number: 5 }, { name: "Bob" }, { number: 1 }]);

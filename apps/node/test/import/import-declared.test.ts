@@ -65,16 +65,16 @@ describe.for(Object.entries(INTERFACES))("an import through %s", ([, connect]) =
     expect(await desk.content()).toEqual([{ kind: "profile", name: "annie" }]);
   });
 
-  it("accepts a second value of an LDIF file's key, but not a namesake", async () => {
+  it("stops at an LDIF record with a known dn and another key", async () => {
     const desk = await ImportingNode.start();
     const load = await connect(desk);
     const loadWith = (...mails: string[]) =>
       load(`dn: uid=ann\nname: Ann\nmail: ann\n\ndn: uid=bob\nname: Bob\nmail: ${mails.join("\nmail: ")}\n`, {
         key: "mail",
       });
-    expect([await loadWith("bob"), await loadWith("bob", "rob")]).toEqual([undefined, undefined]);
-    expect(await loadWith("other")).toContain("has the same dn");
-    expect((await desk.content()).map(({ mail }) => [mail].flat())).toEqual([["ann"], ["bob", "rob"]]);
+    expect(await loadWith("bob")).toBeUndefined();
+    for (const mails of [["bob", "rob"], ["other"]]) expect(await loadWith(...mails)).toContain("has the same dn");
+    expect((await desk.content()).map(({ mail }) => mail)).toEqual(["ann", "bob"]);
   });
 });
 

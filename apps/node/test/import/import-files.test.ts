@@ -55,8 +55,8 @@ describe("import file formats", () => {
     await writeFile(path("file"), "title,zip\na,01234\nb,12345\n");
     await node.run("import", "file");
     await writeFile(path("file"), "title,zip\nc,12345\nd,01234\n");
-    expect((await node.run("import", "file")).stderr).toContain('--text "zip"');
-    expect((await node.run("import", "--text", "zip", "file")).stderr).toContain("2 created");
+    expect((await node.run("import", "file")).stderr).toContain("--text zip");
+    expect((await node.run("import", "--text", "zip", "--no-key", "file")).stderr).toContain("2 created");
     expect((await node.run("export")).stdout.match(/"zip":[^,}]*/g)?.sort()).toEqual(
       ["01234", "01234", "12345", "12345"].map((zip) => `"zip":"${zip}"`),
     );
@@ -169,7 +169,7 @@ describe("restore input formats", () => {
     await node.runWith(LINES, "import", "-");
     await node.run("backup", "backup");
     await writeFile(path("backup.gz"), gzipSync(await readFile(path("backup"))));
-    await node.runWith('{"attributes":{"title":"later"}}\n', "import", "-");
+    await node.runWith('{"attributes":{"title":"later"}}\n', "import", "-", "--no-key");
     await shell(script);
     expect(await titles()).toEqual(["a", "ü"]);
     expect((await readdir(path("data"))).filter((name) => name.startsWith(".restore"))).toEqual([]);

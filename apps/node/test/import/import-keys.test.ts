@@ -17,7 +17,7 @@ describe("matching rows to entries by key", () => {
   ])("matches rows by a key column %s", async (_, column, key) => {
     const desk = await ImportingNode.start();
     await desk.import(JANUARY.replace("number", column));
-    expect(await desk.import(FEBRUARY.replace("number", column), "--key", key)).toContain(
+    expect(await desk.import(FEBRUARY.replace("number", column), "--key", key, "--update", "town")).toContain(
       "0 created, 1 updated, 2 unchanged",
     );
   });
@@ -33,7 +33,7 @@ describe("matching rows to entries by key", () => {
         [1, "Ann"],
       ])
         await desk.node.put({ number, name });
-      await desk.import("number,name,town\n1,Ann,Zug\n2,Bob,Chur\n", ...BY_NUMBER);
+      await desk.import("number,name,town\n1,Ann,Zug\n2,Bob,Chur\n", ...BY_NUMBER, "--update", "town");
       expect((await desk.content()).slice(0, 3)).toEqual([
         { number: 1, name: "Ann", town: "Zug" },
         { number: "2", name: "Bob", town: "Chur" },
@@ -49,7 +49,7 @@ describe("matching rows to entries by key", () => {
       for (let count = 0; count < others; count += 1) await desk.node.put({ name: "z" });
       await desk.import("kind,number,name,price\nproduct,1,chair,5\n");
       await desk.import("kind,number,name,town\ncustomer,1,Ann,Bern\n", ...BY_NUMBER);
-      await desk.import("kind,number,name,price\nproduct,1,chair,7\n");
+      await desk.import("kind,number,name,price\nproduct,1,chair,7\n", "--update", "price");
       expect((await desk.content()).slice(0, 2)).toEqual([
         { kind: "customer", number: 1, name: "Ann", town: "Bern" },
         { kind: "product", number: 1, name: "chair", price: 7 },
@@ -57,37 +57,18 @@ describe("matching rows to entries by key", () => {
     },
   );
 
-  it("reuses the key of the last import with the same columns, unless that import was undone", async () => {
+  it("does not remember the key of an earlier import", async () => {
     const desk = await ImportingNode.start();
-    await desk.import(JANUARY);
-    await desk.import(FEBRUARY, ...BY_NUMBER);
-    expect(await desk.import(JANUARY.replace("Chur", "Sion"))).toMatch(
-      /matched to entries by number.*0 created, 1 updated/s,
-    );
-    for (const _ of ["March", "February"]) await desk.undo();
-    expect(await desk.refusal(FEBRUARY)).toContain("--key number");
+    await desk.import(JANUARY, ...BY_NUMBER);
+    expect(await desk.refusal(FEBRUARY)).toMatch(/import file --key COLUMN\n.*import file --no-key/s);
   });
 
-  it.each([
-    ["a later import was undone", "sku,price\nA,3\n", true],
-    ["the file has an extra column", "sku,price,stock\nA,3,1\n", false],
-    ["the file is JSON with an extra field", '{"sku":"A","price":3,"offer":true}\n', false],
-  ])("reuses the key from the previous import even though %s", async (_, list, undoes) => {
-    const desk = await ImportingNode.start();
-    for (const price of [1, 2]) await desk.import(`sku,price\nA,${price}\n`, "--key", "sku");
-    if (undoes) await desk.undo();
-    await desk.importAs("next", list, ...(list.startsWith("{") ? ["--bare"] : []));
-    expect(await desk.content()).toMatchObject([{ sku: "A", price: 3 }]);
-  });
-
-  it("after an entry's key changes, the original row still matches the entry, but an edited row creates a new entry", async () => {
+  it("after an entry's key changes, its row is skipped with --previous, and is a new entry otherwise", async () => {
     const desk = await ImportingNode.start("number unique");
     await desk.import(JANUARY);
     await desk.node.patch(await desk.uuidOf("Bob"), { number: 20 });
-    expect(await desk.import(JANUARY)).toContain("1 entry was changed in the database");
-    expect(await desk.import(JANUARY.replace("Bob", "Zoe"))).toContain(
-      "used to belong to a different entry are treated as new entries (line 3)",
-    );
+    expect(await desk.importEdition(JANUARY)).toContain("0 created, 0 updated, 2 unchanged, 1 skipped");
+    await desk.import(JANUARY.replace("Bob", "Zoe"), "--no-update");
     expect(await namesIn(desk)).toEqual(["Ann", "Bob", "Cy", "Zoe"]);
   });
 
@@ -97,15 +78,14 @@ describe("matching rows to entries by key", () => {
   ])("matches the rows of an updated file even if %s", async (_, first, next) => {
     const desk = await ImportingNode.start("number unique");
     await desk.import(`number,${first}\n`);
-    expect(await desk.import(`number,${next}\n`)).toContain("0 created, 1 updated");
+    expect(await desk.importEdition(`number,${next}\n`)).toContain("0 created, 1 updated");
   });
 
-  it("matches a row by whichever unique attribute has not changed", async () => {
+  it("needs --key if several columns are unique", async () => {
     const desk = await ImportingNode.start("email unique", "number unique");
-    await desk.import("email,name,number\na@x,Ann,1\nb@x,Bob,2\n");
-    expect(await desk.import("email,name,number\nnew@x,Ann,1\nb@x,Bob,2\n")).toContain(
-      "0 created, 1 updated, 1 unchanged",
-    );
+    const list = "email,name,number\na@x,Ann,1\n";
+    expect(await desk.refusal(list)).toMatch(/email and number are unique.*--key/s);
+    await desk.import(list, ...BY_NUMBER);
   });
 });
 
@@ -120,59 +100,17 @@ describe("rejected imports", () => {
   it("rejects a key that is not in the file", async () => {
     const desk = await ImportingNode.start();
     expect(await desk.refusal(JANUARY, "--key", "id")).toContain("The columns are number, name");
-    expect(await desk.refusal('{"name":"Ann"}\n', "--bare", "--key", "id")).toContain('no row has a value for "id"');
+    expect(await desk.refusal('{"name":"Ann"}\n', "--bare", "--key", "id")).toContain('no row has "id"');
   });
 
   it("rejects an unrelated file whose keys collide with existing entries, and accepts it with --replace", async () => {
     const desk = await ImportingNode.start("number unique");
     await desk.import(JANUARY);
     const things = "number,name,price\n1,chair,5\n2,table,7\n";
-    expect(await desk.refusal(things)).toMatch(/rename its number column.*--replace/);
-    await desk.import(things.replace("number", "article"));
+    expect(await desk.refusal(things)).toContain("name (2), price (2)");
+    await desk.import(things.replace("number", "article"), "--no-key");
     expect(await namesIn(desk)).toEqual(["Ann", "Bob", "Cy", "chair", "table"]);
     expect(await desk.import(things, "--replace")).toContain("0 created, 2 updated");
-  });
-
-  it("rejects a file whose keys all match entries with unrelated content", async () => {
-    const desk = await ImportingNode.start();
-    await desk.import("number,name,place\n1,Ann,Bern\n", ...BY_NUMBER);
-    expect(await desk.refusal("number,name,place\n1,chair,store\n", ...BY_NUMBER)).toContain("with unrelated content");
-  });
-
-  it.each([
-    [["--no-key"], ["Ann", "Xia"]],
-    [BY_NUMBER, ["Xia"]],
-  ])(
-    "rejects a file if the previous import's key matches only unrelated entries, but accepts it with %j",
-    async (options, names) => {
-      const desk = await ImportingNode.start();
-      await desk.import("number,name,class\n1,Ann,4a\n", ...BY_NUMBER);
-      const other = "number,name,class\n1,Xia,4b\n";
-      expect(await desk.refusal(other)).toContain(`add ${options.join(" ")}`);
-      for (const again of [options, []]) await desk.import(other, ...again);
-      expect(await namesIn(desk)).toEqual(names);
-    },
-  );
-
-  it.each(["number,name\n1,Kitchen\n", "number,name,town,seats\n1,Kitchen,,4\n"])(
-    "does not reuse the key from a file of people when importing the file of rooms %j",
-    async (rooms) => {
-      const desk = await ImportingNode.start();
-      await desk.import("number,name,town\n1,Ann,\n", ...BY_NUMBER);
-      expect(await desk.refusal(rooms)).toContain("--no-key");
-    },
-  );
-
-  it.each([
-    ["the same file", "file", "sku,price\nA,10\n"],
-    ["another file with the same strings", "next", "sku,name,price,stock\nA,chair,10,10\n"],
-  ])("asks for a key when all numeric values have changed in %s", async (_, name, list) => {
-    const desk = await ImportingNode.start();
-    await desk.import(list);
-    expect(await desk.importAs(name, list.replaceAll("10", "11"))).toMatchObject({
-      exitCode: 1,
-      stderr: expect.stringContaining("--key sku"),
-    });
   });
 
   const many = Array.from({ length: 1_100 }, (_, at) => `${100 + at},N${at},Sion,p${at}\n`).join("");
@@ -180,10 +118,10 @@ describe("rejected imports", () => {
     ["next to rows without a number", `${FEBRUARY},Dora,Genf,\n,Dora,Sion,\n`],
     ["after many new rows", `number,name,town,phone\n${many}2,Bob,Davos,b\n`],
     ["with more columns", "number,name,born,mail,since\n1,Ann,1970,a@x,2001\n"],
-  ])("asks for a key if a row looks like an update to an existing entry (%s), even in a dry run", async (_, list) => {
+  ])("asks for a key if a row may be an update of an existing entry (%s), even in a dry run", async (_, list) => {
     const desk = await ImportingNode.start();
     await desk.import(JANUARY);
-    const advice = /has the same number as an existing entry.*--key number/s;
+    const advice = /has no key.*--key COLUMN/s;
     expect(await desk.refusal(list, "--dry-run")).toMatch(advice);
     expect(await desk.refusal(list)).toMatch(advice);
   });
@@ -206,79 +144,59 @@ describe("importing without a key", () => {
   ])("inserts a new row that shares a value %s", async (_, first, next) => {
     const desk = await ImportingNode.start();
     await desk.import(first);
-    await desk.import(next);
+    await desk.import(next, "--no-key");
     expect(await desk.undo()).toContain("removed 1 entry");
-  });
-
-  it("suggests a key that is missing from the first JSON object", async () => {
-    const desk = await ImportingNode.start();
-    const list = (name: string) => `{"note":"x"}\n{"number":2,"name":"${name}","town":"Chur"}\n`;
-    await desk.import(list("Bob"), "--bare");
-    expect(await desk.refusal(list("Bobby"), "--bare")).toContain("--key number");
   });
 
   it.each([
     ["--no-key", "february", "Ann,Bob,Bob,Cy"],
-    ["--restart", "file", "Ann,Bob,Bob,Cy"],
     ["--restart", "february", "Ann,Ann,Bob,Bob,Cy,Cy"],
   ])('%s inserts a changed row only once when "%s" is imported twice, leaving %s', async (option, name, names) => {
     const desk = await ImportingNode.start();
     await desk.import(JANUARY);
-    expect(await desk.refusal(FEBRUARY)).toContain(option);
     for (const _ of ["first", "again"]) await desk.importAs(name, FEBRUARY, option);
     expect((await namesIn(desk)).join()).toBe(names);
   });
 
-  it("matches a row to an identical entry from any source, and remembers the match", async () => {
+  it("matches a row to an identical entry from any source", async () => {
     const desk = await ImportingNode.start();
     await desk.import("name,town\nAnn,Bern\nAnn,Zug\nBob,Zug\n");
     const bob = await desk.node.put({ name: "Bob", town: "Zug", note: "by hand" });
     const list = "town,name\nBern,Ann\nZug,Ann\nZug,Bob\nZug,Bob\nZug,Bob\n";
-    expect(await desk.import(list)).toContain("1 created, 0 updated, 4 unchanged");
+    expect(await desk.import(list, "--no-key")).toContain("1 created, 0 updated, 4 unchanged");
     await desk.node.patch(bob, { town: "Sion" });
-    expect(await desk.import(list)).toContain("1 entry was changed in the database");
+    expect(await desk.refusal(list)).toContain("has no key");
     expect(await namesIn(desk)).toEqual(["Ann", "Ann", "Bob", "Bob", "Bob"]);
   });
 
   it("--restart does not modify existing entries", async () => {
     const desk = await ImportingNode.start();
     await desk.import(JANUARY);
-    await desk.import(FEBRUARY, ...BY_NUMBER);
+    await desk.importEdition(FEBRUARY, ...BY_NUMBER);
     await desk.import(JANUARY, "--restart");
-    expect((await desk.content())[1]).toMatchObject({ name: "Bob", town: "Davos" });
+    expect(await desk.content()).toContainEqual(expect.objectContaining({ name: "Bob", town: "Davos" }));
   });
 });
 
 describe("entries that were deleted after an import", () => {
-  const deleteBob = async (desk: ImportingNode) => desk.node.remove(await desk.uuidOf("Bob"));
   it.each<[string, (desk: ImportingNode) => Promise<unknown>]>([
     ["it was imported without a key", (desk) => desk.import(JANUARY)],
     [
       "it was created manually",
       async (desk) => {
         await desk.node.put({ number: 2, name: "Bob", town: "Chur", phone: "b" });
-        await desk.import(JANUARY, ...BY_NUMBER);
+        await desk.import(JANUARY, ...BY_NUMBER, "--no-update");
       },
     ],
     ["the earlier file had fewer columns", (desk) => desk.import("number,name\n2,Bob\n", ...BY_NUMBER)],
-    [
-      "an import that restored it was undone",
-      async (desk) => {
-        await desk.import(JANUARY, ...BY_NUMBER);
-        await deleteBob(desk);
-        await desk.import(JANUARY, "--replace", ...BY_NUMBER);
-        return desk.undo();
-      },
-    ],
-  ])("does not recreate a deleted entry even though %s, but --replace restores it with its UUID", async (_, begin) => {
+  ])("--previous does not recreate a deleted entry even though %s, but --replace does", async (_, begin) => {
     const desk = await ImportingNode.start();
     await begin(desk);
-    const bob = await desk.uuidOf("Bob");
-    if (bob) await deleteBob(desk);
-    expect(await desk.import(FEBRUARY, ...BY_NUMBER)).toContain("1 entry was deleted in the meantime");
+    await desk.node.remove(await desk.uuidOf("Bob"));
+    expect(await desk.importEdition(FEBRUARY, ...BY_NUMBER)).toContain("1 entry was deleted in the meantime");
     expect(await namesIn(desk)).toEqual(["Ann", "Cy"]);
     await desk.import(FEBRUARY, "--replace", ...BY_NUMBER);
-    expect(await desk.uuidOf("Bob")).toContain(bob || "-");
+    expect(await namesIn(desk)).toEqual(["Ann", "Bob", "Cy"]);
   });
 });
 
@@ -288,47 +206,38 @@ describe("importing after a deletion", () => {
     const desk = await ImportingNode.start();
     await desk.import(entry("Ann") + entry("Bob"));
     await desk.node.remove(await desk.uuidOf("Bob"));
-    expect(await desk.import(entry("Ann", "mail: a@y\n") + entry("Bob"))).toContain("deleted in the meantime (line 6)");
+    expect(await desk.importEdition(entry("Ann", "mail: a@y\n") + entry("Bob"))).toContain(
+      "deleted in the meantime (line 6)",
+    );
   });
 
-  it.each([
-    [
-      "a file with an extra column as the same data set",
-      "number,name,town,phone,born\n2,Bob,Chur,b,1970\n",
-      ["Ann", "Cy"],
-    ],
-    ["a file with different columns as a new data set", "number,article,price\n2,chair,5\n", ["Ann", "Cy", undefined]],
-  ])("treats %s, even after the tombstones are purged", async (_, list, names) => {
-    for (const isPurged of [false, true]) {
-      const node = await createNode();
-      if (isPurged) await node.addReplicationLines('changelog_max_age = "1s"');
-      await node.start();
-      const desk = new ImportingNode(node);
-      await desk.import(JANUARY, ...BY_NUMBER);
-      await node.remove(await desk.uuidOf("Bob"));
-      await eventually(
-        () => node.status(),
-        ({ totals }) => !isPurged || totals.tombstones === 0,
-      );
-      await desk.import(list, ...BY_NUMBER);
-      expect(await namesIn(desk)).toEqual(names);
-    }
+  it("skips the row of a deleted entry with --previous, even after the tombstone is purged", async () => {
+    const node = await createNode();
+    await node.addReplicationLines('changelog_max_age = "1s"');
+    await node.start();
+    const desk = new ImportingNode(node);
+    await desk.import(JANUARY, ...BY_NUMBER);
+    await node.remove(await desk.uuidOf("Bob"));
+    await eventually(
+      () => node.status(),
+      ({ totals }) => totals.tombstones === 0,
+    );
+    expect(await desk.refusal(FEBRUARY, ...BY_NUMBER)).toContain("--previous FILE");
+    await desk.importEdition(FEBRUARY, ...BY_NUMBER);
+    expect(await namesIn(desk)).toEqual(["Ann", "Cy"]);
   });
 });
 
 describe("imports on disconnected nodes", () => {
-  it.each([
-    ["one entry for the same row", "number,name,town\n1,Ann,Bern\n", ["Ann"]],
-    ["two entries for rows from unrelated files", "number,name,price\n1,chair,5\n", ["Ann", "chair"]],
-  ])("disconnected nodes end up with %s", async (_, list, names) => {
+  it("disconnected nodes end up with one entry for the same row", async () => {
     const [a, b] = await createSyncedPair();
     await Promise.all([a.pause(b), b.pause(a)]);
     await new ImportingNode(a).import("number,name,town\n1,Ann,Bern\n", ...BY_NUMBER);
-    await new ImportingNode(b).import(list, ...BY_NUMBER);
+    await new ImportingNode(b).import("number,name,town\n1,Ann,Bern\n", ...BY_NUMBER);
     const last = await b.put({ name: "zz" });
     await Promise.all([a.resume(b), b.resume(a)]);
     await eventually(() => a.has(last), Boolean);
-    expect(await namesIn(new ImportingNode(a))).toEqual([...names, "zz"]);
+    expect(await namesIn(new ImportingNode(a))).toEqual(["Ann", "zz"]);
   });
 
   it("when two nodes undo the same import, each node reports the entries that it removed or left in place", async () => {
@@ -369,14 +278,4 @@ describe("imports on disconnected nodes", () => {
     await hq.import("number,name,area\n1,tea,shop-3\n", ...BY_NUMBER);
     expect((await hq.content()).map(({ area }) => area).sort()).toEqual(["shop-1", "shop-3"]);
   });
-});
-
-it("an interrupted import and its continuation are undone together", async () => {
-  const desk = await ImportingNode.start("name required");
-  const list = (name: string) =>
-    `number,name\n${Array.from({ length: 600 }, (_, at) => `${at + 1},${at === 550 ? name : `N${at}`}\n`).join("")}`;
-  expect(await desk.tryImport(list(""))).toMatchObject({ exitCode: 1 });
-  await desk.importAs("between", "name\nAnn\n");
-  await desk.import(list("Zed"));
-  expect(await desk.undo()).toContain("removed 600 entries");
 });

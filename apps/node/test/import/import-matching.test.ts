@@ -16,7 +16,7 @@ describe("kinds and areas", () => {
       ["invoice", "i"],
       ["order", "p"],
     ] as const)
-      await desk.import(`id,name\n1,${name}\n`, "--key", "id", "--kind", kind);
+      await desk.import(`id,name\n1,${name}\n`, "--key", "id", "--kind", kind, "--update", "name");
     const found = (await desk.content()).map(({ kind, name }) => `${kind} ${name}`);
     expect(found).toEqual(["customer Ann", "product Assam", "invoice i", "order p"]);
     expect(await desk.refusal("kind,id\norder,2\n", "--kind", "invoice")).toContain('but --kind is "invoice"');
@@ -26,7 +26,7 @@ describe("kinds and areas", () => {
     const desk = await ImportingNode.start();
     const areas = [..."abcdefghijkl"];
     for (const area of areas) await desk.node.put({ area, sku: "TEA", count: 1 });
-    for (const area of areas) await desk.import("sku,count\nTEA,2\n", ...BY_SKU, "--area", area);
+    for (const area of areas) await desk.import("sku,count\nTEA,2\n", ...BY_SKU, "--area", area, "--update", "count");
     expect((await desk.content()).map(({ count }) => count)).toEqual(areas.map(() => 2));
   });
 
@@ -45,7 +45,7 @@ describe("kinds and areas", () => {
       const desk = await ImportingNode.start();
       await desk.node.put({ kind: "product", area: "all", sku: "A-1", name: "Assam", price: 1 });
       expect(await desk.refusal(JANUARY, ...BY_SKU)).toContain(flags);
-      await desk.import(JANUARY, ...BY_SKU, ...flags.split(" "));
+      await desk.import(JANUARY, ...BY_SKU, ...flags.split(" "), "--no-update");
       expect((await desk.content()).slice(1)).toEqual([{ ...scope, sku: "A-2", name: "Sencha", price: 9.8 }]);
     },
   );
@@ -55,10 +55,10 @@ it("lists all columns that differ from existing attributes in case or type, and 
   const desk = await ImportingNode.start();
   await desk.import(JANUARY, ...BY_SKU);
   const february = "SKU,Name,price\nA-1,Assam,€13.90\nA-2,Sencha,€9.80\n";
-  const message = await desk.refusal(february);
+  const message = await desk.refusal(february, ...BY_SKU);
   expect(message).toMatch(/"SKU" differs only in case.*"Name" differs only in case.*"price" has "€13.90"/);
   expect(message).toMatch(/--columns sku,name,price.*--text price/s);
-  await desk.import(february, "--columns", "sku,name,price", "--text", "price");
+  await desk.import(february, "--columns", "sku,name,price", "--text", "price", ...BY_SKU, "--update", "price");
   expect((await desk.content()).map(({ price }) => price)).toEqual(["€13.90", "€9.80"]);
 });
 
@@ -67,7 +67,7 @@ it("treats an unquoted NULL as empty, keeps a quoted NULL, and accepts other nul
   expect(await desk.import('name,town\n"NULL",NULL\n')).toContain("An unquoted NULL or \\N counts as an empty cell");
   const films = "name,gross\nAlpha,256\nBeta,#N/A\n";
   expect(await desk.refusal(films)).toContain("--null 'gross=#N/A'");
-  await desk.import(films, "--null", "#N/A");
+  await desk.import(films, "--null", "#N/A", "--no-key");
   expect(await desk.content()).toEqual([{ name: "Alpha", gross: 256 }, { name: "Beta" }, { name: "NULL" }]);
 });
 
@@ -78,9 +78,9 @@ it("prints the command with all inferred options, the number of entries missing 
   await desk.node.remove(await desk.uuidOf("d"));
   const february = "sku,name,price\nA,a,1\nB,b,2\nC,c,1\nD,d,1\nF,f,1\n";
   const summary = "1 created, 1 updated, 1 unchanged, 2 skipped (1 changed in the database, 1 deleted in the database)";
-  expect(lastLine(await desk.import(february, "--dry-run"))).toContain(summary);
-  const report = await desk.import(february);
-  expect(report).toContain("concordat import file --key sku --encoding utf-8 --separator ");
+  expect(lastLine(await desk.importEdition(february, ...BY_SKU, "--dry-run"))).toContain(summary);
+  const report = await desk.import(february, ...BY_SKU, "--previous", "previous");
+  expect(report).toContain("concordat import file --key sku --previous previous --encoding utf-8 --separator ");
   expect(report).toContain("1 entry was not in the file");
   expect(lastLine(report)).toBe(summary);
 });

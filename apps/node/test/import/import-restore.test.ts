@@ -17,7 +17,7 @@ const restored = async ({ reboots = false } = {}): Promise<ImportingNode> => {
     await exchangeBootMarker(join(desk.node.directory, "data"), "");
     await desk.node.start();
   }
-  await desk.import(FEBRUARY);
+  await desk.import(FEBRUARY, "--replace");
   expect(await desk.node.run("restore", "backup", "--discard-local-changes")).toMatchObject({ exitCode: 0 });
   return desk;
 };
@@ -26,7 +26,7 @@ it.each([false, true])(
   "a file can be imported again after a restore has discarded the earlier import (reboot: %s)",
   async (reboots) => {
     const desk = await restored({ reboots });
-    expect(await desk.import(FEBRUARY.replace("300", "30"))).toContain("1 created, 1 updated");
+    expect(await desk.import(FEBRUARY.replace("300", "30"), "--replace")).toContain("1 created, 1 updated");
     expect(await desk.content()).toEqual([
       { name: "Ann", town: "Zug", stock: 30 },
       { name: "Bob", town: "Chur", stock: 1 },
@@ -34,46 +34,19 @@ it.each([false, true])(
   },
 );
 
-it("undoing an import has no effect if a restore has already discarded the import", async () => {
+it("an import cannot be undone if a restore has already discarded the import", async () => {
   const desk = await restored();
-  await desk.undo();
+  expect(await desk.node.run("import", "--undo")).toMatchObject({
+    exitCode: 1,
+    stderr: expect.stringContaining("no record"),
+  });
   expect(await desk.content()).toEqual([{ name: "Ann", town: "Bern", stock: 10 }]);
 });
 
-const recovered = async (): Promise<ImportingNode> => {
+it("the discarded entries bring an import back, and their own import cannot be undone", async () => {
   const desk = await restored();
   const discarded = (await readdir(join(desk.node.directory, "data"))).find((name) => name.startsWith("discarded-"));
-  await desk.node.run("import", `data/${discarded}`);
-  expect(await desk.content()).toMatchObject([{ town: "Zug" }, { name: "Bob" }]);
-  return desk;
-};
-
-it("an import that is recovered from discarded changes is the baseline for the next import", async () => {
-  const desk = await recovered();
-  await desk.import(FEBRUARY.replace("300", "30"));
-  expect(await desk.content()).toMatchObject([{ stock: 30 }, { stock: 1 }]);
+  expect((await desk.node.run("import", `data/${discarded}`)).stderr).not.toContain("--undo");
+  expect((await desk.node.run("import", "--undo")).stderr).toContain("cannot be undone");
+  expect(await desk.content()).toMatchObject([{ town: "Zug", stock: 300 }, { name: "Bob" }]);
 });
-
-it("an import that is recovered from discarded changes can be undone", async () => {
-  const desk = await recovered();
-  await desk.undo();
-  expect(await desk.content()).toEqual([{ name: "Ann", town: "Bern", stock: 10 }]);
-});
-
-it.each([false, true])(
-  "an undo names an entry that a recovered deletion has deleted (new entry: %s)",
-  async (hasNew) => {
-    const { node } = await ImportingNode.start();
-    const [tea, coffee] = ["11111111-1111-4111-8111-111111111111", "22222222-2222-4222-8222-222222222222"];
-    await node.run("entry", "put", tea, '{"name":"Tea"}');
-    await node.run("backup", "backup");
-    await node.run("entry", "delete", tea);
-    if (hasNew) await node.run("entry", "put", coffee, '{"name":"Coffee"}');
-    await node.run("restore", "backup", "--discard-local-changes");
-    const discarded = (await readdir(join(node.directory, "data"))).find((name) => name.startsWith("discarded-"));
-
-    expect(await node.run("import", `data/${discarded}`)).toMatchObject({ exitCode: 0 });
-    const { stdout } = await node.run("import", "--undo", "--yes", "--json");
-    expect(JSON.parse(stdout)).toMatchObject({ removed: hasNew ? 1 : 0, left: 1, examples: [tea] });
-  },
-);

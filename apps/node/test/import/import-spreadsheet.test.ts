@@ -103,14 +103,14 @@ it.skipIf(!soffice)(
 
     for (const { file } of edits) {
       expect(await readFile(file, "utf8")).toContain("Malmö");
-      const { exitCode, stderr } = await node.run("import", file, "--keep-changes");
+      const { exitCode, stderr } = await node.run("import", file, "--update", "stock");
       expect(exitCode, stderr).toBe(0);
       expect(await content()).toEqual({
         ...before,
         [ANNA]: { ...anna, address, tags: ["board", "night", "staff"], price: 3 },
         [DORA]: { ...before[DORA], stock: 12 },
       });
-      expect(stderr).toContain('name keeps the value "Bob", because it was also changed in the database');
+      expect(stderr).toContain('name keeps the value "Bob". The file has "Bosse"');
       expect(stderr).toContain("1 entry was deleted in the meantime");
 
       const [, printed = ""] = /To undo the import, run: concordat (.*)/.exec(stderr) ?? [];

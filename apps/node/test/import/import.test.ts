@@ -50,9 +50,7 @@ describe("resuming an interrupted import", () => {
     command.interrupt();
     const { exitCode, stderr } = await command.exited;
     expect(exitCode).toBe(1);
-    expect(stderr).toMatch(
-      /Cancelled after importing [\d,]+ entries\.\n {2}Rerun the command to resume at line [\d,]+/,
-    );
+    expect(stderr).toMatch(/Cancelled after importing [\d,]+ entries\.\n {2}Rerun the command to import the rest/);
     const imported = await entries();
     expect(imported).toBeLessThan(LINES);
 
@@ -89,10 +87,11 @@ it("import fails if the file does not contain an entry specified by --uuid", asy
   await writeFile(join(node.directory, "one.ndjson"), `{"uuid":"${there}","attributes":{"title":"x"}}\n`);
   const { exitCode, stderr } = await node.run("import", "one.ndjson", "--uuid", there, "--uuid", missing);
   expect([exitCode, stderr]).toEqual([1, expect.stringContaining("1 of the 2 entries")]);
-  expect(await entries()).toBe(1);
+  expect(await entries()).toBe(0);
 });
 
 describe("import previews and safeguards", () => {
+  const UPDATES = ["--update", "name", "--update", "phone"];
   const table = "name;size\nAnna;12,5\n";
   it("writes nothing with --dry-run, or if the file's format is ambiguous", async () => {
     await writeFile(join(node.directory, "list.csv"), table);
@@ -118,10 +117,11 @@ describe("import previews and safeguards", () => {
     const asked = await node.run("import", "list.csv");
     expect(asked).toMatchObject({
       exitCode: 1,
-      stderr: expect.stringContaining("line 3 has the same name as an existing entry"),
+      stderr: expect.stringContaining("line 3 has no key"),
     });
-    const [, option = "", name = ""] = /(--key) (\w+)/.exec(asked.stderr) ?? [];
-    expect((await node.run("import", option, name, "list.csv")).stderr).toContain("0 created, 1 updated, 1 unchanged");
+    expect((await node.run("import", "--key", "name", "--update", "size", "list.csv")).stderr).toContain(
+      "0 created, 1 updated, 1 unchanged",
+    );
     expect(await uuids()).toEqual(before);
     expect((await node.run("export")).stdout).toContain('"size":4.5');
     for (const other of [["--dry-run"], ["--restart"], ["--uuid", randomUUID()]])
@@ -151,14 +151,14 @@ describe("import previews and safeguards", () => {
     await list("1,Zoë,Basel,555", "2,Bo,Chur,556");
     expect((await node.run("import", "list.csv")).exitCode).toBe(0);
     await list("1,Zo?,Basel,557", "2,Bo,Chur,556", "3,Cy,Bern,558");
-    const planned = await node.run("import", "--dry-run", "--key", "number", "list.csv");
+    const planned = await node.run("import", "--dry-run", "--key", "number", ...UPDATES, "list.csv");
     expect(planned.stderr).toMatch(/line 2: phone 555 → 557.*1 created, 1 updated, 1 unchanged/s);
     await writeFile(join(node.directory, "cut.csv"), 'number,name\n7,Eve\n8,"Fay\n');
     expect((await node.run("import", "--dry-run", "cut.csv")).stderr).toMatch(
       /line 3 starts a quoted value.*Nothing was imported/,
     );
     expect(await entries()).toBe(2);
-    expect((await node.run("import", "--key", "number", "list.csv")).exitCode).toBe(0);
+    expect((await node.run("import", "--key", "number", ...UPDATES, "list.csv")).exitCode).toBe(0);
     expect((await node.run("export")).stdout).toMatch(/"name":"Zoë","number":1,"phone":557/);
     await list("1,Ann,Basel,1", "1,Eve,Basel,1");
     const doubled = await node.run("import", "--key", "number", "list.csv");
@@ -168,7 +168,7 @@ describe("import previews and safeguards", () => {
     });
     await list("1,chair,hall,9", "2,table,attic,8");
     const other = await node.run("import", "--key", "number", "list.csv");
-    expect(other).toMatchObject({ exitCode: 1, stderr: expect.stringContaining("with unrelated content") });
+    expect(other).toMatchObject({ exitCode: 1, stderr: expect.stringContaining("name (2), town (2), phone (2)") });
   });
 
   it("writes nothing if a key matches several entries, even if the key appears late in the file", async () => {
@@ -184,8 +184,7 @@ describe("import previews and safeguards", () => {
     expect(await entries()).toBe(2);
   });
 
-  it("applies only the edits of an edited export, even if a cell is corrected back", async () => {
-    expect((await node.run("history", "on")).exitCode).toBe(0);
+  it("applies the edits of an NDJSON export to the entries that have not changed since", async () => {
     const file = join(node.directory, "entries.ndjson");
     const entry = (attributes: object) => `${JSON.stringify({ attributes })}\n`;
     await writeFile(file, entry({ name: "tea", price: 1 }) + entry({ name: "cup", price: 2 }));
@@ -195,17 +194,15 @@ describe("import previews and safeguards", () => {
     const shown = async () => (await node.run("export")).stdout.match(/"name":"\w+","price":\d+/g)?.sort();
     expect((await node.run("entry", "patch", tea, '{"price":5}')).exitCode).toBe(0);
     await writeFile(file, exported.replace('"price":2', '"price":3'));
-    expect((await node.run("import", "entries.ndjson")).exitCode).toBe(0);
+    expect((await node.run("import", "entries.ndjson")).exitCode).toBe(1);
+    expect((await node.run("import", "entries.ndjson", "--keep-changes")).exitCode).toBe(0);
     expect(await shown()).toEqual(['"name":"cup","price":3', '"name":"tea","price":5']);
-    await writeFile(file, exported);
-    expect((await node.run("import", "entries.ndjson")).exitCode).toBe(0);
-    expect(await shown()).toEqual(['"name":"cup","price":2', '"name":"tea","price":5']);
   });
 
   it("preserves an attribute's existing type", async () => {
     for (const rows of ["A-17,pot\n4711,tea\n", "4712,milk\n"]) {
       await writeFile(join(node.directory, "list.csv"), `sku,name\n${rows}`);
-      expect(await node.run("import", "list.csv")).toMatchObject({ exitCode: 0 });
+      expect(await node.run("import", "list.csv", "--key", "sku")).toMatchObject({ exitCode: 0 });
     }
     expect((await node.run("export")).stdout).toContain('"sku":"4712"');
   });

@@ -88,14 +88,14 @@ const commandsIn = (block: string): string[][] =>
     .map((line) => line.split(/ +/).slice(1));
 
 /** Imports all files in a dialect, and adds up the outcomes. */
-const importAll = async (node: TestNode, rewrite = (csv: string) => csv) => {
+const importAll = async (node: TestNode, rewrite = (csv: string) => csv, hasPrevious = false) => {
   const total = { created: 0, changed: 0, same: 0 };
   for (const words of commandsIn(imports)) {
     const file = join(node.directory, words[1] ?? "");
     const exported = await readFile(file, "utf8");
     await writeFile(file, rewrite(exported));
-    const counts = await node.json<typeof total>(...words);
-    await writeFile(file, exported);
+    const counts = await node.json<typeof total>(...words, ...(hasPrevious ? ["--previous", `${file}.last`] : []));
+    for (const path of [file, `${file}.last`]) await writeFile(path, exported);
     for (const outcome of ["created", "changed", "same"] as const) total[outcome] += counts[outcome];
   }
   return total;
@@ -148,7 +148,7 @@ const followRecipe = async (client: string, exportTables: string): Promise<void>
 
   shell(client, `update line set amount = 99.5 where invoice = ${invoiceId(1)} and product = '1.1';`);
   shell(exportTables);
-  expect(await importAll(node)).toEqual({ created: 0, changed: 1, same: ROWS - 1 });
+  expect(await importAll(node, undefined, true)).toEqual({ created: 0, changed: 1, same: ROWS - 1 });
   await expectEqualTotals();
 };
 

@@ -7,6 +7,7 @@ import { dataOf } from "../testing/damaged-files.js";
 import { eventually } from "../testing/eventually.js";
 import { expectFilesToSurvive } from "../testing/file-life-cycle.js";
 import { fetchOnce } from "../testing/http.js";
+import { ImportingNode } from "../testing/importing-node.js";
 import { converge, TestNode } from "../testing/node.js";
 import { POSTGRES_PROGRAMS, psql } from "../testing/psql.js";
 import { startShop } from "../testing/sites.js";
@@ -41,6 +42,20 @@ describe.runIf(server !== undefined)("a node on PostgreSQL", () => {
 
   it("keeps files byte for byte", () =>
     expectFilesToSurvive(() => postgresStorage(`${running.url}?schema=${newSchema()}`)));
+
+  it("imports two editions of a list, and undoes the second", async () => {
+    const node = await createNode(onPostgres(running));
+    await node.start();
+    const desk = new ImportingNode(node);
+    const edition = (price: number): string =>
+      `name,price\n${Array.from({ length: 600 }, (_, at) => `P${at},${price + at}\n`).join("")}`;
+    await desk.import(edition(100), "--key", "name");
+    await node.remove(await desk.uuidOf("P7"));
+    const before = await desk.content();
+    expect(await desk.importEdition(edition(200), "--key", "name")).toContain("599 updated, 0 unchanged, 1 skipped");
+    await desk.undo();
+    expect(await desk.content()).toEqual(before);
+  });
 
   it("keeps every acknowledged write when killed repeatedly, and verifies its database", async () => {
     const node = await createNode(onPostgres(running));

@@ -45,7 +45,7 @@ const importEntries = async (node: TestNode): Promise<void> => {
     JSON.stringify({ attributes: { title: `entry ${index}`, text: "x".repeat(1_800) } }),
   );
   await writeFile(join(node.directory, "entries.ndjson"), lines.join("\n"));
-  expect((await node.run("import", "entries.ndjson")).exitCode).toBe(0);
+  expect((await node.run("import", "entries.ndjson", "--no-key")).exitCode).toBe(0);
 };
 
 it("reports each link state in status --json, /readyz, /metrics, the web UI and the log", async () => {

@@ -95,7 +95,7 @@ describe.runIf(process.getuid?.() === 0)("a command that starts as root", () => 
     const [rows, kinds, link] = [join(directory, "rows.csv"), join(directory, "kinds.json"), join(directory, "link")];
     fs.writeFileSync(rows, "name,price\ntea,3\n", { mode: 0o600 });
     fs.writeFileSync(kinds, JSON.stringify({ product: { code: { type: "string" } } }), { mode: 0o600 });
-    expect(await node.json("import", rows)).toMatchObject({ imported: 1 });
+    expect(await node.json("import", rows, "--no-key")).toMatchObject({ imported: 1 });
     await node.json("schema", "apply", kinds);
     const machine = ["bash", "-c", `"$@" <(echo '{"attributes": {"piped": true}}')`, "bash"];
     expect(await runProcess(["import"], { cwd: node.directory, machine })).toMatchObject({ exitCode: 0 });

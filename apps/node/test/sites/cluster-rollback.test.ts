@@ -79,8 +79,8 @@ it("following the guide rolls back a cluster with sites without losing the sites
     for (const hub of hubs) await follow(hub, "concordat resume shop-7", { "shop-7": shop.origin });
     await shop.start();
     await eventually(() => shop.has(tea), Boolean);
-    await follow(shop, "concordat import sales.ndjson --dry-run");
-    await follow(shop, "concordat import sales.ndjson --yes");
+    await follow(shop, "concordat import sales.ndjson --apply-edits --dry-run");
+    await follow(shop, "concordat import sales.ndjson --apply-edits --yes");
     await follow(shop, "concordat unsent --wait 2m");
   }
 

@@ -1,4 +1,4 @@
-import { writeFile } from "node:fs/promises";
+import { rename, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { EntryJson, JsonObject } from "@concordat/http-api/json";
 import { expect } from "vitest";
@@ -29,6 +29,12 @@ export class ImportingNode {
     const { exitCode, stderr } = await this.tryImport(content, ...options);
     expect(exitCode, stderr).toBe(0);
     return stderr;
+  }
+
+  /** Like `import`, but passes the content of the last import as `--previous`. */
+  async importEdition(content: string, ...options: readonly string[]): Promise<string> {
+    await rename(join(this.node.directory, "file"), join(this.node.directory, "previous"));
+    return this.import(content, "--previous", "previous", ...options);
   }
 
   /** Imports the content from a file with the given name, and returns the command's result. */

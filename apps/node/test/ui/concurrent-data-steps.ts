@@ -186,6 +186,7 @@ export const DATA_STEPS: readonly Step[] = [
       await visit(page, "/import?kind=product");
       const buffer = Buffer.from("name,price\nLapsang,50\nMatcha,51\n");
       await page.getByLabel("File to import").setInputFiles({ name: "prices.csv", mimeType: "text/csv", buffer });
+      await page.getByRole("checkbox", { name: /^price / }).check();
       await page.getByRole("row", { name: "Lapsang price from 41 to 50" }).waitFor();
       await hq.patch(teas.lapsang, { price: 42 });
       await expectWrites(() => click("Replace values in 2 entries"), "Nothing was imported");
@@ -207,6 +208,7 @@ export const DATA_STEPS: readonly Step[] = [
     run: async ({ hq, page, click, expectWrites, teas }) => {
       const buffer = Buffer.from("name,price\nOolong,70\nSencha,71\n");
       await page.getByLabel("File to import").setInputFiles({ name: "more.csv", mimeType: "text/csv", buffer });
+      await page.getByRole("checkbox", { name: /^price / }).check();
       await expectWrites(() => click("Replace values in 2 entries"), "Imported more.csv:", {
         [teas.oolong]: { price: 70 },
         [teas.sencha]: { price: 71 },

@@ -27,9 +27,11 @@ describe.runIf(hasChromium)("importing a file in the web UI", () => {
     const page = await open(ui.url, "/data?kind=product");
     await tabAndEnter(page.getByRole("link", { name: "Import" }));
     await choose(page, "prices.csv", "sku,name,price\nT1,Assam,10.5\nT2,Sencha,12\nT3,Oolong,14\n");
-    await tabAndEnter(page.getByRole("button", { name: "Update the existing entries" }));
+    await page.getByText(/line 2 has no key/).waitFor();
+    await page.getByLabel("Match rows to entries by").selectOption("sku");
+    await page.getByRole("checkbox", { name: /^price 1 cell differs/ }).check();
     await page.getByRole("row", { name: "Assam price from 9.5 to 10.5" }).waitFor();
-    await page.getByText("concordat import prices.csv --kind product --key sku").waitFor();
+    await page.getByText("concordat import prices.csv --kind product --key sku --update price").waitFor();
     expect(await barriersOnAnyScreen(page)).toEqual([]);
     expect(await node.export()).toBe(before);
 
@@ -43,6 +45,37 @@ describe.runIf(hasChromium)("importing a file in the web UI", () => {
     expect(await barriersOnAnyScreen(page)).toEqual([]);
     expect((await node.entry(assam)).attributes.price).toBe(9.5);
     expect((await node.status()).totals.liveEntries).toBe(2);
+  });
+
+  it("keeps changes and deletions once the last edition is chosen, and covers no button with the undo bar", async () => {
+    const replica = await openReplica({ storage: memoryStorage(), attributes: { sku: { unique: true } } });
+    onTestFinished(() => replica.close());
+    const page = await open(replica, "/import");
+    await page.setViewportSize({ width: 1280, height: 800 });
+    const january = "sku,name,price\nT1,Assam,9\nT2,Sencha,12\n";
+    await choose(page, "prices.csv", january);
+    await page.getByRole("button", { name: "Create 2 entries" }).click();
+    await page.getByText(/created 2 entries/).waitFor();
+    for (const { uuid, attributes } of (await replica.list()).entries)
+      await (attributes.sku === "T1" ? replica.modify(uuid, { name: "Black tea" }) : replica.delete(uuid));
+
+    await choose(page, "prices.csv", january.replace("9", "10"));
+    await page.getByRole("checkbox", { name: /^name 1 cell differs/ }).waitFor();
+    expect(await page.getByRole("main").textContent()).not.toContain("--");
+    expect(await barriersOnAnyScreen(page)).toEqual([]);
+    await page
+      .getByLabel("Last edition", { exact: true })
+      .setInputFiles({ name: "prices.csv", mimeType: "text/csv", buffer: Buffer.from(january) });
+    const confirm = page.getByRole("button", { name: "Replace values in 1 entry" });
+    await confirm.waitFor();
+    const [bar, main] = [
+      await page.getByLabel("Last action").boundingBox(),
+      await page.getByRole("main").boundingBox(),
+    ];
+    expect(bar?.y).toBeGreaterThanOrEqual((main?.y ?? 0) + (main?.height ?? 0));
+    await confirm.click();
+    await page.getByText(/and updated 1/).waitFor();
+    expect((await replica.list()).entries).toMatchObject([{ attributes: { name: "Black tea", price: 10 } }]);
   });
 
   it("imports with a composite key and a time zone", async () => {
@@ -106,6 +139,7 @@ describe.runIf(hasChromium)("importing a file in the web UI", () => {
     await page.getByText("Which kind of entry are these rows?").waitFor();
     expect(await page.getByRole("button", { name: /^Create/ }).count()).toBe(0);
     await page.getByRole("button", { name: "product", exact: true }).click();
+    await page.getByRole("button", { name: "Write the file's values to these columns" }).click();
     await page.getByRole("button", { name: "Create 1 and replace values in 1 entry" }).waitFor();
   });
 
@@ -121,6 +155,7 @@ describe.runIf(hasChromium)("importing a file in the web UI", () => {
       transfer;
     }`);
     await page.getByRole("grid").dispatchEvent("drop", { dataTransfer });
+    await page.getByRole("button", { name: "Insert the rows as new entries" }).click();
     await page.getByRole("button", { name: "Create 1 entry" }).waitFor();
     expect(await page.getByLabel("Kind", { exact: true }).inputValue()).toBe("tea");
   });
@@ -171,7 +206,9 @@ describe.runIf(hasChromium)("importing a file in the web UI", () => {
     const page = await open(replica, "/import");
     await choose(page, "people.ldif", "dn: uid=bob\nmail: bob\nmail: rob\n");
     await page.getByRole("textbox", { name: "Match rows to entries by" }).fill("mail");
-    await page.getByText("Rows are matched to entries by mail.").waitFor();
+    await page.getByText(/has the same dn/).waitFor();
+    await page.getByRole("button", { name: "Update all such entries at once" }).click();
+    await page.getByRole("checkbox", { name: /^mail/ }).check();
     await page.getByRole("button", { name: "Replace values in 1 entry" }).click();
     await page.getByText(/^Imported people.ldif:/).waitFor();
     expect((await replica.get(uuid))?.attributes.mail).toEqual(["bob", "rob"]);

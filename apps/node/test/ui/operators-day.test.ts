@@ -69,7 +69,9 @@ it.runIf(hasChromium)("an operator can complete a day's tasks at headquarters us
   await user.press(page.getByLabel("File to import"), "Space");
   const buffer = Buffer.from("sku,name,price\nT-1,Assam,14.9\n");
   await (await chooser).setFiles({ name: "prices.csv", mimeType: "text/csv", buffer });
-  await user.press(button("Update the existing entries"));
+  await page.getByText(/has no key/).waitFor();
+  await page.getByLabel("Match rows to entries by").selectOption("sku");
+  await user.press(page.getByRole("checkbox", { name: /^price / }), "Space");
   await user.press(button("Replace values in 1 entry"));
   await eventually(priceAtShop, (price) => price === 14.9);
   await user.press(sectionLink(page, "History"));

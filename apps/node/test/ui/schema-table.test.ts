@@ -84,6 +84,7 @@ describe.runIf(hasChromium)("the table of a declared kind", () => {
     const importPrice = async (name: string, price: number): Promise<void> => {
       const buffer = Buffer.from(`sku,price\nT-2,${price}\n`);
       await page.getByLabel("File to import").setInputFiles({ name, mimeType: "text/csv", buffer });
+      await page.getByRole("checkbox", { name: /^price / }).check();
       await page.getByRole("button", { name: "Replace values in 1 entry" }).click();
       await page.getByText(`Imported ${name}:`).waitFor();
     };

@@ -99,6 +99,7 @@ it("takes the screenshots for the guide", async () => {
   await show("/import?kind=product");
   const buffer = Buffer.from("name,price\nDarjeeling,11.9\nEarl Grey,12.4\nJasmine,13.5\nMatcha,17.9\n");
   await page.getByLabel("File to import").setInputFiles({ name: "prices.csv", mimeType: "text/csv", buffer });
+  await page.getByRole("checkbox", { name: /^price / }).check();
   const confirm = page.getByRole("button", { name: /^Replace values/ });
   await confirm.waitFor();
   await take(page, "ui-import");

@@ -8,6 +8,8 @@ import { json, post, write } from "./request.js";
 export interface Upload {
   readonly name: string;
   readonly bytes: Blob;
+  /** The edition that was imported last. */
+  readonly previous?: Upload | undefined;
 }
 
 /** The server's upload size limit. */
@@ -19,13 +21,17 @@ export const planImport = (upload: Upload, choices: ImportChoices, signal?: Abor
 export const runImport = (upload: Upload, choices: ImportChoices): Promise<UploadReport> =>
   send(upload, choices, null).catch(rethrowWriteError);
 
-export type ListedImport = ImportSummary & Pick<UndoAnswer, "laterFiles">;
-
-export const listImports = (signal: AbortSignal): Promise<readonly ListedImport[]> => json("api/imports", { signal });
+export const listImports = (signal: AbortSignal): Promise<readonly ImportSummary[]> => json("api/imports", { signal });
 
 export const undoImport = (id: string): Promise<UndoAnswer> => write(`api/imports/${id}/undo`, post());
 
-const send = ({ name, bytes }: Upload, choices: ImportChoices, signal: AbortSignal | null): Promise<UploadReport> => {
+const send = (upload: Upload, choices: ImportChoices, signal: AbortSignal | null): Promise<UploadReport> => {
+  const { name, bytes, previous } = upload;
   const query = new URLSearchParams([["name", name], ...givenChoices(choices).map((choice) => [...choice])]);
-  return json(`api/imports?${query}`, { method: "POST", body: bytes, signal });
+  if (previous) {
+    query.set("previous", previous.name);
+    query.set("previous-bytes", String(previous.bytes.size));
+  }
+  const body = previous ? new Blob([previous.bytes, bytes]) : bytes;
+  return json(`api/imports?${query}`, { method: "POST", body, signal });
 };

@@ -4,7 +4,7 @@ import { findInvalidRecipient } from "@concordat/config/internal";
 import type { BackupsAnswer } from "@concordat/daemon";
 import { readConfigFile, readRunningConfig } from "@concordat/daemon/files";
 import { inheritedRecipients, scheduledRecipients } from "@concordat/daemon/internal";
-import { CommandError, EXIT_CODE } from "@concordat/system";
+import { CommandError, EXIT_CODE, shellWord } from "@concordat/system";
 import { readInput } from "@concordat/system/internal";
 import { usageError } from "../terminal/usage-error.js";
 import { type CommandContext, isNotRunning } from "./command-context.js";
@@ -36,7 +36,7 @@ const configuredRecipients = async (context: CommandContext): Promise<Recipients
     });
     if (isPlain) return undefined;
     const recorded = await scheduledRecipients(file).catch(() => undefined);
-    const options = (recorded ?? ["KEY"]).map((key) => `--recipient ${key}`).join(" ");
+    const options = (recorded ?? ["KEY"]).map((key) => `--recipient ${shellWord(key)}`).join(" ");
     throw usageError(
       `No backup was written, because the node in ${file} encrypts its backups.`,
       [

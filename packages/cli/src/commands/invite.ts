@@ -3,7 +3,7 @@ import { parseCallerName, parseDuration } from "@concordat/config";
 import type { InvitationJson, InviteAnswer, MembersAnswer } from "@concordat/daemon";
 import { areasText, intervalText } from "@concordat/http-api/json";
 import { localTimeText } from "@concordat/replica/text";
-import { CommandError, formatEntries } from "@concordat/system";
+import { CommandError, formatEntries, shellWord } from "@concordat/system";
 import { formatTable } from "../terminal/table.js";
 import { typedOrigin, usageError } from "../terminal/usage-error.js";
 import { areasOrNone, GIVES_HELP, parseAreaList } from "./area-options.js";
@@ -100,7 +100,7 @@ export const addInvite = (program: Command): void => {
 const warningsOf = ({ name }: InviteAnswer, members: MembersAnswer["members"]): readonly string[] =>
   name !== undefined && members.some(({ origin }) => origin === name)
     ? [
-        `Warning: the name ${name} is taken, so no other node can join with this token. Choose another --name, or run \`concordat members remove ${name}\` if the new node replaces that member.`,
+        `Warning: the name ${name} is taken, so no other node can join with this token. Choose another --name, or run \`concordat members remove ${shellWord(name)}\` if the new node replaces that member.`,
       ]
     : [];
 

@@ -4,6 +4,7 @@ import { type Config, isCaller } from "@concordat/config";
 import { memberFileOf } from "@concordat/daemon/files";
 import { explainMissingData, readMember } from "@concordat/daemon/stopped";
 import { doing, oneWay, type Remedy, run, runOn, runProgram } from "@concordat/http-api/json";
+import { shellWord } from "@concordat/system";
 import { type Found, found } from "./finding.js";
 
 const ADMINISTRATOR = "an administrator";
@@ -37,7 +38,7 @@ export const missingDataFinding = async (file: string, config: Config): Promise<
 const invitation = ({ replication }: Config): Remedy[number]["steps"] => {
   if (!(replication && isCaller(replication.origin))) return [runOn(ADMINISTRATOR, "invite")];
   const name = replication.origin.text;
-  const words = `run \`concordat invite --name ${name}\`, with its former --reads, --writes and --gives if it is a site`;
+  const words = `run \`concordat invite --name ${shellWord(name)}\`, with its former --reads, --writes and --gives if it is a site`;
   return [doing("decide", words, ADMINISTRATOR), runOn(ADMINISTRATOR, "members", "remove", name)];
 };
 

@@ -1,8 +1,5 @@
-import { randomUUID } from "node:crypto";
 import type { Uuid } from "@concordat/crdt";
-import { RowIdentity } from "@concordat/import";
-import { forgetImports } from "@concordat/import/write";
-import { connect, notesIn, type Replica } from "@concordat/replica";
+import { connect } from "@concordat/replica";
 import { describe, expect, it } from "vitest";
 import { ID, nodeUnderTest } from "./testing/node-under-test.js";
 
@@ -18,16 +15,13 @@ describe("importing a file again creates no duplicates", () => {
   ])("creates no duplicates on a second import (%s)", async (_, again, options) => {
     const node = await nodeUnderTest();
     await node.import(Buffer.from(TABLE));
-    expect((await node.import(again, options)).failure).toBeUndefined();
+    await node.import(again, options);
     expect((await node.replica.list()).entries).toHaveLength(3);
   });
 
   it("two concurrent imports of one file create each entry once", async () => {
     const node = await nodeUnderTest();
-    const [one, other] = await Promise.all([
-      node.import(Buffer.from(TABLE)),
-      node.import(Buffer.from(TABLE), { id: OTHER }),
-    ]);
+    const [one, other] = await Promise.all([node.import(Buffer.from(TABLE)), node.import(Buffer.from(TABLE))]);
     expect(one.counts.created + other.counts.created).toBe(3);
   });
 
@@ -48,43 +42,24 @@ it("a second import does not restore deleted entries or removed set elements", a
   const [one, other] = (await node.replica.list()).entries.map(({ uuid }) => uuid) as [Uuid, Uuid];
   await node.replica.delete(one);
   await node.replica.modify(other, { groups: { remove: ["admins"] } });
-  expect((await node.import(file, { bare: true, id: OTHER })).counts).toMatchObject({ deleted: 1, kept: 1 });
+  expect((await node.import(file, { bare: true })).counts).toMatchObject({ deleted: 1, kept: 1 });
   expect((await node.replica.list()).entries).toMatchObject([{ attributes: { groups: ["staff"] } }]);
 });
 
-it("the later of two lines with the same UUID wins, regardless of their sizes or the entry's current values", async () => {
-  const node = await nodeUnderTest();
-  const lines = (...texts: string[]): Buffer =>
-    Buffer.from(texts.map((text) => `${JSON.stringify({ uuid: ID, attributes: { text } })}\n`).join(""));
-  for (const draft of ["long ".repeat(150_000), "short"]) {
-    expect((await node.import(lines(draft, draft, "final"))).failure).toBeUndefined();
-    expect((await node.replica.get(ID))?.attributes.text).toBe("final");
-  }
-});
-
-it("a keyed import preserves corrections to an entry that was imported by version 0.2.0", async () => {
-  const node = await nodeUnderTest();
-  const [uuid] = new RowIdentity("list").of({ line: 1, attributes: { number: 1, town: "Bern" } }).former ?? [];
-  await node.replica.create({ number: 1, town: "Zug" }, { uuid });
-  const { counts } = await node.import(Buffer.from('{"number":1,"town":"Bern"}\n'), { bare: true, key: "number" });
-  expect(counts).toMatchObject({ kept: 1 });
-});
-
-it("does not restore a deleted entry that 0.3.0 imported by key", async () => {
-  const node = await nodeUnderTest();
-  const uuid = "b0552392-5c7f-8540-a1e5-fe6471340ba1" as Uuid;
-  await node.replica.transact(async (transaction) => {
-    await transaction.create({ number: 7, name: "Dora" }, { uuid });
-    notesIn(transaction).write(uuid, `\n${JSON.stringify({ makers: {} })}`);
-  });
-  await node.replica.delete(uuid);
-  expect((await node.import(Buffer.from("number,name\n7,Dora\n"), { key: "number" })).counts.deleted).toBe(1);
+it("accepts a repeated line of an export only with the same values", async () => {
+  const [source, node] = [await nodeUnderTest(), await nodeUnderTest()];
+  await source.replica.create({ text: "draft" });
+  const line = await source.exported();
+  await expect(node.import(Buffer.from(line + line.replace("draft", "final")))).rejects.toThrow(
+    "line 2 has the same uuid",
+  );
+  expect((await node.import(Buffer.from(line + line))).counts).toMatchObject({ created: 1, same: 1 });
 });
 
 it("rows without a key get the same UUIDs as in 0.3.0", async () => {
   const node = await nodeUnderTest();
   await node.import(Buffer.from(TABLE));
-  await node.import(Buffer.from('{"attributes":{"name":"Cy","born":null}}\n'));
+  await node.import(Buffer.from('{"attributes":{"name":"Cy","born":null}}\n'), { key: false });
   expect((await node.replica.list()).entries.map(({ uuid }) => uuid)).toEqual([
     "0ad631fe-7c0a-8cf1-a94f-69c590851364",
     "0ad631fe-7c0a-8cf1-af99-bdf46b1ead7a",
@@ -98,77 +73,41 @@ it("merges a UUID conflict entry from an old export into the original entry, wit
   const later = { uuid: OTHER, conflictOf: ID, attributes: { title: "later", note: "only here" } };
   const lines = [later, { uuid: ID, attributes: { title: "earlier", town: "Lund" } }];
   const file = Buffer.from(lines.map((line) => `${JSON.stringify(line)}\n`).join(""));
-  for (const _ of ["first", "again"]) {
-    expect((await node.import(file)).failure).toBeUndefined();
-    const { entries } = await node.replica.list();
-    expect(entries.map(({ uuid, attributes }) => [uuid, attributes])).toEqual([
-      [ID, { title: "later", town: "Lund", note: "only here" }],
-    ]);
-  }
+  await node.import(file);
+  await expect(node.import(file)).rejects.toThrow("title (1)");
+  expect((await node.replica.list()).entries.map(({ uuid, attributes }) => [uuid, attributes])).toEqual([
+    [ID, { title: "later", town: "Lund", note: "only here" }],
+  ]);
 });
 
 it("clearing a cell removes the nested property that an earlier import wrote", async () => {
   const node = await nodeUnderTest();
-  await node.import(Buffer.from("name,home.town,home.zip\nAnna,Lund,2\n"), { key: "name" });
-  await node.import(Buffer.from("name,home.town,home.zip\nAnna,,2\n"), { key: "name", id: OTHER });
+  const previous = Buffer.from("name,home.town,home.zip\nAnna,Lund,2\n");
+  await node.import(previous, { key: "name" });
+  await node.import(Buffer.from("name,home.town,home.zip\nAnna,,2\n"), { key: "name", previous });
   expect((await node.replica.list()).entries[0]?.attributes).toEqual({ name: "Anna", home: { zip: 2 } });
 });
 
 describe("a reused key value", () => {
   const list = (row: string): Buffer => Buffer.from(`number,name,town\n${row}\n`);
-  it.each<[string, (replica: Replica, uuid: Uuid) => Promise<unknown>]>([
-    ["after a deletion", (replica, uuid) => replica.delete(uuid)],
-    ["after its entry's key changed", (replica, uuid) => replica.modify(uuid, { number: 2 })],
-  ])("a key value reused %s creates exactly one new entry", async (_, free) => {
+  it("creates exactly one new entry after its entry's key has changed", async () => {
     const node = await nodeUnderTest();
     await node.import(list("1,Anna,Lund"), { key: "number" });
     const anna = (await node.replica.list()).entries[0]?.uuid as Uuid;
-    await free(node.replica, anna);
+    await node.replica.modify(anna, { number: 2 });
     const before = await node.replica.get(anna);
-    const { counts } = await node.import(list("1,Bo,Oslo\n1,Bo,Oslo"), { key: "number", id: OTHER });
-    expect(counts).toMatchObject({ created: 1, same: 1 });
+    for (const created of [1, 0])
+      expect((await node.import(list("1,Bo,Oslo"), { key: "number" })).counts).toMatchObject({ created });
     expect(await node.replica.get(anna)).toEqual(before);
   });
 
-  it("does not recreate a deleted entry when its row has changed only slightly", async () => {
+  it("does not recreate a deleted entry when its row has changed", async () => {
     const node = await nodeUnderTest();
     const rows = (town: string): Buffer => Buffer.from(`number,name,born,town\n1,Anna,1970,${town}\n`);
     await node.import(rows("Lund"), { key: "number" });
     await node.replica.delete((await node.replica.list()).entries[0]?.uuid as Uuid);
-    expect((await node.import(rows("Oslo"), { key: "number", id: OTHER })).counts.deleted).toBe(1);
+    expect((await node.import(rows("Oslo"), { key: "number" })).counts.deleted).toBe(1);
   });
-});
-
-it("writes only the cells that changed in the file, even after the import record has expired", async () => {
-  const node = await nodeUnderTest();
-  await node.import(Buffer.from("name,town,phone\nBen,Basel,555\n"));
-  await forgetImports(node.replica, Date.now() + 1_000);
-  await node.replica.modify((await node.replica.list()).entries[0]?.uuid as Uuid, { phone: 999 });
-  await node.import(Buffer.from("name,town,phone\nBen,Zug,555\n"), { key: "name", id: OTHER });
-  const { entries } = await node.replica.list();
-  expect(entries.map(({ attributes }) => attributes)).toEqual([{ name: "Ben", town: "Zug", phone: 999 }]);
-});
-
-it("repeated nightly imports do not accumulate import records, and the records eventually drop old values", async () => {
-  const node = await nodeUnderTest();
-  await node.replica.create({ number: 1, name: "Erika Mustermann" });
-  const notes = async (): Promise<string> => {
-    let all = "";
-    await node.replica.transact(async (transaction) => {
-      for await (const [, text] of notesIn(transaction).list("")) all += text;
-    });
-    return all;
-  };
-  const saids: number[] = [];
-  for (let night = 0; night < 6; night += 1) {
-    const list = Buffer.from(`number,name,stock\n1,Somebody else,${night}\n`);
-    expect((await node.import(list, { key: "number", id: randomUUID() as Uuid })).counts.changed).toBe(1);
-    expect((await notes()).includes("Erika")).toBe(night === 0);
-    await forgetImports(node.replica, Date.now() + 1_000);
-    saids.push((await notes()).split('"prints"').length - 1);
-  }
-  expect(saids).toEqual([1, 2, 2, 2, 2, 2]);
-  expect(await node.imports()).toEqual([]);
 });
 
 describe("undoing an import", () => {
@@ -180,16 +119,16 @@ describe("undoing an import", () => {
       ...["a", "b"].map((name) => ({ attributes: { name } })),
     ];
     const file = Buffer.from(lines.map((line) => `${JSON.stringify(line)}\n`).join(""));
-    await node.import(file);
+    const { id } = await node.import(file, { replace: true, key: false });
     const { entries } = await node.replica.list();
     const changed = entries.find(({ attributes }) => attributes.name === "a")?.uuid as Uuid;
     await node.replica.modify(changed, { note: "mine" });
-    expect(await node.undo(ID)).toEqual({ removed: 1, restored: 1, left: 1, examples: [changed] });
+    expect(await node.undo(id)).toEqual({ removed: 1, restored: 1, left: 1, examples: [changed] });
     expect((await node.replica.get(before))?.attributes).toEqual({ name: "before", town: "Lund" });
-    expect(await node.undo(ID)).toMatchObject({ removed: 0, restored: 0, left: 1 });
-    expect(await node.imports()).toMatchObject([{ id: ID, undoneAt: expect.any(String) }]);
+    expect(await node.undo(id)).toMatchObject({ removed: 0, restored: 0, left: 1 });
+    expect(await node.imports()).toMatchObject([{ id, undoneAt: expect.any(String) }]);
 
-    await node.import(file, { id: OTHER });
+    await node.import(file, { replace: true, key: false });
     const names = (await node.replica.list()).entries.map(({ attributes }) => attributes.name);
     expect(names.sort()).toEqual(["a", "b", "replaced"]);
   });
@@ -197,9 +136,9 @@ describe("undoing an import", () => {
   it("undo removes the dangling references that the import wrote, and their conflicts", async () => {
     const node = await nodeUnderTest({ maker: { reference: true } });
     const uuid = await node.replica.create({ name: "tea" });
-    await node.import(Buffer.from(`uuid,maker\n${uuid},${OTHER}\n`));
+    const { id } = await node.import(Buffer.from(`uuid,maker\n${uuid},${OTHER}\n`), { applyEdits: true });
     expect((await node.replica.get(uuid))?.hiddenValues).toEqual({ maker: OTHER });
-    await node.undo(ID);
+    await node.undo(id);
     expect((await node.replica.get(uuid))?.hiddenValues).toBeUndefined();
   });
 
@@ -214,17 +153,9 @@ describe("undoing an import", () => {
     const uuid = await node.replica.create({ phone: 1, town: "Lund" });
     await meet();
     await away.replica.modify(uuid, { town: "Oslo" });
-    await node.import(Buffer.from(`uuid,phone\n${uuid},2\n`));
+    const { id } = await node.import(Buffer.from(`uuid,phone\n${uuid},2\n`), { applyEdits: true });
     await meet();
-    await node.undo(ID);
+    await node.undo(id);
     expect((await node.replica.get(uuid))?.attributes).toEqual({ phone: 1, town: "Oslo" });
-  });
-
-  it("undo reverts all runs of a resumed import", async () => {
-    const node = await nodeUnderTest();
-    await node.import(Buffer.from(TABLE));
-    await node.import(Buffer.from(TABLE), { text: ["version"] });
-    expect(await node.undo(ID)).toMatchObject({ left: 0 });
-    expect((await node.replica.list()).entries).toEqual([]);
   });
 });

@@ -107,10 +107,7 @@ it("a CSV export round-trips through import, even after a spreadsheet has saved 
           parse(table, { bom: true, delimiter: decimal === "comma" ? ";" : "," }) as string[][]
         ).flat())
           expect(cell).not.toMatch(/^[=+@]|^-\D/);
-        const { failure, badRow } = await importTable(
-          Buffer.from(isSaved ? throughSpreadsheet(table, decimal) : table),
-        );
-        expect({ failure, badRow, table }).toEqual({ failure: undefined, badRow: undefined, table });
+        await importTable(Buffer.from(isSaved ? throughSpreadsheet(table, decimal) : table));
         expect(await exported(), table).toBe(before);
       },
     ),
@@ -137,8 +134,7 @@ it("no exported cell or header becomes a formula at another separator, and the e
       const table = Buffer.concat(chunks).toString();
       for (const field of table.split(/[,;|\t\r\n]/))
         expect(field, table).not.toMatch(/^\s*"{0,2}\s*(?:[=+@]|-(?!\d+(?:$|\])))/);
-      const { failure, badRow } = await importTable(Buffer.from(table));
-      expect({ failure, badRow, table }).toEqual({ failure: undefined, badRow: undefined, table });
+      await importTable(Buffer.from(table));
       expect(await exported(), table).toBe(before);
     }),
     {
@@ -165,14 +161,14 @@ it("a map with different keys in each entry is exported as one column and round-
   const table = Buffer.concat(pieces);
   expect(table.toString().split("\r\n", 1)).toEqual(["\ufeffuuid,address,devices,home.town,home.zip,exported"]);
   for (const { uuid } of (await replica.list()).entries.slice(0, 10)) await replica.modify(uuid, { devices: REMOVE });
-  expect((await importTable(table, { replaces: true })).failure).toBeUndefined();
+  await importTable(table, { replace: true });
   expect(await attributes()).toEqual(before);
 });
 
 it("editing a cell changes only that attribute, and clearing a cell removes the attribute", async () => {
   const { replica, import: importTable } = await nodeUnderTest(SCHEMA);
   const uuid = (await replica.create({ name: "Anna", phone: "046 1", town: "Lund", groups: ["staff"] })) as Uuid;
-  await importTable(Buffer.from(`uuid,phone,town\n${uuid},046 2,\n`));
+  await importTable(Buffer.from(`uuid,phone,town\n${uuid},046 2,\n`), { applyEdits: true });
   expect((await replica.get(uuid))?.attributes).toEqual({ name: "Anna", phone: "046 2", groups: ["staff"] });
 });
 
@@ -196,9 +192,11 @@ it("importing an edited CSV export writes only the edits and keeps concurrent ch
   edit("Anna", "home.town", "Malmö");
   edit("Carl", "phone", '"7"');
   const quoted = (row: string[]): string => row.map((cell) => `"${cell.replaceAll('"', '""')}"`).join();
-  const { counts, examples } = await importTable(Buffer.from([names, ...rows].map(quoted).join("\n")));
+  const { counts, examples } = await importTable(Buffer.from([names, ...rows].map(quoted).join("\n")), {
+    keepChanges: true,
+  });
   expect(counts).toMatchObject({ changed: 1, kept: 1, deleted: 1 });
-  expect(examples.contested).toMatchObject([{ name: "phone", here: "8" }]);
+  expect(examples.kept).toContainEqual(expect.objectContaining({ name: "phone", here: "8" }));
   expect((await replica.get(anna))?.attributes).toEqual({
     name: "Anna",
     phone: "8",
@@ -210,8 +208,8 @@ it("importing an edited CSV export writes only the edits and keeps concurrent ch
 it("rejects a row whose `exported` column was overwritten", async () => {
   const { replica, import: importTable } = await nodeUnderTest(SCHEMA);
   const [anna, ben] = [await replica.create({ town: "Oslo" }), await replica.create({ town: "Oslo" })];
-  const { badRow } = await importTable(Buffer.from(`uuid,town,exported\n${anna},Lund,done\n${ben},Oslo,e 1a2b3c\n`));
-  expect(badRow).toMatchObject({ line: 2, message: expect.stringContaining("must be left unchanged") });
+  const importing = importTable(Buffer.from(`uuid,town,exported\n${anna},Lund,done\n${ben},Oslo,e 1a2b3c\n`));
+  await expect(importing).rejects.toThrow(/line 2 .*must be left unchanged/);
   expect((await replica.get(anna))?.attributes).toEqual({ town: "Oslo" });
 });
 

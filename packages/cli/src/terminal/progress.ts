@@ -5,6 +5,8 @@ import type { Terminal } from "./terminal.js";
 export interface Progress {
   readonly entries: number;
   readonly entriesTotal?: number | undefined;
+  /** The word for what `entries` counts. The default is "entries". */
+  readonly unit?: string;
   readonly bytes?: number | undefined;
   readonly bytesTotal?: number | undefined;
 }
@@ -21,11 +23,15 @@ const LINE_INTERVAL_MS = 3_000;
 /** The rate is hidden until this much time has passed, because startup costs distort it. */
 const RATE_AFTER_MS = 500;
 
-/** Redraws a bar on a terminal. Otherwise prints a line every three seconds, or nothing with `--json`. */
-export const reportProgress = (terminal: Terminal, label: string): ProgressReport => {
+/**
+ * Redraws a bar on a terminal. Otherwise prints a line every three seconds, or nothing with `--json`.
+ *
+ * @param isDelayed whether a job that ends within a moment draws nothing
+ */
+export const reportProgress = (terminal: Terminal, label: string, { isDelayed = false } = {}): ProgressReport => {
   const isDrawn = terminal.drawsProgress;
   const startedAtMs = performance.now();
-  let shownAtMs = isDrawn ? Number.NEGATIVE_INFINITY : startedAtMs;
+  let shownAtMs = isDrawn && !isDelayed ? Number.NEGATIVE_INFINITY : startedAtMs;
   let latest: Progress | undefined;
   const show = (progress: Progress): void => {
     const elapsedMs = performance.now() - startedAtMs;
@@ -41,7 +47,7 @@ export const reportProgress = (terminal: Terminal, label: string): ProgressRepor
       show(progress);
     },
     finish: () => {
-      if (!isDrawn || latest === undefined) return;
+      if (!isDrawn || latest === undefined || shownAtMs === startedAtMs) return;
       show(latest);
       terminal.draw("\n");
     },
@@ -71,8 +77,9 @@ const shareOf = ({ entries, entriesTotal, bytes, bytesTotal }: Progress): number
   return bytesTotal && bytes !== undefined ? Math.min(1, bytes / bytesTotal) : undefined;
 };
 
-const describe = ({ entries, entriesTotal, bytes, bytesTotal }: Progress, elapsedMs: number): string => {
-  const entriesText = `${formatCount(entries)}${entriesTotal ? ` of ${formatCount(entriesTotal)}` : ""} entries`;
+const describe = (progress: Progress, elapsedMs: number): string => {
+  const { entries, entriesTotal, bytes, bytesTotal, unit = "entries" } = progress;
+  const entriesText = `${formatCount(entries)}${entriesTotal ? ` of ${formatCount(entriesTotal)}` : ""} ${unit}`;
   const bytesText =
     bytes === undefined ? "" : ` · ${formatBytes(bytes)}${bytesTotal ? ` of ${formatBytes(bytesTotal)}` : ""}`;
   const rate = elapsedMs > RATE_AFTER_MS ? ` · ${formatCount(Math.round((entries / elapsedMs) * 1_000))}/s` : "";

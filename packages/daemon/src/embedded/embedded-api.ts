@@ -6,7 +6,6 @@ import { Hono } from "hono";
 import { createAdminApi, type FeaturesAnswer } from "../admin/admin-api.js";
 import { siteJson } from "../admin/site-json.js";
 import { StopRequests } from "../admin/stop-requests.js";
-import { keepImports } from "../imports/keep-imports.js";
 import { localActor } from "../listeners/local-actor.js";
 import { conflictCount } from "../metrics/conflict-count.js";
 import type { NodeMetrics } from "../metrics/node-metrics.js";
@@ -27,7 +26,6 @@ export const createEmbeddedApi = (parts: EmbeddedParts, onMetrics: (metrics: Nod
   const logger = loggerOfPort(log);
   const stopping = internalsOf(replica).closing;
   const membership = () => findServedNode(replica)?.network.membership;
-  const imports = keepImports(replica, directory, stopping);
   const sites = () => membership()?.service.fleet.map(siteJson) ?? [];
   const status = (detail?: StatusDetail) => readStatus(parts, detail);
 
@@ -66,7 +64,7 @@ export const createEmbeddedApi = (parts: EmbeddedParts, onMetrics: (metrics: Nod
       membership: served?.network.membership.service,
       tokens: new TokenDirectory(directory),
       discardedFiles,
-      imports,
+      directory,
       backups,
       backupRecord: record,
       clusterBackup: () => membership()?.topologyBackups?.last,

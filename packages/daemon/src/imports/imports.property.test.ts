@@ -1,6 +1,13 @@
+import { hash } from "node:crypto";
 import { attributesToJson, type Json, type JsonObject } from "@concordat/http-api/json";
-import type { ImportedRows } from "@concordat/import/write";
-import { allPlaces, changesOf, listImports, printsOfColumn, textOf } from "@concordat/import/write";
+import {
+  allPlaces,
+  changesOf,
+  type ImportRequest,
+  type PlannedRows,
+  printsOfColumn,
+  textOf,
+} from "@concordat/import/write";
 import { channelPair } from "@concordat/protocol";
 import { openReplica, type Replica, type Schema, type Uuid } from "@concordat/replica";
 import { memoryStorage } from "@concordat/storage";
@@ -8,8 +15,8 @@ import { expect, it } from "vitest";
 import { importRoutes } from "../admin/import-routes.js";
 
 /*
- * A property test with random imports of JSON, CSV and edited exports, concurrent changes on two nodes, reused key
- * values, and undos in any order. After each step, both nodes must match a reference model that replays everything
+ * A property test with random imports of lists and edited exports under random options, changes on two nodes, reused
+ * key values, and undos in any order. After each step, both nodes must match a reference model that replays everything
  * except the undone imports.
  */
 const SCHEMA: Schema = {
@@ -28,22 +35,21 @@ interface Row {
   readonly uuid: Uuid;
   readonly attributes: JsonObject;
   readonly isListed?: boolean;
-  /** For an exported row, the values that the entry had at export time. */
+  /** The values that the row's author has seen, in an export or in the previous edition. */
   readonly was?: Values | undefined;
+  /** For an exported row, the step at which it was exported. */
+  readonly exportedAt?: number;
   readonly base?: string;
 }
 interface Event {
-  run?: string;
+  readonly run?: string;
   readonly op: "make" | "put" | "kill";
   readonly uuid: Uuid;
   readonly place?: string;
   readonly value?: Json | undefined;
   readonly by?: number;
-  /** Whether a counter increment came from a row without a UUID. */
-  readonly isListed?: boolean | undefined;
-  /** The import that made a counter increment, even if `run` has been reassigned since. */
-  readonly addedBy?: string;
 }
+type Options = Pick<ImportRequest, "replaces" | "update" | "keepsChanges" | "appliesEdits" | "hasPrevious">;
 interface Life {
   readonly uuid: Uuid;
   readonly maker: string | undefined;
@@ -58,9 +64,8 @@ class PlainModel {
   readonly undone = new Set<string | undefined>();
   /** The create events that stay in effect even though their import was undone. */
   readonly whole = new Set<number>();
-  readonly said = new Map<Uuid, { run: string; names: JsonObject; values: Values }[]>();
-  /** The places of the rows in `said` whose values were undone, with the number of events before the undo. */
-  readonly #repeated: { values: Values; place: string; at: number }[] = [];
+  /** For each entry and place, the last step that has written its value, and whether that was an import or an undo. */
+  readonly written = new Map<string, { readonly step: number; readonly isImport: boolean }>();
 
   #lives(skips: (run: string | undefined, life: Life) => boolean): Life[] {
     const [lives, all] = [new Map<Uuid, Life>(), [] as Life[]];
@@ -90,11 +95,7 @@ class PlainModel {
   undo(run: string): void {
     const now = this.state();
     this.undone.add(run);
-    this.#handOver(run);
-    this.#lowerLaterRows(run);
-    const made = this.#lives((one) => this.undone.has(one)).filter(
-      ({ at, maker, runs }) => this.undone.has(maker) && runs.has(run) && (run === maker || this.whole.has(at)),
-    );
+    const made = this.#lives((one) => this.undone.has(one)).filter(({ maker }) => maker === run);
     const created = this.#lives((one, { maker }) => one !== maker);
     const standing = this.#lives((one, { maker }) => this.undone.has(one) && one !== maker);
     const hasLostValue = (at: number): boolean =>
@@ -110,49 +111,6 @@ class PlainModel {
         if ([...this.state()].some(refers)) this.whole.add(at);
       }
     }
-    for (const uuid of now.keys()) if (!this.state().has(uuid) && !this.#isDeleted(uuid)) this.said.delete(uuid);
-    this.#noteRepeatedValues(run, now);
-  }
-
-  /** Records a list's undone values that later rows only repeated, so that importing those rows restores them. */
-  #noteRepeatedValues(run: string, before: ReadonlyMap<Uuid, Values>): void {
-    const after = this.state();
-    for (const { uuid, place = "" } of this.events.filter((one) => one.run === run && one.op === "put")) {
-      const [was, is] = [before, after].map((state) => textOf(state.get(uuid)?.get(place)));
-      const rows = this.said.get(uuid) ?? [];
-      const own = rows.findIndex((row) => row.run === run);
-      for (const { values } of own < 0 ? [] : rows.slice(own + 1))
-        if (was !== is && was === textOf(values.get(place)))
-          this.#repeated.push({ values, place, at: this.events.length });
-    }
-  }
-
-  /** Returns whether an undo has removed a value that the row `base` repeated, and nobody has written a value since. */
-  #isRepeatUndone(uuid: Uuid, place: string, base: Values | undefined): boolean {
-    const isWrite = (one: Event) => one.uuid === uuid && one.place === place && !this.undone.has(one.run);
-    return this.#repeated.some(
-      (one) => one.values === base && one.place === place && !this.events.slice(one.at).some(isWrite),
-    );
-  }
-
-  /** Reassigns an import's counter increments to the next import that corrected the counter's value. */
-  #handOver(run: string): void {
-    for (const [at, one] of this.events.entries()) {
-      const made = this.events.findLastIndex(({ uuid, op }) => uuid === one.uuid && op === "make");
-      if (one.run !== run || !one.isListed || at < made || this.events[made]?.run === run) continue;
-      const isHeir = (later: Event) => later.uuid === one.uuid && later.isListed && !this.undone.has(later.run);
-      one.run = this.events.slice(at).find(isHeir)?.run ?? run;
-    }
-  }
-
-  /** Subtracts an import's increments from the later rows too, so that importing their values again adds them back. */
-  #lowerLaterRows(run: string): void {
-    for (const { uuid, by = 0, addedBy } of this.events.filter((one) => one.run === run && one.isListed)) {
-      const rows = this.said.get(uuid) ?? [];
-      const own = rows.findIndex((row) => row.run === addedBy);
-      for (const { values, names } of own < 0 ? [] : rows.slice(own + 1))
-        if ("hits" in names) values.set("hits", Number(values.get("hits")) - by);
-    }
   }
 
   /**
@@ -163,52 +121,47 @@ class PlainModel {
     return lives.findLast(({ op, run }) => op === "kill" || !this.undone.has(run))?.op === "kill";
   }
 
-  /** Models an import as a three-way merge that uses the actual previous values instead of hashes. */
-  import(run: string, rows: readonly Row[], replaces: boolean) {
-    for (const { uuid, attributes, isListed, was } of rows) {
+  /** Returns the events of an import, or `undefined` if it stops at an undecided cell. */
+  plan(run: string, rows: readonly Row[], options: Options): Event[] | undefined {
+    const events: Event[] = [];
+    for (const row of rows) {
+      const { uuid, attributes, isListed, was } = row;
       const here = this.state().get(uuid);
-      const file: Values = new Map(allPlaces(SCHEMA, attributes));
-      const next: Values = new Map(file);
-      const maker = this.events.findLast((one) => one.uuid === uuid && one.op === "make")?.run;
-      const counts = (one: string) => !this.undone.has(one) || (here !== undefined && one === maker);
-      const standing = (this.said.get(uuid) ?? []).filter((one) => counts(one.run));
-      const isCounted = was && file.has("hits") && file.get("hits") !== was.get("hits");
-      const say = () => {
-        const last = standing.at(-1);
-        const isSame = last && textOf(last.names) === textOf(attributes) && shown(last.values) === shown(next);
-        if (isListed && !isSame)
-          this.said.set(uuid, [...(this.said.get(uuid) ?? []), { run, names: attributes, values: next }]);
+      const file = allPlaces(SCHEMA, attributes);
+      const put = (place: string, value: Json | undefined, from = here): void => {
+        const change = place === "hits" ? { by: Number(value ?? 0) - Number(from?.get(place) ?? 0) } : { value };
+        events.push({ run, op: "put", uuid, place, ...change });
       };
       if (here === undefined) {
-        if ((isListed || was) && this.#isDeleted(uuid) && !replaces) continue;
-        this.events.push({ run, op: "make", uuid });
-        this.said.delete(uuid);
-        standing.length = 0;
-        for (const [place, value] of file)
-          this.events.push({ run, op: "put", uuid, place, ...(place === "hits" ? { by: Number(value) } : { value }) });
-        say();
+        const isNew = !this.events.some((one) => one.uuid === uuid);
+        if (!options.replaces && (isNew ? was !== undefined : this.#isDeleted(uuid))) continue;
+        events.push({ run, op: "make", uuid });
+        for (const [place, value] of file) put(place, value);
         continue;
       }
       for (const place of new Set([...file.keys(), ...here.keys()])) {
         const name = place.split("\0", 1)[0] as string;
-        if (!(name in attributes)) continue;
-        const base = isListed && !replaces ? standing.findLast(({ names }) => name in names)?.values : was;
-        const [f, h, b] = [file, here, base].map((values) => textOf(values?.get(place)));
-        if (f === h) continue;
-        const put = (more: Partial<Event>) => this.events.push({ run, op: "put", uuid, place, ...more });
-        if (place === "hits" && was) {
-          if (isCounted) put({ by: Number(file.get(place)) - Number(was.get(place) ?? 0) });
-        } else if (place === "hits") {
-          const by = Number(file.get(place) ?? 0) - Number((base ?? here).get(place) ?? 0);
-          if (by !== 0 && attributes.hits !== null) put({ by, isListed, addedBy: run });
-        } else if (base === undefined ? f !== "" || !isListed : h === b || this.#isRepeatUndone(uuid, place, base))
-          put({ value: file.get(place) });
-        else if (base !== undefined && f !== b)
-          if (b === "") next.delete(place);
-          else next.set(place, base.get(place) as Json);
+        if (!(name in attributes) || textOf(file.get(place)) === textOf(here.get(place))) continue;
+        let verdict = this.#judge(row, place, file.get(place), here.get(place));
+        if (options.replaces) verdict = isListed && !file.has(place) ? "kept" : "taken";
+        else if (verdict === "open" && options.update) verdict = options.update.includes(name) ? "taken" : "kept";
+        else if (verdict === "open" && (!isListed || options.hasPrevious))
+          verdict = options.appliesEdits ? "taken" : options.keepsChanges ? "kept" : "open";
+        if (verdict === "open") return undefined;
+        if (verdict === "taken") put(place, file.get(place));
       }
-      say();
     }
+    return events;
+  }
+
+  /** Compares a cell with the actual value that its author has seen, instead of with a hash. */
+  #judge({ uuid, was, exportedAt }: Row, place: string, file?: Json, here?: Json): "taken" | "kept" | "open" {
+    if (was === undefined) return "open";
+    const seen = textOf(was.get(place));
+    if (seen === textOf(here)) return "taken";
+    const last = this.written.get(`${uuid} ${place}`);
+    const mayBeWithdrawn = exportedAt !== undefined && (last === undefined || last.step < exportedAt || last.isImport);
+    return seen === textOf(file) && !mayBeWithdrawn ? "kept" : "open";
   }
 }
 
@@ -229,6 +182,11 @@ const randomOf = (seed: number) => {
     pick: <T>(all: readonly T[]): T => all[below(all.length)] as T,
     chance: (share: number) => fraction() < share,
   };
+};
+
+const uuidOfKey = (replica: Replica, number: string, times: number): Uuid => {
+  const hex = hash("sha256", JSON.stringify([[replica.status().domainUuid, null, null], "number", number, times]));
+  return hex.replace(/^(.{8})(.{4}).(.{3}).(.{3})(.{12}).*/, "$1-$2-8$3-a$4-$5") as Uuid;
 };
 
 const runHistory = async (seed: number): Promise<void> => {
@@ -276,14 +234,48 @@ const runHistory = async (seed: number): Promise<void> => {
     hits: () => 1 + random.below(9),
     ref: () => pick([first, ...model.state().keys()]),
   };
+  // The import package has its own models for the counters in a file.
+  const columns = Object.keys(values).filter((name) => name !== "hits");
   const some = (number: string): JsonObject => ({
     number,
     ...Object.fromEntries(
-      Object.keys(values)
-        .filter(() => chance(0.6))
-        .map((name) => [name, chance(0.2) && name !== "hits" ? null : (values[name]?.() as Json)]),
+      columns.filter(() => chance(0.6)).map((name) => [name, chance(0.2) ? null : (values[name]?.() as Json)]),
     ),
   });
+  const drawOptions = (): Options =>
+    pick([
+      {},
+      { replaces: true },
+      { keepsChanges: true },
+      { appliesEdits: true },
+      { update: columns.filter(() => chance(0.5)) },
+    ]);
+  /** Imports rows as the command does, and checks that the import stops exactly where the model does. */
+  const load = async (run: Uuid, rows: readonly Row[], options: Options, previous: readonly Row[] = []) => {
+    log.push(`import ${run} ${JSON.stringify([options, rows, previous])}`);
+    const sent = (all: readonly Row[]) =>
+      all.map(({ uuid, attributes, base, isListed }, at) => ({
+        line: at + 1,
+        uuid,
+        attributes,
+        base,
+        isDerived: isListed,
+        isPart: true,
+      }));
+    const key = rows.some(({ isListed }) => isListed) ? "number" : undefined;
+    const job = `/imports/jobs/${await request("/imports/jobs", { id: run, file: "-", key, ...options })}`;
+    if (previous.length > 0) await request(`${job}/previous`, sent(previous));
+    const { isUndecided, outcomes } = await request<PlannedRows>(`${job}/rows`, sent(rows));
+    const events = model.plan(run, rows, options);
+    expect(isUndecided, `seed ${seed}\n${log.join("\n")}`).toBe(events === undefined);
+    if (events && outcomes.some((outcome) => outcome === "created" || outcome === "changed")) {
+      await request(`${job}/write`);
+      model.events.push(...events);
+      runs.push(run);
+    }
+    await request(`${job}/close`);
+  };
+  let edition: readonly Row[] = [];
   const runs: Uuid[] = [];
   const log: string[] = [];
   const exports: (readonly Row[])[] = [];
@@ -306,7 +298,8 @@ const runHistory = async (seed: number): Promise<void> => {
       const [place, value] = pick([...there, ...allPlaces(SCHEMA, { [name]: (values[name] as () => Json)() })]) ?? [];
       if (place === undefined || value === undefined) continue;
       const isGone = name !== "hits" && state.get(uuid)?.has(place) === true;
-      await node.modify(uuid, changesOf(SCHEMA, new Map([[place, isGone ? undefined : value]])));
+      const edit = changesOf(SCHEMA, new Map([[place, isGone ? undefined : value]]));
+      await node.modify(uuid, name === "hits" ? { hits: { increment: Number(value) } } : edit);
       const change = name === "hits" ? { by: Number(value) } : { value: isGone ? undefined : value };
       model.events.push({ op: "put", uuid, place, ...change });
       log.push(`${place} of ${uuid} is ${JSON.stringify(change)}`);
@@ -317,86 +310,52 @@ const runHistory = async (seed: number): Promise<void> => {
       log.push(`delete ${uuid}`);
     } else if (act < 0.47) {
       const rows: Row[] = [];
-      for await (const { uuid, attributes, hiddenValues } of node.entries()) {
-        const cells = Object.entries(attributesToJson(attributes));
-        const base = [`s=${step}`, ...cells.flatMap(([name, json]) => printsOfColumn(uuid, [name], json))].join(" ");
+      for await (const { uuid, attributes, hiddenValues, modifiedAt } of node.entries()) {
+        const cells = Object.entries(attributesToJson(attributes)).filter(([name]) => name !== "hits");
+        const base = [
+          "e",
+          `t=${modifiedAt.ts}`,
+          ...cells.flatMap(([name, json]) => printsOfColumn(uuid, [name], json)),
+        ].join(" ");
         const was = new Map(state.get(uuid));
         for (const name of Object.keys(hiddenValues ?? {})) was.delete(name);
         const whole = cells.map(([name, json]) => [name, name === "meta" ? { $object: json } : json]);
-        rows.push({ uuid, attributes: Object.fromEntries(whole), was, base });
+        rows.push({ uuid, attributes: Object.fromEntries(whole), was, base, exportedAt: step });
       }
       exports.push(rows);
     } else if (act < 0.6 && exports.length > 0) {
       const edited = (row: Row): JsonObject => (chance(0.6) ? some(String(row.attributes.number)) : {});
-      // The import package has a generated test for repeated imports of one export.
-      const [exported = []] = exports.splice(random.below(exports.length), 1);
-      const rows = exported.map((row) => ({
-        ...row,
-        attributes: { ...row.attributes, ...edited(row) },
-        isPart: true,
-      }));
-      log.push(`export ${run}: ${JSON.stringify(rows.map((row) => ({ ...row, was: shown(row.was ?? new Map()) })))}`);
-      await request("/imports/rows", { id: run, file: "-", line: 1, rows });
-      model.import(run, rows, false);
-      runs.push(run);
+      const rows = pick(exports).map((row) => ({ ...row, attributes: { ...row.attributes, ...edited(row) } }));
+      await load(run, rows, drawOptions());
     } else if (act < 0.66 && live.length > 0) {
-      const rows = live
-        .filter(() => chance(0.6))
-        .map((uuid) => ({ uuid, attributes: some(pick(NUMBERS)), isPart: true }));
-      log.push(`table ${run}: ${JSON.stringify(rows)}`);
+      const rows = live.filter(() => chance(0.6)).map((uuid) => ({ uuid, attributes: some("") }));
       for (const row of rows) delete (row.attributes as Record<string, Json>).number;
-      await request("/imports/rows", { id: run, file: "t", line: 1, rows });
-      model.import(run, rows, false);
-      runs.push(run);
+      await load(run, rows, drawOptions());
     } else if (act < 0.85) {
-      const replaces = chance(0.3);
       const having = (number: string): Uuid[] => live.filter((uuid) => state.get(uuid)?.get("number") === number);
-      const numbers = NUMBERS.filter((number) => chance(0.6) && having(number).length < 2);
-      const rows = numbers.map((number, at) => ({
-        uuid: `00000000-0000-4000-a000-0000000${step + 10}00${at}` as Uuid,
-        attributes: some(number),
-        isDerived: true,
-        isPart: true,
-      }));
-      log.push(`list ${run} ${replaces}: ${JSON.stringify(rows)}`);
-      const answer = await request<ImportedRows>("/imports/rows", {
-        id: run,
-        file: "l",
-        line: 1,
-        key: "number",
-        replaces,
-        rows,
+      // A new entry's UUID is derived from its key, and from the number of live entries that have given up that key.
+      const derived = (number: string, times = 0): Uuid => {
+        const uuid = uuidOfKey(nodes[0], number, times);
+        return live.includes(uuid) ? derived(number, times + 1) : uuid;
+      };
+      const previous = chance(0.5) ? edition : [];
+      edition = NUMBERS.filter((number) => chance(0.6) && having(number).length < 2).map((number) => {
+        const earlier = previous.find(({ attributes }) => attributes.number === number);
+        const was = earlier && new Map(allPlaces(SCHEMA, earlier.attributes));
+        return { uuid: having(number)[0] ?? derived(number), attributes: some(number), isListed: true, was };
       });
-      // A row matches the entry that currently has its key. An entry that used to have the key matches only if the row
-      // has exactly the entry's former values.
-      const wasSaid = (uuid: Uuid, at: number): boolean =>
-        Object.entries(rows[at]?.attributes ?? {}).every(([name, json]) =>
-          model.said
-            .get(uuid)
-            ?.some(
-              ({ names }) =>
-                shown(allPlaces(SCHEMA, { [name]: names[name] ?? null })) ===
-                shown(allPlaces(SCHEMA, { [name]: json })),
-            ),
-        );
-      for (const [at, uuid] of answer.uuids.entries())
-        if (having(numbers[at] as string).length > 0 || !wasSaid(uuid, at))
-          expect(live.includes(uuid) ? [uuid] : [], `seed ${seed}\n${log.join("\n")}`).toEqual(
-            having(numbers[at] as string),
-          );
-      model.import(
-        run,
-        rows.map((row, at) => ({ ...row, uuid: answer.uuids?.[at] as Uuid, isListed: true })),
-        replaces,
-      );
-      runs.push(run);
+      if (edition.length > 0)
+        await load(run, edition, { ...drawOptions(), hasPrevious: previous.length > 0 }, previous);
     } else if (runs.length > 0) {
       const [back] = runs.splice(random.below(runs.length), 1) as [Uuid];
       log.push(`undo ${back}`);
-      if ((await listImports(nodes[0])).every(({ id }) => id !== back)) continue;
       await request(`/imports/${back}/undo`);
       model.undo(back);
     }
+    for (const [uuid, now] of model.state())
+      for (const place of new Set([...now.keys(), ...(state.get(uuid)?.keys() ?? [])]))
+        if (textOf(now.get(place)) !== textOf(state.get(uuid)?.get(place)))
+          model.written.set(`${uuid} ${place}`, { step, isImport: act >= 0.47 });
     micros += 5_000;
     for (const to of nodes) for (const from of nodes) if (to !== from) await pull(to, from);
     const expected = shown(new Map([...model.state()].map(([uuid, all]) => [uuid, shown(all)])));
@@ -418,10 +377,3 @@ it("imports, concurrent changes and undos in any order match a reference model",
     await runHistory(seed);
   }
 });
-
-it.for([
-  [112, "an undo keeps an entry that has lost a map key"],
-  [127, "a list restores a value that it had repeated from an undone import"],
-  [178, "a list changes a map key that it had repeated from an undone import"],
-  [366, "a repeated value is the merge base again once somebody has written after the undo"],
-] as const)("seed %i: %s", ([seed]) => runHistory(seed));

@@ -1,7 +1,7 @@
 import { type Kinds, REMOVE, type Uuid } from "@concordat/replica";
 import { memoryStorage } from "@concordat/storage";
 import { describe, expect, it } from "vitest";
-import { undoImport } from "../write/undo-import.js";
+import { undoImport } from "../write/import-runs.js";
 import { openImporting } from "./testing/importing-replica.js";
 
 const KINDS: Kinds = {
@@ -30,7 +30,7 @@ describe("a declared name", () => {
     ["JSON", '[{"code":"T1","cents":290},{"code":"007","cents":450}]', { ...BY_CODE, bare: true }],
   ] as const)("stands for its stored name in %s", async ([, file, options]) => {
     const { before, content, load, replica } = await openShop();
-    const { id, warnings = [] } = await load(file, options);
+    const { id, warnings = [] } = await load(file, { ...options, update: ["cents"] });
     expect(await content()).toEqual([
       { kind: "product", sku: "T1", name: "Tea", price: 290 },
       { kind: "product", sku: "007", price: 450 },
@@ -43,7 +43,7 @@ describe("a declared name", () => {
 
   it("is resolved by the kind of the matched entry if the row has no kind", async () => {
     const { load, values } = await openShop();
-    await load("code,cents\nT1,290\n", { key: "code" });
+    await load("code,cents\nT1,290\n", { key: "code", update: ["cents"] });
     expect(await values("sku", "price", "cents")).toEqual(["T1 290 "]);
   });
 
@@ -52,7 +52,7 @@ describe("a declared name", () => {
     await load("code,name,cents\nA,Assam,1\nB,Bun,2\nC,Cake,3\n", BY_CODE);
     const bun = (await replica.list()).entries.find(({ attributes }) => attributes.sku === "B");
     await replica.delete(bun?.uuid as Uuid);
-    const result = await load("code,name,cents\nA,Assam,\nB,Bun,2\n", BY_CODE);
+    const result = await load("code,name,cents\nA,Assam,\nB,Bun,2\n", { ...BY_CODE, update: ["cents"] });
     expect(result).toMatchObject({ updated: 1, skipped: { deleted: 1 }, missing: 2 });
     expect(await values("sku", "price")).toEqual(["A ", "C 3", "T1 280"]);
   });
@@ -75,7 +75,7 @@ describe("a declared name", () => {
   it("finds an entry that has its key only as a stray value", async () => {
     const { load, replica, values } = await openShop();
     await replica.create({ kind: "product", code: "C1", name: "Cake" }, { exported: true });
-    await load("code,name\nC1,Cheesecake\n", BY_CODE);
+    await load("code,name\nC1,Cheesecake\n", { ...BY_CODE, update: ["name"] });
     expect(await values("name", "code")).toEqual(["Cheesecake C1", "Tea "]);
   });
 
@@ -126,7 +126,7 @@ describe("an undeclared column", () => {
 
   it("is accepted if its value is unchanged or removed", async () => {
     const { content, load, tea } = await openShop({ note: "old", colour: "red" });
-    await load(`uuid,name,note,colour,area\n${tea},Chai,old,,north\n`, {});
+    await load(`uuid,name,note,colour,area\n${tea},Chai,old,,north\n`, { applyEdits: true });
     expect(await content()).toEqual([
       { kind: "product", sku: "T1", name: "Chai", price: 280, note: "old", area: "north" },
     ]);

@@ -1,7 +1,7 @@
 import { connect, type Kinds, type Uuid } from "@concordat/replica";
 import { memoryStorage, type Snapshot } from "@concordat/storage";
 import { describe, expect, it } from "vitest";
-import { undoImport } from "../write/undo-import.js";
+import { undoImport } from "../write/import-runs.js";
 import { openImporting } from "./testing/importing-replica.js";
 
 const KINDS: Kinds = {
@@ -11,7 +11,7 @@ const KINDS: Kinds = {
 };
 
 const UNKEYED = { kind: "stock", reference: ["shop=shop.id"] };
-const STOCK = { ...UNKEYED, key: ["shop", "sku"] };
+const STOCK = { ...UNKEYED, key: ["shop", "sku"], update: ["units"] };
 const HEADER = "shop,sku,units\n";
 
 const withShops = async (...parameters: Parameters<typeof openImporting>) => {
@@ -51,27 +51,31 @@ describe.each([
   ["declared", KINDS],
   ["undeclared", undefined],
 ])("a composite key that is %s", (_, kinds) => {
-  it("is matched in any order, remembered and undone", async () => {
+  it("is matched in any order, and undone", async () => {
     const { replica, load, values } = await withShops(kinds);
     await load(`${HEADER}0,T1,5\n0,C1,7\n`, STOCK);
     expect(await load(`${HEADER}1,T1,50\n,T1,1\n`, STOCK)).toMatchObject({ created: 2 });
     const before = await values("sku", "units");
     const file = `${HEADER}0,T1,6\n1,T1,50\n,T1,2\n1,C1,70\n`;
-    const { id, ...counts } = await load(file, UNKEYED);
+    const { id, ...counts } = await load(file, STOCK);
     expect(counts).toMatchObject({ created: 1, updated: 2, unchanged: 1, missing: 1 });
     expect(await load(file, { ...STOCK, key: ["sku", "shop"] })).toMatchObject({ unchanged: 4 });
     await undoImport(replica, id as Uuid);
     expect(await values("sku", "units")).toEqual(before);
   });
 
-  it("finds an entry that no import created, and skips the row once the entry is deleted", async () => {
-    const { replica, load } = await withShops(kinds);
+  it("finds an entry that no import created, and skips the row of the last edition once the entry is deleted", async () => {
+    const { edition, replica, load } = await withShops(kinds);
     await load(stockFile(100, 1), STOCK);
     const shop = await replica.create({ kind: "shop", id: 2 });
     const stock = await replica.create({ kind: "stock", shop, sku: "T1", units: 1 });
     expect(await load(`${HEADER}2,T1,9\n`, STOCK)).toMatchObject({ updated: 1 });
     await replica.delete(stock);
-    const again = await load(`${HEADER}2,T1,9\n`, { ...STOCK, key: ["sku", "shop"] });
+    const again = await load(`${HEADER}2,T1,9\n`, {
+      ...STOCK,
+      key: ["sku", "shop"],
+      previous: await edition(`${HEADER}2,T1,8\n`),
+    });
     expect(again).toMatchObject({ skipped: { deleted: 1 } });
   });
 
@@ -109,17 +113,16 @@ it("keeps the parts of a key apart, and rejects a repeated key or a misspelled p
   const options = { kind: "pair", key: ["a", "b"] };
   expect(await load('a;b\nx;y\ny;x\n"x,y";z\nx;"y,z"\n', options)).toMatchObject({ created: 4 });
   await expect(load("a,b,c\nx,y,1\nx,y,2\n", options)).rejects.toThrow(/line 3 has the same a, b/);
-  await expect(load('{"a": "x", "c": "y"}\n', { ...options, bare: true })).rejects.toThrow(/value for "b"/);
+  await expect(load('{"a": "x", "c": "y"}\n', { ...options, bare: true })).rejects.toThrow(/no row has "b"/);
 });
 
-it("suggests the declared key, even if a part of that key is remembered", async () => {
+it("suggests the declared key", async () => {
   const { load } = await withShops(KINDS);
   const suggestion = expect.stringContaining("--key shop --key sku");
   expect((await load(`${HEADER}0,T1,5\n0,C1,7\n`, UNKEYED)).warnings).toEqual([suggestion]);
   await expect(load(`${HEADER}0,T1,6\n0,C1,7\n`, UNKEYED)).rejects.toMatchObject({ remedy: suggestion });
   await expect(load(`${HEADER}0,T1,6\n0,C1,6\n1,T1,6\n`, UNKEYED)).rejects.toMatchObject({ remedy: suggestion });
-  expect((await load(`${HEADER}0,T1,6\n`, { ...UNKEYED, key: "sku" })).warnings).toBeUndefined();
-  expect((await load(`${HEADER}1,T1,6\n`, { ...UNKEYED, dryRun: true })).warnings).toEqual([suggestion]);
+  expect((await load(`${HEADER}0,T1,5\n`, { ...UNKEYED, key: "sku" })).warnings).toBeUndefined();
 });
 
 describe("at a site with two areas", () => {

@@ -1,6 +1,6 @@
-import { optionValue } from "@concordat/system";
 import { isAddress, quoted } from "../cell/cell.js";
 import { type DecimalSign, localNumber } from "../cell/local-number.js";
+import { option } from "./printed-option.js";
 
 /** A cell that is a number only with one of the two decimal separators. */
 export interface DecimalEvidence {
@@ -40,16 +40,14 @@ export const borrowedDecimalFault = (cell: string, evidence: DecimalEvidence): r
     `${quoted(evidence.column)} suggests a decimal comma, but that cell could be a list`,
   [
     "To read the file with decimal commas:  --decimal comma",
-    `To keep the lists as strings:  --decimal point ${textOption(evidence.column)}`,
+    `To keep the lists as strings:  --decimal point ${option("--text", evidence.column)}`,
   ].join("\n"),
 ];
 
 /** Returns the note for a comma-separated file whose decimal comma was detected. */
 export const listNote = ({ cell, column }: DecimalEvidence): string =>
   `${quoted(cell)} in column ${column} is read as a number with a decimal comma. ` +
-  `If it is a list, add ${textOption(column)}`;
-
-export const textOption = (column: string): string => `--text ${optionValue(column, JSON.stringify(column))}`;
+  `If it is a list, add ${option("--text", column)}`;
 
 /** Matches values such as 24.12, which may be dates. */
 const DAY_AND_MONTH = /^[0-3]?\d\.(?:0[1-9]|1[0-2])$/;

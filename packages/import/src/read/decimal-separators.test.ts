@@ -76,38 +76,6 @@ describe.for([",", ";"])("a column of lists in a file that is separated by %s", 
   });
 });
 
-describe("a row without a key that has an entry only under the opposite decimal separator", () => {
-  const DELIVERIES = { kind: "delivery", key: false } as const;
-  const [BERLIN, LONDON] = ["item;kilos\nflour;1500\nsalt;2,5\n", "item;kilos\nflour;1.500\nsugar;2.25\n"];
-
-  it.for([undefined, "point"] as const)("stops the import, with --decimal %s", async (decimal) => {
-    const { load, values } = await openImporting();
-    await load(BERLIN, DELIVERIES, "berlin.csv");
-    await expect(load(LONDON, { ...DELIVERIES, decimal }, "london.csv")).rejects.toMatchObject({
-      message: expect.stringContaining("decimal separator"),
-      remedy: expect.stringMatching(/--replace.*--restart/s),
-    });
-    expect(await values("item", "kilos")).toEqual(["flour 1500", "salt 2.5"]);
-  });
-
-  it.for([
-    ["restart", ["flour 1.5", "flour 1500", "salt 2.5", "sugar 2.25"]],
-    ["replace", ["flour 1.5", "salt 2.5", "sugar 2.25"]],
-  ] as const)("is imported with the advised --%s", async ([flag, expected]) => {
-    const { load, values } = await openImporting();
-    await load(BERLIN, DELIVERIES, "berlin.csv");
-    await load(LONDON, { ...DELIVERIES, [flag]: true }, "london.csv");
-    expect(await values("item", "kilos")).toEqual(expected);
-  });
-
-  it("differs from a row that another flag changes, which is still updated", async () => {
-    const { load, values } = await openImporting();
-    await load("item;kilos\nN/A;3\nsalt;2,5\n", DELIVERIES, "berlin.csv");
-    await load("item;kilos\nN/A;3\nsugar;2.25\n", { ...DELIVERIES, null: ["N/A"] }, "london.csv");
-    expect(await values("kilos", "item")).toEqual(["2.25 sugar", "2.5 salt", "3 "]);
-  });
-});
-
 describe.for([
   ["point", ".", ","],
   ["comma", ",", "."],
@@ -186,8 +154,8 @@ describe.for([
     expect(await (await openWeights([0.5, 1.125], rowsBefore))(other)).toMatchObject({ updated: 0 });
   });
 
-  it("is unedited if a spreadsheet has replaced the separator of all of several numbers", async () => {
-    expect(await (await openWeights([1.125, 2.625]))(other)).toMatchObject({ updated: 0 });
+  it("is ambiguous if all of several numbers have the other separator, because each may have been retyped", async () => {
+    await expect((await openWeights([1.125, 2.625]))(other)).rejects.toThrow("ambiguous number");
   });
 
   it("is accepted in a column of strings", async () => {

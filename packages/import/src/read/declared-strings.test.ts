@@ -38,7 +38,8 @@ describe("a column that is declared as a string", () => {
   it("does not match two rows by the key NULL", async () => {
     const { load, values } = await openImporting(KINDS);
     await load("code;note\n1;Tea\nNULL;Ink\n", { kind: "item", key: "code" });
-    await load("code;note\n1;Tea\nNULL;Pen\n", { kind: "item", key: "code" });
+    const { warnings } = await load("code;note\n1;Tea\nNULL;Pen\n", { kind: "item", key: "code", update: false });
+    expect(warnings).toEqual([expect.stringContaining('Line 3: The row has no "code"')]);
     expect(await values("note")).toEqual(["Ink", "Pen", "Tea"]);
   });
 
@@ -75,7 +76,7 @@ describe("a column that is declared as a string", () => {
   it("is a string without --kind, if no kind declares another type", async () => {
     const { load, replica, values } = await openImporting({ item: KINDS.item });
     for (const id of ["a", "b"]) await replica.create({ kind: "item", id });
-    await load("id;code\na;12\nb;007\n", { key: "id" });
+    await load("id;code\na;12\nb;007\n", { key: "id", update: ["code"] });
     expect(await values("code")).toEqual(["007", "12"]);
   });
 

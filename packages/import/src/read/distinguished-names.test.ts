@@ -1,7 +1,5 @@
-import { type Kinds, REMOVE, type Uuid } from "@concordat/replica";
+import type { Kinds, Uuid } from "@concordat/replica";
 import { describe, expect, it } from "vitest";
-import { withNotes } from "../write/import-notes.js";
-import { RowKey } from "../write/row-key.js";
 import type { FileImportOptions } from "./import-file.js";
 import { openImporting } from "./testing/importing-replica.js";
 
@@ -43,15 +41,15 @@ describe("a known dn with another key", () => {
     const { first, load, values } = await openWithSmith();
     await expect(load(text, { key, ...options })).rejects.toMatchObject({
       code: "import_stopped",
-      message: expect.stringMatching(new RegExp(`"E200".*${first}.*"E100"`)),
-      remedy: expect.stringMatching(/same person.*employeeNumber.*--key dn\n.*different person/),
+      message: expect.stringMatching(new RegExp(`employeeNumber is new.*${first}`)),
+      remedy: expect.stringMatching(/same person.*--key dn\n.*different person/),
     });
     expect(await values(key)).toEqual(["E100"]);
   });
 
   it.each(["by editing the entry", "with --key dn"])("lets the operator renumber the person %s", async (way) => {
     const { first, load, replica, uuids, values } = await openWithSmith();
-    if (way === "with --key dn") await load(smith("E200"), { key: "dn" });
+    if (way === "with --key dn") await load(smith("E200"), { key: "dn", update: [key] });
     else await replica.modify(first, { employeeNumber: "E200" });
     expect(await load(smith("E200"), { key })).toMatchObject({ unchanged: 1 });
     expect([await uuids(), await values(key)]).toEqual([[first], ["E200"]]);
@@ -64,50 +62,28 @@ describe("a known dn with another key", () => {
     expect((await replica.get(first))?.attributes.employeeNumber).toBe(way === "deleted" ? undefined : "E100");
   });
 
-  it("stops the return of a number that an earlier import has replaced", async () => {
-    const { load } = await openWithSmith();
-    await load(smith("E200"), { key: "dn" });
-    await expect(load(smith("E100"), { key })).rejects.toMatchObject({ code: "import_stopped" });
+  it.each([
+    ["whose key was changed in the database", "E101", smith("E100")],
+    ["that has no key", undefined, smith("E200")],
+    [
+      "if the record has no key",
+      "E100",
+      record("cn=John Smith,dc=test", { password: "new" }) + smith("E300", "cn=Ann"),
+    ],
+  ])("never gives a record an entry %s", async (_, employeeNumber, text) => {
+    const { content, load, replica } = await openDirectory();
+    await replica.create({ kind: "person", dn: "cn=John Smith,dc=test", ...(employeeNumber && { employeeNumber }) });
+    const before = await content();
+    await expect(load(text, { key, replace: true })).rejects.toThrow("has the same dn");
+    expect(await content()).toEqual(before);
   });
 
-  it("keeps a key that was changed in the database, and not in the file", async () => {
-    const { first, load, replica, values } = await openWithSmith();
-    await replica.modify(first, { employeeNumber: "E101" });
-    expect(await load(smith("E100"), { key })).toMatchObject({ created: 0, skipped: { changed: 1 } });
-    expect(await values(key)).toEqual(["E101"]);
-  });
-
-  it("updates an entry that has no key yet", async () => {
-    const { load, replica, values } = await openDirectory();
-    await replica.create({ kind: "person", dn: "cn=John Smith,dc=test" });
-    expect(await load(smith("E200"), { key })).toMatchObject({ created: 0, updated: 1 });
-    expect(await values(key)).toEqual(["E200"]);
-  });
-
-  it("stops at a namesake without the key, until the stored entry has lost the key too", async () => {
-    const { first, load, replica, values } = await openWithSmith();
-    const text = record("cn=John Smith,dc=test", { password: "new" }) + smith("E300", "cn=Ann");
-    await expect(load(text, { key })).rejects.toMatchObject({
-      message: expect.stringMatching(new RegExp(`has no employeeNumber, but entry ${first}.*"E100"`)),
-      remedy: expect.stringMatching(/same person.*employeeNumber.*\n.*different person/),
-    });
-    expect(await values("password")).toEqual([]);
-    await replica.modify(first, { employeeNumber: REMOVE });
-    expect(await load(text, { key })).toMatchObject({ created: 1, updated: 1 });
-  });
-
-  it("updates an entry whose key only the database has", async () => {
-    const { load, replica, uuids, values } = await openDirectory();
-    const text = (password: string) => record("cn=John Smith,dc=test", { password });
-    await load(text("old"), { key: "dn" });
-    await replica.modify((await uuids())[0] as Uuid, { employeeNumber: "E100" });
-    await load(text("new") + smith("E300", "cn=Ann"), { key });
-    expect(await values("password", key)).toEqual(["new E100"]);
-  });
-
-  it("stops the import without --key too", async () => {
-    const { load } = await openWithSmith();
-    await expect(load(smith("E200", "CN=John Smith, DC=test"))).rejects.toThrow("has the same dn");
+  it("takes an attribute that the record lacks for a difference", async () => {
+    const { content, first, load, replica } = await openWithSmith();
+    await replica.modify(first, { role: "admin" });
+    await expect(load(smith("E100"), { key })).rejects.toThrow("role (1)");
+    await load(smith("E100"), { key, update: ["role"] });
+    expect((await content())[0]).not.toHaveProperty("role");
   });
 });
 
@@ -128,7 +104,7 @@ describe.each([
     async (options) => {
       const { load, values } = await openFilled();
       await load(record(ANN, { o: "1", password: "old" }), options);
-      const counts = await load(record(RESPELLED, { o: "1", password: "new" }), options);
+      const counts = await load(record(RESPELLED, { o: "1", password: "new" }), { ...options, update: ["password"] });
       expect(counts).toMatchObject({ created: 0, updated: 1, missing: 0 });
       expect(await values("password")).toEqual(["new"]);
     },
@@ -138,7 +114,7 @@ describe.each([
     const { load } = await openFilled();
     await load(record(ANN, { cn: "Ann", password: "old" }), { kind: undefined });
     const text = record(RESPELLED, { cn: "Ann", password: "new" });
-    expect(await load(text, { key: "dn", kind: undefined })).toMatchObject({ updated: 1 });
+    expect(await load(text, { key: "dn", kind: undefined, replace: true })).toMatchObject({ updated: 1 });
   });
 
   it("does not bring back a deleted entry", async () => {
@@ -150,7 +126,7 @@ describe.each([
 
   it("is rejected within one file", async () => {
     const { load, uuids } = await openDirectory(kinds);
-    await expect(load(record(ANN) + record(RESPELLED))).rejects.toThrow(/line 3 .*different spelling/);
+    await expect(load(record(ANN) + record(RESPELLED))).rejects.toThrow(/line 3 has the same dn/);
     expect(await uuids()).toEqual([]);
   });
 
@@ -164,7 +140,6 @@ describe.each([
 
   it.each([
     ["key", record(ANN), {}],
-    ["fallback for a key", record(ANN, { mail: "ann@test" }), { key: "mail" }],
     ["reference", record("uid=bob", { to: ANN }), { reference: ["to=person.dn"] }],
   ])("in two stored entries is reported for a %s", async (_, text, options) => {
     const { content, load, replica } = await openFilled();
@@ -179,25 +154,14 @@ describe.each([
   });
 });
 
-it("skips a deleted entry whose note version 1.3 has named after the spelling of its dn", async () => {
-  const { load, replica } = await openDirectory();
-  const attributes = { kind: "person", dn: RESPELLED, cn: "Ann" };
-  const uuid = await replica.create(attributes);
-  await load(record(RESPELLED, { cn: "Ann" }) + record("uid=bob"));
-  const [key, row] = [new RowKey(replica, {}, ["dn"]), { uuid, attributes, isDerived: true }];
-  await withNotes(replica, async (notes) => {
-    delete (await notes.of(key.nameOf(key.normalized(row)))).means;
-    (await notes.of(key.nameOf(row))).means = uuid;
-  });
-  await replica.delete(uuid);
-  expect(await load(record(RESPELLED, { cn: "Ann" }))).toMatchObject({ created: 0, skipped: { deleted: 1 } });
-});
-
 it("compares a dn in a CSV file as LDAP does, but not the other values of a column with that name", async () => {
   const { load } = await openImporting();
   const options = { kind: "thing", key: "dn" };
   await load(`dn;cents\n${ANN};1\nDN50;2\n`, options);
-  expect(await load(`dn;cents\n${RESPELLED};1\ndn50;2\n`, options)).toMatchObject({ created: 1, updated: 1 });
+  expect(await load(`dn;cents\n${RESPELLED};1\ndn50;2\n`, { ...options, replace: true })).toMatchObject({
+    created: 1,
+    updated: 1,
+  });
 });
 
 it.each([{ key: "dn" }, { key: ["dn", "o"] }])(
@@ -205,7 +169,7 @@ it.each([{ key: "dn" }, { key: ["dn", "o"] }])(
   async (options) => {
     const { content, load } = await openImporting();
     const text = `dn;o;cents\n${ANN};a;1\n${RESPELLED};a;2\n`;
-    await expect(load(text, { kind: "thing", ...options })).rejects.toThrow(/line 3 .*different spelling/);
+    await expect(load(text, { kind: "thing", ...options })).rejects.toThrow(/line 3 has the same dn/);
     expect(await content()).toEqual([]);
   },
 );
@@ -222,92 +186,32 @@ describe("a key with several values", () => {
     `dn: uid=${uid}\nuid: ${uid}\n${mails.map((mail) => `mail: ${mail}\n`).join("")}\n`;
   const edition = (...mails: string[]): string => person("ann", "ann") + person("bob", ...mails);
 
-  it.each([[[key]], [[key, "uid"]], [[key, "uid", "room"]]])(
-    "can gain, change and lose a value in %j",
-    async (columns) => {
-      const { load, uuids, values } = await openDirectory();
-      const withRoom = (...mails: string[]): string => `${edition(...mails)}dn: uid=cy\nuid: cy\nmail: cy\nroom: 1\n`;
-      await load(withRoom("bob"), { key: columns });
-      const before = await uuids();
-      for (const mails of [["bob", "rob"], ["bob", "bert"], ["bert"]]) {
-        await load(withRoom(...mails), { key: columns });
-        expect([await uuids(), await values("uid", key)]).toEqual([before, ["ann ann", `bob ${mails}`, "cy cy"]]);
-      }
-    },
-  );
-
-  it("still matches a person whose key was changed in the database", async () => {
-    const { load, replica, values } = await openDirectory();
+  it("stops once it gains a value, and is updated by its dn", async () => {
+    const { load, uuids, values } = await openDirectory();
     await load(edition("bob"), { key });
-    const ann = (await replica.list()).entries.find(({ attributes }) => attributes.uid === "ann")?.uuid as Uuid;
-    await replica.modify(ann, { mail: "anna" });
-    for (const mails of [["bob", "rob"], ["bob"]]) {
-      await load(edition(...mails), { key });
-      expect(await values("uid", key)).toEqual(["ann anna", `bob ${mails}`]);
-    }
+    const before = await uuids();
+    await expect(load(edition("bob", "rob"), { key, replace: true })).rejects.toThrow("has the same dn");
+    await load(edition("bob", "rob"), { key: "dn", update: [key] });
+    expect([await uuids(), await values("uid", key)]).toEqual([before, ["ann ann", "bob bob,rob"]]);
   });
 
   it.each([[[key]], [[key, "uid"]]])("finds a moved entry when its only value in %j changes form", async (columns) => {
     const { load, uuids } = await openDirectory();
     await load(edition("bob"), { key: columns });
     const before = await uuids();
-    for (const [at, mails] of [["bob", "rob"], ["bob"]].entries()) {
-      await load(edition(...mails).replace("dn: uid=ann", `dn: uid=ann,ou=${at}`), { key: columns });
-      expect(await uuids()).toEqual(before);
-    }
-  });
-
-  it.each([
-    [["bob"], ["bob", "rob"]],
-    [["bob", "rob"], ["bob"]],
-  ])("does not bring back a deleted person when another key changes from %j to %j", async (before, after) => {
-    const { load, replica, values } = await openDirectory();
-    await load(edition(...before), { key });
-    await replica.delete(
-      (await replica.list()).entries.find(({ attributes }) => attributes.uid === "ann")?.uuid as Uuid,
-    );
-    await load(edition(...after), { key });
-    expect(await values("uid")).toEqual(["bob"]);
-  });
-
-  it.each([
-    [["bob"], ["bob", "rob"]],
-    [["bob", "rob"], ["bob"]],
-  ])("stops at a moved entry whose key changes from %j to %j, until the dn is corrected", async (before, after) => {
-    const { load, replica, uuids } = await openDirectory();
-    await load(person("bob", ...before), { key });
-    const [bob] = await uuids();
-    const moved = person("bob", ...after).replace("dn: uid=bob", "dn: uid=bob,ou=sales");
-    await expect(load(moved, { key })).rejects.toThrow(new RegExp(`line 1 .* mail .*${bob}`));
-    await replica.modify(bob as Uuid, { dn: "uid=bob,ou=sales" });
-    await load(moved, { key });
-    expect(await uuids()).toEqual([bob]);
+    await load(person("ann", "ann").replace("uid=ann", "uid=ann,ou=1") + person("cy", "cy", "c"), {
+      key: columns,
+      update: ["dn"],
+    });
+    expect(await uuids()).toSatisfy((all: Uuid[]) => all.length === 3 && before.every((uuid) => all.includes(uuid)));
   });
 
   it("does not stop a nightly import in which people join, share a value and leave", async () => {
     const { load } = await openDirectory();
     const [bob, cy, di] = [person("bob", "bob", "info"), person("cy", "cy", "info"), person("di", "di")];
     const created: number[] = [];
-    for (const text of [bob, cy + bob, cy + bob, cy, cy + di]) created.push((await load(text, { key })).created);
+    for (const text of [bob, cy + bob, cy + bob, cy, cy + di])
+      created.push((await load(text, { key, update: false })).created);
     expect(created).toEqual([1, 1, 0, 0, 1]);
-  });
-
-  it("adds a successor once the entry of the person who has left lacks the shared value", async () => {
-    const { load, replica, uuids } = await openDirectory();
-    await load(person("bob", "bob", "info"), { key });
-    const successor = person("cy", "cy", "info");
-    await expect(load(successor, { key })).rejects.toMatchObject({ code: "import_stopped" });
-    expect(await load(successor, { key, kind: "guest" })).toMatchObject({ created: 1 });
-    for (const uuid of await uuids()) await replica.modify(uuid, { mail: ["bob"] });
-    expect(await load(successor, { key })).toMatchObject({ created: 1 });
-  });
-
-  it("stops at a namesake who has only other values", async () => {
-    const { load } = await openDirectory();
-    await load(edition("bob"), { key });
-    await expect(load(edition("b1", "b2"), { key })).rejects.toMatchObject({
-      message: expect.stringMatching(/"uid=bob" has the mail "b1", "b2", but .* the mail "bob"/),
-      remedy: expect.stringContaining("different person"),
-    });
   });
 });

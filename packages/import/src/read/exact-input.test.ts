@@ -112,15 +112,17 @@ test("a deleted entry that cannot return to another area stops the import before
     uuid: at === 501 ? uuid : `00000000-0000-4000-8000-${String(at).padStart(12, "0")}`,
     attributes: { kind: "order", area: "south" },
   }));
-  await expect(load(lines.map((line) => JSON.stringify(line)).join("\n"), {})).rejects.toThrow("fixed area");
+  await expect(load(lines.map((line) => JSON.stringify(line)).join("\n"), { replace: true })).rejects.toThrow(
+    "fixed area",
+  );
   expect(await content()).toHaveLength(0);
 });
 
-test("a file of ordinary new rows is written without a trial", async () => {
+test("a file of ordinary new rows has a trial of only its first batch", async () => {
   const { load, replica } = await openImporting(kinds);
   const transact = vi.spyOn(replica, "transact");
   await load(longFile(String), ITEMS);
-  expect(transact.mock.settledResults.filter(({ type }) => type === "rejected")).toEqual([]);
+  expect(transact.mock.settledResults.filter(({ type }) => type === "rejected")).toHaveLength(1);
 });
 
 test("a unique value can pass to a row in a later batch", async () => {
@@ -130,7 +132,8 @@ test("a unique value can pass to a row in a later batch", async () => {
     ITEMS,
   );
   const shifted = longFile((id) => (id === 0 ? "new" : `n${id - 1}`));
-  for (const dryRun of [true, false]) expect(await load(shifted, { ...ITEMS, dryRun })).toMatchObject({ updated: 520 });
+  for (const dryRun of [true, false])
+    expect(await load(shifted, { ...ITEMS, update: ["name"], dryRun })).toMatchObject({ updated: 520 });
 });
 
 test("a declaration beats a guess", async () => {
@@ -186,7 +189,10 @@ test("the reads of a small import do not grow with the database", async () => {
         yield entry;
       }
     };
-    expect(await load("id,name\n1,one\n2,two\n", ITEMS)).toMatchObject({ updated: 2, missing: entries - 2 });
+    expect(await load("id,name\n1,one\n2,two\n", { ...ITEMS, update: ["name"] })).toMatchObject({
+      updated: 2,
+      missing: entries - 2,
+    });
     return count;
   };
   expect(await countReads(3_000)).toBe(await countReads(1_500));

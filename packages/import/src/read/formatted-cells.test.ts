@@ -29,7 +29,7 @@ describe("a number in a column of dates", () => {
       expect([failure.includes("serial number"), flagsIn(failure)]).toEqual([true, ["--text"]]);
     }
     expect(await values("value")).toEqual([date]);
-    await load(fileOf(number), { ...ITEMS, text: ["value"] });
+    await load(fileOf(number), { ...ITEMS, text: ["value"], update: ["value"] });
     expect(await values("value")).toEqual([number]);
   });
 
@@ -83,7 +83,7 @@ describe("a declared number", () => {
     const { load, values } = await openImporting(kinds);
     await load("id,kind,value\nr0,item,$1\n", { key: "id" });
     expect(await failureOf(load(fileOf("$2"), { key: "id" }))).toMatch(/^(?!.*--text).*--kind item$/s);
-    for (const kind of ["item", "label", "other"]) await load(fileOf("$2"), { ...ITEMS, kind });
+    for (const kind of ["item", "label", "other"]) await load(fileOf("$2"), { ...ITEMS, kind, update: ["value"] });
     expect(await values("kind", "value")).toEqual(["item 2", "label $2", "other $2"]);
   });
 });

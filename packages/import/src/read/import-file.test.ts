@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { type Kinds, openReplica } from "@concordat/replica";
 import { memoryStorage } from "@concordat/storage";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { undoImport } from "../write/undo-import.js";
+import { undoImport } from "../write/import-runs.js";
 import { type FileImportOptions, importFile } from "./import-file.js";
 import { openKinds } from "./testing/importing-replica.js";
 
@@ -20,14 +20,15 @@ it("an application can preview, run, update and undo a file import without using
     return importFile(replica, join(directory, "prices.csv"), options);
   };
   const prices = async () => (await replica.list()).entries.map(({ attributes }) => attributes.price).sort();
-  const products = { kind: "product", key: "sku" };
+  const products = { kind: "product", key: "sku", update: ["price"] };
 
   expect(await importing("A,tea,1\nB,cup,2\n", { ...products, dryRun: true })).toMatchObject({ created: 2 });
   await expect(importing("A,,1\n", { ...products, dryRun: true })).rejects.toThrow("line 2 was rejected");
   expect(await prices()).toEqual([]);
   await importing("A,tea,1\nB,cup,2\n", products);
 
-  await expect(importing("A,tea,3\nC,pot,4\n", {})).rejects.toThrow('without the kind "product"');
+  await expect(importing("A,tea,3\nC,pot,4\n", {})).rejects.toThrow("has no key");
+  await expect(importing("A,tea,3\nC,pot,4\n", { key: "sku" })).rejects.toThrow('without the kind "product"');
   const { id, ...counts } = await importing("A,tea,3\nC,pot,4\n", products);
   expect(counts).toEqual({ created: 1, updated: 1, unchanged: 0, skipped: { changed: 0, deleted: 0 }, missing: 1 });
   expect(await prices()).toEqual([2, 3, 4]);
@@ -55,7 +56,10 @@ it("an LDIF import matches the case of attribute names, including the key, to th
   const { replica, importing } = await openImporter({ objectClass: { merge: "set" } });
   await importing("first.ldif", "dn: uid=u1\nmailBox: one\ngivenName: One\n");
   const second = "dn: uid=u1\nmailbox: one\ngivenname: Uno\n\ndn: uid=u2\nMAILBOX: two\nobjectclass: person\n";
-  expect(await importing("second.ldif", second, { key: "mailbox" })).toMatchObject({ created: 1, updated: 1 });
+  expect(await importing("second.ldif", second, { key: "mailbox", update: ["givenname"] })).toMatchObject({
+    created: 1,
+    updated: 1,
+  });
   expect(new Set((await replica.list()).entries.map(({ attributes }) => attributes))).toEqual(
     new Set([
       { dn: "uid=u1", mailBox: "one", givenName: "Uno" },
@@ -74,7 +78,7 @@ describe("an LDIF import with a key other than dn", () => {
       Object.fromEntries(
         (await replica.list()).entries.map(({ uuid, attributes }) => [attributes.dn, [uuid, attributes.mail]]),
       );
-    const load = (text: string, key?: string) => importing("people.ldif", text, { kind: "person", key });
+    const load = (text: string, key?: string) => importing("people.ldif", text, { kind: "person", key, replace: true });
     return { people, load };
   };
   const others = Array.from({ length: 500 }, (_, at) => person(`u${at}`, `u${at}@x`)).join("");
@@ -84,28 +88,21 @@ describe("an LDIF import with a key other than dn", () => {
     ["share a key, but not their attributes", person("ann", "a@x") + person("bob", "a@x", "cn: Bob\n"), undefined],
     ["share a key in different batches", person("ann", "a@x") + others + person("bob", "a@x"), undefined],
     ["share a chosen key", person("ann", "a@x", "cn: A\n") + person("bob", "b@x", "cn: A\n"), "cn"],
+    ["are the same", person("ann", "a@x") + person("ann", "a@x"), undefined],
     ["share a dn, but not their key", person("ann", "a@x") + person("ann", "b@x"), undefined],
   ])("writes nothing if two entries %s", async (_, text, key) => {
     const { people, load } = await openDirectory();
-    await expect(load(text, key)).rejects.toThrow(/line [\d,]+ was rejected: "uid=/);
+    await expect(load(text, key)).rejects.toThrow(/line [\d,]+ (?:has the same|was rejected: Its dn occurs)/);
     expect(await people()).toEqual({});
   });
 
-  it("accepts an entry that the file repeats", async () => {
+  it("keeps an entry's UUID if its dn changes, or if --key dn gives it another key", async () => {
     const { people, load } = await openDirectory();
-    await load(person("ann", "a@x") + person("ann", "a@x", "cn: Ann\n"));
-    expect(Object.keys(await people())).toEqual(["uid=ann"]);
-  });
-
-  it("keeps an entry's UUID if it loses or gains its key, or if its dn changes", async () => {
-    const { people, load } = await openDirectory();
-    const bob = person("bob", "b@x");
-    await load(person("ann", "a@x") + bob);
-    const before = await people();
-    await expect(load(person("ann") + bob)).rejects.toThrow("has no mail");
-    for (const [uid, mail] of [["ann"], ["ann", "a@x"], ["anna", "a@x"]]) {
-      expect(await load(person(uid ?? "", mail) + bob, mail ? "mail" : "dn")).toMatchObject({ created: 0, updated: 1 });
-      expect(await people()).toEqual({ [`uid=${uid}`]: [before["uid=ann"][0], mail], "uid=bob": before["uid=bob"] });
+    await load(person("ann", "a@x"));
+    const [uuid] = (await people())["uid=ann"];
+    for (const [mail, key] of [["a@x"], ["new@x", "dn"]]) {
+      expect(await load(person("anna", mail), key)).toMatchObject({ created: 0, updated: 1 });
+      expect(await people()).toEqual({ "uid=anna": [uuid, mail] });
     }
   });
 
@@ -114,8 +111,8 @@ describe("an LDIF import with a key other than dn", () => {
     await load(person("ann", "a@x"));
     const before = await people();
     await expect(load(person("bob", "a@x") + person("ann", "new@x"))).rejects.toMatchObject({
-      message: expect.stringContaining("match the same entry"),
-      remedy: expect.stringMatching(/--key dn\n.*separate file/),
+      message: expect.stringContaining("has the same dn"),
+      remedy: expect.stringMatching(/--key dn\n.*different person/),
     });
     expect(await people()).toEqual(before);
   });
@@ -124,7 +121,7 @@ describe("an LDIF import with a key other than dn", () => {
 it("a JSON import keeps a name that differs from an existing attribute only in case, and warns about it", async () => {
   const { replica, importing } = await openImporter();
   await replica.create({ givenName: "One" });
-  const { warnings } = await importing("people.ndjson", '{"attributes":{"givenname":"Two"}}\n');
+  const { warnings } = await importing("people.ndjson", '{"attributes":{"givenname":"Two"}}\n', { key: false });
   expect(warnings).toEqual([expect.stringMatching(/"givenname".*"givenName"/)]);
   expect((await replica.list()).entries.map(({ attributes }) => attributes)).toContainEqual({ givenname: "Two" });
 });
@@ -175,11 +172,13 @@ it.each([
   const text = `ref,${column}\nB1,${cell}\n`;
   await importing("bills.csv", text, { kind: "bill", key: "ref", date: [`${column}=${pattern}`] });
   const converted = (await replica.list()).entries;
-  await expect(importing("bills.csv", text, { kind: "bill" })).rejects.toMatchObject({
+  await expect(importing("bills.csv", text, { kind: "bill", key: "ref" })).rejects.toMatchObject({
     remedy: expect.stringContaining(`--date ${column}=PATTERN`),
   });
   expect((await replica.list()).entries).toEqual(converted);
-  expect(await importing("bills.csv", text, { kind: "bill", text: [column] })).toMatchObject({ updated: 1 });
+  expect(
+    await importing("bills.csv", text, { kind: "bill", key: "ref", text: [column], update: [column] }),
+  ).toMatchObject({ updated: 1 });
 });
 
 it("an import without --date does not add dates in another format to an attribute that holds days", async () => {
@@ -193,7 +192,7 @@ it("an import without --date does not add dates in another format to an attribut
 
 it("a second price list needs no --area if the schema puts new entries into the area of the others", async () => {
   const { replica, importing } = await openImporter({}, { product: { area: { type: "string", initial: "all" } } });
-  const options = { kind: "product", key: "name" };
+  const options = { kind: "product", key: "name", update: ["cents"] };
   await importing("prices.csv", "name,cents\nTea,290\n", options);
   await importing("prices.csv", "name,cents\nTea,290\nCocoa,340\n", options);
   expect((await replica.list()).entries.map(({ attributes }) => attributes.area)).toEqual(["all", "all"]);
@@ -204,8 +203,10 @@ it("a second price list needs no --area if the schema puts new entries into the 
   });
 });
 
-it("importFile warns about a total row", async () => {
-  const { importing } = await openImporter();
-  const { warnings } = await importing("sales.csv", "item,unit,cents\nTea,box,290\nJam,jar,100\nTotal,,390\n");
-  expect(warnings).toEqual([expect.stringContaining('"Total"')]);
+it.for([2, 20_000])("stops at a row of totals below %i rows, unless that row is moved up", async (length) => {
+  const { importing, replica } = await openImporter();
+  const rows = Array.from({ length }, (_, at) => `Item ${at},box,290\n`).join("");
+  await expect(importing("sales.csv", `item,unit,cents\n${rows}Total:,,390\n`)).rejects.toThrow("looks like a total");
+  expect(replica.status().totals.liveEntries).toBe(0);
+  expect(await importing("sales.csv", "item,unit,cents\nTotal,,390\nJam,jar,100\n")).toMatchObject({ created: 2 });
 });

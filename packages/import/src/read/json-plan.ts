@@ -1,9 +1,10 @@
 import { TextError } from "@concordat/config";
 import { isJsonObject, isTagged, type Json } from "@concordat/json";
-import { forShell, optionValue } from "@concordat/system";
+import { forShell } from "@concordat/system";
 import { jsonIn } from "../cell/cell.js";
 import { plainValues } from "./foreign-values.js";
 import { type ImportOptions, UnclearFile } from "./import-options.js";
+import { option } from "./printed-option.js";
 
 export interface JsonPlan {
   readonly kind: "json";
@@ -50,7 +51,7 @@ export const planJson = (head: string, isWhole: boolean, { bare = false, rows }:
   const taken = lists.filter(({ path, length }) => !bare || !path.includes(".") || length > 0.8 * head.length);
   const [list, table] = ["{", "["].map((sign) => taken.find(({ first }) => first === sign)?.path);
   if (list) {
-    const remedy = `To import each element of the array, add --rows ${optionValue(list)}\n${AS_ONE_ENTRY}`;
+    const remedy = `To import each element of the array, add ${option("--rows", list)}\n${AS_ONE_ENTRY}`;
     throw oneObject(`an array in ${JSON.stringify(list)}`, remedy);
   }
   if (table) {

@@ -1,5 +1,5 @@
-import { optionValue } from "@concordat/system";
 import { plainCell, quoted } from "../cell/cell.js";
+import { option } from "./printed-option.js";
 
 /** The `--null` options, divided by their scope. */
 export interface NullMarkers {
@@ -16,24 +16,21 @@ export const parseNullMarkers = (options: readonly string[] | undefined, names: 
   const ofFile: string[] = [];
   const byColumn = new Map<string, readonly string[]>();
   const named = names.filter((name) => name !== "");
-  for (const option of options ?? []) {
+  for (const given of options ?? []) {
     const column =
-      named.find((name) => option.startsWith(`${name}=`)) ??
-      named.find((name) => option.toLowerCase().startsWith(`${name.toLowerCase()}=`));
-    if (column === undefined) ofFile.push(option);
-    else byColumn.set(column, [...(byColumn.get(column) ?? []), option.slice(column.length + 1)]);
+      named.find((name) => given.startsWith(`${name}=`)) ??
+      named.find((name) => given.toLowerCase().startsWith(`${name.toLowerCase()}=`));
+    if (column === undefined) ofFile.push(given);
+    else byColumn.set(column, [...(byColumn.get(column) ?? []), given.slice(column.length + 1)]);
   }
   const notes = ofFile
-    .filter((option) => option.indexOf("=") > 0)
-    .map((option) => `--null ${quoted(option)} names no column, so it applies to cells with exactly that content.`);
+    .filter((given) => given.indexOf("=") > 0)
+    .map((given) => `--null ${quoted(given)} names no column, so it applies to cells with exactly that content.`);
   return { ofFile: ofFile.length > 0 || byColumn.size === 0 ? options && ofFile : undefined, byColumn, notes };
 };
 
 /** Returns the option that reads a cell as empty. It names the column, because only that form covers quoted cells. */
-export const nullOption = (column: string, cell: string): string => {
-  const value = `${column}=${plainCell(cell)}`;
-  return `--null ${optionValue(value, /^[\w.=-]+$/.test(value) ? value : `'${value.replaceAll("'", "'\\''")}'`)}`;
-};
+export const nullOption = (column: string, cell: string): string => option("--null", `${column}=${plainCell(cell)}`);
 
 /** Returns advice if a rejected value is one that SQL databases write for "unknown" or "never". */
 export const markerRemedy = (column: string, value: unknown): string | undefined =>

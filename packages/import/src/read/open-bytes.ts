@@ -34,6 +34,8 @@ export interface StreamHead {
   readonly isWhole: boolean;
   /** The whole stream, including `first`. */
   readonly all: AsyncIterable<Uint8Array>;
+  /** Ends the stream without reading `all`. */
+  close(): Promise<unknown>;
 }
 
 /** Reads at least the first `length` bytes of `chunks`, if there are that many. */
@@ -55,7 +57,7 @@ export const headOf = async (chunks: AsyncIterable<Uint8Array>, length: number):
       await iterator.return?.();
     }
   }
-  return { first, isWhole: bytes < length, all: all() };
+  return { first, isWhole: bytes < length, all: all(), close: async () => iterator.return?.() };
 };
 
 /** The maximum number of bytes from a pipe that are held in memory. */

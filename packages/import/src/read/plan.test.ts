@@ -1,12 +1,9 @@
 import { strictTexts } from "@concordat/config";
-import { optionValue } from "@concordat/system";
+import { shellWord } from "@concordat/system";
 import { expect, it } from "vitest";
 import { type ImportOptions, type Schema, UnclearFile } from "./import-options.js";
 import { type ImportPlan, planImport, rowsOf } from "./plan.js";
 import { readRows } from "./testing/read-rows.js";
-
-/** Quotes a value as it appears in a remedy. For a POSIX shell, that means double quotes. */
-const inShell = (value: string): string => optionValue(value, `"${value}"`);
 
 const SCHEMA = { groups: { merge: "set" }, address: { merge: "map" } } as unknown as Schema;
 
@@ -112,19 +109,19 @@ it.each<[string, string | RegExp, Partial<ImportOptions>?]>([
   ["--\n-- PostgreSQL database dump\n--\nSET a = 0;\nCOPY people (id, name) FROM stdin;\n", "an SQL dump"],
   ["INSERT INTO `people` VALUES (1,'Anna');\nINSERT INTO `people` VALUES (2,'Bo');\n", "an SQL dump"],
   ["BEGIN:VCARD\r\nVERSION:3.0\r\nN:Ek;Anna;;;\r\n", "an address book"],
-  ["1,Anna,1980-03-12\n2,Bo,1991-11-02\n", `--columns ${optionValue("NAME1,NAME2,NAME3")}`],
+  ["1,Anna,1980-03-12\n2,Bo,1991-11-02\n", `--columns ${shellWord("NAME1,NAME2,NAME3")}`],
   ["a;b,c\n1;2,3\n4;5,6\n", "--separator"],
   ["name,name\nAnna,Bo\n", 'two columns are named "name"'],
   ["Members,2024-03-31\nname,town\nAnna,Lund\n", "Remove the line if it is a title"],
   ["Present:;01.12.2024;08.12.2024\nAnna;yes;no\nBo;no;no\n", "--columns"],
   ["day;visitors\n24.12;1.200\n25.12;2.350\n", "--decimal comma"],
-  ["uuid,a,exported\n0190f6e4-7d2a-7c3e-9f00-3a5b8c1d2e4f,SAND,e\n", `--text ${inShell("a")}`],
+  ["uuid,a,exported\n0190f6e4-7d2a-7c3e-9f00-3a5b8c1d2e4f,SAND,e\n", `--text ${shellWord("a")}`],
   ["Members,As of:,March 2024\nname,town,fee\nAnna,Lund,1\n", "Remove the line if it is a title"],
   ["Name:,Town\nAnna,Lund\n", "Remove the line if it is a title"],
   ["Members,March\nname,town,phone\nAnna,Lund,a\n", "column 3 has values, but no name in line 1"],
   ["name,town\nAnna,Lund,x\nBo,Oslo,y\n", "column 3 has values, but no name"],
   ["town\tpeople\nBern\t133.883\nZug\t30.618\n", "--decimal comma"],
-  ["article;material\nA;SAND\nB;SAND\n", `--text ${inShell("material")}`],
+  ["article;material\nA;SAND\nB;SAND\n", `--text ${shellWord("material")}`],
   ["name,town,\nAnna,Lund,\n,,\nBo,Oslo,ask\nCy,Zug,\n", "column 3 has values, but no name"],
   ['name,town\nAnna,Lund,"two\nlines"\nBo,Oslo,y\n', "column 3 has values, but no name"],
   ["name,\nAnna,Bo\n", "column 2 has values, but no name"],
@@ -133,7 +130,7 @@ it.each<[string, string | RegExp, Partial<ImportOptions>?]>([
   ["name\tstock\nA\t1.200\nB\t850\n", "--decimal comma"],
   ["name,stock\nA,1.200\nB,850\n", "--decimal comma"],
   ["name;stock\nA;1.200\n", "--decimal comma"],
-  ["city,zip\na,12345\nb,01234\n", `import the column as strings with --text ${inShell("zip")}`],
+  ["city,zip\na,12345\nb,01234\n", `import the column as strings with --text ${shellWord("zip")}`],
   ["name,pay\nA,n/a\nB,2\nC,3\nD,4\n", '"n/a" among numbers'],
   ["name;serial\nA;4,90154E+14\n", "a spreadsheet rounded it"],
   ["name,groups\nAnna,staff;choir\n", '["a","b"]'],
@@ -198,7 +195,6 @@ it("reports an error if --rows specifies a nonexistent array", async () => {
 });
 
 it.each([
-  ["name,pay,town\nA,1,x\nB,2,y\nTotal,3,\n", 'The last line starts with "Total"'],
   ["name,pay\nA,$1.50\nB,$2.50\n", "pay is imported as strings"],
   ["name,birthday\nA,29292\nB,33543\n", "If they are dates"],
 ])("warns about content that may be unintended: %j", (text, expected) => {
@@ -341,7 +337,7 @@ it("converts every DynamoDB type", async () => {
 it("reports the line number of a row that does not match the column types", async () => {
   const plan = planOf("a,b\n1,x\n");
   expect(await rowsIn('a,b\n1,x\n2,"x\ny"\nn/a,y\n', plan)).toContain(
-    `line 5 has "n/a", but earlier lines have numbers (column "a"). Correct the cell, read it as empty with --null ${optionValue("a=n/a", "'a=n/a'")}, or import the column as strings with --text ${inShell("a")}.`,
+    `line 5 has "n/a", but earlier lines have numbers (column "a"). Correct the cell, read it as empty with --null ${shellWord("a=n/a")}, or import the column as strings with --text ${shellWord("a")}.`,
   );
   expect(await rowsIn("a,b\n1,x\nb,a\nx,1\n", plan)).toContainEqual(expect.stringMatching(/^line 3 .*different order/));
   expect(await rowsIn("a,b\n1,x\n1.200,x\n", plan)).toContainEqual(expect.stringContaining("--decimal comma"));
@@ -351,7 +347,7 @@ it("reports the line number of a row that does not match the column types", asyn
   ]);
 });
 
-it("warns that every import adds to a counter attribute", () => {
-  const plan = planImport("name,stock\ntea,10\n", true, {}, { stock: { merge: "counter" } });
-  expect(plan).toMatchObject({ notes: [expect.stringContaining("stock is a counter")] });
+it("takes the separator from the header row that --columns repeats", () => {
+  const plan = planImport("SKU;Name;Price\nC1;Coffee;7,25\n", true, { columns: ["sku", "name", "price"] }, {});
+  expect(plan).toMatchObject({ separator: ";", linesAbove: 1 });
 });

@@ -2,7 +2,7 @@
 import { entryToJson, isoMicros } from "@concordat/json";
 import { connect, type DiscardedEntry, type Replica, type Uuid } from "@concordat/replica";
 import { expect, test, vi } from "vitest";
-import { undoImport } from "../write/undo-import.js";
+import { undoImport } from "../write/import-runs.js";
 import { openImporting } from "./testing/importing-replica.js";
 
 /** Opens two shops that share a product and have lost their hub, and a new node. */
@@ -29,7 +29,8 @@ test("the exports of several sites rebuild headquarters", async () => {
 test("a late site's export brings its new entries and its later changes", async () => {
   const { load, north, rebuilt, south, tea } = await openShops();
   await south.replica.modify(tea, { price: 2 });
-  for (const shop of [north, south]) await load(shop);
+  await load(north);
+  await load(south, { applyEdits: true });
   expect(await rebuilt.values("name", "price")).toEqual(["north 0", "south 0", "tea 2"]);
 });
 
@@ -40,7 +41,7 @@ test("a late site's export stops at an entry that another site has changed too",
   await vi.waitUntil(() => Date.now() > changedAtMs + 1);
   await north.replica.modify(tea, { name: "green tea" });
   await load(north);
-  await expect(load(south)).rejects.toThrow("cannot tell which value is meant in 2 cells");
+  await expect(load(south)).rejects.toThrow("name (1), price (1)");
   await load(south, { keepChanges: true });
   expect(await rebuilt.values("name", "price")).toEqual(["green tea 1", "north 0", "south 0"]);
 });
@@ -48,7 +49,7 @@ test("a late site's export stops at an entry that another site has changed too",
 test("an export of the old disk brings the writes that a restored backup lacks", async () => {
   const { north: oldDisk, south: restored, tea } = await openShops();
   await oldDisk.replica.modify(tea, { price: 2 });
-  await restored.load(await oldDisk.exported("NDJSON"), {}, "old.ndjson");
+  await restored.load(await oldDisk.exported("NDJSON"), { applyEdits: true }, "old.ndjson");
   expect(await restored.values("name", "price")).toEqual(["north 0", "south 0", "tea 2"]);
 });
 
@@ -78,21 +79,15 @@ const openRestored = async (history: boolean) => {
   return { load, restored, second };
 };
 
-test.for([true, false])("an old disk updates values that had changed before the backup (history: %s)", async (has) => {
-  const { load, restored } = await openRestored(has);
-  await load();
-  expect(await restored.values("name", "status")).toEqual(["first shipped", "second shipped"]);
-});
-
-test.for([true, false])("an old disk keeps the changes since the restore if asked to (history: %s)", async (has) => {
+test.for([true, false])("an old disk's export overwrites no change since the restore (history: %s)", async (has) => {
   const { load, restored, second } = await openRestored(has);
   await restored.replica.modify(second, { status: "returned" });
-  await expect(load()).rejects.toThrow("cannot tell which value is meant");
+  await expect(load()).rejects.toThrow("status (2)");
   await load({ keepChanges: true });
-  expect(await restored.values("name", "status")).toEqual(["first shipped", "second returned"]);
+  expect(await restored.values("name", "status")).toEqual(["first paid", "second returned"]);
 });
 
-test("a file can be imported again after the undo of its import was discarded and recovered", async () => {
+test("an import of discarded entries repeats their deletions, and cannot be undone", async () => {
   let discarded = "";
   const onDiscard = async (entries: AsyncIterable<DiscardedEntry>): Promise<void> => {
     for await (const entry of entries) {
@@ -101,14 +96,11 @@ test("a file can be imported again after the undo of its import was discarded an
     }
   };
   const { load, replica, values } = await openImporting(undefined, undefined, { onDiscard });
-  const loadPrices = () => load("name,price\ntea,1\n", { kind: "product", key: "name" });
-  const { id } = await loadPrices();
+  const { id } = await load("name,price\ntea,1\n", { kind: "product", key: "name" });
   const backup = await Array.fromAsync(replica.backup(), (bytes) => bytes.slice());
   await undoImport(replica, id as Uuid);
   await replica.restore({ backup: ReadableStream.from(backup), discardLocalChanges: true });
-  await load(discarded, {}, "discarded.ndjson");
+  const recovery = await load(discarded, {}, "discarded.ndjson");
+  await expect(undoImport(replica, recovery.id as Uuid)).rejects.toThrow("cannot be undone");
   expect(await values("name", "price")).toEqual([]);
-
-  await loadPrices();
-  expect(await values("name", "price")).toEqual(["tea 1"]);
 });

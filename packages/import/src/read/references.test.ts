@@ -1,6 +1,6 @@
 import type { Kinds, Uuid } from "@concordat/replica";
 import { describe, expect, it } from "vitest";
-import { undoImport } from "../write/undo-import.js";
+import { undoImport } from "../write/import-runs.js";
 import { openImporting as open } from "./testing/importing-replica.js";
 
 const KINDS: Kinds = {
@@ -23,10 +23,23 @@ describe.each([
     const file = "id,to\n1,2\n2,1.0\n3,NULL\n4,\n";
     expect(await load(file, INVOICES)).toMatchObject({ created: 4 });
     expect(await load(file, INVOICES)).toMatchObject({ unchanged: 4 });
-    const { id } = await load("id,to\n1,1\n2,\n3,2\n", INVOICES);
+    const { id } = await load("id,to\n1,1\n2,\n3,2\n", { ...INVOICES, update: ["to"] });
     expect(await links()).toEqual({ 1: 1, 3: 2 });
     await undoImport(replica, id as Uuid);
     expect(await links()).toEqual({ 1: 2, 2: 1 });
+  });
+
+  it("are compared with the targets of the previous edition", async () => {
+    const { edition, load, links, replica } = await open(kinds);
+    await load("id,name\n1,Ada\n2,Bea\n3,Cy\n", CUSTOMERS);
+    const first = "id,to\n1,1\n2,1\n";
+    await load(first, INVOICES);
+    const uuidOf = async (kind: string, id: number) =>
+      (await replica.list()).entries.find(({ attributes }) => attributes.kind === kind && attributes.id === id)
+        ?.uuid as Uuid;
+    await replica.modify(await uuidOf("invoice", 1), { to: await uuidOf("customer", 3) });
+    await load("id,to\n1,1\n2,2\n", { ...INVOICES, previous: await edition(first) });
+    expect(await links()).toEqual({ 1: 3, 2: 2 });
   });
 
   it("name the lines without a target, and write nothing", async () => {
@@ -177,5 +190,5 @@ it.each([
     "remedy",
     expect.stringContaining("to=customer."),
   );
-  await load(file, { kind: "invoice", text: ["to"], dryRun: true });
+  await load(file, { kind: "invoice", key: "id", text: ["to"], update: ["to"], dryRun: true });
 });

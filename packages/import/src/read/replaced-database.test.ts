@@ -5,14 +5,14 @@ import { join } from "node:path";
 import { openReplica } from "@concordat/replica";
 import { memoryStorage } from "@concordat/storage";
 import { expect, onTestFinished, test } from "vitest";
+import { openEditions } from "./editions.js";
 import { importFile } from "./import-file.js";
-import { type ImportTarget, replicaTarget } from "./import-target.js";
-import { openImport } from "./open-import.js";
+import { replicaTarget } from "./import-target.js";
 import { runImport } from "./run-import.js";
 
 /** A batch has 500 rows. */
 const ROWS = 510;
-const OPTIONS = { kind: "product", key: "sku" };
+const OPTIONS = { kind: "product", key: "sku", update: false } as const;
 
 const openNode = async () => {
   const directory = await mkdtemp(join(tmpdir(), "concordat-test-"));
@@ -32,21 +32,21 @@ const openNode = async () => {
     return () => replica.restore({ backup: ReadableStream.from(backup), discardLocalChanges: true });
   };
 
-  /** Imports the file, and runs `interrupt` before the second batch is written. */
-  const importAround = async (interrupt: () => Promise<unknown>) => {
+  /** Imports the file, and runs `interrupt` before a batch is written. */
+  const importAround = async (interrupt: () => Promise<unknown>, interruptedBatch = 2) => {
     const target = replicaTarget(replica);
-    let batches = 0;
-    const sender: ImportTarget["sender"] = async (request) => {
-      const post = await target.sender(request);
-      return async (route, body) => {
-        if (!JSON.parse(String(body)).isPlan) batches += 1;
-        if (batches === 2) await interrupt();
-        return post(route, body);
+    const start: typeof target.start = async (request) => {
+      const job = await target.start(request);
+      const write = job.write.bind(job);
+      let batches = 0;
+      job.write = async () => {
+        if (++batches === interruptedBatch) await interrupt();
+        return write();
       };
+      return job;
     };
-    const opened = await openImport(file, { ...OPTIONS, textsAmong: async () => [] }, await target.schema());
-    onTestFinished(() => opened.close());
-    return runImport({ ...target, sender }, opened, { ...OPTIONS, name: file, file });
+    const editions = await openEditions(target, { current: { name: file } }, OPTIONS);
+    return runImport({ ...target, start }, editions, { ...OPTIONS, name: file, file });
   };
   const countEntries = () => replica.status().totals.liveEntries;
   return { backUp, countEntries, importAround, importAll: () => importFile(replica, file, OPTIONS), writeRows };
@@ -59,13 +59,13 @@ test("an import writes nothing more once a restore has removed its first batch, 
   expect(await importAll()).toMatchObject({ created: ROWS });
 });
 
-test("an import stops if a restore has removed the entries that its first batch found unchanged", async () => {
+test("an import stops if a restore has removed the entries that its plan has found unchanged", async () => {
   const { backUp, countEntries, importAll, importAround, writeRows } = await openNode();
   const restore = await backUp();
   await writeRows(500);
   await importAll();
   await writeRows(ROWS);
-  await expect(importAround(restore)).rejects.toMatchObject({ code: "database_replaced" });
+  await expect(importAround(restore, 1)).rejects.toMatchObject({ code: "database_replaced" });
   expect(countEntries()).toBe(0);
 });
 

@@ -2,8 +2,7 @@ import { gzipSync } from "node:zlib";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { unpacked } from "./open-bytes.js";
-import { type OpenOptions, planBytes } from "./open-import.js";
-import { rowsOf } from "./plan.js";
+import { type OpenOptions, openStream } from "./open-import.js";
 import { readRows } from "./testing/read-rows.js";
 
 const withMark = (text: string): string => `\ufeff${text}`;
@@ -35,8 +34,7 @@ async function* inChunks(bytes: Uint8Array, size: number): AsyncGenerator<Uint8A
 }
 
 const read = async (bytes: Uint8Array, size: number, options: Partial<OpenOptions> = {}): Promise<unknown[]> => {
-  const { plan, text } = await planBytes(unpacked(inChunks(bytes, size)), options, {});
-  return readRows(rowsOf(text, plan));
+  return readRows((await openStream(() => unpacked(inChunks(bytes, size)), options, {})).rows());
 };
 
 it("reads the same entries from a file in any encoding, layout and chunk size", async () => {

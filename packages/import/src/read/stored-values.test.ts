@@ -1,10 +1,7 @@
-import { type Kinds, REMOVE, type Replica, type Uuid } from "@concordat/replica";
+import { type Kinds, REMOVE, type Uuid } from "@concordat/replica";
 import { memoryStorage } from "@concordat/storage";
 import { describe, expect, it } from "vitest";
-import { rowHashesOf } from "../write/cells.js";
-import { withNotes } from "../write/import-notes.js";
-import { RowKey } from "../write/row-key.js";
-import { undoImport } from "../write/undo-import.js";
+import { undoImport } from "../write/import-runs.js";
 import { openImporting, transforming } from "./testing/importing-replica.js";
 
 /** Takes a number below 100 for euros, and any other number for cents, so that a second call changes nothing. */
@@ -53,7 +50,7 @@ describe.for(["CSV", "NDJSON"] as const)("an export as %s", (format) => {
     const [source, empty] = [await openImporting({ task: {} }), await openImporting(kinds)];
     await source.replica.create({ kind: "task", title: "Old" });
     await empty.load(await source.exported(format), {});
-    await empty.load("title\nAdded\n", { kind: "task" });
+    await empty.load("title\nAdded\n", { kind: "task", key: false });
     expect(await empty.values("title", "area", "stage", "status")).toEqual(["Added new new new", "Old new new "]);
   });
 
@@ -122,20 +119,23 @@ describe.for(["CSV", "NDJSON"] as const)("an export as %s", (format) => {
 
 it("converts a row that has a UUID but no marks of an export, except for the values that the entry has", async () => {
   const { load, tea, values } = await openShop();
-  await load(`uuid,price,kilos\n${tea},480,7000\n`, {});
+  await load(`uuid,price,kilos\n${tea},480,7000\n`, { applyEdits: true });
   expect(await values("price", "kilos")).toEqual(["480 7"]);
-  await load(JSON.stringify({ uuid: tea, attributes: { kind: "product", price: 5 } }), {});
+  await load(JSON.stringify({ uuid: tea, attributes: { kind: "product", price: 5 } }), { applyEdits: true });
   expect(await values("price")).toEqual(["500"]);
 });
 
 it.for([true, false])("an undo restores the stored values (history: %s)", async (history) => {
   const { before, content, load, replica } = await openShop({ history });
-  const { id } = await load("sku,price,kilos,tags,prices.small,offer.price\nT1,9,9000,Q&A,7,8\n", BY_SKU);
+  const { id } = await load("sku,price,kilos,tags,prices.small,offer.price\nT1,9,9000,Q&A,7,8\n", {
+    ...BY_SKU,
+    update: ["price", "kilos", "tags", "prices", "offer"],
+  });
   expect(await content()).toMatchObject([
     {
       price: 900,
       kilos: 9,
-      tags: ["Q&amp;A", "R&amp;D"],
+      tags: ["Q&amp;A"],
       prices: { small: 700 },
       offer: { label: "Spring", price: 800 },
     },
@@ -149,25 +149,13 @@ const editionWith = (price: number, email: string, tag: string): string =>
 const FIRST = editionWith(4.8, "Ada@Example.com", "R&D");
 const SECOND = editionWith(5, "Lovelace@Example.com", "Q&A");
 
-/** Replaces an entry's note with the note of version 1.0, which has the file's own values and key. */
-const noteAsReleased = (replica: Replica, uuid: Uuid, key: string, attributes: Record<string, never>) =>
-  withNotes(replica, async (notes) => {
-    const given = { uuid, attributes, isPart: true, isDerived: true };
-    const note = await notes.of(uuid);
-    const prints = rowHashesOf(notes.rules.of(attributes), uuid, given);
-    note.listed = note.listed.map((row) => ({ ...row, prints }));
-    (await notes.of(new RowKey(replica, {}, [key]).nameOf(given))).means = uuid;
-  });
-
-describe.for(["this version", "version 1.0"])("a list that was imported by %s", (version) => {
+describe("a list that was imported", () => {
   const openImported = async () => {
     const shop = await openImporting(KINDS);
     await shop.load(FIRST, BY_SKU);
     const uuid = (await shop.replica.list()).entries[0]?.uuid as Uuid;
-    const cells = { kind: "product", sku: "T1", price: 4.8, email: "Ada@Example.com", tags: ["R&D"] };
-    const objects = { prices: { small: 4.8 }, offer: { label: "Sale", price: 4.8 } };
-    if (version === "version 1.0") await noteAsReleased(shop.replica, uuid, "sku", Object({ ...cells, ...objects }));
-    return { ...shop, uuid };
+    const previous = await shop.edition(FIRST);
+    return { ...shop, uuid, load: (text: string, options: object) => shop.load(text, { ...options, previous }) };
   };
 
   it("is unchanged in a second import", async () => {
@@ -187,7 +175,7 @@ describe.for(["this version", "version 1.0"])("a list that was imported by %s", 
     const edited = await content();
     expect(await load(FIRST, BY_SKU)).toMatchObject({ skipped: { changed: 1 } });
     expect(await content()).toEqual(edited);
-    await load(SECOND, BY_SKU);
+    await load(SECOND, { ...BY_SKU, keepChanges: true });
     expect(await content()).toMatchObject([{ price: 700, prices: { small: 500 } }]);
   });
 });
@@ -204,7 +192,7 @@ describe("a key that a validator changes", () => {
   ] as const)("finds its entry again (%#)", async ([type, first, second, stored]) => {
     const { load, values } = await open(type);
     await load(`id,state\n${first},open\n`, ORDERS);
-    await load(`id,state\n${second},paid\n`, ORDERS);
+    await load(`id,state\n${second},paid\n`, { ...ORDERS, update: ["state"] });
     expect(await values("id", "state")).toEqual([`${stored} paid`]);
   });
 
@@ -213,17 +201,6 @@ describe("a key that a validator changes", () => {
     await load("id,state,buyer\nAb,open,Ada\n", ORDERS);
     await replica.delete((await replica.list()).entries[0]?.uuid as Uuid);
     expect(await load("id,state,buyer\naB,open,Ada\n", ORDERS)).toMatchObject({ skipped: { deleted: 1 } });
-  });
-
-  it("does not restore a deleted entry that was noted under the file's own key", async () => {
-    const storage = memoryStorage();
-    const file = "id,state,buyer\nAb,open,Ada\n";
-    const earlier = await openImporting({ order: { id: { unique: true } } }, storage);
-    await earlier.load(file, ORDERS);
-    await earlier.replica.delete((await earlier.replica.list()).entries[0]?.uuid as Uuid);
-    await earlier.replica.close();
-    const { load } = await openImporting({ order: { id: { type: LOWER, unique: true } } }, storage);
-    expect(await load(file, ORDERS)).toMatchObject({ skipped: { deleted: 1 } });
   });
 
   it("can be the target of a foreign key", async () => {
@@ -243,7 +220,7 @@ describe.for([undefined, OFFER])("a column for one member of an object with a de
     const { content, load, replica } = await openImporting(kinds);
     if (entry === "existing") await replica.create({ kind: "product", sku: "T1" });
     const file = "sku,offer.label,offer.price\nT1,Sale,\n";
-    await load(file, BY_SKU);
+    await load(file, { ...BY_SKU, update: ["offer"] });
     expect((await content())[0]?.offer).toEqual({ label: "Sale", price: type ? 100 : 1 });
     expect(await load(file, BY_SKU)).toMatchObject({ unchanged: 1 });
   });
@@ -259,7 +236,7 @@ describe("0 for a counter without a value", () => {
   ] as const)("is stored once by a row with %s", async ([, fileOf, options]) => {
     const { content, load, replica } = await openImporting(kinds);
     const file = fileOf(await replica.create({ kind: "product", sku: "T1" }));
-    expect((await load(file, options)).id).toBeDefined();
+    expect((await load(file, { ...options, update: ["stock"] })).id).toBeDefined();
     expect(await content()).toEqual([{ kind: "product", sku: "T1", stock: 0 }]);
     expect((await load(file, options)).id).toBeUndefined();
   });
@@ -338,7 +315,7 @@ it("columns can switch a union away from a default that is not stored", async ()
   const payment = { type, default: { by: "cash", float: 1 } };
   const { content, load, replica } = await openImporting({ product: { sku: { unique: true }, payment } });
   await replica.create({ kind: "product", sku: "T1" }, { exported: true });
-  await load("sku,payment.by,payment.fee\nT1,bank,2\nT2,bank,2\n", BY_SKU);
+  await load("sku,payment.by,payment.fee\nT1,bank,2\nT2,bank,2\n", { ...BY_SKU, update: ["payment"] });
   expect((await content()).map((one) => one.payment)).toEqual(Array(2).fill({ by: "bank", fee: 2 }));
 });
 

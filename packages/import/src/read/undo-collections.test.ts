@@ -1,7 +1,7 @@
 import { defineKinds, type Uuid } from "@concordat/replica";
 import { memoryStorage } from "@concordat/storage";
 import { expect, test } from "vitest";
-import { undoImport } from "../write/undo-import.js";
+import { undoImport } from "../write/import-runs.js";
 import { openImporting } from "./testing/importing-replica.js";
 
 test.for([

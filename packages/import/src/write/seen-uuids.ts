@@ -1,4 +1,4 @@
-/** A set of UUIDs, stored as 64-bit hashes in one open-addressing table. A `Set` would use ten times as much memory. */
+/** A set of UUIDs or other strings, stored as 64-bit hashes. A `Set` would use ten times as much memory. */
 export class SeenUuids {
   #table = new Int32Array(2_048);
   #size = 0;

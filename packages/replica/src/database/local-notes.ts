@@ -1,4 +1,4 @@
-import { parseUuid, type Uuid } from "@concordat/crdt";
+import type { Uuid } from "@concordat/crdt";
 import { decodeText, encodeText } from "@concordat/protocol";
 import type { Operation, Store } from "@concordat/storage";
 import { entryKey, localNoteKey, localNotesFrom, NOTHING, nameOfLocalNoteKey } from "./key-space.js";
@@ -12,6 +12,10 @@ export const RETENTION_NOTE = "retention job";
 
 /** The prefix of the notes that name the server UUIDs under which a node has owned the PostgreSQL bridge. */
 export const BRIDGE_NOTE = "bridge ";
+
+/** Matches the names of the notes that the imports of version 2.0 and earlier kept about entries, keys and batches. */
+export const OBSOLETE_NOTE =
+  /^(?:[\da-f-]{36}$|(?:form|wrote|reverted|undoing|keyed|keyless|reading) |unchanged exports$)/;
 
 /** A row that exists if the database has ever had any notes. */
 const HAS_NOTES: Operation = { key: localNoteKey(""), value: NOTHING };
@@ -38,42 +42,11 @@ export const removeBridgeNotes = async (store: Store): Promise<readonly string[]
   return keys.map(nameOfLocalNoteKey);
 };
 
-/**
- * Returns the changes to the notes of purged entries. Each note is truncated to its first line, or removed if that line
- * is empty.
- */
-export const localNotesAfterPurge = async (store: Store, purged: readonly Uuid[]): Promise<WrittenLocalNotes> => {
-  const lines = purged.length === 0 ? [] : (await readLocalNotes(store, purged)).map((text) => text?.split("\n", 1)[0]);
-  return new Map(purged.flatMap((uuid, at) => (lines[at] === undefined ? [] : [[uuid, lines[at] || undefined]])));
-};
-
-/**
- * Copies the notes into the database that replaces `from`. If the replacement lacks an entry, the entry's note is
- * truncated as it would be after a purge. The note is dropped if the entry is only missing because the replacement is
- * an older backup, or because damage has destroyed the entry.
- */
-export const carryLocalNotes = async (
-  from: Store,
-  to: Store,
-  { isBackup = false, mayHaveLost }: { readonly isBackup?: boolean; readonly mayHaveLost: boolean | undefined },
-): Promise<void> => {
+/** Copies the notes into the database that replaces `from`. A salvaged database still has obsolete notes. */
+export const carryLocalNotes = async (from: Store, to: Store): Promise<void> => {
   if ((await from.getMany([HAS_NOTES.key]))[0] === undefined) return;
-  for await (const rows of pagesIn(from, localNotesFrom(""))) {
-    const uuids = rows.flatMap(({ key }) => parseUuid(nameOfLocalNoteKey(key)) ?? []);
-    const lacking = await lackingIn(to, uuids);
-    const left = await localNotesAfterPurge(from, isBackup ? await lackingIn(from, lacking) : lacking);
-    const gone = new Map<string, string | undefined>(lacking.map((uuid) => [uuid, left.get(uuid)]));
-    if (mayHaveLost) for (const uuid of await lostIn(from, lacking)) gone.set(uuid, undefined);
-    const kept = rows.filter(({ key }) => !gone.has(nameOfLocalNoteKey(key)));
-    await to.commit({ operations: [...kept, ...localNoteOperations(gone)] });
-  }
-};
-
-/** Returns the entries that are missing although no purge has truncated their notes. */
-const lostIn = async (store: Store, uuids: readonly Uuid[]): Promise<readonly Uuid[]> => {
-  const lacking = await lackingIn(store, uuids);
-  const notes = await readLocalNotes(store, lacking);
-  return lacking.filter((_, at) => notes[at]?.includes("\n"));
+  for await (const rows of pagesIn(from, localNotesFrom("")))
+    await to.commit({ operations: rows.filter(({ key }) => !OBSOLETE_NOTE.test(nameOfLocalNoteKey(key))) });
 };
 
 /** Returns the UUIDs for which `store` has neither an entry nor a tombstone. */

@@ -15,7 +15,6 @@ import {
 } from "@concordat/crdt";
 import { encodeValue, readValue } from "@concordat/protocol";
 import { ADJUSTMENT_STEP } from "../api/counter-readings.js";
-import type { ClientCount } from "../api/entry.js";
 import { firstCreationOf } from "../database/line-note.js";
 import { countedRowsOf, encodeRows, mergedRows, type Rows, sumOfRows } from "./client-counts.js";
 import { isSeenRow, missedCompensations, seenRowsOf } from "./compensations.js";
@@ -24,8 +23,8 @@ import { isSeenRow, missedCompensations, seenRowsOf } from "./compensations.js";
  * This file reads and writes the hidden note `ASSIGNED`. The note has a row for each server, which contains the net
  * amount by which that server's assignments have changed the counter. The row "" contains the difference caused by
  * writing plain numbers. Only the latest plain number applies. A client sends an assignment as a part of its running
- * total, so its assignments have the row `+CLIENT`, whose step is the number of its transaction. The edits in the
- * copies of an export share a running total, which the row `=CLIENT` repeats. Its step is the time of the import.
+ * total, so its assignments have the row `+CLIENT`, whose step is the number of its transaction. Imports up to version
+ * 2.0 wrote an export's edits as a running total, which the row `=CLIENT` repeats. Its step is the time of the import.
  *
  * An assignment whose amount is 0 must be noticed too. The step of a server's row is the number of its assignments, and
  * the row `*CLIENT` has that number for a client. The row `#STATE` describes the counter as the last count has left it.
@@ -171,11 +170,7 @@ export const clientAssignmentNote = (
   return hasNews ? encodeRows(rows.set(lastCountKey(state, value), [0, 0])) : undefined;
 };
 
-/** Returns the note for an import that has advanced the running total of a sheet. */
-export const editedTotalNote = (state: AttributeState, { by, step, total }: ClientCount): ValueBytes =>
-  encodeRows(rowsIn(notesOf(state)).set(SHEET_PREFIX + by, [step, total]));
-
-/** Returns whether an import has written this version of the note. The history treats its edit as an increment. */
+/** Returns whether an import up to version 2.0 has written this note. The history treats its edit as an increment. */
 export const isEditedTotal = (note: Version): boolean =>
   note.value !== undefined &&
   [...rowsIn([note])].some(([key, [step]]) => key.startsWith(SHEET_PREFIX) && step === note.changeId.ts);

@@ -5,6 +5,7 @@ import { UNCHECKED_ORIGINS } from "../database/checked-origins.js";
 import { Database } from "../database/database.js";
 import { ALL_ENTRIES, metaKey, numberBytes } from "../database/key-space.js";
 import { KNOWN_SUPPLIERS } from "../database/known-suppliers.js";
+import { localNoteOperations, readLocalNotes } from "../database/local-notes.js";
 import { FORMAT, FORMAT_VERSION, PURGED_SEQUENCE } from "../database/meta.js";
 import { storedEntryLimits } from "../database/rows.js";
 import { openUnmaintained, storedSchema } from "../open-replica.js";
@@ -225,6 +226,35 @@ test.for([
     expect(await FORMAT.read(database.store)).toBe(FORMAT_VERSION);
   });
   expect(ran).toEqual(expected);
+});
+
+test("removes the notes of earlier imports, except for their summaries, and keeps all other notes", async () => {
+  const { node, storage } = await oldNode();
+  const id = "0190f6e4-7d2a-7c3e-9f00-3a5b8c1d2e4f";
+  const kept = {
+    [`import ${id}`]: `{"id":"${id}","isComplete":false}`,
+    [`repeated ${id}`]: "1",
+    [`bridge ${id}`]: "owner",
+  };
+  const obsolete = [
+    id,
+    "form 1",
+    `wrote ${id} 1`,
+    `reverted ${id} 1`,
+    `undoing ${id}`,
+    "keyed a",
+    "keyless a",
+    "reading a b",
+    "unchanged exports",
+  ];
+  const notes = new Map([...Object.entries(kept), ...obsolete.map((name) => [name, "secret"] as const)]);
+  notes.set(`import ${id}`, JSON.stringify({ id, line: 5, isComplete: false, print: "abc" }));
+  await withDatabase(storage, ({ store }) =>
+    store.commit({ operations: [FORMAT.write(5), ...localNoteOperations(notes)] }),
+  );
+  await restart(node);
+  expect(await readLocalNotes(storage.store, Object.keys(kept))).toEqual(Object.values(kept));
+  expect(await readLocalNotes(storage.store, obsolete)).toEqual(obsolete.map(() => undefined));
 });
 
 test("checks the space for all steps before it runs the first", async () => {

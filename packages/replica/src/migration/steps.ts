@@ -1,3 +1,4 @@
+import { REMOVE_IMPORT_NOTES } from "./import-notes.js";
 import {
   ADD_SPARE_ROWS,
   DISTRUST_ORIGINS,
@@ -25,7 +26,7 @@ const TO_FORMAT_5: readonly MigrationStep[] = [
 ];
 
 /** The steps that convert a database of format 5 to format 6. */
-const TO_FORMAT_6: readonly MigrationStep[] = [];
+const TO_FORMAT_6: readonly MigrationStep[] = [REMOVE_IMPORT_NOTES];
 
 /** The steps that lead to each format, in the order in which they run. */
 export const MIGRATIONS: readonly Migration[] = [

@@ -1,11 +1,4 @@
-import {
-  type ChangeId,
-  elementKey,
-  newestChangeOf,
-  newestChangesByServer,
-  type Uuid,
-  type Value,
-} from "@concordat/crdt";
+import { type ChangeId, elementKey, newestChangeOf, type Uuid, type Value } from "@concordat/crdt";
 import { encodeValue } from "@concordat/protocol";
 import type { Snapshot } from "@concordat/storage";
 import type { Transaction } from "../api/transaction.js";
@@ -17,8 +10,7 @@ import { ownTransaction } from "./own-transaction.js";
 
 /**
  * Stores strings in this node's database, in the same commit as a transaction's writes. Notes are invisible to readers,
- * and are never replicated. A note that is named after an entry's UUID is truncated to its first line when that entry
- * is purged.
+ * and are never replicated.
  */
 export interface ProgramNotes {
   read(names: readonly string[]): Promise<readonly (string | undefined)[]>;
@@ -54,17 +46,6 @@ export const notesIn = (transaction: Transaction): ProgramNotes => {
       for (const [name, text] of staged) if (text !== undefined) yield [name, text];
     },
   };
-};
-
-/**
- * Returns whether an entry has the change `changeId`, or a later change by the same writer. A repair can keep a change
- * that no version vector covers.
- *
- * @internal
- */
-export const hasChangeIn = async (transaction: Transaction, uuid: Uuid, { server, ts }: ChangeId): Promise<boolean> => {
-  const state = await ownTransaction(transaction).stateOf(uuid);
-  return state !== undefined && ts <= (newestChangesByServer(state).get(server) ?? 0);
 };
 
 /** The location of a value in an entry: an attribute, an element of a set, or a key of a map. */

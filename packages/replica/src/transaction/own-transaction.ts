@@ -56,17 +56,6 @@ export const readAhead = async (transaction: Transaction, uuids: readonly Uuid[]
   if (own) await own.calls.run(() => own.batch.load(uuids));
 };
 
-/**
- * Replaces `readAhead` for UUIDs that no committed entry has. Returns false, and does nothing, if an earlier
- * transaction in the same commit has written anything.
- */
-export const assumeUnused = (transaction: Transaction, uuids: readonly Uuid[]): boolean => {
-  const { batch, written } = ownTransaction(transaction);
-  if (written.earlier.size + batch.localNotes.size > 0) return false;
-  for (const uuid of uuids) batch.assumeUnused(uuid);
-  return true;
-};
-
 /** Returns whether a UUID has neither an entry nor a tombstone. The UUID must have been passed to `readAhead`. */
 export const isUnused = (transaction: Transaction, uuid: Uuid): boolean =>
   currentIn(ownTransaction(transaction), uuid) === undefined;

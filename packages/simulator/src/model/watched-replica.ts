@@ -19,7 +19,7 @@ const WRITES: ReadonlySet<unknown> = new Set(["put", "modify", "delete"]);
 
 /**
  * Wraps `replica` for the import code, so that each write is recorded in the history and passed to `onChange`. The
- * import code needs the replica's own transaction to store its local metadata (notes), so only entry writes go through
+ * import code needs the replica's own transaction for its local note and for the history, so only entry writes go through
  * the recording transaction.
  */
 export const watchedReplica = (

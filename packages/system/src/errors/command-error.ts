@@ -52,8 +52,8 @@ export type CommandErrorCode =
   /** The file already exists and was not changed. */
   | "file_exists"
   /**
-   * An import stopped at an invalid line or because the node rejected a batch. Entries that were already imported are
-   * kept.
+   * An import needs a decision, has an invalid line, or was rejected by the node. The message says whether any entries
+   * were imported.
    */
   | "import_stopped"
   /** It is unclear whether a row updates an existing entry or adds a new one. */

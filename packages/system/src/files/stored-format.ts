@@ -23,7 +23,6 @@ const MIGRATIONS = {
   backups: [],
   issuerKeys: [],
   importJournal: [],
-  importRecord: [],
 } as const satisfies Readonly<Record<string, readonly Migration[]>>;
 
 export type StoredKind = keyof typeof MIGRATIONS;

@@ -1,4 +1,6 @@
-import { shellWord, systemShell } from "@concordat/storage/operating-system";
+import { systemShell } from "@concordat/storage/operating-system";
+
+export { shellCommand, shellWord } from "@concordat/storage/operating-system";
 
 /**
  * Selects the form of a remedy that works in this system's shell, which is PowerShell on Windows.
@@ -9,12 +11,3 @@ import { shellWord, systemShell } from "@concordat/storage/operating-system";
  * @internal
  */
 export const forShell = <T>(forms: { readonly posix: T; readonly powershell: T }): T => forms[systemShell()];
-
-/**
- * Formats the value of an option that a remedy suggests. `posix` is its form for a POSIX shell. PowerShell needs its
- * own form, because it has no backslash escapes, and reads a bare comma as an array.
- *
- * @internal
- */
-export const optionValue = (value: string, posix: string = value): string =>
-  forShell({ posix, powershell: shellWord(value) });

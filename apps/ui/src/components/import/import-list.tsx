@@ -1,6 +1,6 @@
 import type { ImportSummary } from "@concordat/import/write";
 import { Undo2 } from "lucide-preact";
-import { type ListedImport, listImports, undoImport } from "../../daemon/import-api.js";
+import { listImports, undoImport } from "../../daemon/import-api.js";
 import { useReading } from "../../daemon/use-reading.js";
 import { fileName } from "../../model/data/transaction-text.js";
 import { formatCount, formatEntries, formatTime } from "../../model/quantity.js";
@@ -20,16 +20,22 @@ export const ImportList = ({ onUndone }: { readonly onUndone: (text: string) => 
   useHeadingFocus(imports.filter(({ undoneAt }) => undoneAt !== undefined).length);
   if (imports.length === 0) return null;
   const undo = async ({ id, file }: ImportSummary): Promise<void> => {
-    const { removed, restored, left } = await undoImport(id);
+    const { removed, restored, left, isPartial } = await undoImport(id);
     // Undoing an import is irreversible. Clear the undo history, so that Ctrl+Z does not undo an earlier action
     // instead.
     acts.dismiss();
     const counts = `deleted ${formatEntries(removed)} and restored values in ${formatCount(restored)}`;
-    const rest = left === 0 ? "" : ` Some values in ${formatEntries(left)} were kept, because they have changed since.`;
-    onUndone(`Undid the import of ${fileName(file)}: ${counts}.${rest}`);
+    const rest =
+      left === 0
+        ? ""
+        : ` Some values in ${formatEntries(left)} were kept. They have been changed or referred to since, or the history does not record them.`;
+    const gap = isPartial
+      ? " The history may lack the first rows of the import, which the undo then did not cover."
+      : "";
+    onUndone(`Undid the import of ${fileName(file)}: ${counts}.${rest}${gap}`);
     feed.tell(undefined);
   };
-  const columns: readonly Column<ListedImport>[] = [
+  const columns: readonly Column<ImportSummary>[] = [
     { label: "File", cell: ({ file }) => <bdi title={file}>{fileName(file)}</bdi> },
     { label: "When", cell: ({ startedAt }) => <time dateTime={startedAt}>{formatTime(startedAt)}</time> },
     { label: "State", cell: stateOf },
@@ -54,13 +60,6 @@ export const ImportList = ({ onUndone }: { readonly onUndone: (text: string) => 
               This deletes the entries that the import created, and restores the previous values of the other entries.
               Changes that were made after the import are kept.
             </p>
-            {one.laterFiles !== undefined && one.laterFiles.length > 0 && (
-              <p>
-                The undo also removes the rows and values that later imports only repeated. To restore them, import
-                these files again afterwards, in this order:{" "}
-                <bdi>{one.laterFiles.map((file) => fileName(file)).join(", ")}</bdi>.
-              </p>
-            )}
           </ActionButton>
         ),
     },
@@ -72,11 +71,7 @@ export const ImportList = ({ onUndone }: { readonly onUndone: (text: string) => 
   );
 };
 
-const stateOf = ({ undoneAt, isComplete, line }: ImportSummary) => {
+const stateOf = ({ undoneAt, isComplete }: ImportSummary) => {
   if (undoneAt !== undefined) return <Badge>Undone</Badge>;
-  return isComplete ? (
-    <Badge tone="well">Imported</Badge>
-  ) : (
-    <Badge tone="warning">Stopped at line {formatCount(line)}</Badge>
-  );
+  return isComplete ? <Badge tone="well">Imported</Badge> : <Badge tone="warning">Interrupted</Badge>;
 };

@@ -37,19 +37,28 @@ export const ImportPage = ({ kind, dropped }: ImportPageProps) => {
   useEffect(() => {
     if (acts.note !== undefined) setResult(undefined);
   }, [acts.note]);
-  const choose = async (file: File): Promise<void> => {
+  /** Reads a file into memory. Returns `undefined` after it has reported a failure. */
+  const read = async (file: File, otherBytes = 0): Promise<Upload | undefined> => {
+    const fail = (text: string): undefined => void setResult({ isFailure: true, text });
     setResult(undefined);
-    setUpload(undefined);
-    // Reset the options, because options such as "replace" were chosen for the previous file.
-    setChoices(first);
-    if (file.size > UPLOAD_BYTES_MAX) {
-      const text = `${file.name} is larger than ${formatBytes(UPLOAD_BYTES_MAX)}. Import it with “concordat import” instead.`;
-      return setResult({ isFailure: true, text });
+    if (file.size + otherBytes > UPLOAD_BYTES_MAX) {
+      const subject = otherBytes > 0 ? "Both editions together are" : `${file.name} is`;
+      return fail(`${subject} larger than ${formatBytes(UPLOAD_BYTES_MAX)}. Use “concordat import” instead.`);
     }
-    await file.arrayBuffer().then(
-      (bytes) => setUpload({ name: file.name, bytes: new Blob([bytes]) }),
-      (error: Error) => setResult({ isFailure: true, text: `Could not read ${file.name}. ${error.message}` }),
+    return file.arrayBuffer().then(
+      (bytes) => ({ name: file.name, bytes: new Blob([bytes]) }),
+      (error: Error) => fail(`Could not read ${file.name}. ${error.message}`),
     );
+  };
+  const choose = async (file: File): Promise<void> => {
+    setUpload(undefined);
+    // Reset the options, because options such as "replace" were chosen for another file.
+    setChoices(first);
+    setUpload(await read(file));
+  };
+  const choosePrevious = async (file: File | undefined): Promise<void> => {
+    const previous = file && (await read(file, upload?.bytes.size));
+    setUpload((current) => current && { ...current, previous });
   };
   useEffect(() => {
     if (dropped && !isRunning) void choose(dropped);
@@ -108,6 +117,8 @@ export const ImportPage = ({ kind, dropped }: ImportPageProps) => {
             format={plan.report?.format}
             advised={adviceIn(plan.report?.rejection?.remedy).open}
             onChoices={setChoices}
+            previous={upload.previous?.name}
+            onPrevious={(file) => void choosePrevious(file)}
           />
           <ImportPlan
             upload={upload}

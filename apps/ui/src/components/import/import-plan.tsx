@@ -12,6 +12,7 @@ import {
   importAction,
   importCommand,
   outcomeNotes,
+  withChoice,
   withRemedy,
 } from "../../model/data/import-choices.js";
 import { formatCount } from "../../model/quantity.js";
@@ -25,6 +26,7 @@ import { EntryLink } from "../data/entry-link.js";
 import { Figures } from "../data/figures.js";
 import { type Column, Table } from "../table.js";
 import { ImportRemedies, Offers } from "./import-remedies.js";
+import { OpenColumns } from "./open-columns.js";
 
 export interface ImportPlanProps {
   readonly upload: Upload;
@@ -47,7 +49,7 @@ export const ImportPlan = ({ upload, choices, report, isStale, isRunning, onChoi
   useEffect(() => {
     if (document.activeElement === document.body) heading.current?.focus();
   }, [report, isStale]);
-  const { format, outcome, rejection } = report ?? {};
+  const { format, openColumns = [], outcome, rejection } = report ?? {};
   const kinds = new Set([...Object.keys(schema.kinds ?? {}), ...(stored?.kinds.map(({ kind }) => kind) ?? [])]);
   // If the database uses kinds, a row without a kind would neither match an existing entry nor be listed with any kind.
   const mayNeedKind = outcome?.lacksKind === true && choiceOf(choices, "no-kind") === undefined;
@@ -79,6 +81,7 @@ export const ImportPlan = ({ upload, choices, report, isStale, isRunning, onChoi
         {plan && <Summary outcome={plan} format={format} choices={choices} />}
       </div>
       {needsKind && <Offers offers={kindOffers} onChoose={(more) => onChoices(withRemedy(choices, more))} />}
+      {!needsKind && <OpenColumns columns={openColumns} choices={choices} onChoices={onChoices} />}
       {rejection && !isStale && <ImportRemedies {...{ advice, format, choices, onChoices }} bytes={upload.bytes} />}
       {plan && <Values title="Values that are replaced" values={plan.edits} isKept={false} />}
       {plan && <Values title="Values that are kept" values={plan.kept} isKept />}
@@ -88,7 +91,15 @@ export const ImportPlan = ({ upload, choices, report, isStale, isRunning, onChoi
           <Button variant="primary" aria-disabled={isBusy} onClick={() => isBusy || onConfirm(choices)}>
             {action}
           </Button>
-          {!command.isProgram && <CommandLine command={importCommand(upload.name, choices, command.suffix)} />}
+          {!command.isProgram && (
+            <CommandLine
+              command={importCommand(
+                upload.name,
+                withChoice(choices, "previous", upload.previous?.name ?? ""),
+                command.suffix,
+              )}
+            />
+          )}
         </div>
       )}
     </section>
@@ -116,7 +127,7 @@ const Summary = ({ outcome, format, choices }: SummaryProps) => {
       <Figures
         counts={{ New: created, Updated: updated, Unchanged: unchanged, Skipped: skipped.changed + skipped.deleted }}
       />
-      {[...outcomeNotes(outcome), ...(format?.notes ?? [])].map((note) => (
+      {[...outcomeNotes(outcome, choices), ...(format?.notes ?? [])].map((note) => (
         <p key={note} class="soft">
           {withoutFlags(note)}
         </p>

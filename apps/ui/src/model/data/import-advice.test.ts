@@ -9,10 +9,10 @@ const commandsFor = (...lines: readonly string[]): readonly string[] =>
 
 it("converts the flags that an error's remedy suggests into import options", () => {
   const remedy = [
-    'To create the new entries like the others:  --kind product --area "all shops"',
+    "To create the new entries like the others:  --kind product --area 'all shops'",
     "To create them as they are in the file:  --no-kind --no-area",
     "To keep the types, correct the file. To store strings instead:  --text price --text stock",
-    "To skip those lines:  --columns first name,age",
+    "To skip those lines:  --columns 'first name,age'",
     "To read it as 1.25:  --decimal point",
   ];
   const { offers, sentences } = adviceIn(remedy.join("\n"));

@@ -9,6 +9,10 @@ export const OPTION_LABELS = {
   key: "Match rows to entries by",
   "no-key": "Add new rows",
   restart: "Add all rows again",
+  previous: "Last edition",
+  update: "Columns to overwrite",
+  "no-update": "Keep all differing values",
+  "no-create": "Skip rows without an entry",
   replace: "Overwrite later changes",
   "keep-changes": "Keep the database's values",
   "apply-edits": "Write the file's values",
@@ -42,7 +46,7 @@ export interface ImportAdvice {
 
 const FLAG = `(?<![\\w"-])--(${Object.keys(OPTION_LABELS).join("|")})(?![\\w-])`;
 const JSON_STRING = String.raw`"(?:[^"\\]|\\.)*"`;
-const QUOTED = String.raw`${JSON_STRING}|'(?:[^']|'\\''|'')*'`;
+const QUOTED = String.raw`'(?:[^']|'\\''|'')*'`;
 
 /**
  * In a sentence, the word after a flag is its value only if a clause or an alternative ends there. A quoted string
@@ -52,11 +56,11 @@ const IN_SENTENCE = new RegExp(
   `${JSON_STRING}|${FLAG}(?: (${QUOTED}|(?!--)\\S+?(?=[.,]?$|[.,] | or | instead| --)))?`,
   "g",
 );
-const IN_LIST = new RegExp(`${FLAG}(?: (?!--)(${QUOTED}|.+?(?= --|$)))?`, "g");
+const IN_LIST = new RegExp(`${FLAG}(?: (?!--)(${QUOTED}|\\S+))?`, "g");
 
 /** Matches a line such as `To update the entries:  --key sku`, which may begin with other sentences. */
-const PURPOSE = /^(.*\. )?(To|If) ([^:]*): {2}(--.*)$/;
-const PLACEHOLDER = /\b(?:PATTERN|ATTRIBUTE|COLUMN|NAME\d*)\b/;
+const PURPOSE = /^(.*\. )?(To|If) (.*?): {2}(--.*)$/;
+const PLACEHOLDER = /\b(?:PATTERN|ATTRIBUTE|COLUMN|FILE|NAME\d*)\b/;
 const EXAMPLE = /(?:as in|the form) --/;
 
 /** Converts the remedy that the command would print. Each flag with a usable value becomes a button. */
@@ -80,6 +84,9 @@ const adviceInLine = (line: string): ImportAdvice => {
     const label = purpose.charAt(0).toUpperCase() + purpose.slice(1);
     return { sentences: before ? [withoutFlags(before.trim())] : [], offers: [{ label, choices: usable }], open };
   }
+  // The page has its own control for the previous edition.
+  if (open.some(([flag]) => flag === "previous"))
+    return { sentences: [`To ${purpose}, choose that file under “${OPTION_LABELS.previous}”.`], offers: [], open };
   const offers = usable.map((choice) => ({ label: describeChoice(choice), choices: [choice] }));
   return { sentences: [withoutFlags(line)], offers, open };
 };
@@ -89,10 +96,8 @@ const flagsIn = (text: string, pattern: RegExp): ImportChoices =>
     flag === undefined ? [] : [[flag, SWITCHES.includes(flag) ? "true" : unquoted(value)] as const],
   );
 
-const unquoted = (value: string): string => {
-  if (value.startsWith('"')) return JSON.parse(value) as string;
-  return value.startsWith("'") ? value.slice(1, -1).replace(/'\\''|''/g, "'") : value;
-};
+const unquoted = (value: string): string =>
+  value.startsWith("'") ? value.slice(1, -1).replace(/'\\''|''/g, "'") : value;
 
 const describeChoice = ([flag, value]: ImportChoices[number]): string => {
   const label = OPTION_LABELS[flag as keyof typeof OPTION_LABELS];

@@ -8,7 +8,18 @@ import { formatCount, formatEntries } from "../quantity.js";
  */
 export type ImportChoices = readonly (readonly [flag: string, value: string])[];
 
-export const SWITCHES = ["no-key", "no-kind", "no-area", "restart", "replace", "keep-changes", "apply-edits", "bare"];
+export const SWITCHES = [
+  "no-key",
+  "no-kind",
+  "no-area",
+  "no-update",
+  "no-create",
+  "restart",
+  "replace",
+  "keep-changes",
+  "apply-edits",
+  "bare",
+];
 
 /** The groups of mutually exclusive flags. */
 const ALTERNATIVES = [
@@ -16,6 +27,7 @@ const ALTERNATIVES = [
   ["kind", "no-kind"],
   ["area", "no-area"],
   ["keep-changes", "apply-edits"],
+  ["update", "no-update"],
 ];
 
 export const choiceOf = (choices: ImportChoices, flag: string): string | undefined =>
@@ -56,6 +68,16 @@ export const withRemedy = (choices: ImportChoices, remedy: ImportChoices): Impor
   return [...replaced, ...remedy.filter(([flag]) => PER_COLUMN.includes(flag))];
 };
 
+/** Returns whether the file's values win in a column that needs a decision. */
+export const isUpdated = (choices: ImportChoices, column: string): boolean =>
+  choiceOf(choices, "update") === undefined && choiceOf(choices, "no-update") === undefined
+    ? choiceOf(choices, "apply-edits") !== undefined
+    : choicesOf(choices, "update").includes(column);
+
+/** Lets the file's values win in `columns`, and keeps the database's values in all other columns. */
+export const withUpdated = (choices: ImportChoices, columns: readonly string[]): ImportChoices =>
+  columns.length > 0 ? withChoice(choices, "update", ...columns) : withChoice(choices, "no-update", "true");
+
 /** Returns the label of the button that confirms an import, or `undefined` if the import would write nothing. */
 export const importAction = ({ created, updated }: Pick<UploadOutcome, "created" | "updated">): string | undefined => {
   if (updated === 0) return created === 0 ? undefined : `Create ${formatEntries(created)}`;
@@ -71,15 +93,17 @@ export const isSamePlan = (one: UploadOutcome | undefined, other: UploadOutcome 
 };
 
 /** Explains the counts in an import plan, with one or two sentences per topic. */
-export const outcomeNotes = (outcome: UploadOutcome): readonly string[] => {
+export const outcomeNotes = (outcome: UploadOutcome, choices: ImportChoices): readonly string[] => {
   const { key, created, updated, unchanged, skipped, missing } = outcome;
   const were = (count: number): string => `${formatEntries(count)} ${count === 1 ? "was" : "were"}`;
-  const overwrite = "Choose “Overwrite later changes” to use the file's values.";
   return [
     created + updated === 0 && "The import would not change anything.",
     key !== undefined && updated + unchanged > 0 && `Rows are matched to entries by ${key}.`,
-    skipped.changed > 0 && `${were(skipped.changed)} changed in the database in the meantime. ${overwrite}`,
-    skipped.deleted > 0 && `${were(skipped.deleted)} deleted in the meantime. ${overwrite}`,
+    skipped.changed > 0 && `The database keeps its differing values in ${formatEntries(skipped.changed)}.`,
+    skipped.deleted > 0 &&
+      (choiceOf(choices, "no-create") === undefined
+        ? `${were(skipped.deleted)} deleted in the meantime. Choose “Overwrite later changes” to restore from the file.`
+        : `The rows without an entry are skipped.`),
     missing > 0 && `${were(missing)} not in this file. An import never deletes entries.`,
   ].filter((note) => note !== false);
 };

@@ -2,10 +2,18 @@
 import type { FileImportResult } from "@concordat/import/file";
 import { type Attribute, attributeOf, type KindName } from "../model/schema.js";
 import { isPlainObject, leavesOf, type Values } from "../model/values.js";
+import { THIS_BUILD } from "../product.js";
 import { asReplica, type Node, type World } from "../world.js";
 import { hasJsonForm, toJson } from "./json-form.js";
 
 export type Format = "csv" | "json";
+
+interface ImportOptions {
+  readonly key?: readonly string[];
+  readonly replace?: boolean;
+  /** The rows of the last edition, and the counters that the new edition sets. The last release needs neither. */
+  readonly since?: { readonly rows: readonly Values[]; readonly counters: readonly string[] } | undefined;
+}
 
 /** Returns whether a file can hold a value. An empty cell and `null` mean that there is no value. */
 export const fitsFile = (format: Format, attribute: Attribute, value: unknown): boolean => {
@@ -30,22 +38,31 @@ export const importRows = (
   node: Node,
   file: { readonly format: Format; readonly kind: KindName; readonly nameField: "name" | "storedName" },
   rows: readonly Values[],
-  options: { readonly key?: readonly string[]; readonly replace?: boolean },
+  options: ImportOptions,
 ): Promise<FileImportResult> => {
   const { format, kind, nameField } = file;
   const rename = (column: string): string =>
     column === "uuid" ? column : column.replace(/^\w+/, (name) => attributeOf(world.schema, kind, name)[nameField]);
-  const renamed = rows.map((row) => Object.fromEntries(Object.entries(row).map(([name, v]) => [rename(name), v])));
-  const text = format === "csv" ? toCsv(renamed) : JSON.stringify(renamed.map(toJson));
+  const write = (name: string, some: readonly Values[]): string => {
+    const renamed = some.map((row) =>
+      Object.fromEntries(Object.entries(row).map(([column, v]) => [rename(column), v])),
+    );
+    return world.writeFile(
+      `${name}.${format}`,
+      format === "csv" ? toCsv(renamed) : JSON.stringify(renamed.map(toJson)),
+    );
+  };
+  const since = world.product === THIS_BUILD ? options.since : undefined;
   // A column whose first string looks like a number needs `--text` if other strings follow.
   const textColumns = Object.values(world.schema[kind])
     .filter(
       ({ merge, name, typeName }) => rows[1]?.[name] !== undefined && typeName === "string" && merge === "register",
     )
     .map((attribute) => attribute[nameField]);
-  return world.product.importFile.importFile(asReplica(node), world.writeFile(`rows.${format}`, text), {
+  return world.product.importFile.importFile(asReplica(node), write("rows", rows), {
     kind,
     replace: options.replace,
+    ...(since && { previous: write("previous", since.rows), update: since.counters.map(rename) }),
     ...(options.key && { key: options.key.map(rename) }),
     ...(format === "csv" ? { text: textColumns } : { bare: true }),
   });

@@ -33,10 +33,14 @@ export const repeatedImports = async (world: World): Promise<void> => {
     return { area: AREAS[0], shelf, ...Object.fromEntries(cells) };
   });
 
+  let last: readonly Values[] | undefined;
   /** Imports the rows, and returns the import's ID. The model saves the changed cells of each row. */
   const importEdition = async (topic: string, edition: readonly Values[], changes: readonly Values[]) => {
     const key = keyNamesOf(code);
-    const { id } = await expectAccepted(topic, () => importRows(world, node, file, edition, { key }));
+    const counters = columns.filter(({ merge, name }) => merge === "counter" && changes.some((row) => name in row));
+    const since = last && { rows: last, counters: counters.map(({ name }) => name) };
+    const { id } = await expectAccepted(topic, () => importRows(world, node, file, edition, { key, since }));
+    last = edition;
     for (const [index, row] of edition.entries()) {
       // The manual does not say which UUID a new row gets.
       const [uuid] = uuidsOf((await node.kinds.item.query({ where: { shelf: row.shelf } })).entries);

@@ -13,7 +13,7 @@ import { textOf } from "../../write/print.js";
 import { type FileImportOptions, importFile } from "../import-file.js";
 import { tableOf } from "../write-table.js";
 
-interface Settings extends Pick<ReplicaOptions, "onDiscard"> {
+interface Settings extends Pick<ReplicaOptions, "clock" | "onDiscard"> {
   /**
    * Whether the kinds reject undeclared attributes. By default, a test declares only the attributes that matter to it.
    */
@@ -60,6 +60,12 @@ export const openImporting = async (kinds?: Kinds, storage = memoryStorage(), se
     await writeFile(file, text);
     return importFile(replica, file, options);
   };
+  /** Stores the previous edition of a file, and returns its path. */
+  const edition = async (text: string): Promise<string> => {
+    const file = resolve(directory, "previous-edition");
+    await writeFile(file, text);
+    return file;
+  };
   /** Maps the ID of each entry that has a reference to an attribute of its target. */
   const links = async (name = "id") => {
     const entries = new Map<unknown, Readonly<Record<string, unknown>>>();
@@ -85,5 +91,5 @@ export const openImporting = async (kinds?: Kinds, storage = memoryStorage(), se
     const lines = (await replica.list()).entries.map((entry) => `${JSON.stringify(entryToJson(entry))}\n`).join("");
     return format === "CSV" ? streamText(tableOf(() => Readable.from([Buffer.from(lines)]), decimal)) : lines;
   };
-  return { directory, replica, load, links, values, content, exported };
+  return { directory, replica, load, edition, links, values, content, exported };
 };

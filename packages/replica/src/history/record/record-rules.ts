@@ -46,15 +46,20 @@ export class RecordRules {
     const { declared, merges } = this.constraints;
     const state = entry?.attributes.get(KIND);
     const named = state && visibleValue(state, merges.get(KIND));
-    const kind = named === undefined ? entry && declared.unnamed : typeof named === "string" ? named : undefined;
+    return this.forKind(
+      named === undefined ? entry && declared.unnamed : typeof named === "string" ? named : undefined,
+    );
+  }
+
+  forKind(kind: string | undefined): EntryRules {
     const known = this.#byKind.get(kind);
     if (known) return known;
-    const rules = this.#forKind(kind);
+    const rules = this.#rulesOf(kind);
     if (this.#byKind.size < CACHED_KINDS_MAX) this.#byKind.set(kind, rules);
     return rules;
   }
 
-  #forKind(kind: string | undefined): EntryRules {
+  #rulesOf(kind: string | undefined): EntryRules {
     const { declared, merges, schema } = this.constraints;
     const own = (kind === undefined ? undefined : declared.byName.get(kind)?.stored) ?? {};
     // The cluster's rules apply even if this node enforces only its own, because the attribute may hold a secret.

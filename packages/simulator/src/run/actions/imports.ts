@@ -1,16 +1,5 @@
 import { randomUuid, type Uuid } from "@concordat/crdt";
-import {
-  allPlaces,
-  type ImportedRows,
-  type ImportRequest,
-  type ImportRow,
-  importRows,
-  listImports,
-  printsOfColumn,
-  RowSearch,
-  textOf,
-  undoImport,
-} from "@concordat/import/write";
+import { allPlaces, listImports, type PlannedRows, printsOfColumn, textOf, undoImport } from "@concordat/import/write";
 import { attributesToJson, type Json, type JsonObject } from "@concordat/json";
 import type { Replica } from "@concordat/replica";
 import { recordingWriter } from "../../model/recording-replica.js";
@@ -22,6 +11,7 @@ import { defaultWorkload, WORKLOAD_UUIDS } from "../../workload.js";
 import { workloadEntriesOf } from "../members.js";
 import type { World } from "../world.js";
 import { isRefusal } from "./import-refusal.js";
+import { importRows, type SimulatedImport } from "./import-rows.js";
 import { excuseImport } from "./reverts.js";
 
 /** The state of the simulated import files in one run. */
@@ -50,31 +40,39 @@ interface Desk {
 }
 
 /**
- * Changes some cells of the file and imports it. The import may write only the values in its rows, and importing the
- * same file again must not write them a second time.
+ * Changes some cells of the file, and imports it with random options. The import may write only the values in its rows,
+ * and may replace an existing value only if an option or the previous edition allows that.
  */
 export const importList = (world: World, node: SimulatedNode, { seed }: ActionOf<"import-list">): boolean =>
   atDesk(world, node, seed, async (desk) => {
-    const { files, random } = desk;
+    const { files, random, replica } = desk;
+    const rowsOfFile = () =>
+      files.list.map((row) => ({ uuid: drawUuid(random), attributes: { ...row }, isDerived: true, isPart: true }));
+    const previousRows = rowsOfFile();
     for (const row of files.list) if (random.chance(0.5)) Object.assign(row, drawCell(random));
-    const rows = files.list
-      .filter(() => random.chance(0.8))
-      .map((row): ImportRow => ({ uuid: drawUuid(random), attributes: { ...row }, isDerived: true, isPart: true }));
-    const request = { rows, key: "name", replaces: random.chance(0.2) };
-    const first = await send(desk, request, "importing a file", ({ name, place, after }, values) =>
+    const rows = rowsOfFile().filter(() => random.chance(0.8));
+    const options = random.pick<Partial<SimulatedImport>>([
+      {},
+      { replaces: true },
+      { update: COLUMNS.filter(() => random.chance(0.5)) },
+      { previousRows, keepsChanges: true },
+    ]);
+    const seen = new Set(options.previousRows ? valuesIn(replica, previousRows) : []);
+    const isFromFile = ({ name, place, after }: ChangedPlace, values: ReadonlySet<string>): boolean =>
       after === undefined || name === "hits"
         ? rows.some(({ attributes }) => name in attributes)
-        : values.has(valueAt(place, after)),
-    );
+        : values.has(valueAt(place, after));
+    const isAsked = ({ name, place, before, found }: ChangedPlace): boolean => {
+      if (found !== "live" || options.replaces || options.update?.includes(name)) return true;
+      return options.previousRows !== undefined && (before === undefined || seen.has(valueAt(place, before)));
+    };
+    const file = { rows, key: "name", ...options };
+    await send(desk, file, "importing a file", (change, values) => isFromFile(change, values) && isAsked(change));
     world.count("imported");
-    if (first.contested.length > 0) return;
-    await send(
-      desk,
-      { ...request, replaces: false },
-      "importing the same file again",
-      ({ uuid }) => !first.uuids.includes(uuid),
-    );
+    await send(desk, { rows, key: "name" }, "importing the same file again", ({ found }) => found !== "live");
   });
+
+const COLUMNS = ["title", "tags", "settings", "hits", "owner"];
 
 /**
  * Exports the entries, edits one cell, and imports the file later. Only that cell may change, and only if nobody else
@@ -86,7 +84,7 @@ export const importExport = (world: World, node: SimulatedNode, { seed }: Action
     const entries = await workloadEntriesOf(replica);
     if (entries.length === 0) return;
     const edited = random.pick(entries);
-    const rows = entries.map(({ uuid, attributes }): ImportRow => {
+    const rows = entries.map(({ uuid, attributes }) => {
       const cells = attributesToJson(attributes);
       const base = Object.entries(cells).flatMap(([name, json]) => printsOfColumn(uuid, [name], json));
       const edit = uuid === edited.uuid && { title: `edited ${seed}` };
@@ -94,12 +92,17 @@ export const importExport = (world: World, node: SimulatedNode, { seed }: Action
     });
     await new Promise<void>((resolve) => world.time.after(random.between(1, 1_000), resolve));
     if (node.replica !== replica) return;
-    await send(desk, { rows }, "importing an edited export", ({ uuid, name, before, found }) => {
-      const isEdit = uuid === edited.uuid && name === "title";
-      // An entry counts as new if its deletion was purged or its import was undone.
-      const isNew = found === "absent" || (found === "tombstone" && files.restored.has(uuid));
-      return isNew || (isEdit && (before === undefined || before === edited.attributes.title));
-    });
+    await send(
+      desk,
+      { rows, keepsChanges: random.chance(0.7) },
+      "importing an edited export",
+      ({ uuid, name, before, found }) => {
+        const isEdit = uuid === edited.uuid && name === "title";
+        // An entry counts as new if its deletion was purged or its import was undone.
+        const isNew = found === "absent" || (found === "tombstone" && files.restored.has(uuid));
+        return isNew || (isEdit && (before === undefined || before === edited.attributes.title));
+      },
+    );
     world.count("export-imported");
   });
 
@@ -122,18 +125,19 @@ export const undoRandomImport = (world: World, node: SimulatedNode, { seed }: Ac
 
 const send = async (
   { files, random, replica, allowing }: Desk,
-  request: Pick<ImportRequest, "rows" | "key" | "replaces">,
+  file: Omit<SimulatedImport, "id">,
   what: string,
   isAllowed: (change: ChangedPlace, values: ReadonlySet<string>) => boolean,
-): Promise<ImportedRows> => {
+): Promise<PlannedRows> => {
   const id = drawUuid(random);
-  const places = request.rows.flatMap(({ attributes }) => [...allPlaces(replica.schema, attributes)]);
-  const values = new Set(places.map(([place, json]) => valueAt(place, json)));
+  const values = new Set(valuesIn(replica, file.rows));
   files.values.set(id, values);
   const writing = allowing(what, (change) => isAllowed(change, values));
-  const whole = { id, file: "-", line: 1, ...request };
-  return importRows(writing, whole, await RowSearch.open(replica, whole));
+  return importRows(writing, { ...file, id });
 };
+
+const valuesIn = ({ schema }: Replica, rows: SimulatedImport["rows"]): string[] =>
+  rows.flatMap(({ attributes }) => [...allPlaces(schema, attributes)].map(([place, json]) => valueAt(place, json)));
 
 const valueAt = (place: string, json: Json): string => `${place} ${textOf(json)}`;
 

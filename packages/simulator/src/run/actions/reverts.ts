@@ -101,7 +101,6 @@ export const revert = (world: World, node: SimulatedNode, { seed, target }: Acti
 
 /** Records what the undo of an import may write as a revert, and returns the entries. */
 export const excuseImport = async (world: World, node: SimulatedNode, replica: Replica, id: Uuid): Promise<Uuid[]> => {
-  if (!world.plan.history) return [];
   const { transactions } = await replica.history({ by: `import ${id}`, entriesMax: 1_000 });
   for (const transaction of transactions) excuseEntries(world, node, transaction);
   return transactions.flatMap(({ entries }) => entries.map(({ uuid }) => uuid));
