@@ -69,8 +69,8 @@ const threeStates = reachableStates.chain((states) => {
 
 const text = ({ state }: Known): string => JSON.stringify(state, plain);
 
-test("states with deletions and restores merge commutatively, associatively and idempotently", () => {
-  fc.assert(
+test("states with deletions and restores merge commutatively, associatively and idempotently", async () => {
+  await fc.assert(
     fc.property(threeStates, ([a, b, c]) => {
       expect(text(merge(a, b))).toBe(text(merge(b, a)));
       expect(text(merge(merge(a, b), c))).toBe(text(merge(a, merge(b, c))));
@@ -81,8 +81,8 @@ test("states with deletions and restores merge commutatively, associatively and 
   );
 });
 
-test("an entry is live exactly if a restore has seen each of its deletions", () => {
-  fc.assert(
+test("an entry is live exactly if a restore has seen each of its deletions", async () => {
+  await fc.assert(
     fc.property(threeStates, (states) => {
       const { state, deletions, undone } = states.reduce(merge);
       expect(state.kind === "live").toBe([...deletions].every((one) => undone.has(one)));
