@@ -1263,6 +1263,9 @@ importers:
       '@concordat/protocol':
         specifier: workspace:~
         version: link:../protocol
+      zod:
+        specifier: 4.7.4
+        version: 4.7.4
 
   packages/system:
     dependencies:

@@ -50,6 +50,20 @@ const faults = [
     find: "view.entries.get(uuid) || visible.get(uuid)",
     replace: "false",
   },
+  {
+    name: "a newer page returns its default for a withheld value",
+    seed: 3,
+    file: `${SYNC}/parts/encode-entry.ts`,
+    find: "...(withheld && { withheld }),",
+    replace: "",
+  },
+  {
+    name: "an older server strips a new member",
+    seed: 75,
+    file: `${SYNC}/write/known-members.ts`,
+    find: "if (unknown === undefined) return;",
+    replace: "if (unknown === undefined || change.stripped) return;",
+  },
 ];
 
 const FALLBACK_SEEDS = Array.from({ length: 2_000 }, (_, at) => at + 1);

@@ -13,7 +13,7 @@ export type ClientErrorCode =
   | "storage_failed"
   /** The transaction exceeds the size or the number of operations that a server accepts. */
   | "transaction_too_large"
-  /** The page declares another type for an attribute than the server, and has read a value that does not fit. */
+  /** The page has read an entry with a value that the page and the server declare differently. */
   | "schema_mismatch"
   /**
    * An earlier sign-out has closed the client, and has kept data that this call can no longer erase. In the status, the

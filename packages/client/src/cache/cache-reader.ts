@@ -1,7 +1,8 @@
 import { mapMembers } from "@concordat/json/portable";
-import { type Entry, type EntryKinds, KIND } from "@concordat/replica/portable";
-import { DUPLICATES } from "@concordat/replica/portable/internal";
+import { type Entry, type EntryKind, type EntryKinds, KIND } from "@concordat/replica/portable";
+import { DUPLICATES, WITHHELD } from "@concordat/replica/portable/internal";
 import { decodeValue } from "../api/decode-value.js";
+import { isWithheldFrom } from "../api/withheld-values.js";
 import { setReadings } from "../change/counter-assignments.js";
 import { decodeValues, entryWith } from "../change/prediction.js";
 import { type Cache, type CachedEntry, treesOf } from "./cache.js";
@@ -36,19 +37,31 @@ export class CacheReader {
 
   readonly decode = (row: CachedEntry): Entry => {
     const { area, createdAt, kind, modifiedAt = createdAt, uuid, version } = row;
-    const entry = entryWith({
-      uuid,
-      version,
-      attributes: Object.assign(decodeValues(row.attributes), { [KIND]: kind, [this.areaAttribute]: area }),
-      createdAt: { ts: createdAt[0], server: createdAt[1] },
-      modifiedAt: { ts: modifiedAt[0], server: modifiedAt[1] },
-    });
+    const declared = this.kinds.byName.get(kind);
+    const entry = entryWith(
+      {
+        uuid,
+        version,
+        attributes: Object.assign(decodeValues(row.attributes), { [KIND]: kind, [this.areaAttribute]: area }),
+        createdAt: { ts: createdAt[0], server: createdAt[1] },
+        modifiedAt: { ts: modifiedAt[0], server: modifiedAt[1] },
+      },
+      row.withheld && declared && listWithheld(row, declared),
+    );
     const duplicates = row.duplicates && mapMembers(row.duplicates, (values) => values.map(decodeValue));
     if (duplicates) DUPLICATES.set(entry, duplicates);
     const adjustments =
       row.adjustments &&
       mapMembers(row.adjustments, (adjustment, stored) => ({ adjustment, assignments: row.assignments?.[stored] }));
-    setReadings(entry, this.kinds.byName.get(kind), adjustments && new Map(Object.entries(adjustments)));
+    setReadings(entry, declared, adjustments && new Map(Object.entries(adjustments)));
     return entry;
   };
 }
+
+/** Returns the `unread` of an entry, which has the page's attributes whose values the server has withheld. */
+const listWithheld = (row: CachedEntry, { attributes }: EntryKind): Entry["unread"] =>
+  Object.fromEntries(
+    [...attributes.values()]
+      .filter(({ rules, stored }) => isWithheldFrom(row, stored, rules))
+      .map(({ stored }) => [stored, { merge: WITHHELD, versions: [] }]),
+  );

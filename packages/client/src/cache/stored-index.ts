@@ -7,6 +7,7 @@ import {
   TEXT_VERSION,
   visibleBy,
 } from "@concordat/replica/portable/internal";
+import { isWithheldFrom } from "../api/withheld-values.js";
 import { type CachedEntry, storedValueIn } from "./cache.js";
 
 /*
@@ -56,7 +57,8 @@ const readersIn = (name: string, keysOf: KeysOfValue): ((row: CachedEntry) => re
     return (row) => {
       const value = storedValueIn(row, stored);
       const read = value === undefined ? value : visible(storedValue(value));
-      return read === undefined ? absent : keysOf(read, rules);
+      if (read !== undefined) return keysOf(read, rules);
+      return stored !== null && isWithheldFrom(row, stored, rules) ? keysOf(undefined, rules) : absent;
     };
   });
 

@@ -11,9 +11,17 @@ import {
   storedChange,
   type Value,
 } from "@concordat/replica/portable";
-import { differenceOf, isOnly, operationOf, untransformed, without } from "@concordat/replica/portable/internal";
+import {
+  differenceOf,
+  isOnly,
+  operationOf,
+  outputOf,
+  untransformed,
+  without,
+} from "@concordat/replica/portable/internal";
 import { decodeValue } from "../api/decode-value.js";
 import type { ValueChange } from "../api/messages.js";
+import { findStrippedMembers } from "../api/stripped-members.js";
 import { elementsOf } from "./prediction.js";
 
 /**
@@ -26,6 +34,17 @@ import { elementsOf } from "./prediction.js";
  * @throws ReplicaError `invalid_change`.
  */
 export const valueChangeOf = (
+  given: AttributeEdit,
+  had: Value | undefined,
+  attribute: EntryAttribute,
+  isNew: boolean,
+): ValueChange => {
+  const change = mergedChangeOf(given, had, attribute, isNew);
+  const stripped = findStrippedMembers(change, attribute, outputOf);
+  return stripped ? { ...change, stripped } : change;
+};
+
+const mergedChangeOf = (
   given: AttributeEdit,
   had: Value | undefined,
   { rules }: EntryAttribute,
@@ -111,9 +130,11 @@ export const combinedChange = (earlier: ValueChange, later: ValueChange): ValueC
   }
   if (earlier.merge === "register" && later.merge === "register")
     return { ...later, seen: earlier.seen, isDefault: earlier.isDefault && later.isDefault };
+  const stripped = earlier.stripped && { stripped: [...new Set([...earlier.stripped, ...(later.stripped ?? [])])] };
   if (earlier.merge === "set" && later.merge === "set")
     return {
       ...later,
+      ...stripped,
       add: [...without(earlier.add, later.remove), ...later.add],
       remove: [...without(earlier.remove, later.add), ...later.remove],
     };
@@ -124,6 +145,7 @@ export const combinedChange = (earlier: ValueChange, later: ValueChange): ValueC
     !Object.hasOwn(earlier.set, key) && !earlier.remove.includes(key);
   return {
     ...later,
+    ...stripped,
     seen: { ...Object.fromEntries(Object.entries(later.seen).filter(isFirstWrite)), ...earlier.seen },
     set: { ...Object.fromEntries(kept), ...later.set },
     remove: [...without(earlier.remove, Object.keys(later.set)), ...later.remove],

@@ -1,7 +1,7 @@
 import type { AttributeEdit, Entry } from "../api/entry.js";
 import type { EntryAttribute, EntryKind } from "../api/entry-kinds.js";
 import { isSameGiven } from "../api/same-given.js";
-import { acceptedOf, ownOf } from "../view/kind-view.js";
+import { acceptedOf, isWithheld, ownOf } from "../view/kind-view.js";
 
 /**
  * Removes from a write the values that a read has substituted, so that saving a form never turns them into data.
@@ -37,7 +37,8 @@ export const isUnreadable = (entry: Entry, attribute: EntryAttribute): boolean =
 };
 
 const isSubstituted = (entry: Entry, attribute: EntryAttribute | undefined): boolean => {
-  if (attribute === undefined || acceptedOf(entry, attribute) !== undefined) return false;
+  if (attribute === undefined || acceptedOf(entry, attribute) !== undefined || isWithheld(entry, attribute))
+    return false;
   const isArtificial = attribute.default === undefined && !ORDINARY_PLACEHOLDERS.includes(attribute.absent);
   return isArtificial || isUnreadable(entry, attribute);
 };

@@ -23,11 +23,19 @@ export const kindView = (entry: Entry, kind: EntryKind): Entry | undefined => {
   for (const attribute of kind.attributes.values()) {
     const newest = visibleOf(ownOf(values, attribute.stored), attribute);
     if (newest !== undefined) known += 1;
-    setVisible(attributes, attribute, visibleOf(newestMatching?.(attribute), attribute) ?? newest);
+    if (newest === undefined && isWithheld(entry, attribute)) kind.onMistyped?.(entry.uuid, attribute);
+    else setVisible(attributes, attribute, visibleOf(newestMatching?.(attribute), attribute) ?? newest);
   }
   const isWhole = known === Object.keys(values).length;
   return { ...entry, attributes, unread: isWhole ? entry.unread : withOthers(entry, values, kind) };
 };
+
+/** The merge type in `unread` of a value that a client's server has, but has not sent. */
+export const WITHHELD = "x.concordat/withheld";
+
+/** Returns whether a client lacks a stored value. The default would be a wrong value, so reads return none. */
+export const isWithheld = ({ unread }: Entry, { stored }: EntryAttribute): boolean =>
+  unread[stored]?.merge === WITHHELD;
 
 /**
  * Sets an attribute in a view. If there is no value, the default or placeholder is used. `null` is treated as a value.

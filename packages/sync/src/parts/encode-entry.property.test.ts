@@ -28,7 +28,7 @@ test("an entry's version is the hash of its area and its JSON with sorted keys",
   await fc.assert(
     fc.property(body, (value) => {
       const entry = { uuid: "uuid", createdAt, modifiedAt: createdAt, attributes: { body: value } };
-      const { hash, json } = encodeEntry(entry as unknown as Entry, "north", kind);
+      const { hash, json } = encodeEntry(entry as unknown as Entry, "north", kind, "area");
       const { version, ...content } = JSON.parse(Buffer.from(json, "latin1").toString());
       expect(hash).toBe(
         createHash("sha256")

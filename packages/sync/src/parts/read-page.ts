@@ -51,7 +51,7 @@ export const readPage = (
     if (!draft?.isComplete)
       draft = await advance(async (visit) => {
         const current = newDraft();
-        if (current) await readMissing(lease, current, visit);
+        if (current) await readMissing(lease, current, visit, cache.areaAttribute);
         return current;
       });
     if (draft === undefined || !lease.isValid()) return undefined;
@@ -87,13 +87,21 @@ const draftOf = (memory: CacheMemory, lease: Lease, user: string, request: PageR
   throw memory.reportFull();
 };
 
-const readMissing = async (lease: Lease, { parts, plan, texts }: Draft, visit: VisitEntries): Promise<void> => {
+const readMissing = async (
+  lease: Lease,
+  { parts, plan, texts }: Draft,
+  visit: VisitEntries,
+  areaAttribute: string,
+): Promise<void> => {
   const kinds = new Map(parts.map(({ kind }) => [kind.name, kind]));
   for (const { area, kind, items } of plan.parts) {
     const missing = new Map(items.filter((item) => !texts.has(item)).map((item) => [item.uuid, item]));
     if (missing.size === 0) continue;
     await visit([...missing.keys()], (uuid, entry) => {
-      const [item, encoded] = [missing.get(uuid), entry && encodeEntry(entry, area, kinds.get(kind) as EntryKind)];
+      const [item, encoded] = [
+        missing.get(uuid),
+        entry && encodeEntry(entry, area, kinds.get(kind) as EntryKind, areaAttribute),
+      ];
       if (item && encoded?.hash === item.version) texts.set(item, encoded.json);
       // A change of schema can alter an entry without appearing in the change feed.
       else lease.unload([area, kind]);

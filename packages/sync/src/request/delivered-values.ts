@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto";
+import { describeReadable, type EntryRow, withheldKeyOf } from "@concordat/client/protocol";
 import type { Entry, Value } from "@concordat/replica";
-import { acceptedOf, type EntryKind } from "@concordat/replica/portable";
+import { acceptedOf, type EntryKind, KIND } from "@concordat/replica/portable";
 import type { FileDescriptor, StoredFile } from "@concordat/replica/portable/internal";
 
 /**
@@ -28,6 +29,21 @@ export const formerDefaultsOf = (entry: Entry, kind: EntryKind): (readonly [stor
     if (attribute.newDefault !== undefined && acceptedOf(entry, attribute) === undefined)
       values.push([attribute.stored, attribute.default as Value]);
   return values;
+};
+
+/** Returns `EntryRow.withheld`, or `undefined` if the kind can read all values of the entry. */
+export const describeWithheld = (entry: Entry, kind: EntryKind, areaAttribute: string): EntryRow["withheld"] => {
+  let withheld: Record<string, string> | undefined;
+  for (const values of [entry.attributes, entry.hiddenValues, entry.unread])
+    for (const stored in values) {
+      const attribute = kind.byStored.get(stored);
+      if (stored === KIND || (attribute && acceptedOf(entry, attribute) !== undefined)) continue;
+      // A kind need not declare the area, which every client receives with the part.
+      if (!attribute && stored === areaAttribute) continue;
+      withheld ??= {};
+      withheld[withheldKeyOf(stored)] = attribute ? describeReadable(attribute.rules) : "";
+    }
+  return withheld;
 };
 
 export const descriptorOf = ({ bytes, name, type }: StoredFile): FileDescriptor => ({

@@ -173,6 +173,7 @@ export class HostileDevice {
       increment: values.amount(1 - this.#lieShare / 2),
       isAssigned: this.#flag(),
       keepsDifference: undefined,
+      stripped: undefined,
       value: this.#rareLie(() => values.amount(0.5)),
       adjustment: this.#rareLie(() => values.amount(0.5)),
       assignments: this.#rareLie(() => values.amount(0.5)),

@@ -1,6 +1,7 @@
 import type { Action } from "../actions.js";
-import { drawHistory, type OrdinaryHistory } from "./ordinary-history.js";
+import { Dice, drawHistory, type OrdinaryHistory } from "./ordinary-history.js";
 import { OrdinaryRun } from "./ordinary-run.js";
+import { Rollout } from "./rollout.js";
 
 export type Outcome =
   | { readonly kind: "passed"; readonly actions: readonly Action[] }
@@ -8,10 +9,12 @@ export type Outcome =
   | { readonly kind: "failed"; readonly report: string };
 
 /** Plays the history of one seed of the ordinary profile. */
-export const runSeed = (seed: number): Promise<Outcome> => play(drawHistory(seed));
+export const runSeed = async (seed: number): Promise<Outcome> => (await playRollout(seed)) ?? play(drawHistory(seed));
 
 /** Plays a seed, and removes every step without which the seed still violates the same assertion. */
 export const shrinkSeed = async (seed: number): Promise<Outcome> => {
+  const failure = await playRollout(seed);
+  if (failure) return failure;
   let history = drawHistory(seed);
   let outcome = await play(history);
   const assertion = assertionOf(outcome);
@@ -26,11 +29,14 @@ export const shrinkSeed = async (seed: number): Promise<Outcome> => {
   return outcome;
 };
 
+/** Every third seed also has a rollout. Returns its failure, if any. */
+const playRollout = async (seed: number): Promise<Outcome | undefined> =>
+  seed % 3 === 0 ? new Rollout(new Dice(`rollout ${seed}`)).play().then(() => undefined, failureOf) : undefined;
+
+const failureOf = (error: Error): Outcome => ({ kind: "failed", report: error.message });
+
 const play = (history: OrdinaryHistory): Promise<Outcome> =>
-  new OrdinaryRun(history).play().then(
-    (actions) => ({ kind: "passed", actions }),
-    (error: Error) => ({ kind: "failed", report: error.message }),
-  );
+  new OrdinaryRun(history).play().then((actions) => ({ kind: "passed", actions }), failureOf);
 
 /** Returns the failed assertion without the IDs of actions. */
 const assertionOf = (outcome: Outcome): string | undefined =>
