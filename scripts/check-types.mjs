@@ -57,6 +57,9 @@ const { metafile } = await build({
   write: false,
   metafile: true,
   format: "esm",
+  // Safari 16.0 cannot parse a lookbehind, and no bundler can rewrite one.
+  supported: { "regexp-lookbehind-assertions": false },
+  logOverride: { "unsupported-regexp": "error" },
   plugins: [workspaceSources],
 });
 const bundled = new Set(Object.values(metafile.outputs).flatMap(({ inputs }) => Object.keys(inputs)));

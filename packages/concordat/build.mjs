@@ -61,6 +61,8 @@ const bundleClient = async () => {
     format: "esm",
     platform: "browser",
     target: "es2022",
+    // Safari 16.0 lacks this part of ES2022.
+    supported: { "class-static-blocks": false },
     external: ["react"],
     // Otherwise, each parameter property is emitted twice: as an empty field, and as an assignment.
     tsconfigRaw: { compilerOptions: { useDefineForClassFields: false } },

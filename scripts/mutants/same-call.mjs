@@ -18,8 +18,8 @@ const faults = [
     suite: "packages/http-api/src/routes/declared-names.test.ts",
     test: "seen and ifValues accept either name",
     file: "packages/http-api/src/entry/write-entry.ts",
-    find: "withAdjustments(rename(operation.seen),",
-    replace: "withAdjustments(operation.seen,",
+    find: "? rename(operation.seen) :",
+    replace: "? operation.seen :",
   },
   {
     name: "lte is ignored next to gte",

@@ -19,6 +19,8 @@ export interface InspectedReplica {
   readonly url: string;
   /** Stops serving the web UI. The replica stays open. */
   close(): Promise<void>;
+  /** Calls `close` at the end of a block with `await using`. */
+  [Symbol.asyncDispose](): Promise<void>;
 }
 
 /**
@@ -46,7 +48,7 @@ export const inspect = async (
     return ui.close();
   };
   void endOf(changes).then(close, close);
-  return { url: ui.url, close };
+  return { url: ui.url, close, [Symbol.asyncDispose]: close };
 };
 
 /**

@@ -14,6 +14,8 @@ export interface SharedReplica<R> extends ReplicaSource<R> {
   readonly stopping: AbortSignal;
   /** Closes the replica if it is open. The next call opens it again. */
   close(): Promise<void>;
+  /** Calls `close` at the end of a block with `await using`. */
+  [Symbol.asyncDispose](): Promise<void>;
 }
 
 /**
@@ -56,5 +58,6 @@ export const sharedReplica = <const S extends Schema = Schema, const All extends
   if (owner.options !== untyped) owner.options = withLaterOptions(owner.options, untyped);
   const get = () => owner.get() as Promise<unknown> as Promise<OpenedReplica<S, All>>;
   NODE_ROUTES.set(get, (request) => owner.fetch(request));
-  return Object.assign(get, { stopping: owner.stopping, close: () => owner.close() });
+  const close = (): Promise<void> => owner.close();
+  return Object.assign(get, { stopping: owner.stopping, close, [Symbol.asyncDispose]: close });
 };

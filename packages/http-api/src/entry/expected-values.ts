@@ -1,11 +1,15 @@
 import { sameBytes, type Uuid, type Value } from "@concordat/crdt";
-import { Problem, valueFromJson, valueToJson } from "@concordat/json";
+import { type JsonObject, mapMembers, Problem, pointerTo, valueFromJson, valueToJson } from "@concordat/json";
 import { encodeValue } from "@concordat/protocol";
 import type { Transaction } from "@concordat/replica";
 import { entryToWrite } from "@concordat/replica/internal";
 
 /** The values that an entry must have for a write to apply. `undefined` means that the attribute must be absent. */
 export type ExpectedValues = Readonly<Record<string, Value | undefined>>;
+
+/** Parses `ifValues`, in which `null` stands for no value. */
+export const expectedFromJson = (json: JsonObject, pointer: string): ExpectedValues =>
+  mapMembers(json, (value, name) => (value === null ? undefined : valueFromJson(value, pointerTo(pointer, name))));
 
 /**
  * Checks an operation's `ifValues` precondition. The check passes if the entry is missing, because the operation itself

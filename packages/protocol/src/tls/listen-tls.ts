@@ -115,7 +115,7 @@ const OPTIONS = {
  * @throws TypeError if a pin is not a certificate or belongs to two partners.
  * @throws RangeError if there are too many pins.
  */
-export const listenTls = async (options: WithAnyIdentity<ListenTlsOptions>): Promise<TlsListener> => {
+export const listenTls = async (options: WithAnyIdentity<ListenTlsOptions>): Promise<TlsListener & AsyncDisposable> => {
   expectKnownOptions(options, OPTIONS);
   const listener = new Listener(options);
   await listener.open();
@@ -216,6 +216,10 @@ class Listener implements TlsListener {
     for (const socket of this.#refused) socket.destroy();
     await Promise.all([...this.#channels, ...this.#meetings].map((channel) => channel.close()));
     await closed;
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
   }
 
   #listen(): void {

@@ -1,4 +1,5 @@
 import { hiddenProperty } from "@concordat/storage/internal";
+import type { Adjustments, GivenAttributes } from "./entry.js";
 
 /** Summarizes the assignments that a counter has received. Increments do not affect it. */
 interface Assignments {
@@ -58,3 +59,18 @@ export const stampOfAssignments = ({ adjustment, assignments = 0 }: Assignments)
 
 /** Keeps a stamp within the range of exact integers. */
 const ASSIGNMENTS_MODULUS = 2 ** 16;
+
+/** Converts the readings of an entry's counters to `Entry.adjustments`. */
+export const adjustmentsOf = (readings: ReadonlyMap<string, CounterReading>): Adjustments =>
+  Object.fromEntries([...readings].map(([name, reading]) => [name, stampOfAssignments(reading)]));
+
+/** Returns the reading of a counter in `seen`, which comes from the caller's `adjustments` or from `seen` itself. */
+export const readingOf = (
+  seen: GivenAttributes,
+  name: string,
+  adjustments?: Adjustments,
+): CounterReading | undefined => {
+  const [value, adjustment] = [seen[name], adjustments?.[name]];
+  if (typeof adjustment !== "number") return COUNTER_READINGS.get(seen)?.get(name);
+  return { value: typeof value === "number" ? value : 0, adjustment };
+};

@@ -67,10 +67,18 @@ export interface Entry<A = Attributes> extends EntryContent<A> {
    */
   readonly version: string;
   /**
+   * Identifies the assignments that the entry's counters have received, for `ModifyOptions.adjustments`. It is absent if
+   * there are none, and on a client.
+   */
+  readonly adjustments?: Adjustments;
+  /**
    * For each attribute, the change that wrote its value, with its time and server. Only `lookup` returns this field.
    */
   readonly written?: Readonly<Record<string, ChangeId>>;
 }
+
+/** An opaque number for each counter that has been assigned, by stored name. It survives a conversion to JSON. */
+export type Adjustments = Readonly<Record<string, number>>;
 
 /** The result of `lookup`: the entry is live, was deleted, or is unknown. */
 export type Lookup<A = Attributes> =

@@ -1,6 +1,7 @@
 import type { Value } from "@concordat/crdt";
 import { dateOf, type GivenDate, isDate, textOfDate } from "./date-value.js";
 import { isRecord } from "./is-record.js";
+import { isTemporal, type TemporalInstant, type TemporalPlainDate, textOfTemporal } from "./temporal-value.js";
 
 /**
  * A value that can be written. Dates are stored as strings. Arrays and objects may contain `null`, as in JSON. Object
@@ -9,6 +10,8 @@ import { isRecord } from "./is-record.js";
 export type GivenValue =
   | Value
   | GivenDate
+  | TemporalInstant
+  | TemporalPlainDate
   | readonly (GivenValue | null)[]
   | { readonly [key: string]: GivenValue | null | undefined }
   | InterfaceValue;
@@ -22,7 +25,7 @@ type InterfaceValue = object & {
 };
 
 /**
- * Converts dates to strings, and copies byte arrays from another realm into this one. Returns `given` itself if nothing
+ * Converts dates and `Temporal` values to strings, and copies byte arrays from another realm into this one. Returns `given` itself if nothing
  * needs converting.
  *
  * @throws ReplicaError `invalid_change` for an invalid date.
@@ -30,6 +33,7 @@ type InterfaceValue = object & {
 export const storedValue = <T>(given: T): T => {
   if (!isConverted(given)) return given;
   if (isDate(given)) return textOfDate(given) as T;
+  if (isTemporal(given)) return textOfTemporal(given) as T;
   if (ArrayBuffer.isView(given)) return new Uint8Array(given as unknown as Uint8Array) as T;
   if (Array.isArray(given)) return given.map(storedValue) as T;
   return Object.fromEntries(Object.entries(given as object).map(([key, value]) => [key, storedValue(value)])) as T;
@@ -38,7 +42,7 @@ export const storedValue = <T>(given: T): T => {
 const isConverted = (value: unknown): boolean => {
   if (typeof value !== "object" || value === null || value instanceof Uint8Array) return false;
   if (ArrayBuffer.isView(value)) return (value as Uint8Array)[Symbol.toStringTag] === "Uint8Array";
-  return isDate(value) || (Array.isArray(value) ? value : Object.values(value)).some(isConverted);
+  return isDate(value) || isTemporal(value) || (Array.isArray(value) ? value : Object.values(value)).some(isConverted);
 };
 
 /** Converts the stored strings of a `date` attribute to `Date` objects. Other values are returned unchanged. */

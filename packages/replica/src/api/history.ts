@@ -1,6 +1,7 @@
 import type { ChangeId, Uuid } from "@concordat/crdt";
 import type { GivenDate } from "./date-value.js";
 import type { Attributes } from "./entry.js";
+import type { TemporalInstant } from "./temporal-value.js";
 
 /** The history settings, which all nodes of a cluster share. */
 export interface HistorySettings {
@@ -30,7 +31,7 @@ export interface HistoryStatus extends HistorySettings {
  * A point in time. It is a `Date`, or an object whose `ts` is in microseconds since the Unix epoch, such as the
  * `changeId` of a transaction.
  */
-export type HistoryTime = GivenDate | Pick<ChangeId, "ts">;
+export type HistoryTime = GivenDate | TemporalInstant | Pick<ChangeId, "ts">;
 
 /** Selects transactions. A transaction must match every condition. */
 export interface HistoryFilter {

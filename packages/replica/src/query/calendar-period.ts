@@ -61,8 +61,7 @@ export const periodNamer = (period: Period, timeZone: string): ((value: Value) =
 };
 
 /** Matches a day, or a timestamp in ISO 8601 or SQL format. Captures the day, the time and the offset. */
-const TIMESTAMP =
-  /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d(?::\d\d(?:\.\d{1,9})?)?)(?: ?(Z|[+-]\d\d)(?:(?<!Z):?(\d\d))?)?)?$/;
+const TIMESTAMP = /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d(?::\d\d(?:\.\d{1,9})?)?)(?: ?(Z$|[+-]\d\d)(?::?(\d\d))?)?)?$/;
 
 /**
  * Returns the name of the period that contains a local time. The time is given in milliseconds as if it were in UTC.

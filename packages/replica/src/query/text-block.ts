@@ -145,7 +145,8 @@ class BlockMatches {
     if (!hasTypos && spellings.length === 1 && rankMax !== NO_MATCH)
       return findCheaper(text, from, spellings[0] as string, offset, rankMax);
     const pattern = hasTypos ? tolerant : exact;
-    pattern.lastIndex = from;
+    // A match can begin with the separator before its word.
+    pattern.lastIndex = from - 1;
     return pattern.test(text) ? pattern.lastIndex - 1 : -1;
   }
 

@@ -15,15 +15,28 @@ export const foldedForms = (text: string): string[] => {
 };
 
 /**
- * Words end at punctuation, and where a number meets a letter. Punctuation inside a number belongs to the number, and
- * so does a leading sign or point. `#` and `%` are treated like symbols.
+ * Matches spaces and punctuation, and captures them with the letter or digit before them and the digit after them. `#`
+ * and `%` are treated like symbols.
  */
-const BREAKS = /(?:[\s\p{Cc}]|(?=[^\P{P}#%])(?!(?<=\d).\d|(?<![\p{L}\d])[-.]\d).)+|(?<=\d)(?=\p{L})|(?<=\p{L})(?=\d)/gu;
+const BREAKS = /([\p{L}\d]?)((?:[\s\p{Cc}]|[^\P{P}#%])+)(?=(\d?))/gu;
 
-/** Matches anything that `BREAKS` could change. Most names and codes have no such part. */
+/** Punctuation inside a number belongs to the number, and so does a leading sign or point. */
+const replaceBreak = (whole: string, before: string, separators: string, digit: string): string => {
+  if (digit === "") return `${before} `;
+  if (/\d/.test(before) && /^\p{P}$/u.test(separators)) return whole;
+  if (!/[-.]$/.test(separators)) return `${before} `;
+  if (separators.length > 1) return `${before} ${separators.at(-1)}`;
+  return before === "" ? whole : `${before} `;
+};
+
+/** Words also end where a number meets a letter. */
+const BEFORE_OTHER_CLASS = /\d(?=\p{L})|\p{L}(?=\d)/gu;
+
+/** Matches anything that `inWords` could change. Most names and codes have no such part. */
 const MAY_BREAK = /[^a-z\d ]|[a-z]\d|\d[a-z]|^ | $| {2}/;
 
-const inWords = (text: string): string => (MAY_BREAK.test(text) ? text.replace(BREAKS, " ").trim() : text);
+const inWords = (text: string): string =>
+  MAY_BREAK.test(text) ? text.replace(BREAKS, replaceBreak).replace(BEFORE_OTHER_CLASS, "$& ").trim() : text;
 
 /** Letters that do not decompose into a base letter and an accent, and the Greek final sigma. */
 const LETTERS: Readonly<Record<string, string>> = { ø: "o", ł: "l", đ: "d", æ: "ae", œ: "oe", þ: "th", ı: "i", ς: "σ" };

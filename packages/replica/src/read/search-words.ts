@@ -21,7 +21,7 @@ export interface SearchWord {
 const LENGTHS_FOR_TYPOS = [4, 8];
 
 /** A comma separates words, unless it is inside a number. */
-const TYPED_WORD = /(?:[^\s,;]|(?<=\d),(?=\d))+/g;
+const TYPED_WORD = /(?:\d,(?=\d)|[^\s,;])+/g;
 
 /**
  * Splits a search into words. The longest word comes first, because it is likely to exclude the most entries.
@@ -67,9 +67,9 @@ export const parseWords = (search: string, allowsTypos: boolean): SearchWord[] =
 const piecesOf = (word: string, typosMax: number): { readonly text: string; readonly pattern: string }[] =>
   Array.from({ length: typosMax + 1 }, (_, at) => {
     const startOf = (piece: number): number => Math.round((piece * (word.length + 1)) / (typosMax + 1));
-    const end = startOf(at + 1) - 1;
-    const text = word.slice(startOf(at), end);
-    return { text, pattern: `${escaped(text)}(?<=[\\0- ][^]{${end - at},${end + at}})` };
+    const start = startOf(at);
+    const text = word.slice(start, startOf(at + 1) - 1);
+    return { text, pattern: `[\\0- ][^\\n]{${start - at},${start + at}}${escaped(text)}` };
   });
 
 const escaped = (text: string): string => text.replace(/[$()*+.?[\\\]^{|}]/g, "\\$&");

@@ -1,5 +1,5 @@
 import { ASSIGNED, type AttributeState, type ChangeId, COMBINED_ADJUSTMENT } from "@concordat/crdt";
-import { COUNTER_READINGS, type CounterReading } from "../api/counter-readings.js";
+import { adjustmentsOf, COUNTER_READINGS, type CounterReading } from "../api/counter-readings.js";
 import type { Entry } from "../api/entry.js";
 import { adjustmentOf, countAssignments, isLastCount } from "../merge-type/counter-assignments.js";
 import { visibleValue } from "../merge-type/visible-value.js";
@@ -27,10 +27,11 @@ export const countOf = (state: AttributeState): number => {
 
 /** @param isCounter returns whether an attribute that may only have a plain value is a counter. */
 export const setReadings = (
-  { attributes, createdAt }: Entry,
+  entry: Entry,
   states: Iterable<readonly [string, AttributeState]>,
   isCounter: (name: string, state: AttributeState) => boolean,
 ): void => {
+  const { attributes, createdAt } = entry;
   let readings: Map<string, CounterReading> | undefined;
   for (const [name, state] of states) {
     const isAssigned = hasNotes(state) || adjustmentOf(state, createdAt) !== 0;
@@ -38,5 +39,7 @@ export const setReadings = (
     const reading = isAssigned && (hasCounter || isCounter(name, state)) && readAssigned(state, createdAt);
     if (reading) readings = (readings ?? new Map()).set(name, reading);
   }
-  if (readings) COUNTER_READINGS.set(attributes, readings);
+  if (readings === undefined) return;
+  COUNTER_READINGS.set(attributes, readings);
+  Object.assign(entry, { adjustments: adjustmentsOf(readings) });
 };
