@@ -110,11 +110,16 @@ interface MiniSearch {
 const ENGINES: Record<string, Engine> = {
   Concordat: async (names) => {
     const kinds = { item: { name: { type: "string" } } } as const;
-    const db = await openReplica({ storage: lmdbStorage(temporaryDirectory("search")), kinds });
+    const directory = temporaryDirectory("search");
+    const open = () => openReplica({ storage: lmdbStorage(directory), kinds });
+    let db = await open();
     for (let at = 0; at < names.length; at += NAMES_TOGETHER)
       await db.transact(async (tx) => {
         for (const name of names.slice(at, at + NAMES_TOGETHER)) await tx.kinds.item.create({ name });
       });
+    // The caches of the writes would shrink during the build, and hide the memory of the index.
+    await db.close();
+    db = await open();
     const find: Find = async (search) =>
       (await db.kinds.item.query({ search, typos: true, limit: RESULTS })).entries.map(
         ({ attributes }) => attributes.name ?? "",
