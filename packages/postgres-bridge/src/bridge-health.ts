@@ -2,8 +2,9 @@ import type { Replica } from "@concordat/replica";
 import { type BridgeFacts, type BridgeProblem, bridgeReportsOf, internalsOf } from "@concordat/replica/internal";
 import { readExpiryRules } from "./to-postgres/expiry-rules.js";
 import { keyOfMapping, type PostgresBridgeOptions } from "./turn/bridge-options.js";
+import type { Progress } from "./turn/progress.js";
 import { isOwnerMissing, type Standby } from "./turn/standby.js";
-import { type Findings, IncompleteInstallation, type Progress, type TurnOutcome } from "./turn/turn.js";
+import { type Findings, IncompleteInstallation, type TurnOutcome } from "./turn/turn.js";
 
 /** A bridge is stalled if a direction has failed this often in a row, or has tried for this long without success. */
 const STALLED_FAILURES = 3;

@@ -5,7 +5,8 @@ import { withoutLock } from "./sql/sql-transaction.js";
 import { readViewSources, type UnwatchedTable } from "./sql/view-sources.js";
 import type { PostgresBridgeOptions } from "./turn/bridge-options.js";
 import { findKind } from "./turn/kind-entries.js";
-import { isOwner, type Progress, readProgress } from "./turn/turn.js";
+import type { Progress } from "./turn/progress.js";
+import { isOwner, readProgress } from "./turn/turn.js";
 
 /** The result of `PostgresBridge.status`. */
 export interface PostgresBridgeStatus {

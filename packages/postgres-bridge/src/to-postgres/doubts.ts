@@ -1,5 +1,5 @@
 import type { Uuid } from "@concordat/crdt";
-import type { Progress } from "../turn/turn.js";
+import type { Progress } from "../turn/progress.js";
 import type { Doubt } from "./plan-row.js";
 
 interface Explanation {

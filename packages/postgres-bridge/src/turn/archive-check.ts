@@ -1,21 +1,23 @@
 // Notices a restore of PostgreSQL that has lost archived rows. Both sides keep the time of the last archived batch.
 import { crc32 } from "node:zlib";
 import { ruvSummary } from "@concordat/crdt";
-import { notesIn } from "@concordat/replica";
+import { notesIn, type Replica } from "@concordat/replica";
 import { internalsOf, readLocalNotes } from "@concordat/replica/internal";
 import type { Sql } from "../sql/sql-transaction.js";
-import { keyOfMapping } from "./bridge-options.js";
-import type { Turn } from "./turn.js";
+import { keyOfMapping, type PostgresBridgeOptions } from "./bridge-options.js";
+import type { Progress } from "./progress.js";
 
 /** Stores the time of a batch in the transaction that archives it. The time never goes back, even if the clock does. */
-export const recordArchiving = (sql: Sql, { nowMs, viewChecks }: Turn["progress"]): Promise<unknown> =>
+export const recordArchiving = (sql: Sql, { nowMs, viewChecks }: Progress): Promise<unknown> =>
   sql.run("update bridge_position set view_checks = $1", {
     ...viewChecks,
     archivedAtMs: Math.max(nowMs, (viewChecks?.archivedAtMs ?? 0) + 1),
   });
 
 /** Copies the time of the last archived batch to the node, or records a loss if PostgreSQL's time has gone back. */
-export const checkArchive = async (turn: Turn): Promise<void> => {
+export const checkArchive = async (
+  turn: PostgresBridgeOptions & { db: Replica; progress: Progress },
+): Promise<void> => {
   const { db, progress } = turn;
   const { queries } = internalsOf(db);
   const { archivedAtMs = 0, heartbeat, lostArchive } = progress.viewChecks ?? {};

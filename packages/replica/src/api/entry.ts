@@ -1,6 +1,5 @@
 import type { ChangeId, NamedKind, Uuid, Value } from "@concordat/crdt";
 import type { GivenValue } from "./given-value.js";
-import type { Removal } from "./removal.js";
 
 /** The values of an entry, by attribute name. */
 export type Attributes = Readonly<Record<string, Value>>;
@@ -141,3 +140,10 @@ export type AttributeEdits = Readonly<Record<string, AttributeEdit>>;
 
 /** Attribute changes that are not typed by a specific schema. `null` is allowed for attributes with `type: "json"`. */
 export type AnyChanges = Readonly<Record<string, AttributeChange | null>>;
+
+/** The type of `REMOVE`. Unlike a `unique symbol`, it keeps its type as a member of an object in a variable. */
+export type Removal = symbol & RemovalTag;
+
+interface RemovalTag {
+  readonly [Symbol.toStringTag]: "REMOVE";
+}

@@ -1,25 +1,13 @@
-import type { CompactOutcome } from "./maintenance.js";
-import type { WaitOutcome } from "./reading.js";
-import type { RefreshOutcome, RestoreOutcome } from "./replacement.js";
+import type {
+  CompactOutcome,
+  FailedOutcome,
+  Outcomes,
+  RefreshOutcome,
+  RestoreOutcome,
+  Succeeded,
+  Success,
+} from "./outcomes.js";
 import { ReplicaError } from "./replica-error.js";
-import type { SentOutcome } from "./unsent-writes.js";
-
-/** All outcomes of each call, by the outcome with which the call resolves. */
-interface Outcomes {
-  readonly seen: WaitOutcome;
-  readonly sent: SentOutcome;
-  readonly refreshed: RefreshOutcome;
-  readonly restored: RestoreOutcome;
-  readonly compacted: CompactOutcome;
-}
-
-type Success = { readonly kind: keyof Outcomes };
-
-/** The outcome with which a call resolves. The call's other outcomes are in `ReplicaError.outcome`. */
-export type Succeeded<Outcome> = Extract<Outcome, Success>;
-
-/** The outcome of a wait, a restore, a refresh or a compaction that has failed. */
-export type FailedOutcome = Exclude<Outcomes[keyof Outcomes], Success>;
 
 /** Returns the outcome of a call even if the call has failed. Errors without an outcome are thrown. */
 export const outcomeOf = <Result extends Success>(call: Promise<Result>): Promise<Outcomes[Result["kind"]]> =>

@@ -1,4 +1,4 @@
-import type { ServerUuid, Uuid } from "@concordat/crdt";
+import type { Uuid } from "@concordat/crdt";
 import type { Attributes, Entry } from "./entry.js";
 import type { GivenValue } from "./given-value.js";
 
@@ -72,15 +72,6 @@ export interface WaitOptions {
   readonly timeoutMs?: number | undefined;
   readonly signal?: AbortSignal | undefined;
 }
-
-/** The outcome of `Replica.waitFor`. A failed call throws, with its outcome in `ReplicaError.outcome`. */
-export type WaitOutcome =
-  | { readonly kind: "seen" }
-  /**
-   * The wait timed out. For each server in `missing`, this replica lacks changes up to the time `seen`, in
-   * microseconds.
-   */
-  | { readonly kind: "timeout"; readonly missing: readonly { readonly server: ServerUuid; readonly seen: number }[] };
 
 /** A summary of all data in a replica. See `Replica.digest`. */
 export interface ContentDigest {

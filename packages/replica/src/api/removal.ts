@@ -1,13 +1,6 @@
-import type { AttributeChanges, AttributeEdits } from "./entry.js";
+import type { AttributeChanges, AttributeEdits, Removal } from "./entry.js";
 import { expectOwnKeys, isPlain } from "./plain-object.js";
 import { ReplicaError } from "./replica-error.js";
-
-/** The type of `REMOVE`. Unlike a `unique symbol`, it keeps its type as a member of an object in a variable. */
-export type Removal = symbol & RemovalTag;
-
-interface RemovalTag {
-  readonly [Symbol.toStringTag]: "REMOVE";
-}
 
 /**
  * Removes an attribute's value in `modify`, `modifyAll` or `save`. It works for every type, including `"json"`, for

@@ -19,6 +19,3 @@ export interface WaitUntilSentOptions extends WaitOptions {
    */
   readonly token?: string | undefined;
 }
-
-/** The outcome of `Replica.waitUntilSent`. A failed call throws, with its outcome in `ReplicaError.outcome`. */
-export type SentOutcome = { readonly kind: "sent" } | { readonly kind: "timeout" };

@@ -1,6 +1,5 @@
-import { type EntryState, isUnseen, seenIn } from "@concordat/crdt";
+import { type EntryState, isUnseen, type Ruv, type ServerUuid, seenIn } from "@concordat/crdt";
 import type { Operation, Snapshot } from "@concordat/storage";
-import type { Database } from "./database.js";
 import { parseGapNotice, parseLagNotice } from "./history-record.js";
 import { jsonRow } from "./meta.js";
 import { isNoticeUuid } from "./record-uuid.js";
@@ -34,12 +33,20 @@ export const firstSequenceInGrace = async (source: Pick<Snapshot, "getMany">, gr
 const arrivalsWithin = async (source: Pick<Snapshot, "getMany">, { lengthMicros, nowMicros }: GracePeriod) =>
   ((await LATE_ARRIVALS.read(source)) ?? []).filter(([atMicros]) => Math.abs(nowMicros - atMicros) < lengthMicros);
 
+/** The parts of a `Database` that decide whether a record is late, or reveals a gap. */
+interface ArrivalTarget {
+  readonly store: Pick<Snapshot, "getMany">;
+  readonly state: { readonly ruv: Ruv };
+  readonly writerUuid: ServerUuid;
+  readonly gracePeriod: (() => GracePeriod) | undefined;
+}
+
 /** Collects what the records of one commit mean for the followers of the history. */
 export class HistoryArrivals {
   #gapSequence = 0;
   #lateSequence: number | undefined;
 
-  constructor(private readonly database: Database) {}
+  constructor(private readonly database: ArrivalTarget) {}
 
   get isEmpty(): boolean {
     return this.#gapSequence === 0 && this.#lateSequence === undefined;

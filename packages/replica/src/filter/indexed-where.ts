@@ -1,12 +1,7 @@
 import type { EntryKind } from "../api/entry-kinds.js";
 import type { Constraints } from "../database/constraint-index.js";
-import {
-  hasRange,
-  type ParsedCondition,
-  type ParsedTest,
-  type ParsedWhere,
-  soughtValues,
-} from "../query/parsed-where.js";
+import type { ParsedCondition } from "../query/parsed-condition.js";
+import { hasRange, type ParsedTest, type ParsedWhere, soughtValues } from "../query/parsed-where.js";
 import { hasOneValue } from "../query/single-values.js";
 import { amongValues, compileFilter, isStorable } from "./compile-filter.js";
 import { type FilterCondition, requiredParts } from "./filter-condition.js";

@@ -12,8 +12,9 @@ import { pageOf } from "../database/snapshot-reads.js";
 import { combinationCount, combinationsOf } from "../runtime/combinations.js";
 import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
 import { type CompoundRows, prefixSource, type Way } from "./candidates.js";
+import type { ParsedCondition } from "./parsed-condition.js";
 import type { ParsedQuery } from "./parsed-query.js";
-import { hasRange, type ParsedCondition, soughtValues } from "./parsed-where.js";
+import { hasRange, soughtValues } from "./parsed-where.js";
 import { type Candidate, type CandidateSource, compareUuids, mergedSource, resumingSource } from "./sorted-source.js";
 import { distinctBy, rangesOf } from "./value-ranges.js";
 

@@ -9,7 +9,7 @@ import { isValueType } from "../api/value-type.js";
 import { elementsOf } from "../constraint/indexed-values.js";
 import { actualValue } from "../view/kind-view.js";
 import { kindOf } from "./order-position.js";
-import type { ParsedCondition } from "./parsed-where.js";
+import type { ParsedCondition } from "./parsed-condition.js";
 import type { PredicateTest } from "./predicate-test.js";
 
 /**

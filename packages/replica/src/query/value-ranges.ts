@@ -1,7 +1,7 @@
 import { elementKey } from "@concordat/crdt";
 import { compareKeys } from "@concordat/storage";
 import { rangeOf, type ValueRange } from "../constraint/ordered-value.js";
-import type { ParsedCondition } from "./parsed-where.js";
+import type { ParsedCondition } from "./parsed-condition.js";
 
 /**
  * Returns disjoint ranges of sort keys that contain all matches of a condition. Each value of `in` and each prefix gets

@@ -1,6 +1,7 @@
 import { ProtocolError } from "@concordat/protocol";
+import type { RefreshOutcome } from "../api/outcomes.js";
 import type { PartnerOptions } from "../api/partner.js";
-import type { RefreshOptions, RefreshOutcome, RefusedCopy } from "../api/replacement.js";
+import type { RefreshOptions, RefusedCopy } from "../api/replacement.js";
 import type { RefreshProgress } from "../api/replica-status.js";
 import { allows, damageStateOf } from "../database/damage-state.js";
 import { AbortScope } from "../runtime/abort-scope.js";

@@ -5,8 +5,8 @@ import type { Uuid } from "@concordat/replica";
 import type { Answer, Call, Query, Where } from "../model/calls.js";
 import type { KindName } from "../model/schema.js";
 import { canonical, isPlainObject, type Values } from "../model/values.js";
+import type { Product } from "../product.js";
 import { changesFor } from "../product.js";
-import type { World } from "../world.js";
 
 export interface Entry {
   readonly uuid: Uuid;
@@ -57,7 +57,11 @@ export interface Device extends Database {
 }
 
 /** Makes a call, and destroys its arguments at once, because the manual promises that the call has copied them. */
-export const makeCall = ({ product }: World, { kinds }: HasKinds, call: Call): Promise<unknown> => {
+export const makeCall = (
+  { product }: { readonly product: Product },
+  { kinds }: HasKinds,
+  call: Call,
+): Promise<unknown> => {
   const { by, uuid, values, where } = structuredClone(call);
   const [kind, changes] = [kinds[call.kind], changesFor(product, values)];
   const result = {

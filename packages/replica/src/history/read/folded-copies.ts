@@ -10,7 +10,7 @@ import {
 } from "@concordat/crdt";
 import { type CreationKey, creationKeyOf } from "../../database/creation-key.js";
 import { hasCopy, isCopyOf, type LineMember, lineOf } from "../../database/line-note.js";
-import type { LoggedChange } from "./counted-changes.js";
+import type { LoggedChange } from "./logged-change.js";
 
 /*
  * Version 2.0 and earlier restored an entry as a copy. The history reads such a copy as if the original creation had been

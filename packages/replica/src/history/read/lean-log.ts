@@ -6,9 +6,9 @@ import { NOTHING } from "../../database/key-space.js";
 import { REPLICA_LIMITS } from "../../runtime/replica-limits.js";
 import type { FieldChange } from "../record/entry-diff.js";
 import { type HeldContent, typeOf } from "../record/fields.js";
-import type { LoggedChange } from "./counted-changes.js";
 import { type EntryLog, type HeldEntry, readEntryLog, recordedPart } from "./entry-log.js";
 import type { HistoryLog, TimeSpan } from "./history-log.js";
+import type { LoggedChange } from "./logged-change.js";
 
 /*
  * The history records of one entry can be far larger than a node's memory, but a read returns only one value for each

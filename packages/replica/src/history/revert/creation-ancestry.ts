@@ -1,8 +1,9 @@
 import type { ChangeId } from "@concordat/crdt";
 import { type CreationKey, creationKeyOf } from "../../database/creation-key.js";
-import { isRevert, type LoggedChange } from "../read/counted-changes.js";
+import { isRevert } from "../read/counted-changes.js";
 import type { EntryLog } from "../read/entry-log.js";
 import { lifetimesOf, wereCombined } from "../read/lifetimes.js";
+import type { LoggedChange } from "../read/logged-change.js";
 import type { HeldContent } from "../record/fields.js";
 import type { Existence, JudgedChange } from "./existence.js";
 

@@ -1,7 +1,8 @@
 import { type AttributeState, causalChangesOfAttribute, STANDING, versionsOf } from "@concordat/crdt";
 import { standingsOf } from "../../merge-type/standings.js";
-import { type LoggedChange, microsOf } from "../read/counted-changes.js";
+import { microsOf } from "../read/counted-changes.js";
 import type { EntryLog } from "../read/entry-log.js";
+import type { LoggedChange } from "../read/logged-change.js";
 import { expiredUndoneIn, type FieldTimeline, type Timeline } from "../read/timeline.js";
 import { type Field, fieldKey } from "../record/fields.js";
 
