@@ -241,7 +241,7 @@ describe("a write that changes nothing", () => {
       (transaction) => transaction.modify(uuid, { tags: ["a"] }),
       (transaction) => transaction.modify(uuid, { settings: { k: 1 } }),
       (transaction) => transaction.modify(uuid, { hits: { increment: 0 } }),
-      (transaction) => transaction.modify(uuid, { hits: 2 }),
+      (transaction) => transaction.modify(uuid, { hits: 2, tags: ["a"] }),
       (transaction) => transaction.put(uuid, { title: "as it is", tags: ["a"], settings: { k: 1 }, hits: 2 }),
     ];
     for (const work of nothing) expect((await node.replica.transact(work)).changeId).toBeUndefined();
