@@ -49,11 +49,13 @@ export const ImportPlan = ({ upload, choices, report, isStale, isRunning, onChoi
   useEffect(() => {
     if (document.activeElement === document.body) heading.current?.focus();
   }, [report, isStale]);
-  const { format, openColumns = [], outcome, rejection } = report ?? {};
+  const { format, openColumns = [], lacksKind, outcome } = report ?? {};
   const kinds = new Set([...Object.keys(schema.kinds ?? {}), ...(stored?.kinds.map(({ kind }) => kind) ?? [])]);
   // If the database uses kinds, a row without a kind would neither match an existing entry nor be listed with any kind.
-  const mayNeedKind = outcome?.lacksKind === true && choiceOf(choices, "no-kind") === undefined;
+  const mayNeedKind = lacksKind === true && choiceOf(choices, "no-kind") === undefined;
   const needsKind = mayNeedKind && kinds.size > 0;
+  // The kind is asked for first, because its unique attributes can answer the other questions.
+  const rejection = needsKind ? undefined : report?.rejection;
   const plan = needsKind || (mayNeedKind && !stored?.isWhole) ? undefined : outcome;
   const action = plan && importAction(plan);
   const advice = adviceIn(rejection?.remedy);
