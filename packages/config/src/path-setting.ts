@@ -21,7 +21,7 @@ export const readPath = (table: TableReader, key: string, base: PathBase): strin
     return table.wrong(
       key,
       "invalid_value",
-      `${key} contains a control character, because in double quotes a backslash starts an escape, such as \\t for a tab`,
+      `${key} contains a control character, because in double quotes \\t is a tab and \\e is an escape`,
       {
         help: "put the path in single quotes to keep its backslashes",
       },

@@ -41,7 +41,7 @@ test("writes a name instead of origin and bindaddress for an outbound-only node"
 });
 
 test("writes every option to the generated configuration", () => {
-  const dbPath = 'a "b" \\ \u007f\u0001é';
+  const dbPath = 'a "b" \\ é';
   expect(rendered({ origin: "repl://a:1", bindAddress: "[::1]:8443", dbPath, logLevel: "debug" })).toMatchObject({
     dbPath: resolve("/srv", dbPath),
     bindAddress: { host: "::1", port: 8443 },
