@@ -48,6 +48,6 @@ const bookLateReceipts = async (db: Database, shop: Shop, takenOn: string, count
     while ((await kinds.closedDay.count({ day })) > 0) day = addDays(day, 1);
     for (const { id: receipt, till, method, cents } of late)
       if ((await kinds.correction.count({ area: shop.code, receipt })) === 0)
-        await kinds.correction.save({ area: shop.code, receipt, till, method, cents, takenOn, day });
+        await kinds.correction.save({ area: shop.code, receipt, till, ...(method && { method }), cents, takenOn, day });
   });
 };
