@@ -20,12 +20,12 @@ import { ReplicaError } from "./replica-error.js";
 export const REMOVE = /* @__PURE__ */ Symbol.for("concordat.remove") as Removal;
 
 /**
- * The changes that `modify` accepts. If the call has `seen`, whose type is `Seen`, `undefined` is accepted wherever
- * `REMOVE` is.
+ * The changes that `modify` accepts. If the call has `seen`, whose type is `Seen`, `undefined` is accepted too. The
+ * condition is inside the mapped type, because the compiler then evaluates only the attributes that a call names.
  */
-export type ChangesGiven<Changes, Seen> = undefined extends Seen
-  ? Changes
-  : { readonly [N in keyof Changes]: Changes[N] | (Removal extends Changes[N] ? undefined : never) };
+export type ChangesGiven<Changes, Seen> = {
+  readonly [N in keyof Changes]: Changes[N] | (undefined extends Seen ? never : undefined);
+};
 
 /**
  * Converts a caller's changes to edits, in which `undefined` removes a value.

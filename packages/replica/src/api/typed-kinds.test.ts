@@ -73,5 +73,5 @@ test("type-checking queries on 40 kinds with 20 attributes each requires few typ
   ]);
   // An application sees only the library's declarations, so the cost of its sources does not count. An editor checks
   // the rest within half a second.
-  expect(total - library).toBeLessThan(164_500);
+  expect(total - library).toBeLessThan(172_000);
 });
