@@ -132,7 +132,7 @@ const SUBJECTS: Readonly<Record<string, Subject>> = {
       ),
     },
     withoutOptions: `actingAs announce getMany count entries conflict digest ruv token unsent status pausePartner
-      resumePartner setSchema attach accept pullNow renewServerUuid acknowledgeLoss purge close`,
+      resumePartner setSchema attach accept pullNow renewServerUuid acknowledgeLoss purge close hasSeen isSent`,
   },
   "a kind": {
     lend: (use) => use(db.kinds.note),
