@@ -81,7 +81,7 @@ describe.each(RELEASES)("data stored by release %s", (release) => {
     expect(uuids).toEqual([...shown.node.entries.map(({ uuid }) => uuid), written, returned].sort());
   });
 
-  it("a stopped node opens with all its data, accepts its tokens, and finishes its import", async () => {
+  it("a stopped node opens with all its data, accepts its tokens, and keeps its import", async () => {
     const opened = await openReleasedNode(release, "stopped-node");
     node = opened.node;
     expect(await shownFiles(async (...args) => (await node.run(...args)).stdout)).toMatchObject(shown.files);
@@ -92,6 +92,12 @@ describe.each(RELEASES)("data stored by release %s", (release) => {
     const { status } = await fetchOnce({ port: opened.apiPort, path: "/v1/entries", headers });
     expect(status).toBe(200);
 
+    if (RELEASES.indexOf(release) >= RELEASES.indexOf("bba23fc")) {
+      // The import of these releases is complete. It has no history, so an undo must fail and change nothing.
+      expect(await node.run("import", "--undo", "--yes")).toMatchObject({ exitCode: 1 });
+      expect(entriesIn(await node.export())).toHaveLength(shown.node.entries.length);
+      return;
+    }
     const file = join(node.directory, "entries.ndjson");
     // The earlier import failed on the file's last line, so correct that line.
     await writeFile(file, (await readFile(file, "utf8")).replace("not yet", '{"attributes":{"class":"imported"}}'));

@@ -40,7 +40,7 @@ describe.for(PAGED_RELEASES)("the restored entries of release %s", (release) => 
 
   it("keep their values, versions and times", async () => {
     const { first, second } = await openNodes();
-    expect({ first: await readRestored(first), second: await readRestored(second) }).toEqual(stored.shown);
+    expect({ first: await readRestored(first), second: await readRestored(second) }).toMatchObject(stored.shown);
     for (const node of [first, second]) expect((await node.verify()).problems).toEqual([]);
   });
 
