@@ -109,6 +109,45 @@ describe("the next edition of a list", () => {
     await expect(load(FEBRUARY, { previous: await edition(`${JANUARY}K1,a,1,2\n`) })).rejects.toThrow("previous");
   });
 
+  test.for<FileImportOptions>([{ previous: JANUARY }, { update: ["cents"] }, { update: false }, { keepChanges: true }])(
+    "rejects --replace with %j, which promises to keep values",
+    async (options) => {
+      const { edition, load, prices } = await openEdited();
+      const previous = options.previous && (await edition(options.previous));
+      await expect(load(FEBRUARY, { ...options, previous, replace: true })).rejects.toThrow("cannot be combined");
+      expect(await prices()).toEqual(["C1 Coffee 650", "T1 Green tea 480"]);
+    },
+  );
+
+  test("rejects --update for a property of a JSON object, because the object is compared as a whole", async () => {
+    const { load } = await openShop("sku,size.width\nT1,1\n");
+    const next = '{"sku":"T1","size":{"width":2}}';
+    await expect(load(next, { bare: true, update: ["size.width"] })).rejects.toMatchObject({
+      remedy: expect.stringContaining("whole attribute"),
+    });
+    expect(await load(next, { bare: true, update: ["size"] })).toMatchObject({ updated: 1 });
+  });
+
+  test("may have new columns that need an option", async () => {
+    const { edition, load, uuidOf, values } = await openEdited();
+    const next = "sku,name,cents,code,since,with\nT1,Tea,480,1.10,03/04/2026,C1\n";
+    const options = { text: ["code"], date: ["since=DD/MM/YYYY"], reference: ["with=product.sku"] };
+    const previous = await edition(JANUARY);
+    await expect(load(next, { ...options, previous, text: ["cod"] })).rejects.toThrow('"cod" given in --text');
+    await load(next, { ...options, previous });
+    expect(await values("code", "since", "with", "name")).toEqual([`1.10 2026-04-03 ${await uuidOf("C1")} Green tea`]);
+  });
+
+  test("advises an option that decides the rows without a UUID, if other rows have one", async () => {
+    const { load, prices, uuidOf } = await openShop();
+    const next = `uuid,sku,cents\n${await uuidOf("C1")},C1,650\n,T1,495\n`;
+    await expect(load(next, { applyEdits: true })).rejects.toMatchObject({
+      remedy: expect.stringMatching(/--update cents\n.*--no-update$/),
+    });
+    await load(next, { applyEdits: true, update: ["cents"] });
+    expect(await prices()).toContain("T1 Tea 495");
+  });
+
   test.runIf(process.platform !== "win32")("advises options that a shell passes on unchanged", async () => {
     const name = "Net $(echo x) `y` it's";
     const { load } = await openShop(`sku,${name}\nT1,1\n`);

@@ -38,11 +38,11 @@ export const openEditions = async (
     ...options,
     textsAmong: (names: readonly string[]) => target.textsAmong(names, options.kind || undefined),
   };
-  const open = ({ name, bytes }: Source): Promise<OpenedImport> =>
-    bytes ? openUpload(name, bytes, reading, schema) : openImport(name, reading, schema);
-  const current = await open(sources.current);
+  const open = ({ name, bytes }: Source, own: OpenOptions): Promise<OpenedImport> =>
+    bytes ? openUpload(name, bytes, own, schema) : openImport(name, own, schema);
+  const current = await open(sources.current, reading);
   try {
-    const previous = sources.previous && (await open(sources.previous));
+    const previous = sources.previous && (await open(sources.previous, { ...reading, mayLackColumns: true }));
     const close = (): void => {
       current.close();
       previous?.close();

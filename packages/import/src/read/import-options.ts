@@ -28,6 +28,8 @@ export interface ImportOptions {
    * `parent=0` adds a marker for one column.
    */
   readonly null?: readonly string[] | undefined;
+  /** Set for a previous edition, which may lack the columns that `text`, `date` and `reference` name. */
+  readonly mayLackColumns?: boolean;
 }
 
 /** The schema settings that affect an import, by attribute name. */

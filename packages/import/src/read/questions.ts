@@ -13,6 +13,8 @@ export type Question =
       readonly columns: readonly OpenColumn[];
       /** Whether the file has no UUIDs and no previous edition, so that no row shows what its author has seen. */
       readonly isBareList: boolean;
+      /** Whether `--keep-changes` or `--apply-edits` is given, and has left the cells of rows without a UUID undecided. */
+      readonly needsUpdate: boolean;
     }
   | { readonly topic: "listed" | "purged"; readonly rows: SomeLines }
   | { readonly topic: "keyless"; readonly rows: SomeLines; readonly suggestedKey: readonly string[] | undefined };
@@ -30,7 +32,9 @@ export const openQuestions = (sent: SentRows, options: MatchOptions, isResumed: 
   const allowsListed =
     isResumed || replace || (previous ?? update) !== undefined || (!isBareList && (applyEdits || keepChanges));
   const questions: Question[] = [];
-  if (sent.isUndecided) questions.push({ topic: "columns", columns: [...sent.openColumns.values()], isBareList });
+  const needsUpdate = applyEdits === true || keepChanges === true;
+  if (sent.isUndecided)
+    questions.push({ topic: "columns", columns: [...sent.openColumns.values()], isBareList, needsUpdate });
   if (purged.count > 0) questions.push({ topic: "purged", rows: purged });
   if (keyless.count > 0 && !allowsKeyless)
     questions.push({ topic: "keyless", rows: keyless, suggestedKey: sent.suggestedKey });
@@ -114,7 +118,9 @@ const choicesFor = (question: Question): readonly Choice[] => {
         "To write the file's values to these columns",
         ...question.columns.flatMap(({ column }) => ["--update", column]),
       ];
-      if (question.isBareList) return [PREVIOUS, update, ["To keep all of the database's values", "--no-update"]];
+      const keep: Choice = ["To keep all of the database's values", "--no-update"];
+      if (question.isBareList) return [PREVIOUS, update, keep];
+      if (question.needsUpdate) return [update, keep];
       return [
         ["To keep the database's values in these cells, and import the rest", "--keep-changes"],
         ["To write the file's values to these cells, and import the rest", "--apply-edits"],

@@ -4,6 +4,9 @@ import { importAction, withChoice } from "./import-choices.js";
 it("removes the flags that conflict with a newly chosen flag", () => {
   expect(withChoice([["no-key", "true"]], "key", "sku")).toEqual([["key", "sku"]]);
   expect(withChoice([["restart", "true"]], "key", "")).toEqual([]);
+  const keeping = withChoice([["keep-changes", "true"]], "update", "price");
+  expect(keeping).toHaveLength(2);
+  expect(withChoice(keeping, "replace", "true")).toEqual([["replace", "true"]]);
 });
 
 it("the button's label warns when an import replaces values", () => {

@@ -27,7 +27,8 @@ const ALTERNATIVES = [
   ["kind", "no-kind"],
   ["area", "no-area"],
   ["keep-changes", "apply-edits"],
-  ["update", "no-update"],
+  ["update", "no-update", "replace"],
+  ["keep-changes", "replace"],
 ];
 
 export const choiceOf = (choices: ImportChoices, flag: string): string | undefined =>
@@ -39,7 +40,7 @@ export const choicesOf = (choices: ImportChoices, flag: string): readonly string
 
 /** Sets a flag, and removes the flags that conflict with it. If no values are given, the flag itself is removed too. */
 export const withChoice = (choices: ImportChoices, flag: string, ...values: readonly string[]): ImportChoices => {
-  const replaced = ALTERNATIVES.find((group) => group.includes(flag)) ?? [flag];
+  const replaced = [flag, ...ALTERNATIVES.filter((group) => group.includes(flag)).flat()];
   const added = values.filter((value) => value !== "").map((value) => [flag, value] as const);
   return [...choices.filter(([one]) => !replaced.includes(one)), ...added];
 };
