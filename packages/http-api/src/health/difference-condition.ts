@@ -1,7 +1,7 @@
 import type { Loss } from "@concordat/replica";
 import { type Condition, conditionOf } from "./condition.js";
 import { timeText } from "./lifetime.js";
-import { doing, run, runOn } from "./remedy.js";
+import { commandText, doing, run, runOn } from "./remedy.js";
 
 /**
  * Describes a confirmed difference between this node and the partner `origin`.
@@ -11,7 +11,7 @@ import { doing, run, runOn } from "./remedy.js";
 export const differenceCondition = ({ atMicros, id, message }: Loss, origin: string, own = "ORIGIN"): Condition => {
   const save = doing(
     "decide",
-    `read the entries on both nodes (\`concordat digest --with ${origin}\` lists them), and save the values that only the wrong node has, because a refresh discards them`,
+    `read the entries on both nodes (\`${commandText(run("digest", "--with", origin))}\` lists them), and save the values that only the wrong node has, because a refresh discards them`,
   );
   const text = `${message} The difference was confirmed at ${timeText(atMicros / 1_000)}.`;
   const condition = conditionOf(`loss ${id}`, "data-differs", text, [
