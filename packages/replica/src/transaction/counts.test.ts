@@ -111,6 +111,14 @@ it("a count ends a conflict by confirming the visible value", async () => {
   expect(await meet()).toEqual({ hits: 50, conflicts: 0 });
 });
 
+it("a count is stored even if its object has an undefined increment", async () => {
+  const { a, b, write, meet } = await setUp();
+  const count = { count: 50, increment: undefined };
+  await write(a, { increment: 10 }, count);
+  await write(b, count);
+  expect(await meet()).toEqual({ hits: 60, conflicts: 1 });
+});
+
 it("an entry does not grow with each count", async () => {
   const { a, write } = await setUp();
   const sizeAfter = async (rounds: number): Promise<number> => {
