@@ -1,9 +1,10 @@
-// Tests the client in a Chromium whose storage quota is really exhausted.
+// Tests the client in browsers whose storage quota is really exhausted.
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { hasChromium, launchChromiumWithProfile } from "../testing/chromium.js";
+import { hasFirefox, launchFirefox } from "../testing/firefox.js";
 import { SyncSite, Tab } from "./sync-site.js";
 
 const QUOTA_BYTES = 1_500_000;
@@ -106,4 +107,25 @@ describe.runIf(hasChromium)("a full device", () => {
     await limit(100 * QUOTA_BYTES);
     expect([await sync(tab), await votesOnNode()]).toEqual([undefined, votes + 1]);
   }, 180_000);
+});
+
+it.runIf(hasFirefox)("a full Firefox stores no part of a write with a large value", async () => {
+  const site = new SyncSite();
+  await site.start();
+  const browser = await launchFirefox({ "dom.quotaManager.temporaryStorage.fixedLimit": QUOTA_BYTES / 1_000 });
+  onTestFinished(async () => {
+    await browser.close();
+    await site.stop();
+  });
+  const page = await browser.newPage();
+  await page.goto(site.url);
+  const outcome = await page.evaluate(`import("/index.js").then(async ({ indexedDbStorage }) => {
+    const store = await indexedDbStorage().open("large");
+    await store.read(["revision"]);
+    const large = Array.from({ length: ${QUOTA_BYTES / 10} }, () => crypto.randomUUID()).join("");
+    const rows = new Map([["large", large], ["revision", "1"]]);
+    const result = await store.write(rows, { key: "revision", value: undefined }).catch((error) => error.name);
+    return [result, [...(await store.read()).keys()]];
+  })`);
+  expect(outcome).toEqual(["QuotaExceededError", []]);
 });

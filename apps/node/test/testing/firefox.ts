@@ -12,12 +12,12 @@ if (!hasFirefox) {
 }
 
 /** Launches Firefox. Puppeteer drives it, because Playwright requires its own Firefox build. */
-export const launchFirefox = (): Promise<Browser> =>
+export const launchFirefox = (preferences: Readonly<Record<string, unknown>> = {}): Promise<Browser> =>
   launch({
     browser: "firefox",
     executablePath: path as string,
     timeout: 600_000,
     protocolTimeout: 600_000,
     // The browser's own background requests must not leave this machine.
-    extraPrefsFirefox: { "network.dns.forceResolve": "127.0.0.1" },
+    extraPrefsFirefox: { "network.dns.forceResolve": "127.0.0.1", ...preferences },
   });
