@@ -19,3 +19,10 @@ test("a salt's rank may replace the first eight digits of its UUID, and nothing 
     false,
   ]);
 });
+
+test("no rank puts an entry among the history's records", async () => {
+  const salt = "ffffffff:k7Qw2x";
+  const hashed = entryUuidOf("ann", salt);
+  expect(isUuidOfSalt(`ffffffff${hashed.slice(8)}` as typeof hashed, "ann", salt)).toBe(false);
+  expect(await deriveEntryUuid("ann", salt)).toBe(hashed);
+});
