@@ -3,7 +3,7 @@ import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import type { EntryJson } from "@concordat/http-api/json";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { CLUSTER_RELEASES } from "../released/releases.js";
+import { CLUSTER_RELEASES, HISTORY_RELEASES } from "../released/releases.js";
 import { HQ_PORT, type ShownCluster, shownMember } from "../released/shown-cluster.js";
 import { parsedLines } from "../released/shown-node.js";
 import { advanceClock } from "../testing/clock-shift.js";
@@ -87,13 +87,17 @@ describe.each(CLUSTER_RELEASES)("a cluster stored by version %s", (release) => {
     }
   });
 
-  it("undoes a stored import only if the history has recorded it", async () => {
+  it("undoes the stored imports one at a time on every node, if the history has recorded them", async () => {
     await startAll();
-    const before = await pricesOf(hq);
-    expect(await hq.run("import", "--undo")).toMatchObject({
-      exitCode: 1,
-      stderr: expect.stringMatching(/has no record|no import to undo/),
-    });
-    expect(await pricesOf(hq)).toEqual(before);
+    if (!HISTORY_RELEASES.includes(release)) {
+      const before = await pricesOf(hq);
+      const refusal = { exitCode: 1, stderr: expect.stringMatching(/has no record|no import to undo/) };
+      expect(await hq.run("import", "--undo")).toMatchObject(refusal);
+      return expect(await pricesOf(hq)).toEqual(before);
+    }
+    for (const prices of [{ tea: 480, coffee: 650 }, {}]) {
+      expect(await hq.run("import", "--undo")).toMatchObject({ exitCode: 0 });
+      for (const node of [hq, laptop, shop]) await expect.poll(() => pricesOf(node)).toEqual(prices);
+    }
   });
 });
