@@ -17,6 +17,7 @@ export interface ForkReportsContext extends Pick<ReplicaContext, "clock" | "log"
 interface CursorHolder {
   readonly origin: string;
   readonly server: ServerUuid;
+  readonly isSite: boolean;
   readonly written: Uint8Array;
 }
 
@@ -46,8 +47,10 @@ export const reportHiddenFork = async (
   database: Database,
   holder: CursorHolder,
 ): Promise<void> => {
-  const otherMicros = await findOtherBranch(context.resumes, database, holder);
-  if (otherMicros === undefined) return;
+  const claimedMicros = await findOtherBranch(context.resumes, database, holder);
+  if (claimedMicros === undefined) return;
+  // An acknowledged loss covers every fork up to this time, so a site must not move the time into the future.
+  const otherMicros = holder.isSite ? Math.min(claimedMicros, context.clock.wallMicros()) : claimedMicros;
   await context.writeLock.run(async () => {
     const loss = lossOfFork(context, database, holder.origin, otherMicros);
     if (loss === undefined) return;

@@ -1,18 +1,24 @@
 import type { Uuid } from "@concordat/crdt";
+import type { Message } from "@concordat/protocol";
 import type { Storage } from "@concordat/storage";
-import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { afterEach, beforeEach, describe, expect, onTestFinished, test } from "vitest";
 import { seededRandom } from "../../../../scripts/testing/seeded-random.js";
+import { encodeWritten } from "../database/rows.js";
 import { goBack, photographDisk, reboot } from "../testing/disks.js";
+import { admit, follow } from "../testing/sites.js";
 import {
   closeAll,
   createEntries,
+  dial,
   expectConverged,
   heal,
   pullOnce,
   restart,
   type TestNode,
+  testNode,
   topology,
 } from "../testing/test-topology.js";
+import { tampered } from "../testing/wire.js";
 
 const HOUR_MS = 3_600_000;
 
@@ -155,6 +161,27 @@ describe("a fork is reported", () => {
     await a.replica.acknowledgeLoss(lossesOf(a)[0]?.id ?? "");
     await heal([a, b, c]);
     expect(lossesOf(a)).toEqual([]);
+  });
+
+  test("even after a site has claimed a fork that reaches into the future", async () => {
+    const site = await testNode("s1");
+    onTestFinished(() => site.replica.close());
+    admit(a, [site]);
+    await follow(site, a);
+    await add(1);
+    const written = encodeWritten(writerOfA(), { at: 2 * a.clock.micros, hash: 1n });
+    const forge = (message: Message): Message =>
+      "cursor" in message && message.cursor ? { ...message, cursor: { ...message.cursor, written } } : message;
+    await site.replica.pullFrom(tampered(dial(site, a), forge));
+    await pullOnce(site, a);
+    await a.replica.acknowledgeLoss(lossesOf(a)[0]?.id ?? "");
+    await heal([a, b, c]);
+
+    a = await goBack(a, await snapshotAndContinue());
+    await add(1);
+    await relay();
+    await pullOnce(b, a);
+    expect(lossesOf(a)).toMatchObject([FORK]);
   });
 
   test("if the witness has received only a part of a stream", async () => {
