@@ -1,4 +1,4 @@
-import { type EntryState, isElsewhere, type Seen } from "@concordat/crdt";
+import { type ChangeId, type EntryState, isElsewhere, type Seen } from "@concordat/crdt";
 import { WriteBatch } from "../batch/write-batch.js";
 import type { Database } from "../database/database.js";
 import { isErased } from "../database/erased-tombstone.js";
@@ -18,11 +18,12 @@ export const keptRecordTest = async (
 ): Promise<(record: EntryState, sequence: number) => boolean> => {
   const grace = database.gracePeriod?.();
   const firstInGrace = grace ? await firstSequenceInGrace(database.store, grace) : Number.POSITIVE_INFINITY;
+  // A partner that never pulls from this node would be awaited forever.
+  const isAwaited = (change: ChangeId): boolean =>
+    !fullPartners().isShared(change) && !fullPartners().isEverywhere(change);
   // An application may open a site without connecting it, so a site cannot rely on its list of partners.
   return ({ createdAt }, sequence) =>
-    sequence >= firstInGrace ||
-    !fullPartners().isShared(createdAt) ||
-    (database.site !== undefined && isUnsent(database, createdAt));
+    sequence >= firstInGrace || isAwaited(createdAt) || (database.site !== undefined && isUnsent(database, createdAt));
 };
 
 /**

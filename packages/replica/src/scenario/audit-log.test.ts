@@ -2,8 +2,9 @@
 import { describe, expect, it, onTestFinished } from "vitest";
 import type { HistoryEvent } from "../index.js";
 import { AuditedChain, LINK_NAMES, type LinkName } from "../testing/audited-chain.js";
-import { actorsAt, DAY_MS, historyNodes, purgeAfter, writeAs } from "../testing/history-nodes.js";
-import { createEntries, pullOnce, type TestNode } from "../testing/test-topology.js";
+import { settled } from "../testing/event-loop.js";
+import { actorsAt, DAY_MS, elapseAndPurge, historyNodes, purgeAfter, writeAs } from "../testing/history-nodes.js";
+import { createEntries, originOf, pullOnce, restart, type TestNode } from "../testing/test-topology.js";
 
 const HOUR_MS = 3_600_000;
 
@@ -96,6 +97,19 @@ describe("after an outage that outlasts the history", () => {
     },
   );
 
+  it("a full node keeps its unsent records while the application is still adding its partners", async () => {
+    const chain = await openChain();
+    const { spare } = chain.nodes;
+    await chain.elapse(HOUR_MS, LINK_NAMES);
+    await writeAs(spare, "offline", (tx) => tx.create({}));
+    await spare.replica.close();
+    spare.clock.advance(8 * DAY_MS);
+    await restart(spare);
+    spare.clock.advance(1_000);
+    await settled();
+    expect(await actorsAt(spare)).toContain("app offline");
+  });
+
   it.for([
     ["office", ["gap"]],
     ["spare", ["app hub"]],
@@ -120,6 +134,17 @@ describe("erasure", () => {
     await a.replica.delete(uuid);
     expect(await holds(a, "Erika")).toBe(true);
     await purgeAfter([a], 7 * DAY_MS + HOUR_MS);
+    expect(await holds(a, "Erika")).toBe(false);
+  });
+
+  it("removes the records of a node whose only partner never pulls from it", async () => {
+    const [a, b] = await historyNodes(2);
+    const connect = () => new Promise<never>(() => undefined);
+    a.replica.setPartners([{ origin: originOf(b), type: "pull", automaticRefresh: false, connect }]);
+    await pullOnce(a, b);
+    const uuid = await a.replica.create({ name: "Erika" });
+    await a.replica.modify(uuid, { name: "Anonymous" });
+    await elapseAndPurge([a], 7 * DAY_MS + HOUR_MS);
     expect(await holds(a, "Erika")).toBe(false);
   });
 
