@@ -169,7 +169,7 @@ describe("a fork is reported", () => {
     admit(a, [site]);
     await follow(site, a);
     await add(1);
-    const written = encodeWritten(writerOfA(), { at: 2 * a.clock.micros, hash: 1n });
+    const written = encodeWritten(writerOfA() ?? a.replica.serverUuid, { at: 2 * a.clock.micros, hash: 1n });
     const forge = (message: Message): Message =>
       "cursor" in message && message.cursor ? { ...message, cursor: { ...message.cursor, written } } : message;
     await site.replica.pullFrom(tampered(dial(site, a), forge));
