@@ -181,6 +181,10 @@ it.for([
   for (const reader of [site, till]) expect(await readOrders(reader)).toEqual(orders.slice(0, 1));
   expect((await hub.kinds.line.query()).entries).toHaveLength(3);
   expect((await site.kinds.line.query()).entries).toMatchObject([{ attributes: { order: arriving } }]);
+  // The site has returned writes that the hub had lost, and the hub cannot know that their transactions are whole.
+  const { losses = [] } = hub.status();
+  expect(losses).toMatchObject([{ cause: "partial-transaction" }]);
+  for (const { id } of losses) await hub.acknowledgeLoss(id);
   for (const node of [hub, site])
     reports.push(
       ...(await node.conflicts()).conflicts,
