@@ -55,6 +55,12 @@ export interface PlainEntrySink {
    */
   removalStamp?(changeIds: readonly ChangeId[]): void;
   /**
+   * Receives the name of each removed attribute that is skipped.
+   *
+   * @internal
+   */
+  removal?(name: AttributeName): void;
+  /**
    * Receives the decoded state of any other attribute, such as a counter. If a sink has this method and `removalStamp`,
    * it receives every live entry that has no UUID conflict. The state's values are views of the record.
    *
@@ -105,7 +111,10 @@ export const readPlainEntryTo = (
     const name = entry.next();
     if (name === undefined || !entry.hasValue) {
       if (sink.removalStamp === undefined) return false;
-      if (name) entry.end();
+      if (name) {
+        sink.removal?.(name);
+        entry.end();
+      }
       // Readers never see the traces. Their name usually sorts last, and finding their end then costs nothing.
       else if (left === 1 && sink.state && takeBytes(reader, TRACES_NAME)) reader.at = end;
       else if (!readRemovalStampTo(sink, servers, reader)) {
