@@ -59,7 +59,8 @@ export const runRetention = async (world: World, isPartnerAbsent = false): Promi
       const unaffected = expiringRows(rows, { ...setting, held: [...setting.held, target.uuid] });
       edited = due.filter((row) => !unaffected.includes(row));
     };
-  await hub.db.runRetention().catch((error: unknown) => {
+  // Without `serve()`, only its operator knows that a spare has replaced the archiving node.
+  await hub.db.runRetention({ takeOver: hub.isSpare }).catch((error: unknown) => {
     if (!(hub.isArchiveBroken && codeOf(error) === "retention_failed")) throw error;
   });
   hub.duringArchive = undefined;
