@@ -10,7 +10,7 @@ import { AREA_ROWS, metaKey } from "../database/key-space.js";
 import { storedEntryLimits } from "../database/rows.js";
 import { firstPageOf, removalsOf } from "../database/snapshot-reads.js";
 import { withStatedSnapshot } from "../database/stated-snapshot.js";
-import { defineKinds, REMOVE } from "../index.js";
+import { defineKinds, REMOVE, type Removal } from "../index.js";
 import { feedChunks } from "../replication/supplier/feed-stream.js";
 import { siteFeed } from "../replication/supplier/site-feed.js";
 import { areaFeedBuilt } from "../testing/area-feed.js";
@@ -73,8 +73,20 @@ const write = async ({ replica }: TestNode, { action, area, item }: Step): Promi
     await replica.create({ kind: "order", area, note: area }, { uuid, again: true });
   else if (action === "delete") await replica.delete(uuid);
   else if (action === "child") await replica.create({ kind: "line", parent: uuid });
-  else if (action === "unset") await replica.modify(uuid, { [area === "all" ? "area" : "note"]: REMOVE });
-  else await replica.modify(uuid, action === "write" ? { note: area } : { area });
+  else if (action === "write") await replica.modify(uuid, { note: area });
+  else if (action !== "unset") await move(replica, uuid, area);
+  else if (area === "all") await move(replica, uuid, REMOVE);
+  else await replica.modify(uuid, { note: REMOVE });
+};
+
+/** Moves an entry, unless the entry was created in several areas, which prevents a move. */
+const move = async (replica: TestNode["replica"], uuid: Uuid, area: string | Removal): Promise<void> => {
+  try {
+    await replica.modify(uuid, { area });
+  } catch (error) {
+    expect(error).toMatchObject({ code: "invalid_change" });
+    expect((await replica.conflicts({ uuid })).conflicts.map(({ kind }) => kind)).toContain("creation");
+  }
 };
 
 const expectSameStreams = (database: Database, reads: readonly string[]): Promise<void> =>
