@@ -1,6 +1,6 @@
 // Anybody can change the code of a page. Whatever Ann's till sends, Bob must still sell, and the owner's page must work.
 import { randomUUID } from "node:crypto";
-import { memoryClientStorage, openClient } from "concordat/client";
+import { memoryClientStorage, openClient, REMOVE } from "concordat/client";
 import { expect, onTestFinished, test } from "vitest";
 import { dayOf } from "../shared/days.ts";
 import { kinds } from "../shared/kinds.ts";
@@ -108,7 +108,7 @@ test("odd values in the entries of tablets and cash-ups do no harm", async () =>
   onTestFinished(() => db.close());
   await db.sync();
 
-  // Valibot's `record` does not check the values of these keys.
+  // Valibot's `record` strips these keys without checking their values.
   const records = ["constructor", "prototype"].flatMap((key) => [{ [key]: "x" }, { [key]: { toString: 1 } }]);
   for (const predecessors of [{ "": TODAY }, { [LONG_TEXT]: "0000-01-01" }, ...records])
     await db.kinds.tablet.create({ ...TABLET, predecessors });
@@ -118,7 +118,19 @@ test("odd values in the entries of tablets and cash-ups do no harm", async () =>
   for (const values of [{ from: "9999-12-31" }, { day: "0000-01-01" }, { countedCents: MAX_SAFE_INTEGER }])
     await db.kinds.cashUp.create({ ...CASH_UP, ...values });
   await db.sync();
-  expect(db.status().rejected).toEqual([]);
+  // This page means to store those keys, so the node rejects the writes instead of stripping the keys.
+  expect(db.status().rejected).toMatchObject([
+    ...records.map((predecessors) => ({ code: "invalid_change", writes: [{ changes: { predecessors } }] })),
+    ...records.map((receipts) => ({ code: "invalid_change", writes: [{ changes: { receipts } }] })),
+  ]);
+
+  // The regular page expects the keys to be stripped, so the node accepts its writes.
+  for (const record of records) {
+    await shop.ann.db.kinds.tablet.create({ ...TABLET, predecessors: record as never });
+    await shop.ann.db.kinds.cashUp.create({ ...CASH_UP, receipts: record as never });
+  }
+  await shop.ann.db.sync();
+  expect(shop.ann.rejectionCodes()).toEqual([]);
   await expectNoHarm(shop);
 });
 
@@ -127,7 +139,7 @@ test("payments with extreme dates and amounts do no harm", async () => {
   const { ann, tea } = shop;
   const payment = { ...PAYMENT, status: "paid", method: "cash", paidAt: new Date() } as const;
   for (const instant of [FIRST_INSTANT, LAST_INSTANT])
-    for (const paidOn of [TODAY, instant.slice(0, 10), undefined]) {
+    for (const paidOn of [TODAY, instant.slice(0, 10), REMOVE]) {
       const dates = { paidOn, paidAt: new Date(instant), changedAt: new Date(instant) };
       await ann.db.kinds.order.modify(await ann.orderTwoTeas("open"), { ...payment, ...dates });
     }

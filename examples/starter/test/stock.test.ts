@@ -27,7 +27,7 @@ test("the same count on two tills gives that count, and includes the goods of tr
 test("a count that confirms a delivery keeps another till's count from adding that delivery again", async () => {
   const { tea, ann, bob, syncTills, stockIn } = await openTestShop();
   await syncTills();
-  const count = (await stockIn("north")) + 10;
+  const count = ((await stockIn("north")) ?? 0) + 10;
   const save = await beginCount(bob, tea);
   await ann.db.transact((tx) => adjustStock(tx, "north", tea, 10));
   await (await beginCount(ann, tea))(count);
