@@ -191,11 +191,14 @@ describe("concordat restore", () => {
     await load(node, ENTRIES);
     const file = join(node.directory, "a.backup");
     expect((await node.run("backup", file)).exitCode).toBe(0);
+    // The count includes the history records of the import.
+    const countChecked = async () => (await node.json<{ entriesChecked: number }>("verify")).entriesChecked;
+    const restoredCount = await countChecked();
     await node.put({ title: "late" });
     await node.stop();
 
     const found = new Set<number>();
-    for (let delayMs = 0; !found.has(ENTRIES); delayMs = delayMs * 2 || 40) {
+    for (let delayMs = 0; !found.has(restoredCount); delayMs = delayMs * 2 || 40) {
       const before = new Set(await databases(node));
       const command = startCommand(["restore", file, "--discard-local-changes"], node.directory);
       // Start the kill timer when the new database appears, and increase the delay in each round.
@@ -207,10 +210,9 @@ describe("concordat restore", () => {
       await sleep(delayMs);
       command.kill();
       await command.exited;
-      const { entriesChecked } = await node.json<{ entriesChecked: number }>("verify");
-      found.add(entriesChecked);
+      found.add(await countChecked());
     }
-    expect([...found].sort()).toEqual([ENTRIES, ENTRIES + 1]);
+    expect([...found].sort()).toEqual([restoredCount, restoredCount + 1]);
   });
 });
 
