@@ -276,6 +276,9 @@ importers:
       pg:
         specifier: 8.23.1
         version: 8.23.1
+      pgpass:
+        specifier: 1.0.6
+        version: 1.0.6
       picomatch:
         specifier: 4.0.7
         version: 4.0.7
