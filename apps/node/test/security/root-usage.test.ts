@@ -65,7 +65,7 @@ describe.runIf(process.getuid?.() === 0)("a command that starts as root", () => 
     await node.start();
     const [key, backup] = [createKey(vault, "key"), join(vault.directory, "backup")];
     await node.json("backup", backup, "--recipient", key.recipient);
-    const args = [name, "-", ...(name === "restore" ? ["--key-file", key.file] : [])];
+    const args = [name, "-", ...(name === "restore" ? ["--key-file", key.file] : ["--no-key"])];
     const child = spawn(process.execPath, ["--inspect-port=127.0.0.1:0", CLI, ...args], { cwd: node.directory });
     onTestFinished(() => void child.kill("SIGKILL"));
     const [printed, closed] = [child.stderr.toArray(), once(child, "close")];
@@ -98,7 +98,7 @@ describe.runIf(process.getuid?.() === 0)("a command that starts as root", () => 
     expect(await node.json("import", rows, "--no-key")).toMatchObject({ imported: 1 });
     await node.json("schema", "apply", kinds);
     const machine = ["bash", "-c", `"$@" <(echo '{"attributes": {"piped": true}}')`, "bash"];
-    expect(await runProcess(["import"], { cwd: node.directory, machine })).toMatchObject({ exitCode: 0 });
+    expect(await runProcess(["import", "--no-key"], { cwd: node.directory, machine })).toMatchObject({ exitCode: 0 });
     await node.json("entry", "put", '{"title": "typed"}');
     expect((await node.run("history")).stdout).toContain(`cli ${process.env.SUDO_USER ?? "root"}`);
 
