@@ -1,5 +1,5 @@
 // Tests the client's API against a real sync route.
-import { type Client, type ClientStorage, defineKinds, type Uuid } from "@concordat/client";
+import { type Client, type ClientStorage, defineKinds, REMOVE, type Uuid } from "@concordat/client";
 import * as v from "valibot";
 import { describe, expect, expectTypeOf, onTestFinished, test } from "vitest";
 import { LATER_KINDS } from "../testing/board-kinds.js";
@@ -146,7 +146,8 @@ describe("writes", () => {
     const { id, db, task } = await withTask();
     const mistakes = [
       [{ title: 7 }, "entry_invalid"],
-      [{ title: undefined }, "entry_invalid"],
+      [{ title: REMOVE }, "entry_invalid"],
+      [{ title: undefined }, "invalid_change"],
       [{ tags: [7] }, "entry_invalid"],
       [{ titel: "y" }, "invalid_change"],
       [{ title: null }, "invalid_change"],
