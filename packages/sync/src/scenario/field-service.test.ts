@@ -268,8 +268,9 @@ const expectErasure = async (history: History, user: string) => {
     const store = await history.storages.get(user)?.open(name);
     const rows = new Map(await store?.read());
     expect(JSON.parse(rows.get("index") ?? "{}").files ?? []).toEqual([]);
-    // Besides the empty index of the files, only the rows that tell other tabs about the erasure remain.
-    for (const key of ["index", "head", "revision"]) rows.delete(key);
+    // Besides the empty index of the files, only the rows that tell other tabs about the erasure remain, and the
+    // token of the last write.
+    for (const key of ["index", "head", "revision", "written"]) rows.delete(key);
     expect([...rows], name).toEqual([]);
   }
 };
