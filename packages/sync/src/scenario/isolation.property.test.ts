@@ -124,7 +124,8 @@ test("a user gets the same responses from two databases that differ only in data
     let last = 0;
     try {
       for (const step of all) {
-        for (const { world } of sides) world.nowMs += 1_000;
+        // Larger steps would add up to a jump of the clock, which gives only one side a new writer UUID.
+        for (const { world } of sides) world.nowMs += 10;
         if ("secret" in step) {
           await writeSecret(sides[step.secret.side as 0 | 1].node, step.secret);
           continue;

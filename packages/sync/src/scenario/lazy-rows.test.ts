@@ -70,7 +70,7 @@ test("a device reads few of its kept transactions until a node is restored", asy
   await other.sync();
   for (const { kinds } of [node.db, db, other]) expect(await kinds.project.count()).toBe(401);
   await (await device.openTab()).close({ erase: true });
-  expect([...(await (await device.openStore()).read()).keys()].sort()).toEqual(["head", "revision"]);
+  expect([...(await (await device.openStore()).read()).keys()].sort()).toEqual(["head", "revision", "written"]);
 });
 
 describe.for<[string, (text: string) => string]>([
