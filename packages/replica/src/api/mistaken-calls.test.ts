@@ -266,7 +266,7 @@ test("the error for an unknown option of modify names only the public options", 
   const replica = await openReplica({ storage: memoryStorage() });
   const uuid = await replica.create({ name: "Tea" });
   await expect(replica.modify(uuid, { name: "Coffee" }, { always: true } as object)).rejects.toThrow(
-    'Unknown option "always". Valid options are: ifVersion, seen.',
+    'Unknown option "always". Valid options are: ifVersion, seen, adjustments.',
   );
   await replica.close();
 });
