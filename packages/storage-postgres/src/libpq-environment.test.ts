@@ -1,6 +1,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { getCACertificates } from "node:tls";
 import { afterEach, expect, it, onTestFinished, vi } from "vitest";
 import { parseAddress } from "./server-address.js";
 import { encryptionsToTry } from "./ssl-mode.js";
@@ -29,9 +30,12 @@ it.each(["require", "verify-ca", "verify-full"])("sslmode=%s verifies the server
   expect(options).not.toHaveProperty("rejectUnauthorized");
 });
 
-it.each(["sslrootcert=system", "ssl=true"])("%s uses the system trust store even if root.crt exists", (query) => {
+it.for([
+  { query: "sslrootcert=system", options: { ca: getCACertificates("system") } },
+  { query: "ssl=true", options: {} },
+])("$query ignores root.crt", ({ options, query }) => {
   withDefaultFiles("root.crt");
-  expect(tlsOptionsFor(query)).toEqual([{}]);
+  expect(tlsOptionsFor(query)).toEqual([options]);
 });
 
 it("sends the default client certificate, unless sslcertmode forbids that", () => {
