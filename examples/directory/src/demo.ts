@@ -1,4 +1,5 @@
 // Starts three nodes, cuts one off, revokes rights on both sides of the partition, and shows what each node answers.
+import { ReplicaError } from "concordat";
 import type { DirectoryNode } from "./directory-node.js";
 import { LocalCluster, waitUntil } from "./local-cluster.js";
 import { STALENESS_MAX_MS } from "./open-directory.js";
@@ -34,7 +35,10 @@ try {
   const session = await c.auth.logIn("bob", PASSWORD);
   if (session.kind !== "accepted") throw new Error(`Bob's log-in was ${session.kind}.`);
   print("C removes Ann from admins, and A disables Bob's account. Neither node has seen the right that it revokes.");
-  await c.admin.removeMember(admins, ann);
+  await c.admin.removeMember(admins, ann).catch((error: unknown) => {
+    // The isolated node has stored the revocation, and sends it later.
+    if (!(error instanceof ReplicaError && error.code === "not_sent_yet")) throw error;
+  });
   await a.admin.disable(bob);
 
   const show = async (name: string, node: DirectoryNode): Promise<void> =>

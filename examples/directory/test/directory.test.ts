@@ -10,6 +10,7 @@ import type { DirectoryNode } from "../src/directory-node.js";
 import { LocalCluster, waitUntil } from "../src/local-cluster.js";
 import { StaleNodeError } from "../src/lookup.js";
 import { STALENESS_MAX_MS } from "../src/open-directory.js";
+import { revokeLocally } from "./revocation.js";
 
 const PASSWORD = "first password";
 const PATIENT_MS = 60_000;
@@ -62,10 +63,10 @@ test("a member, a subgroup, a key and a session are revoked by a node that never
   const { token, sessionId } = await logIn(a, "ann");
   expect([await rightsOf(a, "ann"), await a.auth.verify(token)]).toEqual([["admins", "team", "ssh-ed25519 AAAA"], ann]);
 
-  await c.admin.removeMember(admins, ann);
-  await c.admin.removeSubgroup(admins, team);
-  await c.admin.removeSshKey(ann, "laptop");
-  await c.admin.endSession(ann, sessionId);
+  await revokeLocally(c.admin.removeMember(admins, ann));
+  await revokeLocally(c.admin.removeSubgroup(admins, team));
+  await revokeLocally(c.admin.removeSshKey(ann, "laptop"));
+  await revokeLocally(c.admin.endSession(ann, sessionId));
   await expectEverywhere((node) => rightsOf(node, "ann"), ["team"]);
   await expectEverywhere((node) => node.auth.verify(token), undefined);
 });
@@ -92,7 +93,7 @@ test("an account is disabled by a node that missed that it had been enabled", as
   await cluster.isolate(c);
   await a.admin.enable(cy);
   await logIn(a, "cy");
-  await c.admin.disable(cy);
+  await revokeLocally(c.admin.disable(cy));
   await expectEverywhere((node) => node.auth.logIn("cy", PASSWORD), { kind: "rejected" });
 });
 
@@ -232,7 +233,7 @@ test("a stale node decides nothing, but accepts a revocation, and its purge wait
     (await monitor(new Request("http://localhost/readyz"))).status;
   expect([await readiness(a), await readiness(c)]).toEqual([200, 503]);
 
-  await c.admin.disable(ivy);
+  await revokeLocally(c.admin.disable(ivy));
   c.db.adjust({ stalenessMaxMs: STALENESS_MAX_MS });
   await expectEverywhere((node) => node.auth.logIn("ivy", PASSWORD), { kind: "rejected" });
 });

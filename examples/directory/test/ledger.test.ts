@@ -7,6 +7,7 @@ import { seededRandom } from "../../../scripts/testing/seeded-random.js";
 import { ATTEMPTS_MAX, type Session } from "../src/authentication.js";
 import { findGroups, findPerson, type Person } from "../src/lookup.js";
 import { openMemoryNode, setCheapPassword } from "./memory-node.js";
+import { revokeLocally } from "./revocation.js";
 
 const FIRST = Number(process.env.CONCORDAT_DIRECTORY_FIRST ?? 1);
 const COUNT = Number(process.env.CONCORDAT_DIRECTORY_COUNT ?? 5);
@@ -72,17 +73,18 @@ test.each(Array.from({ length: COUNT }, (_, at) => FIRST + at))(
         record(`session ${outcome.sessionId}`, stamp());
         sessions.push(outcome);
       };
-      const endSession = async (id: Uuid | undefined) => id && record(`ended ${id}`, await admin.endSession(ann, id));
+      const endSession = async (id: Uuid | undefined) =>
+        id && record(`ended ${id}`, await revokeLocally(admin.endSession(ann, id)));
       const actions: readonly (readonly [weight: number, run: () => Promise<unknown>])[] = [
         [6, () => meet(node, pick(nodes.filter((other) => other !== node)))],
         [6, () => logIn(read("password"))],
         [2, () => logIn("a guess")],
         [2, () => endSession(pick(sessions.slice(-4))?.sessionId)],
-        [1, () => admin.disable(ann).then(() => [record("disabled", true), record("epoch", step)])],
+        [1, () => revokeLocally(admin.disable(ann)).then(() => [record("disabled", true), record("epoch", step)])],
         [3, () => admin.enable(ann).then(() => record("disabled", false))],
         [1, () => setCheapPassword(db, ann, `password ${step}`).then(() => record("password", `password ${step}`))],
         [2, () => admin.addMember(admins, ann).then(() => record("member", true))],
-        [2, () => admin.removeMember(admins, ann).then(() => record("member", false))],
+        [2, () => revokeLocally(admin.removeMember(admins, ann)).then(() => record("member", false))],
       ];
       await pick(actions.flatMap(([weight, run]) => Array.from({ length: weight }, () => run)))();
 

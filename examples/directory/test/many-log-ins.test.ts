@@ -2,6 +2,7 @@
 import { memoryStorage, type Storage } from "concordat";
 import { expect, test } from "vitest";
 import { fillEntry, openMemoryNode, setCheapPassword } from "./memory-node.js";
+import { revokeLocally } from "./revocation.js";
 
 const LOG_INS = Number(process.env.CONCORDAT_LOG_INS ?? 500);
 const SAMPLE = 100;
@@ -56,7 +57,7 @@ test(`the cost of a log-in does not grow, and a person with ${LOG_INS} log-ins c
   if (process.env.CONCORDAT_LOG_INS)
     process.stdout.write(`Bytes per log-in: ${first} at first, and ${last} at last.\n`);
 
-  await admin.disable(person);
+  await revokeLocally(admin.disable(person));
   expect([await auth.verify(token), await auth.logIn("monitor", "secret")]).toEqual([undefined, { kind: "rejected" }]);
 });
 
@@ -86,6 +87,6 @@ test("a person whose entry is full can be disabled", async () => {
   const { admin, db } = await openMemoryNode();
   const person = await admin.createPerson("ann");
   await fillEntry((label, key) => db.kinds.person.modify(person, { sshKeys: { set: { [label]: `ssh-rsa ${key}` } } }));
-  await admin.disable(person);
+  await revokeLocally(admin.disable(person));
   expect((await db.kinds.person.get(person))?.attributes.disabled).toBe(true);
 });

@@ -7,6 +7,7 @@ import { z } from "zod";
 import { startNode } from "../src/directory-node.js";
 import { findFreeOrigin } from "../src/local-cluster.js";
 import { fillEntry } from "./memory-node.js";
+import { revokeLocally } from "./revocation.js";
 
 const name = { type: z.string().regex(/^[a-z][a-z0-9._-]{0,63}$/), required: true, unique: true } as const;
 
@@ -52,6 +53,6 @@ test("a folder of version 1.3 keeps its certificate, groups and passwords, and a
   expect(await response.json()).toMatchObject({ groups: [{ name: "staff" }], sshKeys: [sshKeys.laptop] });
   expect(await auth.logIn("ann", "cafe au lait")).toEqual({ kind: "rejected" });
   for (const form of ["NFD", "NFC"]) expect((await auth.logIn("ann", PASSWORD.normalize(form))).kind).toBe("accepted");
-  await admin.disable(ann);
+  await revokeLocally(admin.disable(ann));
   expect(await auth.logIn("ann", PASSWORD)).toEqual({ kind: "rejected" });
 });

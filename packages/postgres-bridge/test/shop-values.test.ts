@@ -75,8 +75,8 @@ describe.skipIf(!server)("a row that leaves the view and returns", () => {
     const meet = async (): Promise<void> => {
       const connection = connect(db, shop);
       for (const [one, other] of [
-        [db, shop],
         [shop, db],
+        [db, shop],
       ] as const)
         await one.waitFor(other.token());
       connection.disconnect();
