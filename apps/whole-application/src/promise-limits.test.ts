@@ -99,12 +99,12 @@ it.each([
 );
 
 it.each([
-  { days: 9, isReplaced: true, isBack: true },
-  { days: 9, isReplaced: false, isBack: false },
-  { days: 5, isReplaced: true, isBack: false },
+  { days: 9, isReplaced: true, codes: ["outcome_unknown"] },
+  { days: 9, isReplaced: false, codes: [] },
+  { days: 5, isReplaced: true, codes: [] },
 ])(
-  "a lost response revives an entry only after a purge and a replacement: %o",
-  async ({ days, isBack, isReplaced }) => {
+  "a lost response revives no entry, even after a purge and a replacement: %o",
+  async ({ codes, days, isReplaced }) => {
     customer = await till.kinds.customer.create({ area: "shop-1" });
     till.network.resume(["lose-response"]);
     await expect(till.db.sync()).rejects.toMatchObject({ code: "offline" });
@@ -116,6 +116,7 @@ it.each([
     for (const { db } of world.nodes) await db.purge();
     if (isReplaced) await replaceHomeNode();
     await deliverAll();
-    expect((await readOnHub()) !== undefined).toBe(isBack);
+    expect(await readOnHub()).toBeUndefined();
+    expect(till.db.status().rejected.map(({ code }) => code)).toEqual(codes);
   },
 );
