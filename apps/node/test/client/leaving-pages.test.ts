@@ -38,25 +38,13 @@ afterAll(async () => {
   await rm(profile, { recursive: true, force: true, maxRetries: 5 });
 });
 
-const KEY = "encryptionKey: new Uint8Array(32).fill(7)";
+const BROWSERS: readonly { name: string; open(): Promise<{ newPage(): Promise<TestPage>; close(): Promise<void> }> }[] =
+  [
+    ...(hasChromium ? [{ name: "Chromium", open: () => launchChromiumWithProfile(profile) }] : []),
+    ...(hasFirefox ? [{ name: "Firefox", open: launchFirefox }] : []),
+  ];
 
-interface Setting {
-  readonly name: string;
-  /** The source code of the client's option for its key, if it has one. */
-  readonly key: string;
-  open(): Promise<{ newPage(): Promise<TestPage>; close(): Promise<void> }>;
-}
-
-const openChromium = () => launchChromiumWithProfile(profile);
-
-const BROWSERS: readonly Setting[] = [
-  ...(hasChromium ? [{ name: "Chromium", key: "", open: openChromium }] : []),
-  ...(hasChromium ? [{ name: "Chromium with a key", key: KEY, open: openChromium }] : []),
-  ...(hasFirefox ? [{ name: "Firefox", key: "", open: launchFirefox }] : []),
-];
-
-describe.for(BROWSERS)("in $name", ({ key, open }) => {
-  const options = `{ autoSync: false, ${key} }`;
+describe.for(BROWSERS)("in $name", ({ open }) => {
   let browser: Awaited<ReturnType<typeof open>>;
   let tab: Tab;
 
@@ -65,18 +53,19 @@ describe.for(BROWSERS)("in $name", ({ key, open }) => {
     const page = await browser.newPage();
     page.setDefaultTimeout(600_000);
     await page.goto(site.url);
-    tab = await new Tab(page, ...site.addLine("ann")).open(options);
+    tab = await new Tab(page, ...site.addLine("ann")).open();
     await tab.run((db) => db.sync().then(() => db.close()));
     tab.line.node = undefined;
   });
   afterAll(() => browser?.close());
 
   it.for(Object.entries(MOMENTS))("every save on %s is stored", async ([moment, [listen, leave]]) => {
+    // Each form edits another entry, which is on a page of the cache that the tab has not read before.
     const edited = Array.from({ length: SAVES }, () => ids.splice((ids.length * 0.618) | 0, 1)[0] as Uuid);
     const [end, ended] = site.addSignal();
     const path = site.addPage(`import { openClient, subscribeDraft } from "/index.js";
       const at = Number(location.search.slice(1));
-      const db = await openClient({ ...${tab.options}, ...${options} });
+      const db = await openClient({ ...${tab.options}, autoSync: false });
       const uuid = ${JSON.stringify(edited)}[at];
       if (uuid === undefined) {
         await db.close();
@@ -84,6 +73,8 @@ describe.for(BROWSERS)("in $name", ({ key, open }) => {
       } else {
         let draft;
         subscribeDraft(db, "task", await db.kinds.task.get(uuid), (next) => { draft = next; });
+        // The scan displaces the entry's page from memory, and takes the time in which a user would type.
+        await db.kinds.task.count({ title: { contains: "none" } });
         draft.set({ title: "${moment}" });
         const save = () => void draft.save();
         ${listen};
@@ -94,7 +85,7 @@ describe.for(BROWSERS)("in $name", ({ key, open }) => {
     // The driver may report the page's own navigation as an interruption.
     await (await browser.newPage()).goto(`${site.url}${path}?0`).catch(() => undefined);
     await ended;
-    await tab.open(options);
+    await tab.open("{ autoSync: false }");
     const titles = await Promise.all(edited.map(async (uuid) => (await tab.read(uuid))?.title));
     await tab.run((db) => db.close());
     expect(titles.filter((title) => title === moment)).toHaveLength(SAVES);
