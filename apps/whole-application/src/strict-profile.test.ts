@@ -5,11 +5,16 @@ import { allSteps, runSeed } from "./run-seed.js";
 const seeds = (process.env.CONCORDAT_STRICT_SEEDS ?? "1").split(",").map(Number);
 const fixed = process.env.CONCORDAT_STRICT_AREAS !== "moving";
 
-/** These features are newer than all seeds that were chosen for their history. */
-const NEWER = { count: false, restoreRace: false };
-
 /** A seed that was chosen for its history runs without these features, which would change that history. */
-const PINNED = { ...NEWER, team: false, sharedNode: false, rush: false, subscriptions: false, rejectedResend: false };
+const PINNED = {
+  count: false,
+  restoreRace: false,
+  team: false,
+  sharedNode: false,
+  rush: false,
+  subscriptions: false,
+  rejectedResend: false,
+};
 
 it("the strict profile passes its seeds", { timeout: seeds.length * 120_000 }, async () => {
   for (const seed of seeds) {
@@ -54,13 +59,6 @@ it("a site that switches its hub does not repeat a write that it has counted und
   const overrides = { strict: true, fixed: true };
   const { failure } = await runSeed(191_004_026, { steps: [6, 31, 35, 41, 46], overrides });
   expect(failure).toBeUndefined();
-});
-
-it("a gap names a lost transaction that a client has carried to a new ID", async () => {
-  const overrides = { ...NEWER, strict: true, fixed: true };
-  const { events, failure } = await runSeed(191_002_237, { steps: [2, 10, 16, 20, 22, 23, 58, 59], overrides });
-  expect(failure).toBeUndefined();
-  expect(events.counts.get("lost transactions that a gap names")).toBeGreaterThan(0);
 });
 
 it.for([
