@@ -3,9 +3,13 @@ import { Command, Option } from "commander";
 import { compareVersions } from "./against/compare-versions.js";
 import { checkAgainstBaseline, takeBaseline } from "./check.js";
 import type { CatalogueOptions } from "./client/compare-catalogues.js";
+import { compareOperations, type OperationOptions } from "./everyday/compare-operations.js";
 import type { Measurement } from "./report/measurement.js";
 import { tableHead } from "./report/table.js";
+import { compareSales, LAYERS, type SaleOptions } from "./sale/compare-sales.js";
+import { compareShops, type PeerOptions, SHOP_WORKS } from "./sale/compare-shops.js";
 import type { QualityOptions } from "./search/measure-search-quality.js";
+import { sized } from "./sized.js";
 import { removeExtraCertificates } from "./user-environment.js";
 import { runWorkload } from "./workload/run-workload.js";
 import type { Workload } from "./workload/workload.js";
@@ -46,6 +50,8 @@ const run = async ({ quick, peers, only, entries, json, against, runs }: Options
   }
   if (json !== undefined) await writeFile(json, `${JSON.stringify(figures, undefined, 2)}\n`);
 };
+
+const RUNS = "The number of runs, each in new processes. The table shows their range.";
 
 const bench = new Command("bench").description("Run Concordat's benchmarks.");
 
@@ -92,16 +98,41 @@ bench
 
 bench
   .command("sale")
-  .description("Compare the CPU time of one sale in a transaction, through the sync route and in a pull with SQLite.")
-  .option("--runs <number>", "The number of runs, each in new processes. The table shows their range.", Number, 5)
-  .action(async ({ runs }: { readonly runs: number }) => {
-    const { compareSales } = await import("./sqlite/compare-sales.js");
-    process.stdout.write(`${await compareSales(runs)}\n`);
+  .description("Measure one sale at each layer, from its floor to the sync route, next to SQLite.")
+  .argument("[version]", "A commit or a built checkout to compare with.")
+  .addOption(new Option("--schema <name>", "The shop's schema.").choices(["plain", "starter"]).default("plain"))
+  .option("--history", "Record the history.", false)
+  .option("--allows", "Let the sync route pass each write to `allows`.", false)
+  .addOption(new Option("--only <layer...>", "Measure only the given layers.").choices(Object.keys(LAYERS)))
+  .option("--runs <number>", RUNS, Number, 1)
+  .action(async (against: string | undefined, options: SaleOptions) => {
+    process.stdout.write(`${await compareSales(options, against)}\n`);
+  });
+
+bench
+  .command("peers")
+  .description("Compare sales, bulk writes, reads and replication with PowerSync, which is installed on the first run.")
+  .argument("[version]", "A commit or a built checkout to compare with.")
+  .option("--no-powersync", "Skip PowerSync.")
+  .addOption(new Option("--only <work...>", "Measure only the given rows.").choices(Object.keys(SHOP_WORKS)))
+  .option("--runs <number>", RUNS, Number, 1)
+  .action(async (against: string | undefined, options: PeerOptions) => {
+    process.stdout.write(`${await compareShops(options, against)}\n`);
+  });
+
+bench
+  .command("operations")
+  .description("Measure each everyday operation of a help desk through the library, the HTTP API and the client.")
+  .argument("[version]", "A commit or a built checkout to compare with.")
+  .option("--tickets <number>", "The number of tickets.", Number, sized(6_000, 200))
+  .addOption(new Option("--only <interface...>", "Measure only these.").choices(["library", "http", "client"]))
+  .action(async (against: string | undefined, options: OperationOptions) => {
+    process.stdout.write(`${await compareOperations(options, against)}\n`);
   });
 
 bench
   .command("everyday")
-  .description("Compare imports, exports, backups and bulk writes with SQLite. Needs Linux and Node.js 24.")
+  .description("Compare imports, exports, backups and bulk writes with SQLite. Needs Linux.")
   .action(async () => {
     await import(new URL("../scripts/everyday.mjs", import.meta.url).href);
   });

@@ -8,7 +8,22 @@ import {
   type SyncResponse,
   type Write,
 } from "@concordat/client/protocol";
-import { productsOfSale, type Route, TILL } from "./sample-shop.js";
+import type { Uuid } from "@concordat/replica";
+import { type Route, TILL, writeSale } from "./sample-shop.js";
+
+type Values = Readonly<Record<string, Date | number | string | { readonly increment: number }>>;
+
+interface KindWrites {
+  create(values: Values, options?: { readonly uuid: Uuid | undefined }): Promise<Uuid>;
+  modify(uuid: Uuid, changes: Values): Promise<unknown>;
+}
+
+/** The part of a transaction that a sale uses, whatever the shop's schema is. */
+export interface SaleWrites {
+  readonly kinds: Readonly<Record<"line" | "order" | "product" | "stock", KindWrites>>;
+}
+
+type Sale = (writes: SaleWrites, number: number) => Promise<unknown>;
 
 /** Sends the requests of a till, but keeps no entries. A measurement therefore contains little but the route's work. */
 export class ScriptedTill {
@@ -17,11 +32,13 @@ export class ScriptedTill {
   #last = 0;
   #token: string | undefined;
 
+  constructor(private readonly sale: Sale = (writes, number) => writeSale(writes as never, number)) {}
+
   /** Prepares `count` more sales. */
   async queue(count: number): Promise<void> {
     for (let left = count; left > 0; left -= 1) {
       const number = this.#last + this.#queued.length + 1;
-      this.#queued.push({ number, nonce: number, operations: await operationsOfSale(number) });
+      this.#queued.push({ number, nonce: number, operations: await operationsOf(this.sale, number) });
     }
   }
 
@@ -41,7 +58,7 @@ export class ScriptedTill {
     };
     const init = { method: "POST", headers: { "content-type": "application/json" }, body: JSON.stringify(request) };
     const response = (await (await route(new Request(TILL.url, init))).json()) as SyncResponse;
-    if (response.last !== this.#last + count || response.more)
+    if (response.last !== this.#last + count || response.more || response.rejected)
       throw new Error(`The sync did not complete: ${JSON.stringify({ ...response, parts: undefined })}`);
     this.#last = response.last;
     this.#token = response.token;
@@ -49,25 +66,34 @@ export class ScriptedTill {
   }
 }
 
-/** Returns what a client sends for `writeSale`. */
-const operationsOfSale = async (number: number): Promise<Operation[]> => {
-  const placedAt = new Date(number * 1_000).toISOString();
-  const order = await creationOf("order", `${number}`, { area: "north", number, placedAt, cents: 960 });
-  const operations = [order];
-  for (const product of productsOfSale(number))
-    operations.push(await creationOf("line", `${number} ${product}`, { order: order.uuid, product, quantity: 1 }), {
-      op: "modify",
-      kind: "product",
-      uuid: product,
-      changes: { stock: { merge: "counter", increment: -1 } },
-    });
+/** Returns the operations that a client sends for a sale. */
+const operationsOf = async (sale: Sale, number: number): Promise<Operation[]> => {
+  const operations: Operation[] = [];
+  const writesOf = (kind: string): KindWrites => ({
+    create: async (values) => {
+      const salt = `${number} ${operations.length}`;
+      const uuid = await deriveEntryUuid(TILL.user, salt);
+      operations.push({ op: "create", kind, salt, uuid, changes: changesOf(values) });
+      return uuid as Uuid;
+    },
+    modify: async (uuid, values) => operations.push({ op: "modify", kind, uuid, changes: changesOf(values) }),
+  });
+  const kinds = {
+    product: writesOf("product"),
+    stock: writesOf("stock"),
+    order: writesOf("order"),
+    line: writesOf("line"),
+  };
+  await sale({ kinds }, number);
   return operations;
 };
 
-const creationOf = async (kind: string, salt: string, values: Record<string, string | number>): Promise<Operation> => ({
-  op: "create",
-  kind,
-  salt,
-  uuid: await deriveEntryUuid(TILL.user, salt),
-  changes: Object.fromEntries(Object.entries(values).map(([name, value]) => [name, { merge: "register", value }])),
-});
+const changesOf = (values: Values) =>
+  Object.fromEntries(Object.entries(values).map(([name, one]) => [name, changeOf(one)]));
+
+const changeOf = (value: Values[string]) => {
+  if (value instanceof Date) return { merge: "register", value: value.toISOString() } as const;
+  return typeof value === "object"
+    ? ({ merge: "counter", ...value } as const)
+    : ({ merge: "register", value } as const);
+};

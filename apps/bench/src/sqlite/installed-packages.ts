@@ -17,6 +17,9 @@ export const installedCrSqlite = (): string => installed("cr-sqlite", "@vlcn.io/
 /** Returns the folder that contains PowerSync's build of wa-sqlite. */
 export const installedWaSqlite = (): string => installed("wa-sqlite", "@journeyapps/wa-sqlite@2", ["--ignore-scripts"]);
 
+/** Returns the folder that contains PowerSync's Node.js SDK. */
+export const installedPowerSync = (): string => installed("powersync", "@powersync/node@1.1.1", ["--ignore-scripts"]);
+
 /** Returns the folder that contains MiniSearch. */
 export const installedMiniSearch = (): string => installed("minisearch", "minisearch@7");
 

@@ -11,13 +11,19 @@ export type Remote<Functions> = {
 
 const running = new Set<ChildProcess>();
 
-/** Starts a benchmark subject in its own process, so that other code does not affect its results. */
+/**
+ * Starts a benchmark subject in its own process, so that other code does not affect its results.
+ *
+ * @param packages the result of `packagesOf`, if the subject should use the packages of another version.
+ */
 export const startSubject = <Kind extends keyof Subjects>(
   kind: Kind,
   nodeOptions: readonly string[] = [],
+  packages?: string,
 ): Remote<Subjects[Kind]> => {
   const execArgv = [...nodeOptions, ...(process.env.CONCORDAT_BENCH_NODE_OPTIONS?.split(" ") ?? [])];
-  const child = fork(new URL("subject.js", import.meta.url), [kind], { serialization: "advanced", execArgv });
+  const given = packages === undefined ? [kind] : [kind, packages];
+  const child = fork(new URL("subject.js", import.meta.url), given, { serialization: "advanced", execArgv });
   running.add(child);
   const waiting = new Map<number, (reply: Reply) => void>();
   child.on("message", (reply: Reply) => waiting.get(reply.id)?.(reply));

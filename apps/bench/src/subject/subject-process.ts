@@ -1,3 +1,6 @@
+import { registerHooks } from "node:module";
+import { pathToFileURL } from "node:url";
+
 export interface Call {
   readonly id: number;
   readonly name: string;
@@ -18,6 +21,8 @@ const SUBJECTS = {
   "aged-nodes": () => import("../fleet/aged-nodes.js"),
   "capacity-hub": () => import("../capacity/capacity-hub.js"),
   concordat: () => import("./concordat.js"),
+  "concordat-shop": () => import("../sale/concordat-shop.js"),
+  helpdesk: () => import("../everyday/helpdesk.js"),
   hub: () => import("../fleet/hub.js"),
   "large-hub": () => import("../fleet/large-hub.js"),
   "latency-proxy": () => import("../capacity/latency-proxy.js"),
@@ -27,14 +32,27 @@ const SUBJECTS = {
   "raw-lmdb": () => import("./raw-lmdb.js"),
   "raw-tls": () => import("./raw-tls.js"),
   reports: () => import("../sqlite/chain-reports.js"),
-  sales: () => import("../sqlite/sale-layers.js"),
   shops: () => import("../fleet/shops.js"),
+  "sql-shop": () => import("../sale/sql-shop.js"),
   "task-list": () => import("../pages/task-list.js"),
 };
 
 export type Subjects = { readonly [Kind in keyof typeof SUBJECTS]: Awaited<ReturnType<(typeof SUBJECTS)[Kind]>> };
 
-const loading = SUBJECTS[process.argv[2] as keyof Subjects]();
+const [kind, packages] = process.argv.slice(2);
+
+if (packages !== undefined) {
+  const [own, parentURL] = [new URL(".", import.meta.url).href, pathToFileURL(packages).href];
+  registerHooks({
+    resolve: (name, context, next) =>
+      next(
+        name,
+        name.startsWith("@concordat/") && context.parentURL?.startsWith(own) ? { ...context, parentURL } : context,
+      ),
+  });
+}
+
+const loading = SUBJECTS[kind as keyof Subjects]();
 
 process.on("message", async ({ id, name, inputs }: Call) => {
   const functions = (await loading) as Readonly<Record<string, (...inputs: readonly unknown[]) => unknown>>;
