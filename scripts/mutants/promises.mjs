@@ -206,7 +206,7 @@ export const mutants = [
     suite: `${SCENARIO}/retention.test.ts`,
     test: "holds an entry that another entry refers to",
     file: `${REPLICA}/retention/family.ts`,
-    find: "others.filter(({ uuid }) => !members.has(uuid))",
+    find: "others.filter((uuid) => !members.has(uuid))",
     replace: "[]",
   },
   {

@@ -6,7 +6,7 @@ import { hasRow, type RowFacts, readStoredChildren, readStoredRows, type StoredR
 import type { Sql } from "../sql/sql-transaction.js";
 import type { Tables } from "../turn/bridge-options.js";
 import { listAncestorKinds } from "../turn/kind-entries.js";
-import type { Turn } from "../turn/turn.js";
+import { BATCH_SIZE, type Turn } from "../turn/turn.js";
 
 /** A live parent with more children is copied in batches, because a family has to fit into memory. */
 const CHILDREN_MAX = 10_000;
@@ -68,13 +68,17 @@ export const readFamilies = async (
     }
     for (const child of await readStoredChildren(turn, recorded)) wanted.add(child);
     if (isTooMuch()) return undefined;
-    const found = await snapshot.read([...wanted].filter((uuid) => !members.has(uuid)));
+    const unread = [...wanted].filter((uuid) => !members.has(uuid));
     const ancestors = new Set(inFamilies.map(parentUuidOf));
     // An entry can refer to a parent without belonging to it.
     const isRelative = (member: Member): boolean =>
       ancestors.has(member.entry.uuid) ||
       [parentUuidOf(member), member.stored?.facts.parent].some((uuid) => uuid && members.has(uuid));
-    added = (await readMembers(sql, tables, snapshot, found)).filter(isRelative);
+    added = [];
+    for (let start = 0; start < unread.length; start += BATCH_SIZE) {
+      const found = await snapshot.read(unread.slice(start, start + BATCH_SIZE));
+      added.push(...(await readMembers(sql, tables, snapshot, found)).filter(isRelative));
+    }
   }
   linkParents(members);
   // A decision also applies to the unchanged children, whose rows the application may have deleted with their parent's.

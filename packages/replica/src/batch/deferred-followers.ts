@@ -1,12 +1,8 @@
 import type { ChangeId, Uuid } from "@concordat/crdt";
 import type { Followers } from "../database/followers.js";
+import { readInGroups } from "../runtime/read-in-groups.js";
 import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
 import type { BatchEntries } from "./batch-entries.js";
-
-/**
- * The sizes of entries are unknown before they are read, so the reads start small, and grow while little has arrived.
- */
-const READ_COUNT = { first: 4, max: 32 } as const;
 
 /**
  * Limits how much one commit writes of the entries that only follow another entry, and collects the rest for later
@@ -40,17 +36,14 @@ export class DeferredFollowers {
   /** Loads the `uuids` that fit into this commit, and returns them in order. The others are passed to `defer`. */
   async admit(batch: BatchEntries, uuids: readonly Uuid[], defer: (uuid: Uuid) => void): Promise<Uuid[]> {
     const admitted: Uuid[] = [];
-    for (let start = 0, count: number = READ_COUNT.first; start < uuids.length;) {
-      const some = uuids.slice(start, start + count);
+    await readInGroups(uuids, async (group) => {
       const before = batch.loadedBytes;
-      if (this.#admittedBytes < REPLICA_LIMITS.followerBytesMax) await batch.load(some);
-      for (const uuid of some)
+      if (this.#admittedBytes < REPLICA_LIMITS.followerBytesMax) await batch.load(group);
+      for (const uuid of group)
         if (this.tryAdmit(uuid, batch.storedBytesOf(uuid))) admitted.push(uuid);
         else defer(uuid);
-      start += count;
-      const isSmall = batch.loadedBytes - before < REPLICA_LIMITS.pageBytesMax;
-      count = isSmall ? Math.min(4 * count, READ_COUNT.max) : READ_COUNT.first;
-    }
+      return batch.loadedBytes - before;
+    });
     return admitted;
   }
 

@@ -10,14 +10,18 @@ export class DraftBatch extends WriteBatch {
   override readonly claims = undefined;
   /** The UUIDs whose referrers the draft has asked for. */
   readonly searched = new Set<Uuid>();
+  /** The referrers that the draft has found. It may have read them without keeping them. */
+  readonly #found = new Set<Uuid>();
 
   /** The UUIDs that the draft has looked up, whether or not they are stored. */
   get loaded(): Uuid[] {
-    return [...this.slots.keys()];
+    return [...this.slots.keys(), ...this.#found];
   }
 
-  override referrersOf(targets: readonly Uuid[]): Promise<Set<Uuid>> {
+  override async referrersOf(targets: readonly Uuid[]): Promise<Set<Uuid>> {
     for (const uuid of targets) this.searched.add(uuid);
-    return super.referrersOf(targets);
+    const referrers = await super.referrersOf(targets);
+    for (const uuid of referrers) this.#found.add(uuid);
+    return referrers;
   }
 }

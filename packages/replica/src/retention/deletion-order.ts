@@ -1,4 +1,4 @@
-import type { EntryState, LiveEntry, Uuid } from "@concordat/crdt";
+import type { Uuid } from "@concordat/crdt";
 import { parentOf } from "../areas/parents.js";
 import { readStates } from "../database/stored-state.js";
 import { kindOfEntry } from "../merge-type/visible-value.js";
@@ -131,17 +131,18 @@ export class DeletionOrder {
   }
 
   /** Returns the entry itself if it is due, or else the nearest due entry whose deletion cascades to it. */
-  async #dueAncestor(start: LiveEntry): Promise<OldEntry | undefined> {
+  async #dueAncestor(start: Uuid): Promise<OldEntry | undefined> {
     const { queries } = this.context;
     const seen = new Set<Uuid>();
-    let entry: EntryState | undefined = start;
-    while (entry?.kind === "live" && !seen.has(entry.uuid)) {
-      seen.add(entry.uuid);
+    for (let uuid = start; !seen.has(uuid);) {
+      seen.add(uuid);
+      const [entry] = await queries.byIndex(({ database, snapshot }) => readStates(database, [uuid], snapshot));
+      if (entry?.kind !== "live") break;
       const kind = kindOfEntry(entry.attributes, queries.constraints);
       const due = kind && (await this.#readDue(kind.name, entry.uuid));
       const parent = parentOf(queries.database, entry);
       if (due || !kind || !parent?.cascades) return due;
-      [entry] = await queries.byIndex(({ database, snapshot }) => readStates(database, [parent.uuid], snapshot));
+      uuid = parent.uuid;
     }
     return undefined;
   }

@@ -148,7 +148,7 @@ const unreferencedMembers = async (
   gone: ReadonlySet<Uuid>,
 ): Promise<LiveEntry[] | undefined> => {
   const members = new Map<Uuid, LiveEntry>();
-  const referrers: LiveEntry[] = [];
+  const referrers: Uuid[] = [];
   for (const { uuid, rule } of roots) {
     const root = batch.visible(uuid);
     const family = root?.kind === "live" && (await readFamily(batch.database, visible, root, !!rule.archive));
@@ -156,5 +156,5 @@ const unreferencedMembers = async (
     for (const member of family.members) if (!gone.has(member.uuid)) members.set(member.uuid, member);
     referrers.push(...family.referrers);
   }
-  return referrers.every(({ uuid }) => members.has(uuid) || gone.has(uuid)) ? [...members.values()] : undefined;
+  return referrers.every((uuid) => members.has(uuid) || gone.has(uuid)) ? [...members.values()] : undefined;
 };

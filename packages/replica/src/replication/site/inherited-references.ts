@@ -27,10 +27,9 @@ export const findHeirs = async (
   }
   const heirs = new Set<Uuid>();
   if (createdMicros.size === 0) return heirs;
-  const referrers = [...(await batch.referrersOf([...createdMicros.keys()]))];
-  await batch.load(referrers);
-  for (const referrer of referrers.flatMap((uuid) => batch.visible(uuid) ?? []))
+  await batch.visit(await batch.referrersOf([...createdMicros.keys()]), (referrer) => {
     for (const { changeId, target } of isRead(site, referrer) ? [] : referencesOf(referrer, constraints))
       if (target && changeId.ts < (createdMicros.get(target) ?? 0)) heirs.add(target);
+  });
   return heirs;
 };
