@@ -210,6 +210,9 @@ importers:
       '@hono/node-server':
         specifier: 2.2.0
         version: 2.2.0(hono@5.0.10)
+      '@noble/ciphers':
+        specifier: 2.5.0
+        version: 2.5.0
       '@noble/ed25519':
         specifier: 3.3.0
         version: 3.3.0
@@ -773,6 +776,9 @@ importers:
       '@concordat/storage':
         specifier: workspace:~
         version: link:../storage
+      '@noble/ciphers':
+        specifier: 2.5.0
+        version: 2.5.0
     devDependencies:
       '@types/react':
         specifier: 19.3.5

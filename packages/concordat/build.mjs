@@ -48,13 +48,23 @@ const oneClient = {
     ),
 };
 
+/** Keeps the cipher in a file of its own, which only a page with `encryptionKey` loads. */
+const separateCipher = {
+  name: "separate-cipher",
+  setup: (bundler) =>
+    bundler.onResolve({ filter: /\/cipher\.js$/ }, ({ kind }) =>
+      kind === "dynamic-import" ? { path: "./cipher.js", external: true } : undefined,
+    ),
+};
+
 /**
  * Bundles the client for browsers. The bundle shares no chunks with the library. The build fails if the client imports
  * a Node.js module.
  */
 const bundleClient = async () => {
   const { metafile } = await build({
-    entryPoints: clientEntryPoints,
+    entryPoints: [...clientEntryPoints, { in: join(here, "../client/src/encryption/cipher.ts"), out: "cipher" }],
+    outbase: join(here, "src/client"),
     outdir: join(dist, "client"),
     bundle: true,
     metafile: true,
@@ -69,7 +79,7 @@ const bundleClient = async () => {
     // The shared code has fast paths for Node.js, which must not pick up an application's polyfill.
     define: { "globalThis.Buffer": "undefined" },
     logLevel: "warning",
-    plugins: [withoutBuiltins, oneClient, workspaceSources],
+    plugins: [withoutBuiltins, oneClient, separateCipher, workspaceSources],
   });
   return Object.keys(metafile.inputs);
 };

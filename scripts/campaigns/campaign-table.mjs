@@ -33,6 +33,11 @@ const application = (...flags) => fromSources("apps/whole-application/src/cli.ts
 /** @type {(path: string, ...flags: string[]) => string[]} */
 const endToEnd = (path, ...flags) => ["@concordat/node", `test/${path}`, ...flags];
 
+const STORAGE_SCENARIOS = [
+  ...["access-token", "cleared-storage", "client", "downloads", "files", "full-device", "kept-uploads", "last-writes"],
+  ...["lazy-rows", "paged-cache", "sign-out", "unreadable-rows", "unsent-writes"],
+];
+
 const SHOP_OPTIONS = {
   seconds: { type: "string", variable: "CONCORDAT_CHAOS_SECONDS" },
   procedures: { type: "string", variable: "CONCORDAT_CHAOS_PROCEDURES" },
@@ -130,6 +135,13 @@ export const CAMPAIGNS = {
     builds: [],
     tests: ["@concordat/sync", "outbox-model.property"],
     env: ({ first, count }) => ({ FC_SEED: first, CONCORDAT_PROPERTY_RUNS: count }),
+  },
+  "encrypted-devices": {
+    about: "Histories of the outbox, and the scenarios about a device's storage, all with an encryption key",
+    count: 200,
+    builds: [],
+    tests: ["@concordat/sync", "outbox-model.property", ...STORAGE_SCENARIOS.map((name) => `scenario/${name}.test`)],
+    env: ({ first, count }) => ({ CONCORDAT_ENCRYPTED: "true", FC_SEED: first, CONCORDAT_PROPERTY_RUNS: count }),
   },
   "ordinary-devices": {
     about:

@@ -4,3 +4,4 @@ export { type CounterChange, compareAssignment, isAssignment, mayRecordDifferenc
 export { ENTRY_HASH_LENGTH, entryHashesOf } from "./api/entry-hashes.js";
 export { rankIn } from "./api/entry-uuid.js";
 export { FILE_LABEL_LENGTH_MAX, type FileAnswer, OPAQUE_TYPE, servedTypeOf } from "./api/file-messages.js";
+export { openStores } from "./open-stores.js";

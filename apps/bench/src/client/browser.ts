@@ -32,6 +32,8 @@ export const bundleClient = async (benchmark: string | URL = import.meta.url): P
   const entryPoints = [fileURLToPath(new URL("../../../packages/concordat/dist/client/index.js", benchmark))];
   const { outputFiles } = await build({
     entryPoints,
+    // Only a page with a key loads the cipher.
+    external: ["./cipher.js"],
     bundle: true,
     minify: true,
     format: "esm",

@@ -38,13 +38,25 @@ afterAll(async () => {
   await rm(profile, { recursive: true, force: true, maxRetries: 5 });
 });
 
-const BROWSERS: readonly { name: string; open(): Promise<{ newPage(): Promise<TestPage>; close(): Promise<void> }> }[] =
-  [
-    ...(hasChromium ? [{ name: "Chromium", open: () => launchChromiumWithProfile(profile) }] : []),
-    ...(hasFirefox ? [{ name: "Firefox", open: launchFirefox }] : []),
-  ];
+const KEY = "encryptionKey: new Uint8Array(32).fill(7)";
 
-describe.for(BROWSERS)("in $name", ({ open }) => {
+interface Setting {
+  readonly name: string;
+  /** The source code of the client's option for its key, if it has one. */
+  readonly key: string;
+  open(): Promise<{ newPage(): Promise<TestPage>; close(): Promise<void> }>;
+}
+
+const openChromium = () => launchChromiumWithProfile(profile);
+
+const BROWSERS: readonly Setting[] = [
+  ...(hasChromium ? [{ name: "Chromium", key: "", open: openChromium }] : []),
+  ...(hasChromium ? [{ name: "Chromium with a key", key: KEY, open: openChromium }] : []),
+  ...(hasFirefox ? [{ name: "Firefox", key: "", open: launchFirefox }] : []),
+];
+
+describe.for(BROWSERS)("in $name", ({ key, open }) => {
+  const options = `{ autoSync: false, ${key} }`;
   let browser: Awaited<ReturnType<typeof open>>;
   let tab: Tab;
 
@@ -53,7 +65,7 @@ describe.for(BROWSERS)("in $name", ({ open }) => {
     const page = await browser.newPage();
     page.setDefaultTimeout(600_000);
     await page.goto(site.url);
-    tab = await new Tab(page, ...site.addLine("ann")).open();
+    tab = await new Tab(page, ...site.addLine("ann")).open(options);
     await tab.run((db) => db.sync().then(() => db.close()));
     tab.line.node = undefined;
   });
@@ -65,7 +77,7 @@ describe.for(BROWSERS)("in $name", ({ open }) => {
     const [end, ended] = site.addSignal();
     const path = site.addPage(`import { openClient, subscribeDraft } from "/index.js";
       const at = Number(location.search.slice(1));
-      const db = await openClient({ ...${tab.options}, autoSync: false });
+      const db = await openClient({ ...${tab.options}, ...${options} });
       const uuid = ${JSON.stringify(edited)}[at];
       if (uuid === undefined) {
         await db.close();
@@ -85,7 +97,7 @@ describe.for(BROWSERS)("in $name", ({ open }) => {
     // The driver may report the page's own navigation as an interruption.
     await (await browser.newPage()).goto(`${site.url}${path}?0`).catch(() => undefined);
     await ended;
-    await tab.open("{ autoSync: false }");
+    await tab.open(options);
     const titles = await Promise.all(edited.map(async (uuid) => (await tab.read(uuid))?.title));
     await tab.run((db) => db.close());
     expect(titles.filter((title) => title === moment)).toHaveLength(SAVES);

@@ -157,7 +157,7 @@ export class SyncSite {
     const { pathname } = new URL(request.url);
     const line = this.lines.get(pathname);
     this.#signals.get(pathname)?.();
-    if (pathname === "/index.js" || pathname === "/conformance.js")
+    if (["/index.js", "/cipher.js", "/conformance.js"].includes(pathname))
       return new Response(await readFile(new URL(`.${pathname}`, BUNDLE)), {
         headers: { "content-type": "text/javascript" },
       });

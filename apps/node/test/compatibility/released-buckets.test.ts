@@ -31,7 +31,7 @@ const readTasks = async (reader: Tab | KindReplica<typeof kinds>) =>
 const noSpace = (): Error => new DOMException("No space.", "QuotaExceededError");
 
 /** Opens a fixture's node, and prepares its device with a disk that can fail. */
-const loadDevice = async (fixture = "bucket-node") => {
+const loadDevice = async (fixture = "bucket-node", key: { readonly encryptionKey?: Uint8Array } = {}) => {
   const directory = await useReleasedFolder("bbf25d1", fixture);
   const node = await openReplica({ storage: lmdbStorage(join(directory, "data")), kinds, area: "area" });
   onTestFinished(() => node.close());
@@ -61,8 +61,9 @@ const loadDevice = async (fixture = "bucket-node") => {
     heard.push(await response.clone().text());
     return response;
   };
+  const options = { url: "http://localhost/sync", user: "ann", kinds, autoSync: false, storage, fetch, ...key };
   const openTab = async (): Promise<Tab> => {
-    const tab = await openClient({ url: "http://localhost/sync", user: "ann", kinds, autoSync: false, storage, fetch });
+    const tab = await openClient(options);
     onTestFinished(() => tab.close());
     return tab;
   };
@@ -84,6 +85,14 @@ test("two tabs convert a store at once, and download nothing again", async () =>
   for (const tab of tabs) expect([await readTasks(tab), tab.status().unsent]).toEqual([SHOWN, 1]);
   await expectSynced(tabs[0]);
   expect(heard.join().length).toBeLessThan(5_000);
+});
+
+test("a store is encrypted and converted in one start", async () => {
+  const { expectSynced, openTab, store } = await loadDevice(undefined, { encryptionKey: new Uint8Array(32).fill(7) });
+  const tab = await openTab();
+  expect([await readTasks(tab), tab.status().unsent]).toEqual([SHOWN, 1]);
+  expect([...(await store.read()).values()].map((row) => Buffer.from(row)).join()).not.toContain("xxxxxxxx");
+  await expectSynced(tab);
 });
 
 test("a store in the middle of a download shows its former entries, and completes the download", async () => {

@@ -11,6 +11,8 @@ export type ClientErrorCode =
   | "storage_full"
   /** The storage has failed for another reason, or was written by a newer version. */
   | "storage_failed"
+  /** The storage is encrypted, and `encryptionKey` is missing or wrong. */
+  | "wrong_key"
   /** The transaction exceeds the size or the number of operations that a server accepts. */
   | "transaction_too_large"
   /** The page has read an entry with a value that the page and the server declare differently. */
@@ -49,3 +51,9 @@ export const asClientError = (cause: unknown): ClientError =>
 
 export const offlineError = (url: string, cause: unknown): ClientError =>
   new ClientError("offline", `Cannot reach ${url}: ${messageOf(cause)}`, { cause });
+
+export const wrongKeyError = (): ClientError =>
+  new ClientError(
+    "wrong_key",
+    "The storage on this device does not match encryptionKey, so nothing was changed. Open the client with the storage's key. After an interrupted change of the key, pass both keys.",
+  );

@@ -84,7 +84,7 @@ export class Pages {
 }
 
 export const isIntact = (ref: PageRef, text: string | undefined): text is string =>
-  text !== undefined && checksumOf(text) === ref[3];
+  typeof text === "string" && checksumOf(text) === ref[3];
 
 const parsePage = (ref: PageRef, text: string | undefined): Page => {
   if (!isIntact(ref, text)) throw new LostPage();

@@ -3,10 +3,9 @@ import type { ClientPorts } from "../api/client.js";
 import type { ClientStorage, ClientStore } from "../api/client-storage.js";
 import { PAGES } from "../cache/pages.js";
 import { outboxIn } from "../outbox/recovery.js";
-import { openInTime } from "../storage/open-in-time.js";
 import type { LocalState } from "./local-state.js";
 import { parseAll } from "./row-texts.js";
-import { HEAD, type Head, identityOf, isBulkKey } from "./stored-rows.js";
+import { HEAD, type Head, identityOf, isBulkKey, KEY_RING } from "./stored-rows.js";
 
 /* Protects the writes that exist only on this device from a change of the store's name, and from eviction. */
 
@@ -20,9 +19,16 @@ const PREFIX = "concordat ";
 
 export const storeNameOf = (name: string, user: string): string => PREFIX + JSON.stringify([name, user]);
 
+/** What another store can hold. */
+const CONTENTS = {
+  writes: "unsent or rejected writes",
+  entries: "the user's entries",
+  locked: "encrypted data, which may include unsent writes,",
+};
+
 /** Another store of the user that has some of the application's kinds. */
 interface OtherStore {
-  /** Whether the store has unsent or rejected writes. */
+  /** Whether the store has unsent or rejected writes, or may have them under another key. */
   readonly hasWrites: boolean;
   readonly message: string;
 }
@@ -65,12 +71,13 @@ export const watchStrandedWrites = async (
 export const listOtherStores = async (
   storage: ClientStorage,
   { kinds, url, user }: { readonly kinds: object; readonly url: string; readonly user: string },
-  clock: ClientPorts["clock"],
+  open: (storeName: string) => Promise<ClientStore>,
 ): Promise<OtherStore[]> => {
   // The store may belong to an older version of another application, so it must not be converted or repaired.
-  const inspect = async (storeName: string): Promise<"writes" | "entries" | undefined> => {
-    const store = await openInTime(storage, storeName, clock, "inspection");
+  const inspect = async (storeName: string): Promise<keyof typeof CONTENTS | undefined> => {
+    const store = await open(storeName);
     const texts = await store.read(undefined, [PAGES]).finally(() => store.close());
+    if (texts.has(KEY_RING)) return "locked";
     const { readable } = parseAll(new Map([...texts].filter(([key]) => !isBulkKey(key))));
     const head = readable.get(HEAD) as Head | undefined;
     const outbox = outboxIn(readable, head && identityOf(head));
@@ -88,13 +95,14 @@ export const listOtherStores = async (
   for (const storeName of (await storage.list?.().catch(() => undefined)) ?? []) {
     const isOther =
       storeName.startsWith(`${PREFIX}[`) && storeName.endsWith(suffix) && storeName !== storeNameOf(url, user);
-    const content = isOther && (await inspect(storeName).catch(() => undefined));
+    const content =
+      isOther && (await inspect(storeName).catch((error) => Object(error).code === "wrong_key" && ("locked" as const)));
     if (!content) continue;
     const [former, own] = [storeName.slice(PREFIX.length + 1, -suffix.length), JSON.stringify(url)];
     const message =
-      `This device has ${content === "writes" ? "unsent or rejected writes" : "the user's entries"} in the storage named ${former}, which url ${own} does not open. ` +
+      `This device has ${CONTENTS[content]} in the storage named ${former}, which url ${own} does not open. ` +
       `If the URL has changed, pass name: ${former} to openClient. If this is another application, pass name: ${own}.`;
-    others.push({ hasWrites: content === "writes", message });
+    others.push({ hasWrites: content !== "entries", message });
   }
   return others;
 };

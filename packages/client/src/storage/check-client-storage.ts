@@ -77,6 +77,12 @@ const CHECKS: Readonly<Record<string, (open: Open, closeLast: () => Promise<void
     expectEqual(rows.sort(), Object.entries(needed).sort());
   },
 
+  "the listed keys are those of the rows": async (open) => {
+    const store = await open();
+    await write(store, { a: "1", "~b": "", c: undefined });
+    if (store.keys) expectEqual([...(await store.keys())].sort(), ["a", "~b"]);
+  },
+
   "empty, large and non-ASCII strings are kept exactly": async (open) => {
     const [store, rows] = [await open(), { a: "", A: "007", "ä/1": "'\"%😀\n", large: "x".repeat(1_000_000) }];
     await write(store, rows);

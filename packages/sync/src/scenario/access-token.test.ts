@@ -41,7 +41,7 @@ const setUp = async () => {
     sent,
     applied: async () => (await node.db.kinds.task.query()).entries.length,
     stored: async () => {
-      const store = await device.storage.open('concordat ["http://localhost/sync","ann"]');
+      const store = await device.openStore();
       return [...(await store.read()).values()].join().match(/"(ann|bob)-\d"/)?.[0];
     },
     elapse: (ms: number) => timers.findLast((timer) => timer.ms === ms)?.end(),

@@ -20,7 +20,7 @@ const setUp = async () => {
     tab,
     vote: (one: typeof tab, increment: number) => one.kinds.task.modify(id, { votes: { increment } }),
     votes: async () => (await node.db.kinds.task.get(id))?.attributes.votes,
-    stored: async () => JSON.stringify([...(await store.read())]),
+    stored: async () => JSON.stringify([...(await (await device.openStore()).read())]),
     clear: async () =>
       store.write(new Map([...(await store.read()).keys()].map((key) => [key, undefined])), {
         key: "",
@@ -134,10 +134,10 @@ test("the device's ID survives a reload, and changes when the storage is cleared
 test("a storage that an earlier version created has a lasting ID, and no time of creation", async () => {
   const { device, openTab, tab, vote } = await setUp();
   await tab.close();
-  const store = await device.storage.open(`concordat ${JSON.stringify(["http://localhost/sync", "ann"])}`);
+  const store = await device.openStore();
   const stored = (await store.read(["head"])).get("head") ?? "";
   const head = JSON.stringify({ ...JSON.parse(stored), device: undefined });
-  await store.write(new Map([["head", head]]), { key: "head", value: stored });
+  await store.write(new Map([["head", head]]), { key: "", value: undefined });
 
   const upgraded = await openTab();
   const before = upgraded.device;

@@ -23,7 +23,7 @@ const closedDevice = async () => {
     const store = await device.openStore();
     const value = (await store.read()).get(key) as string;
     expect(change(value)).not.toBe(value);
-    await store.write(new Map([[key, change(value)]]), { key, value });
+    await store.write(new Map([[key, change(value)]]), { key: "", value: undefined });
   };
   const damagePage = async (change: (text: string) => string): Promise<void> => {
     const pages = [...(await (await device.openStore()).read())].filter(([key]) => key.startsWith("~"));

@@ -47,7 +47,8 @@ const openCatalogue = async (storage: ClientStorage) => {
     }
   });
   world.grant("ann", ["north"], { kinds: ["task"] });
-  const device = Object.assign(new Device(world, "ann"), { storage });
+  // The given storage counts the entries in its pages, so the device must not encrypt them.
+  const device = Object.assign(new Device(world, "ann"), { storage, encryptionKey: undefined });
   await (await device.openTab({ kinds })).sync();
   return { node, open: () => device.openTab({ kinds }) };
 };
@@ -270,7 +271,10 @@ describe("a download that is interrupted after its first page", () => {
     await db.close();
     const [store, key] = [await device.openStore(), "head"];
     const value = (await store.read([key])).get(key) as string;
-    await store.write(new Map([[key, JSON.stringify({ ...JSON.parse(value), responses: 1_000 })]]), { key, value });
+    await store.write(new Map([[key, JSON.stringify({ ...JSON.parse(value), responses: 1_000 })]]), {
+      key: "",
+      value: undefined,
+    });
     world.grant("ann", areas);
     await expectCompleted(await open(), count);
   });
