@@ -15,8 +15,8 @@ const faults = [
   {
     name: "a grant on demand sends all of its entries",
     file: `${ROUTE}/request/user-rights.ts`,
-    find: "!isOnDemand(grants[at - 1])",
-    replace: "true",
+    find: "!onDemand && !rules",
+    replace: "!rules",
   },
   {
     name: "a subscribed entry arrives without its descendants",

@@ -1,23 +1,15 @@
 import type { Replica } from "@concordat/replica";
 import type { EntryKind } from "@concordat/replica/portable";
+import type { CheckedGrant } from "./request/checked-grant.js";
 import { DistinctWarnings } from "./request/distinct-warnings.js";
-import type { Layout } from "./request/user-rights.js";
+import type { Layout } from "./request/layout.js";
+import type { UserRights } from "./request/user-rights.js";
 
-/** The top level of the rights, or one of their grants, after `UserRights` has validated it. */
-interface GivenGrant {
-  readonly reads: readonly string[];
-  readonly writes?: readonly string[] | undefined;
-  readonly kinds: readonly string[];
-}
-
-interface GivenRights extends GivenGrant {
-  readonly grants?: readonly GivenGrant[] | undefined;
-}
-
-/** Warns once about each mistake that makes valid rights grant less than their author meant. */
+/** Warns once about each mistake that makes valid rights grant less or reveal more than their author meant. */
 export class RightsWarnings {
   readonly #warnings: DistinctWarnings;
   readonly #checkedKinds = new WeakSet<EntryKind>();
+  readonly #ruledKinds = new WeakSet<EntryKind>();
 
   constructor(
     private readonly replica: Replica,
@@ -26,16 +18,18 @@ export class RightsWarnings {
     this.#warnings = new DistinctWarnings(onWarning);
   }
 
-  observe(rights: GivenRights, layout: Layout): void {
-    for (const grant of [rights, ...(rights.grants ?? [])]) {
+  observe(rights: UserRights): void {
+    const { grants, layout } = rights;
+    for (const grant of grants) {
       this.#checkAreas(grant);
       this.#checkKinds(grant, layout);
+      if (grant.rules && grant.writes.size > 0) this.#checkUnique(grant, layout);
     }
   }
 
-  #checkAreas(grant: GivenGrant): void {
+  #checkAreas(grant: CheckedGrant): void {
     for (const access of ["reads", "writes"] as const)
-      for (const area of grant[access] ?? [])
+      for (const area of grant[access])
         if (area.includes("*"))
           this.#warnings.warn(
             "wildcard",
@@ -43,7 +37,26 @@ export class RightsWarnings {
           );
   }
 
-  #checkKinds(grant: GivenGrant, layout: Layout): void {
+  /** A key that includes the parent or a tested attribute is compared only among related entries. */
+  #checkUnique({ kinds, rules = [] }: CheckedGrant, layout: Layout): void {
+    for (const kind of kinds.values().map((name) => layout.kinds.byName.get(name) as EntryKind)) {
+      if (this.#ruledKinds.has(kind)) continue;
+      this.#ruledKinds.add(kind);
+      const tested = rules.flatMap((rule) => (rule.kind === kind ? rule.tested : []));
+      const isScope = (name: string): boolean => {
+        const attribute = kind.attributes.get(name);
+        return attribute !== undefined && (Boolean(attribute.rules.belongs) || tested.includes(attribute.stored));
+      };
+      for (const { name, rules: { unique, uniqueWith } } of kind.attributes.values())
+        if ((unique || uniqueWith) && ![name, ...(uniqueWith ?? [])].some(isScope))
+          this.#warnings.warn(
+            `unique ${kind.name}.${name}`,
+            `${kind.name}.${name} is unique, so a user whose grant has "where" can find out which values exist in entries that the user may not read. If those values are secret, move the attribute to a kind that such users may only read.`,
+          );
+    }
+  }
+
+  #checkKinds(grant: CheckedGrant, layout: Layout): void {
     for (const name of grant.kinds) {
       const kind = layout.kinds.byName.get(name);
       if (kind === undefined || this.#checkedKinds.has(kind)) continue;

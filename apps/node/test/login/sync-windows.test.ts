@@ -19,11 +19,11 @@ always = { title = "open" }
 
 const UNFIT_WINDOW = `
 [sync.windows.line]
-by = "soldAt"
+by = "sale"
 keep = "1d"
 `;
 
-it("a reload applies the windows, and a window on a cascading child stops the sync with a warning of configtest", async () => {
+it("a reload applies the windows, and a window without a date stops the sync with a warning of configtest", async () => {
   const { node, openTablet } = await configureSync(await createNode());
   await node.start();
   await applyKinds(node, KINDS);

@@ -1,8 +1,8 @@
 import { keyOfPart, type PartName } from "@concordat/client/protocol";
 import type { Clock, Uuid } from "@concordat/replica";
 import type { EntryKind } from "@concordat/replica/portable";
+import type { Layout } from "../request/layout.js";
 import { busy, type SyncProblem } from "../request/sync-problem.js";
-import type { Layout } from "../request/user-rights.js";
 import type { EncodedEntry } from "./encode-entry.js";
 import type { EntryTexts } from "./entry-texts.js";
 import type { Lessor, Slot } from "./lease.js";
@@ -46,12 +46,8 @@ export class CacheMemory implements Lessor {
     private readonly followersOf: (kind: string) => readonly string[],
   ) {}
 
-  get hasParts(): boolean {
-    return this.#slots.size > 0;
-  }
-
   get isEmpty(): boolean {
-    return !this.hasParts && this.subscriptions.isEmpty;
+    return this.#slots.size === 0 && this.subscriptions.isEmpty;
   }
 
   bytesMax(): number {
@@ -181,6 +177,7 @@ export class CacheMemory implements Lessor {
     for (const kind of this.followersOf(part.kind.name)) {
       const children = this.findSlot([part.area, kind]);
       if (children) this.drop(children);
+      this.subscriptions.dropRulesFor([part.area, kind]);
     }
   }
 

@@ -4,7 +4,7 @@ import type { UserRights } from "../request/user-rights.js";
 
 const WARNING_SHARE = 0.8;
 
-const REMEDY = "Use one area for each audience instead of one for each shared entry. See docs/guides/sharing.md.";
+const REMEDY = "Use a few areas, and select each user's entries with a grant's \"where\". See docs/guides/sharing.md.";
 
 /** Limits the number of parts (one kind in one area) that a user receives, and warns before the limit is reached. */
 export class PartLimit {

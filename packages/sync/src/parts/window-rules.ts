@@ -23,6 +23,8 @@ export interface WindowSettings {
 /** A window that fits the schema. */
 export interface KindWindow extends WindowSettings {
   readonly kind: EntryKind;
+  /** Whether `by` has `format: "day"`. */
+  readonly isByDay: boolean;
   readonly matchesAlways: ((entry: Entry) => boolean) | undefined;
 }
 
@@ -94,16 +96,13 @@ export const childKindsOf = (parent: string, { byName }: EntryKinds): Follower[]
 
 const resolveWindow = (settings: WindowSettings, kind: EntryKind | undefined): KindWindow => {
   if (kind === undefined) throw invalid("The schema has no such kind. Correct the name, or declare the kind.");
-  const cascading = [...kind.attributes.values()].find(({ rules }) => rules.belongs === "cascade");
-  // A client can delete a parent only if it has seen all the children that the deletion removes.
-  if (cascading)
+  const { format, merge = "register", ordered, required, type } = kind.attributes.get(settings.by)?.rules ?? {};
+  const isByDay = format === "day";
+  if ((type !== "date" && !isByDay) || merge !== "register" || !ordered || !required)
     throw invalid(
-      `Its entries are deleted together with their ${kind.targets.get(cascading.name)}, so clients need all of them. Set the window on the topmost parent instead.`,
+      `Declare "${settings.by}" with type: "date" or format: "day", and with required: true, ordered: true.`,
     );
-  const { merge = "register", ordered, required, type } = kind.attributes.get(settings.by)?.rules ?? {};
-  if (type !== "date" || merge !== "register" || !ordered || !required)
-    throw invalid(`Declare "${settings.by}" as { type: "date", required: true, ordered: true }.`);
-  return { ...settings, kind, matchesAlways: settings.always && entryTestOf(kind, settings.always) };
+  return { ...settings, kind, isByDay, matchesAlways: settings.always && entryTestOf(kind, settings.always) };
 };
 
 const invalid = (message: string): ReplicaError => new ReplicaError("invalid_argument", message);

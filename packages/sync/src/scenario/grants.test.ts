@@ -15,14 +15,17 @@ test("the kinds of a grant apply only to its own areas, and are read-only withou
   expect(db.status().rejected.map(({ code }) => code)).toEqual(["not_allowed", "not_allowed"]);
 });
 
-test("a deletion does not reveal whether children exist whose kind is granted only in another area", async () => {
+test("a deletion fails only if it reaches a child whose kind is granted only in another area", async () => {
   const { db, node, world } = await oneDevice(0);
   const childless = await node.db.kinds.project.create({ area: "north" });
+  const reviewed = await node.db.kinds.project.create({ area: "north" });
+  await node.db.kinds.review.create({ project: reviewed });
   world.grant("ann", ["north"], { grants: [{ reads: ["south"], writes: ["south"], kinds: ["review"] }] });
   await db.sync();
-  await db.kinds.project.delete(childless);
+  for (const project of [childless, reviewed]) await db.kinds.project.delete(project);
   await db.sync();
   expect(db.status().rejected).toMatchObject([{ code: "not_allowed" }]);
+  expect((await node.db.kinds.project.query()).entries).toMatchObject([{ uuid: reviewed }]);
 });
 
 test("a site answers wrong_site if a grant names an area that the site lacks", async () => {

@@ -112,6 +112,8 @@ const openSide = async () => {
   // A small part is sent whole instead of being compared.
   for (const at of [3, 4, 5]) await task.create({ area: "north", title: "x".repeat(1_000) }, { uuid: shared(at) });
   await project.create({ area: "north" }, { uuid: shared(2) });
+  // A documented exception to isolation: a parent can be deleted only if it has no children that Ann may not read.
+  await node.db.kinds.review.create({ project: shared(2) }, { uuid: hashedUuid("review") });
   await task.create({ area: "secret", title: "x" }, { uuid: hashedUuid("secret task") });
   return { world, node };
 };

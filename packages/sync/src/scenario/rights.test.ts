@@ -21,6 +21,7 @@ const setUp = async () => {
     pay: await salary.create({ area: "north" }),
     plan: await project.create({ area: "north" }),
   };
+  await node.db.kinds.review.create({ project: ids.plan });
   await task.delete(ids.deleted);
   world.grant("ann", ["north", "south", "all"], { writes: ["north", "south"] });
   const device = new Device(world, "ann");
@@ -53,7 +54,7 @@ test("every write for which the user lacks permission is rejected, and changes n
     [{ ...create, kind: "constructor", changes: {} }, "not_allowed"],
     [{ ...create, uuid: secret, changes: { area: to("north"), title: to("t") } }, "not_allowed"],
     [{ ...create, uuid: entryUuidOf("bob", "s"), changes: { area: to("north"), title: to("t") } }, "not_allowed"],
-    // A project may have reviews, which this user must neither delete nor move.
+    // The project has a review, which this user must neither delete nor move.
     [{ ...remove, kind: "project", uuid: plan }, "not_allowed"],
     [{ ...modify, kind: "project", uuid: plan, changes: { area: to("south", "north") } }, "not_allowed"],
     [{ ...modify, changes: { kind: to("salary", "task") } }, "invalid_change"],

@@ -1,4 +1,4 @@
-// Tests users with very many areas, and the recipe with one area for each audience.
+// Tests users with very many areas, and entries that move to a new area in order to be shared.
 import type { SyncRequest } from "@concordat/client/protocol";
 import { describe, expect, test, vi } from "vitest";
 import { oneDevice } from "../testing/one-device.js";
@@ -48,7 +48,7 @@ describe("a client", () => {
       await db.sync();
       world.grant("ann", [...areas(1_400), "north"]);
       await db.kinds.task.create({ area: "north", title: "new" });
-      const problem = { code: "too_many_areas", message: expect.stringContaining("one area for each audience") };
+      const problem = { code: "too_many_areas", message: expect.stringContaining("Use a few areas") };
       await expect(db.sync()).rejects.toMatchObject(problem);
       expect([db.status().unsent, [...(await db.kinds.task.countBy("area"))]]).toEqual([0, [["north", 2]]]);
       const polling = await device.openTab({ autoSync: true });

@@ -152,7 +152,6 @@ test("the entries on a tablet, and the rows that the server reads for it, do not
 });
 
 test.for([
-  ["a cascading child", { line: { by: "quantity", keepMs: 1 } }, /"line" does not fit.*topmost parent/],
   ["an unknown kind", { bill: { by: "placedAt", keepMs: 1 } }, /"bill" does not fit.*no such kind/],
   ["an attribute that is no date", { order: { by: "tip", keepMs: 1 } }, /"order" does not fit.*"tip"/],
   [
@@ -160,26 +159,25 @@ test.for([
     { order: { ...WINDOWS.order, always: { state: "open" } } },
     /does not fit.*"state"/,
   ],
-] as const)("a window with %s makes the route fail", async ([, windows, error]) => {
-  const { openTablet, place, world } = await openShop(windows as never);
-  await place(30);
-  await expect(openTablet()).rejects.toMatchObject({ code: "server_error" });
-  expect(world.logged.map(String)).toEqual([expect.stringMatching(error)]);
+] as const)("a window with %s fails at the start", async ([, windows, error]) => {
+  const { server } = await openShop();
+  expect(() => createSync(server(), { rightsOf: () => undefined, windows: windows as never })).toThrow(error);
 });
 
-test("a window that precedes its schema rejects no write, and the sync resumes once the schema fits", async () => {
+test("a window that stops fitting the schema rejects no write, and the sync resumes once the schema fits", async () => {
   const db = await openReplica({ storage: memoryStorage(), rules: "domain" });
   onTestFinished(() => db.close());
   const unordered = { ...SHOP_KINDS.order, placedAt: { type: "date", required: true } } as const;
   const apply = (kinds: Kinds) =>
     domainRules(db).applyKinds(kinds, { check: () => {}, isDryRun: false, prunes: false });
-  await apply({ ...SHOP_KINDS, order: unordered });
+  await apply(SHOP_KINDS);
   const errors = new Set<string>();
   const route = createSync(db as KindReplica<Shop>, {
     rightsOf: () => ({ user: "ann", reads: ["north"], writes: ["north"], kinds: ["order", "line", "note"] }),
     windows: WINDOWS,
     onError: (error) => errors.add(String(error)),
   });
+  await apply({ ...SHOP_KINDS, order: unordered });
   const tablet = await openClient({
     url: "http://localhost/sync",
     user: "ann",

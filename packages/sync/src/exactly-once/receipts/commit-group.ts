@@ -1,6 +1,7 @@
 import type { Operation } from "@concordat/client/protocol";
+import type { Layout } from "../../request/layout.js";
 import { type ReceivedWrite, unpackWrite } from "../../request/received-request.js";
-import type { Layout, UserRights } from "../../request/user-rights.js";
+import type { UserRights } from "../../request/user-rights.js";
 
 /** The maximum number of a client's transactions that share a commit. All other writers wait for that commit. */
 const GROUP_WRITES_MAX = 25;

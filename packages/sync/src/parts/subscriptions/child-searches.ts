@@ -1,10 +1,10 @@
 import type { Entry, Uuid } from "@concordat/replica";
 import type { EntryKind } from "@concordat/replica/portable";
 import type { FindEntries } from "@concordat/replica/sync";
-import type { Layout } from "../../request/user-rights.js";
+import { type Layout, locate } from "../../request/layout.js";
 import { childKindsOf } from "../window-rules.js";
 import { childConditions } from "../windows.js";
-import { type Family, locate } from "./family.js";
+import type { Family } from "./family.js";
 
 /** The entries that have entered families, and whose children have yet to follow. */
 export class ChildSearches {

@@ -65,7 +65,7 @@ export class Overlays {
     const key = keyOfPart([area, kind.name]);
     const known = this.#overlays.get(key);
     if (known) return known;
-    const overlay = { part: new Part(area, kind), counts: new Map<Uuid, number>() };
+    const overlay = { part: new Part(area, kind, true), counts: new Map<Uuid, number>() };
     this.#overlays.set(key, overlay);
     this.charge(overlay.part.bytes);
     if (this.#unfinished) this.#unfinished.push(overlay.part);
