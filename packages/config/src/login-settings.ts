@@ -1,4 +1,5 @@
 import { isLoopbackHost } from "./bind-address.js";
+import { isTable, mapPlaceholders } from "./placeholders.js";
 
 /** Grants rights to the users whose access token has a matching claim. Without `claim`, it applies to every user. */
 export interface ClaimRule {
@@ -16,6 +17,13 @@ export interface ClaimRule {
   readonly kinds?: readonly string[] | undefined;
   /** The kinds that the user may only read in the areas of this rule. */
   readonly readOnlyKinds?: readonly string[] | undefined;
+  /**
+   * Limits the rule to the matching entries and their descendants, as in `{ patient: { team: "{user}" } }`. A value may
+   * be `"{user}"`, `"{match}"`, `"{claim:NAME}"`, or a time such as `"{now-3d}"`.
+   */
+  readonly where?: Readonly<Record<string, Readonly<Record<string, unknown>>>>;
+  /** Sends none of the entries that `where` selects, but still accepts writes to them. */
+  readonly onDemand?: boolean | undefined;
 }
 
 /** Determines which access tokens are valid. */
@@ -94,7 +102,8 @@ export function* ruleFaults(rules: Readonly<Record<string, Unchecked<ClaimRule>>
   const areas = Object.values(rules).flatMap(({ reads, writes }) => [reads, writes].flat().filter(isName));
   const patterns = areas.filter((area) => AREA_PATTERN.test(area));
   for (const [rule, settings] of Object.entries(rules))
-    for (const fault of [...matchFaults(settings), ...grantFaults(settings, patterns)]) yield { rule, ...fault };
+    for (const fault of [...matchFaults(settings), ...grantFaults(settings, patterns), ...whereFaults(settings)])
+      yield { rule, ...fault };
 }
 
 function* matchFaults({ claim, match, matchKeys }: Unchecked<ClaimRule>): Generator<LoginFault> {
@@ -122,6 +131,31 @@ function* grantFaults(rule: Unchecked<ClaimRule>, patterns: readonly string[]): 
       const problem = areaProblem(area, String(rule.match), patterns);
       if (problem) yield { key, problem: `has the area ${JSON.stringify(area)}, ${problem}` };
     }
+}
+
+function* whereFaults(rule: Unchecked<ClaimRule>): Generator<LoginFault> {
+  const { kinds, match, onDemand, readOnlyKinds, where } = rule;
+  if (onDemand !== undefined && typeof onDemand !== "boolean")
+    yield invalidValue("onDemand", "must be true or false", onDemand);
+  // An undefined `where` is a mistake, which must not grant the whole areas.
+  if (!("where" in rule)) {
+    if (onDemand) yield { key: "onDemand", problem: "needs conditions in where" };
+    return;
+  }
+  const isFilled = (table: unknown): boolean => isTable(table) && Object.keys(table).length > 0;
+  if (!isTable(where) || !isFilled(where) || !Object.values(where).every(isFilled))
+    return yield invalidValue("where", 'must have conditions for a kind, such as team = "{user}" for patient', where);
+  for (const kind of Object.keys(where))
+    if (![kinds, readOnlyKinds].flat().includes(kind))
+      yield { key: "where", problem: `has the kind ${JSON.stringify(kind)}, which the rule does not grant` };
+  try {
+    mapPlaceholders(where, ({ kind }) => {
+      if (kind === "match" && !String(match).includes("*"))
+        throw new RangeError('has {match}, which needs a "*" in match');
+    });
+  } catch (error) {
+    yield { key: "where", problem: (error as RangeError).message };
+  }
 }
 
 /** The prefix keeps a group or a user named "all" out of the area "all". */

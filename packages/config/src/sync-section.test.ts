@@ -51,6 +51,13 @@ test("[sync] accepts several audiences, and plain HTTP on any address if that is
   });
 });
 
+test("a rule has conditions with placeholders", () => {
+  const parseWhere = (value: string) => parse({}, { on_demand: true, "where.sale.seller": value });
+  const clerk = { onDemand: true, where: { sale: { seller: "{user}" } } };
+  expect(parseWhere("{user}")).toMatchObject({ config: { sync: { rights: { clerk } } } });
+  expect(parseWhere("{usr}")).toMatchObject({ issues: [{ code: "invalid_value" }] });
+});
+
 const parseWindow = (...lines: string[]) => {
   const sync = Object.entries(SYNC).map(([key, value]) => `${key} = "${value}"`);
   const rule = ["[sync.rights.all]", 'reads = ["all"]', 'kinds = ["order"]'];

@@ -24,7 +24,17 @@ const KEYS = [
   "windows",
 ];
 
-const RULE_FIELDS = ["claim", "match", "matchKeys", "reads", "writes", "kinds", "readOnlyKinds"] as const;
+const RULE_FIELDS = [
+  "claim",
+  "match",
+  "matchKeys",
+  "reads",
+  "writes",
+  "kinds",
+  "readOnlyKinds",
+  "where",
+  "onDemand",
+] as const;
 
 const TOML_KEYS: Partial<Record<LoginFault["key"], string>> = {
   audienceClaim: "audience_claim",
@@ -32,6 +42,7 @@ const TOML_KEYS: Partial<Record<LoginFault["key"], string>> = {
   offlineGraceMs: "offline_grace",
   matchKeys: "match_keys",
   readOnlyKinds: "read_only_kinds",
+  onDemand: "on_demand",
 };
 
 const tomlKey = (field: LoginFault["key"]): string => TOML_KEYS[field] ?? field;
@@ -96,7 +107,8 @@ const readWindow = (table: TableReader): WindowConfig => {
 const readRule = (name: string, table: TableReader | undefined): [string, Record<string, unknown>][] => {
   if (table === undefined) return [];
   table.rejectKeysExcept(RULE_FIELDS.map(tomlKey));
-  return [[name, Object.fromEntries(RULE_FIELDS.map((field) => [field, table.any(tomlKey(field))]))]];
+  const given = RULE_FIELDS.filter((field) => table.has(tomlKey(field)));
+  return [[name, Object.fromEntries(given.map((field) => [field, table.any(tomlKey(field))]))]];
 };
 
 const readListener = (table: TableReader, base: PathBase, taken: readonly (BindAddress | undefined)[]) => {

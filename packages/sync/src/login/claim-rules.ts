@@ -1,6 +1,7 @@
 import type { ClaimRule } from "@concordat/config";
 import { isRecord } from "@concordat/replica/portable";
 import type { Grant } from "../request/sync-options.js";
+import { fillConditions, isComparable } from "./claim-conditions.js";
 import type { Claims } from "./key-set.js";
 import { Refusal } from "./refusal.js";
 
@@ -10,21 +11,41 @@ import { Refusal } from "./refusal.js";
  * @throws Refusal if the token does not tell whether a rule matches. With the other rules' grants alone, a device would
  * drop data and have its unsent writes rejected.
  */
-export const applyRules = (rules: readonly ClaimRule[], claims: Claims, user: string): Grant<Claims>[] =>
+export const applyRules = (rules: readonly ClaimRule[], claims: Claims, user: string, nowMs: number): Grant<Claims>[] =>
   rules.flatMap((rule) => {
     const matches = findMatches(rule, claims);
-    const fill = (areas: readonly string[] = []): string[] =>
-      matches.flatMap((match) =>
-        areas.map((area) => area.replace(/\{(match|user)\}$/, (_, name) => (name === "user" ? user : match))),
-      );
-    const writes = fill(rule.writes);
-    const reads = [...fill(rule.reads), ...writes];
-    const grants = [
-      { reads, writes, kinds: rule.kinds ?? [] },
-      { reads, writes: [], kinds: rule.readOnlyKinds ?? [] },
-    ];
-    return grants.filter(({ kinds }) => kinds.length > 0 && matches.length > 0);
+    if (matches.length === 0) return [];
+    const { kinds = [], onDemand, readOnlyKinds = [] } = rule;
+    if (rule.where === undefined) {
+      const { reads, writes } = areasOf(rule, matches, user);
+      return [
+        { reads, writes, kinds },
+        { reads, writes: [], kinds: readOnlyKinds },
+      ].filter((grant) => grant.kinds.length > 0);
+    }
+    // The conditions of one match must not apply to the areas of another match.
+    return [...new Set(matches)].flatMap((match) => {
+      const { reads, writes } = areasOf(rule, [match], user);
+      const where = fillConditions(rule.where, { claims, match, nowMs, user }) as NonNullable<Grant<Claims>["where"]>;
+      const writable = Object.fromEntries(Object.entries(where).filter(([kind]) => kinds.includes(kind)));
+      return [
+        ...(kinds.length > 0 ? [{ reads, writes, kinds, where: writable, onDemand }] : []),
+        // A read-only kind may be covered through a writable parent.
+        ...(readOnlyKinds.length > 0
+          ? [{ reads, writes: [], kinds: [...kinds, ...readOnlyKinds], where, onDemand }]
+          : []),
+      ];
+    });
   });
+
+const areasOf = (rule: ClaimRule, matches: readonly string[], user: string) => {
+  const fill = (areas: readonly string[] = []): string[] =>
+    matches.flatMap((match) =>
+      areas.map((area) => area.replace(/\{(match|user)\}$/, (_, name) => (name === "user" ? user : match))),
+    );
+  const writes = fill(rule.writes);
+  return { reads: [...fill(rule.reads), ...writes], writes };
+};
 
 export const readClaim = (claims: Claims, path: string | readonly string[]): unknown =>
   [path].flat().reduce<unknown>((at, name) => (isRecord(at) && Object.hasOwn(at, name) ? at[name] : undefined), claims);
@@ -69,7 +90,3 @@ const isBlank = (value: unknown): boolean =>
 /** `_claim_names` is from OpenID Connect Core, section 5.6.2. Microsoft Entra ID also uses `hasgroups`. */
 const isWithheld = (claims: Claims, name: string): boolean =>
   readClaim(claims, ["_claim_names", name]) !== undefined || (name === "groups" && String(claims.hasgroups) === "true");
-
-/** A number beyond the safe range has been rounded, and could name somebody else's area. */
-const isComparable = (value: unknown): boolean =>
-  typeof value === "number" ? Math.abs(value) <= Number.MAX_SAFE_INTEGER : ["string", "boolean"].includes(typeof value);

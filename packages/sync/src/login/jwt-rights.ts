@@ -99,6 +99,8 @@ const RULE_OPTIONS = {
   writes: true,
   kinds: true,
   readOnlyKinds: true,
+  where: true,
+  onDemand: true,
 };
 
 const checkOptions = <All>(options: JwtRightsOptions<All>): void => {

@@ -89,7 +89,12 @@ export class Login {
     const given =
       typeof rights === "function"
         ? await rights(claims)
-        : { reads: [], writes: [], kinds: [], grants: applyRules(Object.values(rights), claims, user) };
+        : {
+            reads: [],
+            writes: [],
+            kinds: [],
+            grants: applyRules(Object.values(rights), claims, user, this.#keys.nowMs),
+          };
     // After one mistake at the issuer, empty rights would erase a device's data and reject its unsent writes.
     if (given && !isEmpty(given)) return { ...given, user };
     const names = Object.keys(claims).join(", ");
