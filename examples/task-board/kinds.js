@@ -8,6 +8,7 @@ export const kinds = defineKinds({
     notes: { type: "string", default: "" },
     status: { type: "string", default: "todo" },
     author: { type: "string", required: true },
+    isPrivate: { type: "boolean", default: false },
     addedAt: { type: "date", required: true },
     votes: { merge: "counter", default: 0 },
   },

@@ -36,13 +36,13 @@ const sync = createSync(db, {
   rightsOf: async (request) => {
     const user = (await sessionOf(request))?.attributes.user;
     const teams = TEAMS.get(user);
-    // Any team member can change the team's tasks. Only the author can delete a task, and the author field cannot be
-    // forged.
-    const allows = ({ before, after }) =>
-      before && after
-        ? before.attributes.author === after.attributes.author
-        : (before ?? after).attributes.author === user;
-    return teams && { user, reads: teams, writes: teams, kinds: ["task"], allows };
+    if (!teams) return undefined;
+    // Team members share the team's tasks, except for the private ones. Nobody can change what these conditions test.
+    const where = { task: { or: [{ isPrivate: false }, { author: user }] } };
+    // Only the author can create or delete a task.
+    const allows = ({ before, after }) => Boolean(before && after) || (before ?? after).attributes.author === user;
+    const grants = [{ reads: teams, writes: teams, kinds: ["task"], where }];
+    return { user, reads: [], writes: [], kinds: [], grants, allows };
   },
 });
 

@@ -182,6 +182,20 @@ export const CAMPAIGNS = {
     tests: ["@concordat/example-directory", "many-log-ins", "--testTimeout=3600000"],
     env: ({ count }) => ({ CONCORDAT_LOG_INS: count }),
   },
+  rules: {
+    about: "Histories in which the entries that rules deliver and permit are compared with a model",
+    count: 300,
+    builds: [],
+    tests: ["@concordat/sync", "scenario/rules.property"],
+    env: ({ first, count }) => ({ CONCORDAT_RULES_SEED: first, CONCORDAT_RULES_SEEDS: count }),
+  },
+  "rule-isolation": {
+    about: "Histories in which a hostile device asks two databases that differ only outside its rules",
+    count: 2_000,
+    builds: [],
+    tests: ["@concordat/sync", "scenario/rule-isolation"],
+    env: ({ first, count }) => ({ CONCORDAT_RULES_SEED: first, CONCORDAT_RULES_SEEDS: count }),
+  },
   reassignments: {
     about: "Histories of the field-service application in the guide on sharing",
     count: 200,

@@ -18,8 +18,9 @@ export const Board = ({ db, account, onLogOut, onLogInAgain }) => {
     );
   const add = (event) => {
     event.preventDefault();
-    const title = new FormData(event.target).get("title");
-    report(db.kinds.task.create({ area: team, title, author: account.user, addedAt: new Date() }));
+    const form = new FormData(event.target);
+    const [title, isPrivate] = [form.get("title"), form.has("isPrivate")];
+    report(db.kinds.task.create({ area: team, title, isPrivate, author: account.user, addedAt: new Date() }));
     event.target.reset();
   };
 
@@ -51,6 +52,9 @@ export const Board = ({ db, account, onLogOut, onLogInAgain }) => {
         <Rejections db={db} rejected={status.rejected} report={report} />
         <form className="add" onSubmit={add}>
           <input name="title" aria-label="New task" placeholder={`Add a task for ${team}`} required />
+          <label>
+            <input type="checkbox" name="isPrivate" /> Private
+          </label>
           <button type="submit" className="primary">
             Add
           </button>
@@ -78,7 +82,7 @@ export const Board = ({ db, account, onLogOut, onLogInAgain }) => {
 const Card = ({ db, entry, report }) => {
   const { task } = db.kinds;
   const { uuid, attributes } = entry;
-  const { author, status, title, votes } = attributes;
+  const { author, isPrivate, status, title, votes } = attributes;
   const draft = useDraft(db, "task", entry);
   // Every keystroke is saved. If somebody else has changed the same field, the list of rejections asks the user.
   const field = (name) => ({
@@ -94,7 +98,7 @@ const Card = ({ db, entry, report }) => {
     <article aria-label={title}>
       <input className="title" aria-label="Title" {...field("title")} />
       <textarea aria-label="Notes" placeholder="Add notes" rows={1} {...field("notes")} />
-      <p>Added by {author}</p>
+      <p>{isPrivate ? "Only you can see this task" : `Added by ${author}`}</p>
       <footer>
         <button type="button" title="Vote" onClick={() => modify({ votes: { increment: 1 } })}>
           ▲ {votes}

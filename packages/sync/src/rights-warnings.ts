@@ -47,7 +47,10 @@ export class RightsWarnings {
         const attribute = kind.attributes.get(name);
         return attribute !== undefined && (Boolean(attribute.rules.belongs) || tested.includes(attribute.stored));
       };
-      for (const { name, rules: { unique, uniqueWith } } of kind.attributes.values())
+      for (const {
+        name,
+        rules: { unique, uniqueWith },
+      } of kind.attributes.values())
         if ((unique || uniqueWith) && ![name, ...(uniqueWith ?? [])].some(isScope))
           this.#warnings.warn(
             `unique ${kind.name}.${name}`,

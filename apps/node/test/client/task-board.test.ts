@@ -45,6 +45,15 @@ it.runIf(hasChromium)("the task board syncs two users, works offline, and lists 
   const [ann, bob] = [await logIn("ann", 1_120), await logIn("bob", 390)];
   const cardOf = (page: Page) => page.getByRole("article", { name: "Sketch the new checkout" });
 
+  await ann.getByLabel("Private").check();
+  await ann.getByLabel("New task").fill("Ask for a raise");
+  await ann.keyboard.press("Enter");
+  await ann.getByText("Only you can see this task").waitFor();
+  await bob.getByLabel("New task").fill("Order the paper");
+  await bob.keyboard.press("Enter");
+  await ann.getByLabel("Order the paper").waitFor();
+  await ann.getByText("Up to date").waitFor();
+
   await ann.evaluate("navigator.serviceWorker.ready.then(() => {})");
   await ann.context().setOffline(true);
   await cardOf(ann).getByTitle("Vote").click();
@@ -63,6 +72,7 @@ it.runIf(hasChromium)("the task board syncs two users, works offline, and lists 
   await ann.context().setOffline(false);
   await ann.getByText("Somebody else has changed the same value.").waitFor();
   await bob.getByLabel("Print the posters").waitFor();
+  expect(await bob.getByLabel("Ask for a raise").count()).toBe(0);
   for (const page of [ann, bob]) await cardOf(page).getByText("▲ 5").waitFor();
   await photograph(ann, "task-board");
   await ann.getByRole("button", { name: "Try again" }).click();

@@ -79,10 +79,10 @@ class History {
       for (const one of [...this.phones.values(), db]) await one.close();
     });
     for (const user of TECHNICIANS) {
-      await db.kinds.van.create({ area: user });
-      const customer = await db.kinds.customer.create({ area: "office" });
+      await db.kinds.van.create({ area: "north", driver: user });
+      const customer = await db.kinds.customer.create({ area: "north" });
       for (const assignee of [user, this.pick(TECHNICIANS)]) {
-        const job = await db.kinds.job.create({ area: "office", customer });
+        const job = await db.kinds.job.create({ area: "north", customer });
         this.jobs.push(job);
         await this.reassign(job, assignee);
       }
@@ -99,10 +99,9 @@ class History {
     const staying = this.hasLeaver ? ["ann", "bob"] : TECHNICIANS;
     const actions: [weight: number, run: () => unknown][] = [
       [24, () => this.work(user)],
-      [8, () => this.offline.has(user) || this.stayOnline(user)],
+      [8, () => this.offline.has(user) || this.sync(user, 0)],
       [12, () => this.offline.has(user) || this.sync(user, this.pick([0, 0, 0.25]))],
       [12, () => this.reassign(this.pick(this.jobs), this.pick(staying))],
-      [10, () => this.service.closeHandovers()],
       [6, () => this.offline.delete(user) || this.offline.add(user)],
       [5, () => this.pass(this.pick([600_000, DAY_MS / 2, 2 * DAY_MS]))],
       [3, () => this.reload(user)],
@@ -151,15 +150,6 @@ class History {
     this.lossRate = 0;
     if (phone.status().unsent === 0) for (const work of unsent) work.isSent = true;
     for (const work of unsent) if (await this.service.db.get(work.uuid)) work.arrivedMs ??= this.world.nowMs;
-    await this.service.release(phone, user);
-  }
-
-  /** Keeps a phone connected until its handovers have completed. */
-  async stayOnline(user: string) {
-    await this.sync(user, 0);
-    await this.sync(user, 0);
-    await this.service.closeHandovers();
-    await this.sync(user, 0);
   }
 
   async hasArrived({ kind, uuid }: Work) {
@@ -173,16 +163,15 @@ class History {
   }
 
   async leave() {
-    const { db, leave } = this.service;
+    const { db } = this.service;
     const { entries } = await db.kinds.job.query({ where: { assignee: "cy" } });
-    for (const { uuid } of entries) await this.observeAssignment(uuid, "ann");
-    await db.transact((transaction) => leave(transaction, "cy", "ann"));
+    for (const { uuid } of entries) await this.reassign(uuid, "ann");
     this.hasLeaver = true;
   }
 
   async observeAssignment(job: Uuid, assignee: string) {
     const former = (await this.service.db.kinds.job.get(job))?.attributes.assignee;
-    if (former) this.deadlines.set(former + job, this.world.nowMs + this.service.HANDOVER_MS);
+    if (former) this.deadlines.set(former + job, this.world.nowMs + this.service.LATE_WORK_MS);
     this.deadlines.delete(assignee + job);
   }
 
@@ -213,7 +202,6 @@ class History {
   async settle() {
     for (let round = 0; round < 5; round += 1) {
       for (const user of this.phones.keys()) await this.sync(user, 0);
-      await this.service.closeHandovers();
       this.world.nowMs += 360_000;
     }
     for (const phone of this.phones.values()) {
@@ -243,7 +231,7 @@ const expectAllWork = async (history: History, user: string) => {
     const kept = image ? undefined : await phone.getRejectedFile(rejection?.changes.image as never);
     expect(image ? new TextDecoder().decode(image.bytes) : await kept?.text(), `the file of ${label}`).toBe(uuid);
   }
-  expect((await kinds.van.first({ where: { area: user } }))?.attributes.valves).toBe(valves);
+  expect((await kinds.van.first({ where: { driver: user } }))?.attributes.valves).toBe(valves);
 };
 
 /** Checks that a technician's phone holds exactly the technician's jobs, and that the dispatcher's holds all. */
@@ -261,7 +249,7 @@ const expectOwnEntries = async (history: History, user: string) => {
 
 const expectErasure = async (history: History, user: string) => {
   const phone = history.phone(user);
-  expect([await phone.kinds.van.count(), await phone.kinds.handover.count()]).toEqual([0, 0]);
+  expect([await phone.kinds.job.count(), await phone.kinds.customer.count()]).toEqual([0, 0]);
   for (const { id } of phone.status().rejected) await phone.discard(id);
   await phone.close({ erase: true });
   for (const name of history.storeNames) {
@@ -280,11 +268,7 @@ test.for(SEEDS)("no work is lost (npm run campaign reassignments -- --seed %i)",
   await history.start();
   for (let step = 0; step < STEPS; step += 1) await history.step();
   await history.settle();
-  const { db, HANDOVER_MS } = history.service;
-  // Only a phone with rejected work keeps a handover open until its deadline.
-  if (TECHNICIANS.every((user) => history.phone(user).status().rejected.length === 0))
-    expect(await db.kinds.handover.count({ isOpen: true })).toBe(0);
-  await history.pass(HANDOVER_MS);
+  await history.pass(history.service.LATE_WORK_MS);
   await history.settle();
 
   for (const user of TECHNICIANS) await expectAllWork(history, user);

@@ -13,36 +13,31 @@ import type { SyncWorld } from "./sync-world.js";
 
 const GUIDE = readFileSync(new URL("../../../../docs/guides/sharing.md", import.meta.url), "utf8");
 
-const [AUDIENCES = ""] = GUIDE.split("\n## Subscriptions\n");
+const [RULES = ""] = GUIDE.split("\n## Subscriptions\n");
 
 /** The guide's first program without its imports, and without the blocks that tell its story and print something. */
-const PROGRAM = [...AUDIENCES.matchAll(/```js\n(.*?)```\n\n(```text output)?/gs)]
+const PROGRAM = [...RULES.matchAll(/```js\n(.*?)```\n\n(```text output)?/gs)]
   .map(([, code, output]) => (output ? "" : code))
   .join("\n")
   .replaceAll("Date.now()", "nowMs()")
   .replace(/^import .*$/gm, "");
 
 type Text = { type: "string" };
-type Flag = { type: "boolean" };
 
 /** The parts of the guide's schema that the tests use. */
 export type FieldKinds = {
   customer: { area: Text };
-  job: { area: Text; customer: { reference: "customer" }; assignee: Text; isDone: Flag };
+  job: { area: Text; customer: { reference: "customer" }; assignee: Text; isDone: { type: "boolean" } };
   note: { job: { reference: "job" }; text: Text };
   photo: { job: { reference: "job" }; image: { type: "file" } };
-  van: { area: Text; valves: { merge: "counter" } };
-  handover: { isLeaving: Flag; isOpen: Flag };
+  van: { area: Text; driver: Text; valves: { merge: "counter" } };
 };
 
 /** The declarations of the guide's program. */
 export interface FieldService {
   readonly db: KindReplica<FieldKinds>;
-  readonly HANDOVER_MS: number;
+  readonly LATE_WORK_MS: number;
   assign(transaction: unknown, job: Uuid, assignee: string): Promise<void>;
-  leave(transaction: unknown, user: string, successor: string): Promise<void>;
-  closeHandovers(): Promise<void>;
-  release(phone: Client<FieldKinds>, user: string): Promise<void>;
   openPhone(user: string): Promise<Client<FieldKinds>>;
 }
 
@@ -84,7 +79,7 @@ export const startFieldService = (world: SyncWorld, surroundings: Surroundings):
         },
       }),
   };
-  const result = "{ db, HANDOVER_MS, assign, leave, closeHandovers, release, openPhone }";
+  const result = "{ db, LATE_WORK_MS, assign, openPhone }";
   const run = new Function(...Object.keys(scope), `return (async () => {\n${PROGRAM}\nreturn ${result};\n})();`);
   return run(...Object.values(scope));
 };

@@ -3,6 +3,7 @@ import { defineKinds, type KindReplica, openReplica, type Uuid } from "@concorda
 import { memoryStorage } from "@concordat/storage";
 import { VirtualClock } from "../../../../../scripts/testing/virtual-clock.js";
 import { createSync, type Rights } from "../../index.js";
+import { withMatchingRules } from "../matching-rules.js";
 import { START_MS } from "../sync-world.js";
 import type { Dice } from "./dice.js";
 
@@ -93,7 +94,7 @@ export class SharedShop {
     const { random } = this.dice;
     const db = await openReplica({ storage: memoryStorage(), kinds: SHOP_KINDS, area: "area", clock, random, log });
     const route = createSync(db, {
-      rightsOf: ({ headers }) => this.#grant(headers.get("x-session") as User),
+      rightsOf: ({ headers }) => withMatchingRules(this.#grant(headers.get("x-session") as User), db),
       clock,
       onWarning: (message) => this.#log(message),
       onError: (error) => this.errors.push(error),
