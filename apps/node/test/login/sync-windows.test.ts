@@ -23,7 +23,7 @@ by = "sale"
 keep = "1d"
 `;
 
-it("a reload applies the windows, and a window without a date stops the sync with a warning of configtest", async () => {
+it("a reload applies the windows, and rejects a window that would stop the devices", async () => {
   const { node, openTablet } = await configureSync(await createNode());
   await node.start();
   await applyKinds(node, KINDS);
@@ -40,8 +40,8 @@ it("a reload applies the windows, and a window without a date stops the sync wit
   await node.editConfig((text) => text + UNFIT_WINDOW);
   const unfit = { ok: true, warnings: [{ about: "sync.windows.line" }] };
   expect(await node.json("configtest")).toMatchObject(unfit);
-  await node.run("reload");
-  await expect(tablet.sync()).rejects.toMatchObject({ code: "server_error" });
+  expect(JSON.stringify(await node.run("reload"))).toContain("does not fit the schema");
+  await tablet.sync();
 
   await node.stop();
   expect(await node.json("configtest")).toMatchObject(unfit);

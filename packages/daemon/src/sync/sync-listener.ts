@@ -76,6 +76,7 @@ export const listenForBrowsers = async (
     },
     prepare: async (next) => {
       const { sync = settings } = next;
+      route.expectWindowsFit(sync);
       const renewed = await readSyncFiles(sync, next);
       return () => {
         [config, settings] = [next, sync];

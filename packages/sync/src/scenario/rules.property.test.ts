@@ -17,7 +17,7 @@ const KINDS = ["patient", "visit", "photo"] as const;
 
 const LATER_KINDS = defineKinds({
   ...CARE_KINDS,
-  patient: { ...CARE_KINDS.patient, lead: { type: "string", default: "ann" }, team: { merge: "set", type: "string" } },
+  patient: { ...CARE_KINDS.patient, lead: { type: "string", index: true }, team: { merge: "set", type: "string" } },
 });
 
 type Values = Readonly<Record<string, unknown>>;
@@ -54,7 +54,7 @@ const dayAt = (ms: number): string => new Date(ms).toISOString().slice(0, 10);
 const entriesOn = async (node: TestNode): Promise<Map<Uuid, Values>> => {
   const all = new Map<Uuid, Values>();
   for (const kind of KINDS)
-    for (const { attributes, uuid } of (await kindsOn(node)[kind].query()).entries)
+    for (const { attributes, uuid } of (await kindsOn(node)[kind as "photo"].query()).entries)
       all.set(uuid, { ...attributes, kind, area: (await node.db.get(uuid))?.attributes.area });
   return all;
 };
@@ -62,7 +62,7 @@ const entriesOn = async (node: TestNode): Promise<Map<Uuid, Values>> => {
 const write = async (dice: Dice, node: TestNode, nowMs: number): Promise<unknown> => {
   const { patient, photo, visit } = kindsOn(node);
   const pick = async (kind: (typeof KINDS)[number]) =>
-    dice.pick<Pick<Entry, "uuid">>((await kindsOn(node)[kind].query()).entries)?.uuid;
+    dice.pick<Pick<Entry, "uuid">>((await kindsOn(node)[kind as "photo"].query()).entries)?.uuid;
   const [one, other, someVisit, somePhoto] = [
     await pick("patient"),
     await pick("patient"),
@@ -151,7 +151,7 @@ test.for(SEEDS)("delivery and access follow the rules (npm run campaign rules --
     const [readable, held] = [new Set<Uuid>(), new Set<Uuid>()];
     for (const uuid of all.keys())
       if ((await rights.accessTo(await node.db.get(uuid), node.db)).mayRead) readable.add(uuid);
-    for (const kind of KINDS) for (const { uuid } of (await db.kinds[kind].query()).entries) held.add(uuid);
+    for (const kind of KINDS) for (const { uuid } of (await db.kinds[kind as "photo"].query()).entries) held.add(uuid);
     expect(readable, `access in round ${round}`).toEqual(expected(() => true));
     expect(held, `delivery in round ${round}`).toEqual(expected((values) => !hasWindow || isRecent(values)));
   }

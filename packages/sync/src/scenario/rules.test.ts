@@ -125,6 +125,11 @@ test("a change of parent gives the user no further right", async () => {
   const withoutPhotos = { ...CARE, kinds: ["patient", "visit"], where: { patient: { team: "ann" } } } as const;
   grant("ann", [withoutPhotos, { ...CARE, where: { patient: { lead: "ann" } } }]);
   expect(await move(second, own.patient)).toBe("not_allowed");
+  grant("ann", [
+    { ...CARE, kinds: ["visit"] },
+    { ...CARE, where: { patient: { lead: "ann" } } },
+  ]);
+  expect(await move(second, own.patient)).toBe("not_allowed");
   grant("ann", [...nurseGrants("ann"), { ...CARE, where: { patient: { lead: "ann" } } }]);
   expect(await move(second, own.patient)).toBeUndefined();
 });

@@ -9,6 +9,7 @@ const EVERYTHING = { $meta: { uuid: { ne: "00000000-0000-4000-8000-000000000000"
  * then pass unchanged. Children that always have a parent are covered through that parent.
  */
 export const withMatchingRules = <All>(rights: Rights<All> | undefined, replica: Replica): Rights<All> | undefined => {
+  // biome-ignore lint/style/noRestrictedGlobals: the switch applies to every scenario in the process.
   if (!rights || process.env.CONCORDAT_MATCHING_RULES !== "true") return rights;
   const withRule = ({ kinds, onDemand, reads, writes }: Grant<All>): Grant<All> => {
     const hasParent = (name: string): boolean => {

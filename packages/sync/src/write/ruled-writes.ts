@@ -49,21 +49,28 @@ interface Judged {
 }
 
 /**
- * Checks a change of parent under a grant with `where`. The entry takes its descendants along, so the change must not
+ * Checks a change of parent for a user with rules. The entry takes its descendants along, so the change must not
  * give the user a right to them that the user has lacked. For example, a former nurse must not move a visit to a
  * patient of her own.
  *
  * @throws Rejection `not_allowed`.
  */
-export const expectNoGain = ({ layout }: UserRights, kind: EntryKind, before: Judged, after: Judged): void => {
+export const expectNoGain = ({ grants, layout }: UserRights, kind: EntryKind, before: Judged, after: Judged): void => {
   const [from, to] = [locate(before.entry.view(), layout), locate(after.entry.view(), layout)];
-  if (from === undefined || from.area !== to?.area) throw new Rejection("not_allowed");
+  if (from === undefined || from.area !== to?.area) {
+    if (before.access.isRuled) throw new Rejection("not_allowed");
+    return;
+  }
+  if (from.parent?.uuid === to.parent?.uuid) return;
   const { area } = from;
   const kindsOf = ({ kinds }: CheckedGrant): Set<string> => kindsBelow([kind.name], kinds, layout.kinds);
   for (const gained of after.access.grants.filter((grant) => !before.access.grants.includes(grant))) {
-    const former = before.access.grants.filter(({ onDemand, rules }) => gained.onDemand || !(onDemand && rules));
+    const former = grants.filter(
+      (grant) => !grant.rules || (before.access.grants.includes(grant) && (gained.onDemand || !grant.onDemand)),
+    );
     for (const permission of ["reads", "writes"] as const) {
-      const had = new Set(former.flatMap((grant) => (grant[permission].has(area) ? [...kindsOf(grant)] : [])));
+      const permitting = former.filter((grant) => grant[permission].has(area));
+      const had = new Set(permitting.flatMap((grant) => [...(grant.rules ? kindsOf(grant) : grant.kinds)]));
       if (gained[permission].has(area) && !kindsOf(gained).isSubsetOf(had)) throw new Rejection("not_allowed");
     }
   }
