@@ -97,6 +97,11 @@ describe("rejected imports", () => {
     );
   });
 
+  it("rejects --update together with --no-update", async () => {
+    const desk = await ImportingNode.start();
+    expect(await desk.refusal(JANUARY, "--update", "town", "--no-update")).toContain("cannot be combined");
+  });
+
   it("rejects a key that is not in the file", async () => {
     const desk = await ImportingNode.start();
     expect(await desk.refusal(JANUARY, "--key", "id")).toContain("The columns are number, name");

@@ -142,8 +142,8 @@ export class RowPlanner {
     if (replaces) return true;
     if (row.previous) return false;
     const micros = row.isDerived ? undefined : (row.since ?? exportedMicros(row));
-    const { newestPurged } = ruvSummary(internalsOf(this.replica).queries.database.state.ruv);
-    if (appliesEdits || micros === undefined || micros > newestPurged) return true;
+    if (appliesEdits || micros === undefined) return true;
+    if (micros > ruvSummary(internalsOf(this.replica).queries.database.state.ruv).newestPurged) return true;
     if (!keepsChanges && !skipsNew) report.newLines.purged.push(row.line);
     return false;
   }
