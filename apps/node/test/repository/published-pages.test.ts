@@ -29,7 +29,7 @@ describe("the published README", () => {
   it("begins with the starter, and clones the repository before the commands that need a clone", () => {
     expect(commands).toEqual([
       ...["npm create concordat my-chain", "cd my-chain", "npm run dev", "npm install concordat"],
-      ...[`git clone ${CLONE_URL} concordat`, "cd concordat", "npm start", "npm run shop", "npm test"],
+      ...[`git clone ${CLONE_URL} concordat`, "cd concordat", "npm start", "npm test"],
     ]);
   });
 
