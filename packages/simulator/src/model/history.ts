@@ -108,8 +108,15 @@ export type Effect =
   /**
    * `isStart` marks the initial value of a counter in a recreated entry, which is stored as a register. If there are
    * several, the newest one wins. `isRemoval` marks the removal of a counter, which may empty that register.
+   * `isCount` marks a count, which replaces the initial values if they are in conflict.
    */
-  | { readonly kind: "counter"; readonly amount: number; readonly isStart?: boolean; readonly isRemoval?: boolean }
+  | {
+      readonly kind: "counter";
+      readonly amount: number;
+      readonly isStart?: boolean;
+      readonly isRemoval?: boolean;
+      readonly isCount?: boolean;
+    }
   /** The effect of the write is unknown to the recorder. */
   | { readonly kind: "untold" };
 

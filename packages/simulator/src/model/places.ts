@@ -41,7 +41,8 @@ export const writesOf = (effect: Effect): readonly PlaceWrite[] | undefined => {
     case "counter":
       return [
         { place: COUNTER_PLACE, isPresent: true },
-        ...(effect.isStart || effect.isRemoval ? [{ place: REGISTER_PLACE, isPresent: !effect.isRemoval }] : []),
+        ...(effect.isStart ? [{ place: REGISTER_PLACE, isPresent: true }] : []),
+        ...(effect.isRemoval || effect.isCount ? [{ place: REGISTER_PLACE, isPresent: false }] : []),
       ];
     case "untold":
       return undefined;

@@ -124,3 +124,26 @@ test("still checks the other attributes after a timestamp correction and a confl
   expect(problemsOf(history, stored())).toBe("");
   expect(history.exemptions.counts).toEqual({ "rewritten-attribute": 1 });
 });
+
+test("accepts an empty deleted creation only if a recorded deletion has missed another creation", () => {
+  const createdAt = { ts: 50, server: left };
+  const deletion = { changeId: createdAt, value: undefined, context: new Map<ServerUuid, number>(), siblings: [] };
+  const repeated: EntryState = {
+    kind: "tombstone",
+    uuid,
+    createdAt,
+    conflictOf: undefined,
+    deletion,
+    attributes: new Map(),
+  };
+  const history = historyOf();
+  const add = (ts: number, server: ServerUuid, operation: RecordedOperation): void =>
+    history.add({ ts, server, node: 0, operations: [operation], status: "acknowledged", mayBeMissing: false });
+
+  add(3, left, { kind: "delete", creation });
+  expect(problemsOf(history, repeated)).toContain("nobody created it");
+  add(2, right, { kind: "create", creation: { uuid, ts: 2, server: right } });
+  expect(problemsOf(history, repeated)).toBe("");
+  const withTitle = { ...repeated, attributes: stored([50, left, "invented"]).attributes };
+  expect(problemsOf(history, withTitle)).toContain("nobody created it");
+});
