@@ -291,6 +291,8 @@ describe("a disk that was rolled back", () => {
     expect(kindOf(await pullOnce(e, back))).toBe("unwilling");
     await becomes(back, e, "duplicate-server-uuid");
     expect(statusOf(back).remedy).toContain("make the link mutual-pull");
+    // The link's state ends with the next purge, but a loss stays.
+    expect(back.replica.status().losses).toMatchObject([{ cause: "fork" }]);
     back.replica.setPartners([partner(back, e)]);
     await eventually(() => expect(back.replica.serverUuid).not.toBe(server));
     back.replica.setPartners([partner(back, e, { type: "allow-pull" })]);
