@@ -8,7 +8,7 @@ export { identityBackupOptions, identityToRestore, writeIdentityFiles } from "./
 export { explainMissingData, readMember } from "./database/missing-data.js";
 export { openStoppedReplica } from "./database/node-replica.js";
 export { lacksDataChecksums, networkDiskOf } from "./database/node-storage.js";
-export { openFolder } from "./database/open-folder.js";
+export { openApplicationStorage, openFolder } from "./database/open-folder.js";
 export { restoreNode } from "./database/restore-node.js";
 export { openSalvagedReplica } from "./database/salvaged-replica.js";
 export { type PartnersOfFiles, partnersOfFiles } from "./membership/partners-of-files.js";
