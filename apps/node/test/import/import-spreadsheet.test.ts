@@ -121,7 +121,7 @@ it.skipIf(!soffice)(
 );
 
 it.skipIf(!soffice)(
-  "LibreOffice can sum exported numbers with three decimals, and its file imports without flags",
+  "LibreOffice can sum exported numbers with three decimals, and its file needs a flag only for another separator",
   async () => {
     const node = await createNode();
     await node.start();
@@ -140,11 +140,15 @@ it.skipIf(!soffice)(
     }
     await editInCalc(soffice as string, node.directory, edits);
 
-    for (const { file } of edits) {
-      expect(await readFile(file, "utf8")).toMatch(/\b1[.,]125\b/);
+    for (const [language, decimal] of LOCALES) {
+      const file = join(node.directory, `${language}.csv`);
+      const saved = /\b1\.125\b/.test(await readFile(file, "utf8")) ? "point" : "comma";
       const other = await createNode();
       await other.start();
-      const { exitCode, stderr } = await other.run("import", file);
+      // The other separator could also be a thousands separator that somebody has typed.
+      const flags = saved === decimal ? [] : ["--decimal", saved];
+      if (flags.length > 0) expect((await other.run("import", file)).stderr).toContain(`1.125:  ${flags.join(" ")}`);
+      const { exitCode, stderr } = await other.run("import", file, ...flags);
       expect(exitCode, stderr).toBe(0);
       for (const [uuid, kg] of Object.entries({ ...weights, [DORA]: 11 }))
         expect((await other.entry(uuid)).attributes.kg).toBe(kg);
