@@ -61,8 +61,15 @@ export const stampOfAssignments = ({ adjustment, assignments = 0 }: Assignments)
 const ASSIGNMENTS_MODULUS = 2 ** 16;
 
 /** Converts the readings of an entry's counters to `Entry.adjustments`. */
-export const adjustmentsOf = (readings: ReadonlyMap<string, CounterReading>): Adjustments =>
-  Object.fromEntries([...readings].map(([name, reading]) => [name, stampOfAssignments(reading)]));
+export const adjustmentsOf = (readings: ReadonlyMap<string, CounterReading>): Adjustments => {
+  // `Object.fromEntries` would take several times as long, and most entries have one counter.
+  let all: Adjustments | undefined;
+  readings.forEach((reading, name) => {
+    const own = { [name]: stampOfAssignments(reading) };
+    all = all ? { ...all, ...own } : own;
+  });
+  return all ?? {};
+};
 
 /** Returns the reading of a counter in `seen`, which comes from the caller's `adjustments` or from `seen` itself. */
 export const readingOf = (

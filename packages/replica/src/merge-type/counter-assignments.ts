@@ -46,20 +46,25 @@ const LAST_COUNT_PREFIX = "#";
 const TIME_MODULUS = 999_983;
 
 /**
- * Returns a counter's adjustment, which is the net amount by which assignments have changed the counter. Increments do
- * not affect it. A plain number may have no note, so it contributes an arbitrary amount that is derived from its time.
+ * Returns a counter's adjustment, and the number of its assignments. The adjustment is the net amount by which
+ * assignments have changed the counter, so increments do not affect it. A plain number may have no note. It is not
+ * counted, and contributes an arbitrary amount that is derived from its time.
  */
-export const adjustmentOf = (state: AttributeState, createdAt: ChangeId): number =>
-  ownAdjustmentOf(state, createdAt) + correctionIn(state, 0);
+export const assignmentsOf = (state: AttributeState, createdAt: ChangeId): Assigned => {
+  const { adjustment, assignments } = ownAssignmentsOf(state, createdAt);
+  return { adjustment: adjustment + correctionIn(state, 0), assignments: assignments + correctionIn(state, 1) };
+};
 
-/** Returns the number of a counter's assignments. It omits plain numbers, which always change the adjustment. */
-export const countAssignments = (state: AttributeState): number => countIn(notesOf(state)) + correctionIn(state, 1);
+type Assigned = Record<"adjustment" | "assignments", number>;
 
-const countIn = (notes: readonly Version[]): number => {
-  let count = 0;
-  for (const [key, [step]] of amountsIn(notes))
-    if (key !== "" && !key.startsWith(CLIENT_PREFIX) && !key.startsWith(SHEET_PREFIX)) count += step;
-  return count;
+const assignmentsIn = (notes: readonly Version[]): Assigned => {
+  const all = { adjustment: 0, assignments: 0 };
+  rowsIn(notes).forEach((row, key) => {
+    if (!isAmountRow(key)) return;
+    all.adjustment += row[1];
+    if (key !== "" && !key.startsWith(CLIENT_PREFIX) && !key.startsWith(SHEET_PREFIX)) all.assignments += row[0];
+  });
+  return all;
 };
 
 /** The note of a combined entry corrects the adjustment, and optionally the number of assignments. */
@@ -69,9 +74,10 @@ const correctionIn = ({ named }: AttributeState, at: 0 | 1): number => {
   return typeof correction === "number" ? correction : 0;
 };
 
-const ownAdjustmentOf = (state: AttributeState, createdAt: ChangeId): number => {
-  const plain = plainAmount(state.register?.changeId.ts ?? DEFAULT_MICROS, createdAt);
-  return state.named?.has(ASSIGNED) ? plain + sumOfRows(amountsIn(notesOf(state))) : plain;
+const ownAssignmentsOf = (state: AttributeState, createdAt: ChangeId): Assigned => {
+  const own = state.named?.has(ASSIGNED) ? assignmentsIn(notesOf(state)) : { adjustment: 0, assignments: 0 };
+  own.adjustment += plainAmount(state.register?.changeId.ts ?? DEFAULT_MICROS, createdAt);
+  return own;
 };
 
 const plainAmount = (micros: number, createdAt: ChangeId): number =>
@@ -90,8 +96,9 @@ export const withAdjustments = (combined: LiveEntry, creations: readonly LiveEnt
   for (const name of names) {
     const state = attributes.get(name) ?? {};
     const adjustment = adjustmentAmong(creations, name, createdAt);
-    const correction = adjustment - ownAdjustmentOf(state, createdAt);
-    const missing = countIn(notesAmong(creations, name)) - countIn(notesOf(state));
+    const own = ownAssignmentsOf(state, createdAt);
+    const correction = adjustment - own.adjustment;
+    const missing = assignmentsIn(notesAmong(creations, name)).assignments - own.assignments;
     // If the combined attribute has no counter, readers need the note to recognize that it has an adjustment.
     const isNeeded = correction !== 0 || missing !== 0 || (!state.counter && adjustment !== 0);
     if (!isNeeded || !Number.isFinite(correction)) continue;
@@ -113,7 +120,7 @@ const adjustmentAmong = (creations: readonly LiveEntry[], name: string, createdA
     // The purge drops a removal that has no counter, and a creation's own removal has replaced nothing.
     else if (counter && micros !== creation.createdAt.ts) removalMicros = Math.max(removalMicros, micros);
   }
-  const noted = sumOfRows(amountsIn(notesAmong(creations, name)));
+  const noted = assignmentsIn(notesAmong(creations, name)).adjustment;
   return plainAmount(numberMicros, createdAt) + plainAmount(removalMicros, createdAt) + noted;
 };
 
@@ -121,8 +128,9 @@ const notesAmong = (creations: readonly LiveEntry[], name: string): Version[] =>
   creations.flatMap(({ attributes }) => notesOf(attributes.get(name) ?? {}));
 
 /** Returns the rows that the next note inherits. */
-const amountsIn = (notes: readonly Version[]): Rows =>
-  new Map([...rowsIn(notes)].filter(([key]) => !isSeenRow(key) && !key.startsWith(LAST_COUNT_PREFIX)));
+const isAmountRow = (key: string): boolean => !isSeenRow(key) && !key.startsWith(LAST_COUNT_PREFIX);
+
+const amountsIn = (notes: readonly Version[]): Rows => new Map([...rowsIn(notes)].filter(([key]) => isAmountRow(key)));
 
 /** Returns whether a count has set the counter to `value`, and nothing has changed the counter since. */
 export const isLastCount = (state: AttributeState, value: number): boolean =>

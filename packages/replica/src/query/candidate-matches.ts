@@ -40,7 +40,8 @@ export const matchesAmong = async (
   const ordering = query.conditions.find(({ attribute }) => attribute === query.orderBy);
   const isExact = ordering === undefined || isRangeExact(ordering);
   const accepted: Match[] = [];
-  for (const [at, { value }] of candidates.entries()) {
+  for (let at = 0; at < candidates.length; at += 1) {
+    const { value } = candidates[at] as Candidate;
     const entry = views[at];
     const position = entry && positionInResult(entry, query, isExact ? value : undefined);
     if (entry === undefined || position === undefined || context.isReplaced?.(entry.uuid)) continue;

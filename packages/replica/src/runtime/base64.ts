@@ -6,10 +6,15 @@ import { elementKey } from "@concordat/crdt";
  */
 const hasUrlSafeForm = globalThis.Buffer?.isEncoding("base64url");
 
+/** V8 keeps an array of this size in its heap. Reading its `buffer` moves it out, which takes longer than a copy. */
+const IN_HEAP_BYTES_MAX = 64;
+
 /** Encodes bytes in base64. The URL-safe form has no padding. */
 export const base64Of = (bytes: Uint8Array, form: "base64" | "base64url" = "base64"): string => {
-  if (globalThis.Buffer && hasUrlSafeForm)
-    return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString(form);
+  if (globalThis.Buffer && hasUrlSafeForm) {
+    const isInHeap = bytes.length <= IN_HEAP_BYTES_MAX;
+    return (isInHeap ? Buffer.from(bytes) : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)).toString(form);
+  }
   // The key of an element has one character for each byte, as `btoa` expects.
   const text = btoa(elementKey(bytes));
   return form === "base64" ? text : text.replaceAll("+", "-").replaceAll("/", "_").replaceAll("=", "");

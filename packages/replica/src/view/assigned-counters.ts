@@ -1,15 +1,15 @@
 import { ASSIGNED, type AttributeState, type ChangeId, COMBINED_ADJUSTMENT } from "@concordat/crdt";
 import { adjustmentsOf, COUNTER_READINGS, type CounterReading } from "../api/counter-readings.js";
 import type { Entry } from "../api/entry.js";
-import { adjustmentOf, countAssignments, isLastCount } from "../merge-type/counter-assignments.js";
+import { assignmentsOf, isLastCount } from "../merge-type/counter-assignments.js";
 import { visibleValue } from "../merge-type/visible-value.js";
 import { hasLostValues } from "./visible-conflicts.js";
 
 /** Returns the reading of a counter, or `undefined` if the counter has never been assigned. */
 export const readAssigned = (state: AttributeState, createdAt: ChangeId): CounterReading | undefined => {
-  const adjustment = adjustmentOf(state, createdAt);
+  const { adjustment, assignments } = assignmentsOf(state, createdAt);
   if (adjustment === 0 && !hasNotes(state)) return undefined;
-  return { value: countOf(state), adjustment, assignments: countAssignments(state) };
+  return { value: countOf(state), adjustment, assignments };
 };
 
 const hasNotes = ({ named }: AttributeState): boolean =>
@@ -34,12 +34,12 @@ export const setReadings = (
   const { attributes, createdAt } = entry;
   let readings: Map<string, CounterReading> | undefined;
   for (const [name, state] of states) {
-    const isAssigned = hasNotes(state) || adjustmentOf(state, createdAt) !== 0;
+    const isAssigned = hasNotes(state) || (state.register && assignmentsOf(state, createdAt).adjustment !== 0);
     const hasCounter = state.counter || state.named?.has(COMBINED_ADJUSTMENT);
     const reading = isAssigned && (hasCounter || isCounter(name, state)) && readAssigned(state, createdAt);
     if (reading) readings = (readings ?? new Map()).set(name, reading);
   }
   if (readings === undefined) return;
   COUNTER_READINGS.set(attributes, readings);
-  Object.assign(entry, { adjustments: adjustmentsOf(readings) });
+  (entry as { adjustments?: Entry["adjustments"] }).adjustments = adjustmentsOf(readings);
 };

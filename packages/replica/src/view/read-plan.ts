@@ -1,5 +1,6 @@
+import { LINE, RESTORED } from "@concordat/crdt";
 import type { AttributeName } from "@concordat/protocol";
-import type { EntryAttribute, EntryKind } from "../api/entry-kinds.js";
+import { type EntryAttribute, type EntryKind, KIND } from "../api/entry-kinds.js";
 import type { DeclaredMerges } from "../database/constraint-index.js";
 
 /** What the schema says about reading one stored register. */
@@ -14,6 +15,8 @@ interface RegisterRules {
 
 /** The number of leading attributes in a record whose rules are cached. */
 const POSITIONS_MAX = 64;
+
+const FIRST_SURROGATE = 0xd800;
 
 /** The rules for reading the entries of one kind, or for reading entries without a kind's API. */
 export class ReadPlan {
@@ -35,6 +38,13 @@ export class ReadPlan {
     const plan = new ReadPlan(merges, kind);
     ReadPlan.#known.set(kind ?? merges, plan);
     return plan;
+  }
+
+  /** Returns whether `plainEntryView` can read an entry in which this attribute is more than a plain register. */
+  isSimpleState(name: string): boolean {
+    // Such a name may sort differently as UTF-8 bytes and as a UTF-16 string.
+    for (let at = 0; at < name.length; at += 1) if (name.charCodeAt(at) >= FIRST_SURROGATE) return false;
+    return name !== KIND && name !== LINE && name !== RESTORED;
   }
 
   /** Returns the rules for the register at `position` in a record. Most records of a kind have the same layout. */
