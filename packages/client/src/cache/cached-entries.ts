@@ -1,5 +1,5 @@
 import type { Entry, Uuid } from "@concordat/replica/portable";
-import type { AcceptEntry, MemorySearch } from "@concordat/replica/portable/internal";
+import type { AcceptEntry, MemorySearch, ValueCounts } from "@concordat/replica/portable/internal";
 import type { Operation } from "../api/messages.js";
 import { Miss } from "../change/miss.js";
 import type { ReceivedEntries } from "../change/prediction.js";
@@ -7,7 +7,7 @@ import { type Cache, findRows, treesOf } from "./cache.js";
 import type { CacheReader } from "./cache-reader.js";
 
 /**
- * One state of the entries that a server has sent. `read`, `search` and `count` wait for the storage. `get` and `find`
+ * One state of the entries that a server has sent. `get` and `find` do not wait for the storage. They
  * answer only from the entries that this state holds, and otherwise throw a `Miss` that loads and holds them.
  */
 export class CachedEntries implements ReceivedEntries {
@@ -66,6 +66,11 @@ export class CachedEntries implements ReceivedEntries {
   async count(kind: string, where: MemorySearch["where"]): Promise<number | undefined> {
     const trees = treesOf(this.cache, kind);
     return trees ? this.reader.storeOf(kind)?.count(trees, where) : 0;
+  }
+
+  async countBy(kind: string, attribute: string, counts: ValueCounts): Promise<boolean> {
+    const trees = treesOf(this.cache, kind);
+    return !trees || (await this.reader.storeOf(kind)?.countBy(trees, attribute, counts)) === true;
   }
 
   holdAbsent(uuid: Uuid): void {

@@ -1,12 +1,15 @@
 import type { Entry, EntryKind, Uuid } from "@concordat/replica/portable";
 import {
   type AcceptEntry,
+  decodedExactly,
   hasOneValue,
+  isMissing,
   MemoryIndex,
   type MemorySearch,
   matchingUuids,
   rankedBatches,
   soughtValues,
+  type ValueCounts,
 } from "@concordat/replica/portable/internal";
 import { type CachedEntry, type KindTrees, storedValueIn } from "./cache.js";
 import {
@@ -21,9 +24,9 @@ import {
 import { KindTexts, type StoreTexts } from "./kind-texts.js";
 import { LoadedKind } from "./loaded-kind.js";
 import { type Candidates, Offers } from "./offers.js";
-import { countIn, linesIn } from "./page-tree.js";
+import { countIn, countsByPrefix, linesIn } from "./page-tree.js";
 import type { Pages } from "./pages.js";
-import { type DeclaredIndex, declaredIndexesOf, uuidIn } from "./stored-index.js";
+import { type DeclaredIndex, declaredIndexesOf, SEPARATOR, sortKeyIn, uuidIn } from "./stored-index.js";
 
 type Where = MemorySearch["where"];
 
@@ -90,6 +93,21 @@ export class KindStore {
       return one.used.length === where.conditions.length && isExact(one) && isOnce;
     });
     return way && this.#countIn(way, Infinity);
+  }
+
+  /** Passes the number of entries with each value to `counts`. Returns false if only the entries can tell. */
+  async countBy(trees: KindTrees, attribute: string, counts: ValueCounts): Promise<boolean> {
+    const way = this.#waysOf(trees, { conditions: [], tests: [] }).find(
+      ({ rest }) => rest[0]?.name === attribute && rest.every(({ name }) => this.#hasOneValue(name)),
+    );
+    if (way === undefined) return false;
+    for (const [text, count] of await countsByPrefix(this.pages, way.root, SEPARATOR)) {
+      const key = sortKeyIn(text);
+      const value = decodedExactly(key);
+      if (value === undefined && !isMissing(key)) return false;
+      counts.addValue(value, count);
+    }
+    return true;
   }
 
   readonly #hasOneValue = (name: string): boolean => hasOneValue(this.kind, name);

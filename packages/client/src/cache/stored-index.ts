@@ -117,6 +117,12 @@ export const textOfSortKey = (bytes: Uint8Array): string => {
   return String.fromCharCode(...codes);
 };
 
+/** Reverses `textOfSortKey`. */
+export const sortKeyIn = (text: string): Uint8Array => {
+  const unescaped = text.replace(/ ./g, (pair) => String.fromCharCode(pair.charCodeAt(1) - 33));
+  return Uint8Array.from(unescaped, (one) => one.charCodeAt(0));
+};
+
 export const sortKeyOf = (value: Value): string => textOfSortKey(orderedValue(value));
 
 const sortKeysOf = (visible: Value | undefined): string[] => {

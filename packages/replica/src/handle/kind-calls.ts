@@ -14,7 +14,7 @@ import type {
 import type { LiveResult, QueryPage, QueryPlan, Where } from "../api/query.js";
 import { parseChanges } from "../api/removal.js";
 import { asksForPast, HistoryReads } from "../history/read/history-reads.js";
-import { IndexedKindReader } from "../query/indexed-kind-reader.js";
+import { KindReader } from "../query/kind-reader.js";
 import type { KindQueryOptions } from "../query/parsed-query.js";
 import type { Queries } from "../query/queries.js";
 import type { TotalsOptions, TotalsRow } from "../query/totals-query.js";
@@ -29,7 +29,7 @@ type Promising<Method> = Method extends (...given: infer Given) => infer Result
   : never;
 
 /** Implements `replica.kinds.NAME`. Each write runs in its own transaction. */
-export class KindCalls extends IndexedKindReader<Queries> {
+export class KindCalls extends KindReader<Queries> {
   constructor(
     kind: EntryKind,
     queries: Queries,

@@ -6,6 +6,7 @@ import { describe, expect, onTestFinished, test } from "vitest";
 import { oneDevice } from "../testing/one-device.js";
 import { strictServer } from "../testing/strict-server.js";
 import { Device, SyncWorld } from "../testing/sync-world.js";
+import { withTinyPages } from "../testing/tiny-pages.js";
 
 const validator = {
   "~standard": { version: 1, vendor: "test", validate: (value: unknown) => ({ value: value as string }) },
@@ -77,6 +78,9 @@ test("indexed queries, counts and repeated searches read few entries", async () 
 
   for (const where of [{}, { aisle: 3 }, { name: { gte: "Tea 2" } }, { tags: "t5" }])
     expect(await entriesReadBy((of) => of.count(where))).toBe(0);
+  for (const name of ["aisle", "name", "area"] as const) expect(await entriesReadBy((of) => of.countBy(name))).toBe(0);
+  expect(await entriesReadBy((of) => of.min("name"))).toBeLessThan(COUNT / 10);
+  expect(await entriesReadBy((of) => of.max("name", { where: { aisle: 4 } }))).toBeLessThan(COUNT / 10);
   expect(await find({ search: "saffron" })).toBeGreaterThanOrEqual(COUNT);
   for (const options of [
     { where: { barcode: "77" } },
@@ -95,6 +99,88 @@ test("indexed queries, counts and repeated searches read few entries", async () 
   ] as const)
     expect(await find(options), JSON.stringify(options)).toBeLessThan(COUNT / 10);
   expect(await find({ where: { cents: 7 } })).toBeGreaterThanOrEqual(COUNT);
+});
+
+test("totals from an index include unsent writes, defaults, missing values and long strings", async () => {
+  const kinds = {
+    task: {
+      area: { type: "string", index: true },
+      name: { type: "string", ordered: true },
+      state: { type: "string", default: "open", index: true },
+      due: { type: "date", ordered: true },
+      cents: { type: "number", ordered: true },
+      isDone: { type: "boolean", indexWith: ["name"] },
+      tags: { merge: "set", index: true },
+    },
+  } as const;
+  const world = new SyncWorld({ replica: { kinds } });
+  onTestFinished(() => world.close());
+  const node = (await world.addNode()).db as unknown as KindReplica<typeof kinds>;
+  const taskAt = (at: number) => ({
+    area: "north",
+    tags: [`t${at % 2}`, "all"],
+    ...(at % 5 > 0 && { name: ["", "Café au lait", "a\0b\n", " !"][at % 4], due: new Date(1_000 * (at % 3)) }),
+    ...(at % 3 > 0 && { state: `s${at % 4}`, cents: (at % 7) - 2.5, isDone: at % 2 === 0 }),
+  });
+  await node.transact((tx) => Promise.all(Array.from({ length: 120 }, (_, at) => tx.kinds.task.create(taskAt(at)))));
+  world.grant("ann", ["north"], { kinds: ["task"] });
+  const tab = await Object.assign(new Device(world, "ann"), { storage: withTinyPages() }).openTab({ kinds });
+  await tab.sync();
+
+  type Tasks = Pick<typeof tab.kinds.task, "countBy" | "max" | "min">;
+  const totalsOf = async (tasks: Tasks): Promise<unknown[]> => {
+    const all: unknown[] = [];
+    for (const name of ["name", "state", "due", "cents", "isDone", "tags"] as const)
+      all.push([...(await tasks.countBy(name))]);
+    for (const name of ["name", "due", "cents"] as const) all.push(await tasks.min(name), await tasks.max(name));
+    return all;
+  };
+  const writes: (() => Promise<unknown>)[] = [
+    () => tab.kinds.task.deleteAll({ cents: -2.5 }),
+    () => tab.kinds.task.modifyAll({ state: "s1" }, { state: "new", due: new Date(9_000) }),
+    () => tab.kinds.task.create({ area: "north", name: `${"z".repeat(300)}b` }),
+    () => tab.kinds.task.create({ area: "north", name: `${"z".repeat(300)}a` }),
+  ];
+  for (const write of writes) {
+    await write();
+    const unsent = await totalsOf(tab.kinds.task);
+    await tab.transact(async (tx) => expect(await totalsOf(tx.kinds.task)).toEqual(unsent));
+    await tab.sync();
+    const expected = await totalsOf(node.kinds.task as unknown as Tasks);
+    expect([unsent, await totalsOf(tab.kinds.task)]).toEqual([expected, expected]);
+  }
+});
+
+test("a download in many pages reads each cached entry at most about twice", async () => {
+  const [memory, read] = [memoryClientStorage(), { count: 0 }];
+  const world = new SyncWorld({ replica: { kinds } });
+  onTestFinished(() => world.close());
+  const node = (await world.addNode()).db as unknown as KindReplica<typeof kinds>;
+  const task = { area: "north", cents: 1, barcode: "1".repeat(200) };
+  await node.transact((tx) => Promise.all(Array.from({ length: COUNT }, () => tx.kinds.task.create(task))));
+  world.grant("ann", ["north"], { kinds: ["task"] });
+  const open: ClientStorage["open"] = async (name) => {
+    const store = await memory.open(name);
+    const counted: ClientStore["read"] = async (...given) => {
+      const rows = await store.read(...given);
+      for (const text of rows.values()) read.count += text.split('"cents":1').length - 1;
+      return rows;
+    };
+    return {
+      ...store,
+      read: counted,
+      cacheLimits: { ...SMALL_LIMITS, keptLengthMax: 150_000, indexedCountMin: 2 * COUNT },
+    };
+  };
+  const tab = await Object.assign(new Device(world, "ann"), { storage: { open } }).openTab({ kinds });
+  await tab.sync();
+
+  // The new entries fill many responses.
+  await node.kinds.task.modifyAll({ area: "north" }, { cents: 2, name: "Tea ".repeat(1_500) }, { batchSize: 500 });
+  read.count = 0;
+  await tab.sync();
+  expect(read.count / COUNT).toSatisfy((times: number) => times > 0 && times < 2.5);
+  expect(await tab.kinds.task.count({ cents: 2 })).toBe(COUNT);
 });
 
 test("a tab does not read back the pages that it has just written", async () => {
