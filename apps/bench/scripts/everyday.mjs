@@ -1,5 +1,5 @@
 // Times the bulk operations that users wait for, with default settings, beside node:sqlite in the same process.
-// Run it with `npm run bench -- everyday --node 24`, on Linux. ROWS, HISTORY and ONLY in the environment change the
+// Run it with `npm run bench -- everyday`, on Linux. ROWS, HISTORY and ONLY in the environment change the
 // defaults.
 //
 // The data is a library catalogue: ROWS titles, and ROWS copies that refer to them. A figure is the CPU time of this
@@ -53,7 +53,7 @@ const ownMs = () => {
 };
 const writtenBytes = () => Number(/wchar: (\d+)/.exec(fs.readFileSync("/proc/self/io", "utf8"))[1]);
 const idle = async () => {
-  for (let quiet = 0; quiet < 2;) {
+  for (let quiet = 0; quiet < 2 && process.env.CONCORDAT_BENCH_TINY !== "1";) {
     const before = ownMs();
     await sleep(200);
     quiet = ownMs() - before < 4 ? quiet + 1 : 0;

@@ -1,5 +1,6 @@
 import { readFile, writeFile } from "node:fs/promises";
 import { isAsGood, type Measurement, ratioOf } from "./report/measurement.js";
+import { IS_TINY } from "./sized.js";
 import { runWorkload } from "./workload/run-workload.js";
 import { WORKLOADS } from "./workload/workloads.js";
 
@@ -24,7 +25,7 @@ export const checkAgainstBaseline = async (): Promise<readonly string[]> => {
   for (const workload of CHECKED_WORKLOADS) {
     let lost: readonly string[] = [];
     for (let left = TRIES; left > 0; left -= 1) {
-      lost = regressedFrom(baseline, workload.id, await runWorkload(workload));
+      lost = regressedFrom(IS_TINY ? {} : baseline, workload.id, await runWorkload(workload));
       if (lost.length === 0) break;
     }
     regressed.push(...lost);
@@ -35,6 +36,7 @@ export const checkAgainstBaseline = async (): Promise<readonly string[]> => {
 /** Runs the workloads several times with this build, and saves the worst ratios as the baseline. */
 export const takeBaseline = async (runs = TRIES): Promise<void> => {
   if (!Number.isInteger(runs) || runs < 1) throw new RangeError(`--runs must be a positive integer, but got ${runs}.`);
+  if (IS_TINY) throw new Error("A tiny run cannot be the baseline. Unset CONCORDAT_BENCH_TINY.");
   let baseline: Baseline = {};
   for (let left = runs; left > 0; left -= 1)
     for (const workload of CHECKED_WORKLOADS) baseline = withWorst(baseline, workload.id, await runWorkload(workload));

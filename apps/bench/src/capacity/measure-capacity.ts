@@ -2,6 +2,7 @@ import { packagesOf } from "../against/built-checkout.js";
 import { assertCount } from "../report/assert-count.js";
 import { median } from "../report/measurement.js";
 import { formatted, markdownTable } from "../report/table.js";
+import { sized } from "../sized.js";
 import { withPostgres } from "../storage/temporary-postgres.js";
 import { endSubjects, startSubject } from "../subject/start-subject.js";
 import { type SaleCost, TradingHub } from "./trading-hub.js";
@@ -28,8 +29,8 @@ interface Result {
 }
 
 /** The latencies that are added to each round trip to PostgreSQL. */
-const LATENCIES_MS = [0, 2, 5];
-const LONE_SALES_PER_ROUND = 20;
+const LATENCIES_MS = sized([0, 2, 5], [2]);
+const LONE_SALES_PER_ROUND = sized(20, 1);
 const WARM_UP_ROUNDS_PER_ROUND = 2;
 
 /**

@@ -11,6 +11,7 @@ import { lmdbStorage } from "@concordat/storage-lmdb";
 import { createSync } from "@concordat/sync";
 import { serve } from "@hono/node-server";
 import type { BrowserContext } from "playwright-core";
+import { sized } from "../sized.js";
 import { bundleClient, withBrowser } from "./browser.js";
 import { measureLocalWork } from "./measure-local-work.js";
 import { measureBytesAtRest, measureReturning } from "./measure-route.js";
@@ -29,8 +30,8 @@ const kinds = defineKinds({
 type Db = KindReplica<typeof kinds>;
 type Row = readonly [measurement: string, result: string];
 
-const WAITING_CLIENTS = 1_000;
-const STARTS = 9;
+const WAITING_CLIENTS = sized(1_000, 3);
+const STARTS = sized(9, 1);
 
 /** Background timers never fire, so that an earlier route frees no memory while a later route is being measured. */
 const WITHOUT_CLEANUP: Clock = {
@@ -68,9 +69,9 @@ export const measureClient = async (browserPath: string, print: (text: string) =
 
 /** Fills an area with `size` entries. The size also serves as the area's name. */
 const fill = async (db: Db, size: number): Promise<void> => {
-  for (let from = 0; from < size; from += 1_000)
+  for (let from = 0; from < sized(size, 1); from += 1_000)
     await db.transact(async (transaction) => {
-      for (let at = from; at < Math.min(from + 1_000, size); at += 1) {
+      for (let at = from; at < Math.min(from + 1_000, size, sized(size, 50)); at += 1) {
         const due = new Date(1.7e12 + ((at * 7_919) % size) * 3.6e6);
         await transaction.kinds.task.create({
           area: `${size}`,

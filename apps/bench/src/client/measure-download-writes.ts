@@ -2,10 +2,11 @@ import { type ClientStorage, memoryClientStorage, openClient, type SyncRequestIn
 import { defineKinds, openReplica } from "@concordat/replica";
 import { memoryStorage } from "@concordat/storage";
 import { createSync } from "@concordat/sync";
+import { sized } from "../sized.js";
 
 const kinds = defineKinds({ issue: { area: { type: "string", index: true }, body: { type: "string" } } });
 
-const ENTRIES = 8_000;
+const ENTRIES = sized(8_000, 1_000);
 const BODY = "x".repeat(1_700);
 
 /**

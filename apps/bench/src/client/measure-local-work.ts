@@ -3,6 +3,7 @@ import { openReplica } from "@concordat/replica";
 import { memoryStorage } from "@concordat/storage";
 import { createSync } from "@concordat/sync";
 import { mediansOf } from "../report/measurement.js";
+import { sized } from "../sized.js";
 import { cpuMs } from "../sqlite/measure-orders.js";
 
 const area = { type: "string", index: true } as const;
@@ -12,8 +13,8 @@ type Row = readonly [measurement: string, result: string];
 type Job = () => Promise<void>;
 type Route = (request: Request) => Promise<Response>;
 
-const ROUNDS = 5;
-const QUERIES = 2_000;
+const ROUNDS = sized(5, 1);
+const QUERIES = sized(2_000, 2);
 
 /** Measures how the CPU time of a client's queries and writes depends on the size of its cache and of its outbox. */
 export const measureLocalWork = async (): Promise<Row[]> => [await measureSmallKind(), await measureOfflineWrites()];
@@ -26,7 +27,7 @@ const measureSmallKind = async (): Promise<Row> => {
   const [small, large] = [await open(route), await open(route)];
   for (let at = 0; at < 10; at += 1) await db.kinds.note.create({ area: "a", text: `Note ${at}` });
   await small.sync();
-  for (let from = 0; from < 50_000; from += 1_000)
+  for (let from = 0; from < sized(50_000, 1); from += 1_000)
     await db.transact(async ({ kinds: { item } }) => {
       for (let at = from; at < from + 1_000; at += 1) await item.create({ area: "a", title: `Item ${at}` });
     });
@@ -46,7 +47,7 @@ const measureOfflineWrites = async (): Promise<Row> => {
     for (let at = 0; at < count; at += 1) await client.kinds.item.create({ area: "a", title: `Item ${at}` });
     await client.close();
   };
-  return ["5,000 and 500 offline writes", await compare(writing(5_000), writing(500), 1, "ms")];
+  return ["5,000 and 500 offline writes", await compare(writing(sized(5_000, 5)), writing(sized(500, 2)), 1, "ms")];
 };
 
 const open = (route: Route): Promise<Client<typeof kinds>> =>

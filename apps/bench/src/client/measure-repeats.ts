@@ -4,13 +4,14 @@ import { defineKinds, openReplica, type Uuid } from "@concordat/replica";
 import { memoryStorage } from "@concordat/storage";
 import { createSync } from "@concordat/sync";
 import { markdownTable } from "../report/table.js";
+import { sized } from "../sized.js";
 
 const kinds = defineKinds({ stock: { area: { type: "string", index: true }, left: { merge: "counter" } } });
 
 /** The most `repeats` that a node accepts for one counter in one transaction. */
 const REPEATS_PER_COUNTER = 25;
 
-const COUNTER_COUNT = 100;
+const COUNTER_COUNT = sized(100, 2);
 
 const { operationsMax: OPERATIONS_MAX } = PROTOCOL_LIMITS;
 

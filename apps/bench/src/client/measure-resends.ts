@@ -4,6 +4,7 @@ import { memoryStorage } from "@concordat/storage";
 import { createSync, type Rights } from "@concordat/sync";
 import { VirtualClock } from "../../../../scripts/testing/virtual-clock.js";
 import { markdownTable } from "../report/table.js";
+import { sized } from "../sized.js";
 
 const kinds = defineKinds({
   job: { area: { type: "string", index: true }, note: { type: "string" }, hours: { merge: "counter" } },
@@ -12,7 +13,7 @@ const kinds = defineKinds({
 type Device = Client<typeof kinds>;
 
 const TEAM_SIZE = 10;
-const WRITES_PER_DEVICE = 20;
+const WRITES_PER_DEVICE = sized(20, 2);
 const [ROUND_TRIP_MS, OUTAGE_MS, PATIENCE_MS] = [20, 120_000, 3_600_000];
 
 /**

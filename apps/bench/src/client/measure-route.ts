@@ -2,10 +2,11 @@ import { setImmediate } from "node:timers/promises";
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { type Clock, systemClock } from "@concordat/replica";
+import { sized } from "../sized.js";
 
 type Route = (request: Request) => Promise<Response>;
 
-const RETURNING_CLIENTS = 1_000;
+const RETURNING_CLIENTS = sized(1_000, 3);
 
 /** Calls a route directly, and returns the size of the response. The body is a request that a real client has sent. */
 const replay = async (route: Route, user: string, body: string): Promise<number> => {

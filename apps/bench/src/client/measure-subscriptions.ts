@@ -4,6 +4,7 @@ import { type Clock, defineKinds, type KindReplica, openReplica, systemClock, ty
 import { memoryStorage } from "@concordat/storage";
 import { createSync, type SyncOptions } from "@concordat/sync";
 import { median } from "../report/measurement.js";
+import { sized } from "../sized.js";
 
 const area = { type: "string", index: true } as const;
 
@@ -17,13 +18,13 @@ const kinds = defineKinds({
 type Db = KindReplica<typeof kinds>;
 type SubscriptionsOf = SyncOptions<typeof kinds>["subscriptionsOf"];
 
-const RECENT_ISSUES = 2_000;
-const SUBSCRIPTIONS = 200;
+const RECENT_ISSUES = sized(2_000, 200);
+const SUBSCRIPTIONS = sized(200, 10);
 const USERS = Array.from({ length: 20 }, (_, at) => `user-${at}`);
-const ROUNDS = 31;
+const ROUNDS = sized(31, 1);
 
 /** These rounds are not counted, because the code is still being optimized. */
-const WARM_UP_ROUNDS = 30;
+const WARM_UP_ROUNDS = sized(30, 1);
 
 /**
  * Compares the server's CPU time for delivering one change to a waiting client, with and without subscriptions. The

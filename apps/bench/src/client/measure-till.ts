@@ -13,16 +13,17 @@ import type { BrowserContext } from "playwright-core";
 import { benchmarkOf } from "../against/built-checkout.js";
 import { median } from "../report/measurement.js";
 import { markdownTable } from "../report/table.js";
+import { sized } from "../sized.js";
 import { bundleClient, threadClockOf, withBrowser } from "./browser.js";
 import { kinds, TILL_SCRIPT } from "./till-page.js";
 
-const PRODUCTS = 20_000;
+const PRODUCTS = sized(20_000, 200);
 /** The number of different products that sell in a week. Each gets a stock entry with its first sale. */
-const SOLD_PRODUCTS = 8_000;
-const SALES_OF_WEEK = 6_000;
-const BATCH = 500;
-const ROUNDS = 5;
-const PAYMENTS = 20;
+const SOLD_PRODUCTS = sized(8_000, 100);
+const SALES_OF_WEEK = sized(6_000, 10);
+const BATCH = sized(500, 10);
+const ROUNDS = sized(5, 1);
+const PAYMENTS = sized(20, 1);
 
 const SCREENS = [
   { name: "the stock of 100 products", followsAllStock: false },

@@ -3,12 +3,13 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { markdownTable } from "../report/table.js";
 import { withUsage } from "../report/usage.js";
+import { sized } from "../sized.js";
 import { temporaryDirectory } from "../subject/temporary-directory.js";
 import { CLI, Daemon } from "./daemon.js";
 
 const COMMANDS = ["--version", "status", "entry list", "configtest"];
 /** Linux counts the CPU time of an ended process in steps of 10 ms, so each figure is the mean of many runs. */
-const ROUNDS = 12;
+const ROUNDS = sized(12, 2);
 
 /**
  * Measures the CPU time of short commands with their code cache, without it, and as each of the `others` scripts. All

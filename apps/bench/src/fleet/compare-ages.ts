@@ -2,13 +2,14 @@ import { join } from "node:path";
 import { freePort } from "../../../node/test/testing/free-port.js";
 import { median } from "../report/measurement.js";
 import { markdownTable } from "../report/table.js";
+import { sized } from "../sized.js";
 import { endSubjects, startSubject } from "../subject/start-subject.js";
 import { temporaryDirectory } from "../subject/temporary-directory.js";
 import { standingBytes } from "./traffic.js";
 
-const WARM_UP_ROUNDS = 6;
-const ROUNDS = 9;
-const SALES = 100;
+const WARM_UP_ROUNDS = sized(6, 1);
+const ROUNDS = sized(9, 1);
+const SALES = sized(100, 2);
 
 const MEASURES = ["Stock entry, bytes", "One pull, bytes", "The shop's CPU time, ms", "The hub's CPU time, ms"];
 

@@ -1,10 +1,11 @@
 import { median } from "../report/measurement.js";
 import { markdownTable } from "../report/table.js";
+import { sized } from "../sized.js";
 import { endSubjects } from "../subject/start-subject.js";
 import { Fleet } from "./fleet.js";
 
-const WARM_UP_ROUNDS = 2;
-const ROUNDS = 5;
+const WARM_UP_ROUNDS = sized(2, 1);
+const ROUNDS = sized(5, 1);
 
 /**
  * Measures a hub's CPU time for one sale, with each number of sites. Each fleet has its own hub, so that all hubs are

@@ -3,15 +3,16 @@ import { setTimeout as wait } from "node:timers/promises";
 import { enrolSites } from "@concordat/cluster/testing";
 import type { Uuid } from "@concordat/crdt";
 import { freePort } from "../../../node/test/testing/free-port.js";
+import { sized } from "../sized.js";
 import { type Remote, startSubject } from "../subject/start-subject.js";
 import type { Subjects } from "../subject/subject-process.js";
 import { temporaryDirectory } from "../subject/temporary-directory.js";
 import { standingBytes } from "./traffic.js";
 
 /** The number of processes that run the sites. A single process could not complete a thousand handshakes in time. */
-const PROCESSES = 4;
+const PROCESSES = sized(4, 1);
 const STARTS_AT_ONCE = 32;
-const TIMED_SALES = 100;
+const TIMED_SALES = sized(100, 2);
 
 /** Drives one hub and its sites, which run in other processes. */
 export class Fleet {

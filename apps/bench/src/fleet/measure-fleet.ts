@@ -1,21 +1,22 @@
 import { setTimeout as wait } from "node:timers/promises";
 import { median } from "../report/measurement.js";
+import { sized } from "../sized.js";
 import { endSubjects } from "../subject/start-subject.js";
 import { Fleet } from "./fleet.js";
 import { standingBytes } from "./traffic.js";
 
 /** The heartbeat interval. All measurement windows of this length contain the same amount of idle traffic. */
-const HEARTBEAT_MS = 30_000;
+const HEARTBEAT_MS = sized(30_000, 100);
 /** After the hub restarts, every site exchanges membership statements with it within this time. */
-const ROUND_MS = 10_000;
+const ROUND_MS = sized(10_000, 100);
 /** Sites acknowledge a change within this time. */
-const SETTLE_MS = 1_500;
+const SETTLE_MS = sized(1_500, 100);
 const DAY_MS = 86_400_000;
 /** An idle site contacts a full node every ten minutes, and its version vector is updated every four hours. */
 const VISITS_PER_DAY = 144;
 const CATCH_UPS_PER_DAY = 6;
-const WRITERS = 10;
-const JOINS = 5;
+const WRITERS = sized(10, 1);
+const JOINS = sized(5, 1);
 
 /** Options for `measureFleet`. */
 export interface FleetOptions {

@@ -1,13 +1,14 @@
 import { join } from "node:path";
 import { enrolSites } from "@concordat/cluster/testing";
 import { freePort } from "../../../node/test/testing/free-port.js";
+import { sized } from "../sized.js";
 import { endSubjects, startSubject } from "../subject/start-subject.js";
 import { temporaryDirectory } from "../subject/temporary-directory.js";
 import { costOf, numberText, type Print, startHub } from "./hub-process.js";
 import { loadHub } from "./load-hub.js";
 
-const FOREIGN_ORDERS = 9_000;
-const MOVED_ORDERS = 200;
+const FOREIGN_ORDERS = sized(9_000, 10);
+const MOVED_ORDERS = sized(200, 1);
 const SITES_MAX = 500;
 
 export interface LargeHubOptions {

@@ -13,6 +13,7 @@ import { openReplica, type Replica } from "@concordat/replica";
 import type { Operation } from "@concordat/storage";
 import { lmdbStorage } from "@concordat/storage-lmdb";
 import { median } from "../report/measurement.js";
+import { sized } from "../sized.js";
 
 /*
  * Measures the overhead of a version vector that has grown for a long time. The rows simulate 1,000 sites that boot
@@ -22,9 +23,9 @@ import { median } from "../report/measurement.js";
 
 const SITES = 1_000;
 const DAY_MICROS = 86_400_000_000;
-const STARTS = 3;
+const STARTS = sized(3, 1);
 /** The storage's last timer keeps a closed database in memory for up to five seconds. */
-const RELEASE_MS = 6_000;
+const RELEASE_MS = sized(6_000, 0);
 const ROWS_WRITTEN_TOGETHER = 50_000;
 /** The first byte of the key of each version vector row. The other eight bytes are the row's index. */
 const ROW_KEY_PREFIX = "r".charCodeAt(0);

@@ -4,17 +4,18 @@ import { pipeline } from "node:stream/promises";
 import { setTimeout as sleep } from "node:timers/promises";
 import { defineKinds, type KindReplica, sharedReplica } from "@concordat/concordat";
 import { createMonitoring } from "@concordat/concordat/http";
+import { sized } from "../sized.js";
 import { processorMs } from "../subject/processor-time.js";
 import { temporaryDirectory } from "../subject/temporary-directory.js";
 
 const SHOPS = 20;
 const PRODUCTS = 200;
 const LINES_PER_ORDER = 3;
-const ORDERS_PER_TRANSACTION = 250;
+const ORDERS_PER_TRANSACTION = sized(250, 10);
 /** The orders that are sold after the backup, and that the restore therefore discards. */
-const DISCARDED_ORDERS = 250;
+const DISCARDED_ORDERS = sized(250, 10);
 const WRITE_INTERVAL_MS = 250;
-const SCRAPE_INTERVAL_MS = 2_000;
+const SCRAPE_INTERVAL_MS = sized(2_000, 10);
 
 const kinds = defineKinds({
   product: {

@@ -2,10 +2,11 @@ import { packagesOf } from "../against/built-checkout.js";
 import { assertCount } from "../report/assert-count.js";
 import { median } from "../report/measurement.js";
 import { formatted, markdownTable } from "../report/table.js";
+import { sized } from "../sized.js";
 import { endSubjects, startSubject } from "../subject/start-subject.js";
 import type { QueryCost } from "./task-list.js";
 
-const ROUNDS = 15;
+const ROUNDS = sized(15, 1);
 
 /**
  * Measures sorted pages and a cold search, and returns a table of their CPU times.

@@ -8,6 +8,7 @@ import { memoryStorage } from "@concordat/storage";
 import { createSync } from "@concordat/sync";
 import { Nodes, openChannel, refresh } from "../counts/nodes.js";
 import { sampleUuid } from "../sample/sample-entries.js";
+import { sized } from "../sized.js";
 import { temporaryDirectory } from "../subject/temporary-directory.js";
 import type { Shape } from "./shapes.js";
 
@@ -20,7 +21,7 @@ export interface Step {
   readonly run: () => Promise<unknown>;
 }
 
-const SHORT_ROUNDS = 7;
+const SHORT_ROUNDS = sized(7, 1);
 /** The number of parts that the steps add one by one. */
 const SPARE_PARTS = 20;
 const AREA = "north";

@@ -1,12 +1,13 @@
 import { spawnSync } from "node:child_process";
 import { median } from "../report/measurement.js";
 import { markdownTable } from "../report/table.js";
+import { sized } from "../sized.js";
 import { openLargeEntry, type Step } from "./large-entry.js";
 import { SHAPES } from "./shapes.js";
 
 type Print = (line: string) => void;
 
-const WARM_UP_SIZE = 200;
+const WARM_UP_SIZE = sized(200, 30);
 
 /**
  * Measures each shape in a process of its own, because only a process can be stopped in the middle of a quadratic
@@ -34,7 +35,9 @@ export const measureShape = async (name: string, print: Print): Promise<void> =>
   if (!shape) throw new RangeError(`Unknown shape "${name}". Use one of ${Object.keys(SHAPES).join(", ")}.`);
   for (const step of await openLargeEntry(shape, WARM_UP_SIZE)) await processorMsOf(step);
   const { sizes = [1_000, 10_000] } = shape;
-  const [small = [], large = []] = await Promise.all(sizes.map((size) => openLargeEntry(shape, size)));
+  const [small = [], large = []] = await Promise.all(
+    sizes.map((size) => openLargeEntry(shape, sized(size, WARM_UP_SIZE))),
+  );
   print(markdownTable([name, ...sizes.map((size) => `${size.toLocaleString("en-US")} parts`), "Growth"], []));
   for (const [at, step] of small.entries()) {
     const [smallMs, largeMs] = [await processorMsOf(step), await processorMsOf(large[at] as Step)];

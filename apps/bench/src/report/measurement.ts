@@ -1,3 +1,4 @@
+import { sized } from "../sized.js";
 import { type Usage, usageOf, withUsage } from "./usage.js";
 
 export interface Measurement {
@@ -66,9 +67,10 @@ export const mediansOf = async <Job extends string>(
 ): Promise<Medians<Job>> => {
   const names = Object.keys(jobs) as Job[];
   const results = names.map((): (readonly [number, Usage | undefined])[] => []);
-  for (let round = 0; round < rounds; round += 1)
+  const count = sized(rounds, 1);
+  for (let round = 0; round < count; round += 1)
     for (const [at, name] of names.entries()) results[at]?.push(await withUsage(() => jobs[name](round)));
-  const warm = results.map((values) => values.slice(Math.floor(rounds / 2)));
+  const warm = results.map((values) => values.slice(Math.floor(count / 2)));
   const byName = <T>(of: (values: (typeof warm)[number]) => T): Record<Job, T> =>
     Object.fromEntries(names.map((name, at) => [name, of(warm[at] ?? [])])) as Record<Job, T>;
   const usage = byName(

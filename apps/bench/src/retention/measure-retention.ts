@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
+import { sized } from "../sized.js";
 import { bytesIn } from "../subject/directory-size.js";
 import { KEEP_DAYS, TradingChain } from "./trading-chain.js";
 
@@ -54,9 +55,9 @@ export const measurePass = async (orders: number, print: Print): Promise<void> =
     await chain.skipDays(KEEP_DAYS / 2 + 1);
     return chain.hub.db.runRetention();
   };
-  print(`Sales before a pass: ${await latenciesDuring(chain, sleep(10_000))}`);
+  print(`Sales before a pass: ${await latenciesDuring(chain, sleep(sized(10_000, 50)))}`);
   print(`Sales during a pass: ${await latenciesDuring(chain, nextPass())}`);
-  print(`Sales after a pass: ${await latenciesDuring(chain, sleep(10_000))}`);
+  print(`Sales after a pass: ${await latenciesDuring(chain, sleep(sized(10_000, 50)))}`);
   const heaps = [heapBytes()];
   const sampling = setInterval(() => heaps.push(heapBytes()), 3_000);
   await nextPass().finally(() => clearInterval(sampling));

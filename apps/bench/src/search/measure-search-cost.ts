@@ -5,6 +5,7 @@ import { lmdbStorage } from "@concordat/storage-lmdb";
 import { createSync } from "@concordat/sync";
 import { median } from "../report/measurement.js";
 import { markdownTable } from "../report/table.js";
+import { sized } from "../sized.js";
 import { cpuMs } from "../sqlite/measure-orders.js";
 import { temporaryDirectory } from "../subject/temporary-directory.js";
 
@@ -31,14 +32,14 @@ const SEARCHES = [
   ["A common word with a typo", { search: "orgnaic", typos: true }],
 ] as const;
 
-const PRODUCTS_TOGETHER = 2_000;
+const PRODUCTS_TOGETHER = sized(2_000, 100);
 
 /** A node stores its indexes at this interval, during which the benchmark makes 50 writes in each second. */
 const INTERVAL_MS = 120_000;
-const WRITES = 6_000;
+const WRITES = sized(6_000, 2);
 
 /** Long enough for a node to store its index, whose cost then belongs to the step before. */
-const SETTLING_MS = 500;
+const SETTLING_MS = sized(500, 0);
 
 interface Products {
   query(options: (typeof SEARCHES)[number][1] & { readonly limit: number }): Promise<unknown>;

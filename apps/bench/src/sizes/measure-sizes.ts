@@ -1,6 +1,7 @@
 import type { Schema } from "@concordat/replica";
 import { mediansOf } from "../report/measurement.js";
 import { markdownTable } from "../report/table.js";
+import { sized } from "../sized.js";
 import { endSubjects, startSubject } from "../subject/start-subject.js";
 import { temporaryDirectory } from "../subject/temporary-directory.js";
 import { makePartners, type Node, startNode, startPair } from "../workload/nodes.js";
@@ -8,23 +9,23 @@ import { text } from "../workload/workload.js";
 
 type Row = readonly [measurement: string, result: string];
 
-const ENTRIES = 50_000;
+const ENTRIES = sized(50_000, 100);
 const SCHEMA: Schema = { name: { index: true } };
 
 /**
  * The number of initial commits that are not measured, because they also allocate the free pages that LMDB reuses
  * later.
  */
-const WARM_UP_COMMITS = 1_000;
-const COMMITS = 5_000;
+const WARM_UP_COMMITS = sized(1_000, 2);
+const COMMITS = sized(5_000, 2);
 const COMMITS_PER_WEEK = 10 * 7 * 86_400;
 
-const SERVERS = 10_000;
-const STARTUP_ROUNDS = 6;
+const SERVERS = sized(10_000, 10);
+const STARTUP_ROUNDS = sized(6, 2);
 
 const SLOW_LINK_MEGABITS = 10;
 /** A refresh of this many entries takes about five seconds over the slow link. */
-const SLOW_LINK_ENTRIES = 30_000;
+const SLOW_LINK_ENTRIES = sized(30_000, 100);
 
 /** Measures a node's disk and memory use, and a refresh over a slow link. Returns a Markdown table. */
 export const measureSizes = async (): Promise<string> => {

@@ -6,12 +6,13 @@ import { type EntryProjection, postgresStorage } from "@concordat/storage-postgr
 import { startPostgres } from "@concordat/storage-postgres/testing";
 import { perSecond, timeOf } from "../report/measurement.js";
 import { sampleAttributes, sampleUuid } from "../sample/sample-entries.js";
+import { sized } from "../sized.js";
 import { temporaryDirectory } from "../subject/temporary-directory.js";
 
-const ENTRIES = 10_000;
-const WRITES = 500;
-const WRITERS = 64;
-const ROUNDS = 3;
+const ENTRIES = sized(10_000, 1_000);
+const WRITES = sized(500, 4);
+const WRITERS = sized(64, 2);
+const ROUNDS = sized(3, 1);
 
 /**
  * Benchmarks a replica on each storage backend, in this process and without network replication. Returns a Markdown

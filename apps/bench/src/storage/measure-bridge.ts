@@ -4,12 +4,13 @@ import { defineKinds, lmdbStorage, openReplica } from "@concordat/concordat";
 import { POSTGRES_BRIDGE_SQL, type PostgresBridgeOptions, postgresBridge } from "@concordat/concordat/postgres";
 import { startPostgres } from "@concordat/storage-postgres/testing";
 import pg from "pg";
+import { sized } from "../sized.js";
 import { temporaryDirectory } from "../subject/temporary-directory.js";
 
 /** An order has three lines, so one transaction of plain SQL has as many rows as a batch of the bridge. */
 const ORDERS_PER_BATCH = 125;
 const ROWS_PER_BATCH = 4 * ORDERS_PER_BATCH;
-const WARM_UP_ROWS = 2_000;
+const WARM_UP_ROWS = sized(2_000, 500);
 
 const [area, integer] = [{ type: "string", index: true, fixed: true }, { type: "integer" }] as const;
 const kinds = defineKinds({

@@ -3,6 +3,7 @@ import pg from "pg";
 import { Chain } from "../counts/chain.js";
 import { assertCount } from "../report/assert-count.js";
 import { markdownTable } from "../report/table.js";
+import { sized } from "../sized.js";
 import { withPostgres } from "./temporary-postgres.js";
 
 export interface PostgresHubOptions {
@@ -12,7 +13,7 @@ export interface PostgresHubOptions {
   readonly commits: number;
 }
 
-const SITES = 40;
+const SITES = sized(40, 2);
 
 /** The server's counters, as SQL expressions. */
 const COUNTERS = {

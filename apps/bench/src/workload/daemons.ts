@@ -10,6 +10,7 @@ import { writeSampleFile } from "../daemon/sample-file.js";
 import { type Measurement, mediansOf, percentile, perSecond, timeOf } from "../report/measurement.js";
 import { withUsage } from "../report/usage.js";
 import { sampleAttributes, sampleUuid } from "../sample/sample-entries.js";
+import { sized } from "../sized.js";
 import { mappedMemoryMiB, watchOwnMemory } from "../subject/process-memory.js";
 import { temporaryDirectory } from "../subject/temporary-directory.js";
 import { startNode } from "./nodes.js";
@@ -31,7 +32,7 @@ const withPair = async <Result>(
   }
 };
 
-const READS = 1_500;
+const READS = sized(1_500, 10);
 /** The pause between reads, which simulates a client that processes each result. */
 const READ_PAUSE_MS = 1;
 /** A prime stride makes the reads visit all entries in a scattered order. */

@@ -1,5 +1,6 @@
 import type { Measurement } from "../report/measurement.js";
 import { tableRow } from "../report/table.js";
+import { sized } from "../sized.js";
 import { endSubjects } from "../subject/start-subject.js";
 import type { Workload } from "./workload.js";
 
@@ -15,7 +16,7 @@ export const runWorkload = async (
   { id, run }: Workload,
   { entries, limit }: RunOptions = {},
 ): Promise<readonly Measurement[]> => {
-  const measured = await run(entries).finally(endSubjects);
+  const measured = await run(entries ?? sized(undefined, 200)).finally(endSubjects);
   const figures = measured.map((one) => (limit ? { limit, ...one } : one));
   for (const figure of figures) process.stdout.write(`${tableRow(id, figure)}\n`);
   return figures;

@@ -1,15 +1,16 @@
 import { type Measurement, median, mediansOf, perSecond } from "../report/measurement.js";
 import { SITE } from "../sample/sample-shop.js";
+import { sized } from "../sized.js";
 import type { Written } from "../subject/node-writes.js";
 import { startSubject } from "../subject/start-subject.js";
 import { makePartners, type Node, startNode } from "./nodes.js";
 import { text } from "./workload.js";
 
-const ALONE = 500;
+const ALONE = sized(500, 2);
 const WRITERS = 64;
-const TOGETHER = 1_920;
-const PAGES = 500;
-const SALES = 150;
+const TOGETHER = sized(1_920, 64);
+const PAGES = sized(500, 2);
+const SALES = sized(150, 2);
 
 /** Measures the everyday operations of an application with declared kinds. The README quotes these figures. */
 export const shop = async (entries = 20_000): Promise<readonly Measurement[]> => {
