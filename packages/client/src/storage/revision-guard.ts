@@ -39,7 +39,12 @@ export const advanceGuard = (transaction: IdbTransaction, count: number): (() =>
   const guard = transaction.objectStore<number>(GUARD);
   guard.delete(count);
   const adding = guard.add({ row: REVISION }, count + 1);
-  // Firefox would report the expected error to the page as an uncaught one.
-  adding.onerror = (event) => event.stopPropagation();
-  return () => [transaction, adding].some(({ error }) => Object(error).name === "ConstraintError");
+  // Chromium can abort the transaction before it answers the request, and reading a pending request's error throws.
+  let failure: unknown;
+  adding.onerror = (event) => {
+    failure = adding.error;
+    // Firefox would report the expected error to the page as an uncaught one.
+    event.stopPropagation();
+  };
+  return () => [transaction.error, failure].some((error) => Object(error).name === "ConstraintError");
 };
