@@ -59,7 +59,7 @@ export class ClientKindCalls extends KindReader<MemorySource> {
   #alone<Name extends keyof DraftKind>(name: Name): DraftKind[Name] {
     type Calls = Readonly<Record<Name, (...given: unknown[]) => Promise<unknown>>>;
     const call = (...given: unknown[]) =>
-      this.context.writer.transact(({ kinds }) => (kinds[this.kind.name] as Calls)[name](...given));
+      this.context.writer.transactAtOnce(({ kinds }) => (kinds[this.kind.name] as Calls)[name](...given));
     return copying(call) as DraftKind[Name];
   }
 }

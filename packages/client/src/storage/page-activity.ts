@@ -11,6 +11,19 @@ export const onPageEvents = (
   for (const event of events) browser.addEventListener?.call(globalThis, event, listener, { capture: true, signal });
 };
 
+/** Returns a function that tells whether the page is handling an event after which it may close. */
+export const watchLeaving = (signal: AbortSignal): (() => boolean) => {
+  // One handler can cause a further event, for example by moving the focus.
+  let events: Event[] = [];
+  const isDispatched = ({ eventPhase }: Event): boolean => eventPhase !== 0;
+  const observe = (event: Event): void => {
+    if (event.type !== "visibilitychange" || browser.document?.visibilityState === "hidden")
+      events = [...events.filter(isDispatched), event];
+  };
+  onPageEvents(["blur", "focusout", "beforeunload", "visibilitychange", "pagehide", "freeze"], observe, signal);
+  return () => events.some(isDispatched);
+};
+
 /**
  * Tracks whether the page is suspended, because it is frozen or in the back/forward cache. A suspended page runs no
  * callbacks, so its transactions and locks would block the application's other pages.

@@ -1,6 +1,7 @@
 // Tests that a write reaches the storage without waiting for an answer first, because a closing page receives none.
+// Such a write must still see the writes that other tabs have finished.
 import { type ClientStorage, type EntryDraft, subscribeDraft } from "@concordat/client";
-import { expect, test } from "vitest";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { oneDevice } from "../testing/one-device.js";
 
 /** Opens a tab whose storage stops answering when the page closes, but still finishes the writes that it has received. */
@@ -62,15 +63,71 @@ test.for([false, true])(
   },
 );
 
-test("a transaction sees another client's write if the storage cannot announce it", async () => {
-  const { db, device, id } = await oneDevice(1);
-  await db.sync();
-  const open: ClientStorage["open"] = async (name) => {
-    const { watch: _, ...store } = await device.storage.open(name);
-    return store;
+test.for(["blur", "pagehide"])("a transaction that starts on %s is stored", async (type) => {
+  // The EventTarget of Node.js resets `eventPhase` after the first listener.
+  const listeners: ((event: object) => void)[] = [];
+  vi.stubGlobal("addEventListener", (name: string, listener: () => void) => name === type && listeners.push(listener));
+  onTestFinished(() => void vi.unstubAllGlobals());
+  const { close, db, next } = await closingPage();
+  await close();
+  for (const listener of listeners.slice(-1)) listener({ type, eventPhase: Event.AT_TARGET });
+  void db.transact(({ kinds }) => kinds.task.create({ area: "north", title: "Tea" }));
+  await expect.poll(() => next.kinds.task.count({ title: "Tea" })).toBe(1);
+});
+
+describe.for([
+  ["the storage announces no writes", {}],
+  ["the announcement is still under way", { watch: () => undefined }],
+] as const)("another tab's finished write is seen if %s", ([, watching]) => {
+  const twoTabs = async () => {
+    const all = await oneDevice(1);
+    await all.db.sync();
+    await all.db.kinds.task.modify(all.id, { title: "Coffee" });
+    await all.db.sync();
+    const open: ClientStorage["open"] = async (name) => {
+      const { watch: _, ...store } = await all.device.storage.open(name);
+      return { ...store, ...watching };
+    };
+    const late = await all.device.openTab({ storage: { open } });
+    const expectOnNode = async (attributes: object): Promise<void> => {
+      await late.sync();
+      expect([late.status().rejected, await all.node.db.kinds.task.get(all.id)]).toMatchObject([[], { attributes }]);
+    };
+    await all.db.kinds.task.modify(all.id, { title: "Tea" });
+    return { ...all, expectOnNode, late };
   };
-  const other = await device.openTab({ storage: { open } });
-  await db.kinds.task.modify(id, { title: "Tea" });
-  const { result } = await other.transact(({ kinds }) => kinds.task.get(id));
-  expect(result?.attributes.title).toBe("Tea");
+
+  test("by a callback, which runs once", async () => {
+    const { id, late } = await twoTabs();
+    const titles: unknown[] = [];
+    await late.transact(async ({ kinds: { task } }) => {
+      titles.push((await task.get(id))?.attributes.title);
+      await task.modify(id, { title: "Milk" });
+    });
+    expect(titles).toEqual(["Tea"]);
+  });
+
+  test.for(["Milk", "Coffee"])("by a write of the title %s", async (title) => {
+    const { expectOnNode, id, late } = await twoTabs();
+    await late.kinds.task.modify(id, { title, votes: { increment: 1 } });
+    await expectOnNode({ title });
+  });
+
+  test("by a write that would change nothing in the former entry", async () => {
+    const { expectOnNode, id, late } = await twoTabs();
+    await late.kinds.task.modify(id, { title: "Coffee" });
+    await expectOnNode({ title: "Coffee" });
+  });
+
+  test("by a write to the other tab's new entry", async () => {
+    const { db, late } = await twoTabs();
+    const uuid = await db.kinds.task.create({ area: "north", title: "new", votes: 1 });
+    await late.kinds.task.modify(uuid, { votes: { increment: 1 } });
+    expect((await late.kinds.task.get(uuid))?.attributes.votes).toBe(2);
+  });
+
+  test("by a bulk write", async () => {
+    const { late } = await twoTabs();
+    expect(await late.kinds.task.deleteAll({ title: "Coffee" })).toBe(0);
+  });
 });

@@ -9,7 +9,7 @@ import { Device, SyncWorld } from "../testing/sync-world.js";
 const SEEDS = process.env.CONCORDAT_ORDINARY_SEEDS?.split(",").map(Number) ?? [1, 2, 3, 4, 5, 6, 7, 8];
 
 /** The methods that exist at run time, but that the public types omit. */
-const INTERNAL = ["constructor", "attributeOf", "watchEntries", "keepEntry", "groupsOf", "outermost"];
+const INTERNAL = ["constructor", "attributeOf", "watchEntries", "keepEntry", "transactAtOnce", "groupsOf", "outermost"];
 
 test("the ordinary profile passes its seeds", async () => {
   for (const seed of SEEDS) {
