@@ -18,7 +18,23 @@ const MOMENTS = {
   blur: ['document.body.addEventListener("blur", save)', 'document.body.dispatchEvent(new Event("blur"))'],
   visibilitychange: ['document.addEventListener("visibilitychange", () => document.hidden && save())', ""],
   pagehide: ['addEventListener("pagehide", save)', ""],
+  "pagehide with transact": [
+    `addEventListener("pagehide", () => db.transact(({ kinds }) => kinds.task.modify(uuid, { title: moment })))`,
+    "",
+  ],
 } as const;
+
+/** A busy Chromium drops a few percent of the transactions that a page commits while it is being destroyed. */
+const DROPPED = [
+  "pagehide with a dropped transaction",
+  [
+    `addEventListener("pagehide", () => {
+      IDBTransaction.prototype.commit = IDBTransaction.prototype.abort;
+      save();
+    })`,
+    "",
+  ],
+] as const;
 
 const site = new SyncSite();
 const profile = await mkdtemp(join(tmpdir(), "concordat-profile-"));
@@ -55,7 +71,7 @@ const BROWSERS: readonly Setting[] = [
   ...(hasFirefox ? [{ name: "Firefox", key: "", open: launchFirefox }] : []),
 ];
 
-describe.for(BROWSERS)("in $name", ({ key, open }) => {
+describe.for(BROWSERS)("in $name", ({ key, name, open }) => {
   const options = `{ autoSync: false, ${key} }`;
   let browser: Awaited<ReturnType<typeof open>>;
   let tab: Tab;
@@ -71,12 +87,14 @@ describe.for(BROWSERS)("in $name", ({ key, open }) => {
   });
   afterAll(() => browser?.close());
 
-  it.for(Object.entries(MOMENTS))("every save on %s is stored", async ([moment, [listen, leave]]) => {
+  const moments = [...Object.entries(MOMENTS), ...(name.startsWith("Chromium") ? [DROPPED] : [])];
+  it.for(moments)("every save on %s is stored", async ([moment, [listen, leave]]) => {
     // Each form edits another entry, which is on a page of the cache that the tab has not read before.
     const edited = Array.from({ length: SAVES }, () => ids.splice((ids.length * 0.618) | 0, 1)[0] as Uuid);
     const [end, ended] = site.addSignal();
     const path = site.addPage(`import { openClient, subscribeDraft } from "/index.js";
       const at = Number(location.search.slice(1));
+      const moment = "${moment}";
       const db = await openClient({ ...${tab.options}, ...${options} });
       const uuid = ${JSON.stringify(edited)}[at];
       if (uuid === undefined) {
@@ -87,7 +105,7 @@ describe.for(BROWSERS)("in $name", ({ key, open }) => {
         subscribeDraft(db, "task", await db.kinds.task.get(uuid), (next) => { draft = next; });
         // The scan displaces the entry's page from memory, and takes the time in which a user would type.
         await db.kinds.task.count({ title: { contains: "none" } });
-        draft.set({ title: "${moment}" });
+        draft.set({ title: moment });
         const save = () => void draft.save();
         ${listen};
         while (document.readyState !== "complete") await new Promise((next) => setTimeout(next, 10));
@@ -101,5 +119,6 @@ describe.for(BROWSERS)("in $name", ({ key, open }) => {
     const titles = await Promise.all(edited.map(async (uuid) => (await tab.read(uuid))?.title));
     await tab.run((db) => db.close());
     expect(titles.filter((title) => title === moment)).toHaveLength(SAVES);
+    expect(await tab.page.evaluate("localStorage.length")).toBe(0);
   });
 });

@@ -1,7 +1,8 @@
+import { base64Of, bytesOfBase64 } from "@concordat/replica/portable";
 import { browser } from "./browser.js";
 import { onPageEvents } from "./page-activity.js";
 
-/** A write of strings, and the revision that it replaces. */
+/** A write, and the revision that it replaces. */
 export interface KeptWrite {
   readonly rows: ReadonlyMap<string, string | undefined>;
   readonly revision: string;
@@ -47,8 +48,8 @@ export class LastWrite {
     const text = this.#repeating ? undefined : useLocalStorage((storage) => storage.getItem(this.#key));
     if (!text) return this.#repeating;
     const repeat = async (): Promise<void> => {
-      const [revision, rows] = JSON.parse(text) as [string, [string, string | null][]];
-      await store({ revision, rows: new Map(rows.map(([key, value]) => [key, value ?? undefined])) });
+      const [revision, rows] = JSON.parse(text) as [string, [string, KeptValue][]];
+      await store({ revision, rows: new Map(rows.map(([key, value]) => [key, decodeRow(value)])) });
     };
     // A write that cannot be stored must not block the reads, or outlast an erasing sign-out.
     this.#repeating = repeat()
@@ -61,10 +62,21 @@ export class LastWrite {
   }
 
   #keep(): void {
-    const write = this.#unfinished;
-    if (write) useLocalStorage((storage) => storage.setItem(this.#key, JSON.stringify([write.revision, [...write.rows]])));
+    if (this.#unfinished === undefined) return;
+    const { revision, rows } = this.#unfinished;
+    const text = JSON.stringify([revision, [...rows].map(([key, value]) => [key, encodeRow(value)])]);
+    useLocalStorage((storage) => storage.setItem(this.#key, text));
   }
 }
+
+/** A string, a removal, or bytes in base64. The rows of an encrypted store are bytes. */
+type KeptValue = string | null | readonly [string];
+
+const encodeRow = (value: string | Uint8Array | undefined): KeptValue =>
+  typeof value === "object" ? [base64Of(value)] : (value ?? null);
+
+const decodeRow = (value: KeptValue): string | undefined =>
+  (Array.isArray(value) ? bytesOfBase64(value[0]) : (value ?? undefined)) as string | undefined;
 
 /** Returns `undefined` if `localStorage` is missing, blocked or full. */
 const useLocalStorage = <T>(use: (storage: NonNullable<typeof browser.localStorage>) => T): T | undefined => {

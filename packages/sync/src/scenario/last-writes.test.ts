@@ -4,7 +4,7 @@ import { type ClientStorage, type EntryDraft, subscribeDraft } from "@concordat/
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { oneDevice } from "../testing/one-device.js";
 
-/** Opens a tab whose storage stops answering when the page closes, but still finishes the writes that it has received. */
+/** Opens a tab whose storage stops answering when the page closes, but finishes the writes that it has received. */
 const closingPage = async () => {
   const all = await oneDevice(30);
   const page = { isClosing: false, reads: 0 };
@@ -70,7 +70,7 @@ test.for(["blur", "pagehide"])("a transaction that starts on %s is stored", asyn
   onTestFinished(() => void vi.unstubAllGlobals());
   const { close, db, next } = await closingPage();
   await close();
-  for (const listener of listeners.slice(-1)) listener({ type, eventPhase: Event.AT_TARGET });
+  for (const listener of listeners.slice(-1)) listener({ type, eventPhase: 2 });
   void db.transact(({ kinds }) => kinds.task.create({ area: "north", title: "Tea" }));
   await expect.poll(() => next.kinds.task.count({ title: "Tea" })).toBe(1);
 });
