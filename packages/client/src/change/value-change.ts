@@ -41,7 +41,7 @@ export const valueChangeOf = (
 ): ValueChange => {
   const change = mergedChangeOf(given, had, attribute, isNew);
   const stripped = findStrippedMembers(change, attribute, outputOf);
-  return stripped ? { ...change, stripped } : change;
+  return stripped ? { ...change, stripped: [...new Set(stripped.map(({ pointer }) => pointer))] } : change;
 };
 
 const mergedChangeOf = (

@@ -86,6 +86,22 @@ const shapeOf = <T>(names: readonly string[], member: T) => Object.fromEntries(n
 const valibot = (names: readonly string[]) => v.object(shapeOf(names, v.optional(v.string())));
 const zod = (names: readonly string[]) => z.object(shapeOf(names, z.string().optional()));
 
+/** Adds a parent that has a member "fax" to a validator that does not describe itself. */
+const nested = ({ "~standard": own }: StandardSchema): StandardSchema => ({
+  "~standard": {
+    ...own,
+    validate: (value) => ({ value: { fax: Object(value).fax, own: Object(own.validate(Object(value).own)).value } }),
+  },
+});
+
+const valibotTree = (names: readonly string[]): v.GenericSchema =>
+  v.partial(v.object({ fax: v.string(), own: valibot(names), next: v.lazy(() => valibotTree(names)) }));
+
+const zodTree = (names: readonly string[]): z.ZodType => {
+  const tree: z.ZodType = z.object({ fax: z.string(), own: zod(names), next: z.lazy(() => tree) }).partial();
+  return tree;
+};
+
 describe.for<[string, (names: readonly string[]) => Kinds[string][string], (vet: object) => unknown]>([
   ["Zod", (names) => ({ type: zod(names) }), (vet) => vet],
   ["Valibot", (names) => ({ type: valibot(names) }), (vet) => vet],
@@ -93,6 +109,33 @@ describe.for<[string, (names: readonly string[]) => Kinds[string][string], (vet:
   ["a nested array", (names) => ({ type: z.object({ all: z.array(zod(names)) }) }), (vet) => ({ all: [vet] })],
   ["a set", (names) => ({ type: valibot(names), merge: "set" }), (vet) => [vet]],
   ["a map", (names) => ({ type: handmade(names), merge: "map" }), (vet) => ({ main: vet })],
+  // In the following validators, the server knows the name "fax" elsewhere.
+  ["Zod and a parent", (names) => ({ type: zod(["fax"]).extend({ own: zod(names) }) }), (own) => ({ fax: "0", own })],
+  ["another validator and a parent", (names) => ({ type: nested(handmade(names)) }), (own) => ({ fax: "0", own })],
+  [
+    "a lazy record",
+    (names) => ({
+      type: v.object({ fax: v.optional(v.string()), by: v.lazy(() => v.record(v.string(), valibot(names))) }),
+    }),
+    (vet) => ({ by: { main: vet } }),
+  ],
+  ["recursion in Valibot", (names) => ({ type: valibotTree(names) }), (own) => ({ next: { next: { fax: "0", own } } })],
+  ["recursion in Zod", (names) => ({ type: zodTree(names) }), (own) => ({ next: { next: { fax: "0", own } } })],
+  [
+    "a union in Zod",
+    (names) => ({
+      type: z.array(z.union([zod(["fax"]).extend({ is: z.literal(1) }), zod(names).extend({ is: z.literal(2) })])),
+    }),
+    (vet) => [
+      { is: 1, fax: "0" },
+      { is: 2, ...vet },
+    ],
+  ],
+  [
+    "a union in Valibot",
+    (names) => ({ type: v.union([v.object({ fax: v.string(), desk: v.string() }), valibot(names)]) }),
+    (vet) => vet,
+  ],
 ])("a member of an object, with %s", ([, rulesOf, wrap]) => {
   const [without, withFax] = [{ vet: rulesOf(["phone"]) }, { vet: rulesOf(["phone", "fax"]) }];
   const [stored, written] = [wrap({ phone: "1" }), wrap({ phone: "2", fax: "3" })];

@@ -12,10 +12,14 @@ import {
 import { type ConvertPart, outputOf, type StandardSchema } from "@concordat/replica/portable/internal";
 import { kindReadersOf } from "@concordat/replica/sync";
 import { Rejection } from "./rejection.js";
+import { declaresMember, type Shape, shapeOf } from "./validator-shape.js";
 
 /** A validator for records accepts any names, which a device can choose. */
-const NAMES_MAX = 1_000;
-const NAME_LENGTH_MAX = 100;
+const PATHS_MAX = 1_000;
+const PATH_LENGTH_MAX = 200;
+
+/** How many versions of an attribute's validator a node remembers. */
+const SHAPES_MAX = 100;
 
 /** How many of a kind's newest entries reveal the members of a validator that does not describe itself. */
 const SAMPLED_ENTRIES = 100;
@@ -24,12 +28,12 @@ const SAMPLED_ENTRIES = 100;
 export const recordKnownMembers = async (replica: Replica, kinds: readonly EntryKind[]): Promise<void> => {
   const validated = kinds
     .flatMap((kind) => [...kind.attributes.values()].map((attribute) => ({ kind, attribute })))
-    .filter(({ attribute }) => validatorOf(attribute) && declaredMembersOf(attribute)?.length !== 0);
+    .filter(({ attribute }) => validatorOf(attribute) && mayHaveMembers(attribute));
   if (validated.length === 0) return;
   await replica.transact(async (transaction) => {
     for (const { attribute, kind } of validated) {
-      const names = declaredMembersOf(attribute) ?? (await sampleMembers(transaction, kind, attribute));
-      await remember(transaction, kind, attribute, names);
+      const outputs = declaredShapeOf(attribute) ? [] : await sampleOutputs(transaction, kind, attribute);
+      await remember(transaction, kind, attribute, outputs);
     }
   });
 };
@@ -50,86 +54,77 @@ export const expectKnownMembers = async (
   if (!validatorOf(attribute)) return;
   const [outputs, transform] = [[] as unknown[], exceptUnchanged(() => now ?? attribute.default, change.merge)];
   const convert: ConvertPart = (type, part, key) => {
-    if (!declaredMembersOf(attribute)) outputs.push(outputOf(type, part));
+    if (!declaredShapeOf(attribute)) outputs.push(outputOf(type, part));
     return transform(type, part, key);
   };
   const stripped = findStrippedMembers(change, attribute, convert) ?? [];
   // A page of version 2.0 does not say which members it means.
-  const meant = change.stripped ? stripped.filter((name) => !change.stripped?.includes(name)) : [];
+  const unmeant = change.stripped && new Set(change.stripped);
+  const meant = unmeant ? stripped.filter(({ pointer }) => !unmeant.has(pointer)) : [];
   if (meant.length + outputs.length === 0) return;
-  const known = await remember(transaction, kind, attribute, membersIn(outputs));
-  const unknown = meant.find((name) => !known.has(name));
+  const { paths, shapes } = await remember(transaction, kind, attribute, outputs);
+  const unknown = meant.find(
+    ({ part, path }) =>
+      !shapes.some((shape) => declaresMember(shape, part, path)) &&
+      !paths.has(JSON.stringify(withoutPositions(part, path))),
+  );
   if (unknown === undefined) return;
-  const member = JSON.stringify(unknown.slice(0, NAME_LENGTH_MAX));
-  const reason = `The server does not know the member ${member} of "${attribute.name}". Upgrade the server, and then retry.`;
+  const [member, parent] = [unknown.path.slice(-1), [attribute.name, ...unknown.path.slice(0, -1)]].map((names) =>
+    JSON.stringify(names.join(".").slice(0, PATH_LENGTH_MAX)),
+  );
+  const reason = `The server does not know the member ${member} of ${parent}. Upgrade the server, and then retry.`;
   throw new Rejection("invalid_change", undefined, undefined, reason);
 };
 
-/** Adds names to the known members of an attribute, and returns all of them. */
+/** Adds the attribute's shape and the members of `outputs` to what the node knows, and returns the result. */
 const remember = async (
   transaction: Transaction,
   kind: EntryKind,
   attribute: EntryAttribute,
-  names: readonly string[],
-): Promise<ReadonlySet<string>> => {
+  outputs: readonly unknown[],
+): Promise<{ readonly shapes: readonly Shape[]; readonly paths: ReadonlySet<string> }> => {
   const [notes, note] = [notesIn(transaction), `sync-members ${JSON.stringify([kind.name, attribute.stored])}`];
-  const [text = "[]"] = await notes.read([note]);
-  const former: readonly string[] = JSON.parse(text);
-  const known = new Set([...former, ...names.filter(({ length }) => length <= NAME_LENGTH_MAX)]);
-  if (known.size > former.length && former.length < NAMES_MAX)
-    notes.write(note, JSON.stringify([...known].slice(0, NAMES_MAX)));
-  return known;
+  const [text = "{}"] = await notes.read([note]);
+  const former: { readonly shapes?: readonly string[]; readonly paths?: readonly string[] } = JSON.parse(text);
+  const shape = declaredShapeOf(attribute);
+  const shapes = [...new Set([...(former.shapes ?? []), ...(shape ? [JSON.stringify(shape)] : [])])].slice(-SHAPES_MAX);
+  const found = pathsIn(outputs).map((path) => JSON.stringify(path));
+  const paths = new Set([...(former.paths ?? []), ...found.filter(({ length }) => length <= PATH_LENGTH_MAX)]);
+  const next = JSON.stringify({ shapes, paths: [...paths].slice(0, PATHS_MAX) });
+  if (next !== text) notes.write(note, next);
+  return { shapes: shapes.map((one) => JSON.parse(one)), paths };
 };
 
-const sampleMembers = async (
+const sampleOutputs = async (
   transaction: Transaction,
   kind: EntryKind,
   attribute: EntryAttribute,
-): Promise<string[]> => {
+): Promise<unknown[]> => {
   const { merge } = attribute.rules;
   const reader = kindReadersOf(transaction)[kind.name] as Pick<Transaction, "query">;
   const { entries } = await reader.query({ reverse: true, limit: SAMPLED_ENTRIES });
   const values = entries.map(({ attributes }) => storedValue(attributes[attribute.name]));
   const parts = merge === "set" || merge === "map" ? values.flatMap((value) => Object.values(value ?? {})) : values;
-  return membersIn(parts.map((part) => outputOf(validatorOf(attribute) as StandardSchema, part)));
+  return parts.map((part) => outputOf(validatorOf(attribute) as StandardSchema, part));
 };
 
-const membersIn = (value: unknown): string[] => {
-  if (Array.isArray(value)) return value.flatMap(membersIn);
-  return isRecord(value) ? Object.entries(value).flatMap(([name, member]) => [name, ...membersIn(member)]) : [];
+/** Returns the paths of a value's members, without the positions in arrays. */
+const pathsIn = (value: unknown): string[][] => {
+  if (Array.isArray(value)) return value.flatMap(pathsIn);
+  const members = isRecord(value) ? Object.entries(value) : [];
+  return members.flatMap(([name, member]) => [[name], ...pathsIn(member).map((path) => [name, ...path])]);
 };
+
+const withoutPositions = (value: unknown, [name, ...rest]: readonly string[]): string[] =>
+  name === undefined ? [] : [...(Array.isArray(value) ? [] : [name]), ...withoutPositions(Object(value)[name], rest)];
 
 const validatorOf = ({ rules: { type } }: EntryAttribute): StandardSchema | undefined =>
   typeof type === "string" ? undefined : type;
 
-const declaredByAttribute = new WeakMap<EntryAttribute, readonly string[] | undefined>();
+const shapesByAttribute = new WeakMap<EntryAttribute, Shape | undefined>();
 
-/** Returns the members that a validator declares at any depth, or `undefined` if it does not describe itself. */
-const declaredMembersOf = (attribute: EntryAttribute): readonly string[] | undefined =>
-  declaredByAttribute.getOrInsertComputed(attribute, () => {
-    const description = describe(validatorOf(attribute) as StandardSchema);
-    return description && [...new Set(namesIn(description))];
-  });
+const declaredShapeOf = (attribute: EntryAttribute): Shape | undefined =>
+  shapesByAttribute.getOrInsertComputed(attribute, () => shapeOf(validatorOf(attribute) as StandardSchema));
 
-interface JsonSchemaConverter {
-  input(options: { readonly target: string; readonly libraryOptions: object }): object;
-}
-
-/** Returns a validator's Standard JSON Schema. Valibot has none, but its validators are plain data of a similar form. */
-const describe = (validator: StandardSchema): object | undefined => {
-  const { jsonSchema, vendor }: { vendor: string; jsonSchema?: JsonSchemaConverter } = validator["~standard"];
-  if (vendor === "valibot") return validator;
-  try {
-    return jsonSchema?.input({ target: "draft-2020-12", libraryOptions: { unrepresentable: "any" } });
-  } catch {
-    // JSON Schema cannot express every type.
-    return undefined;
-  }
-};
-
-/** JSON Schema lists an object's members in `properties`, and Valibot in `entries`. */
-const namesIn = (description: unknown): string[] =>
-  Object.entries(typeof description === "object" ? (description ?? {}) : {}).flatMap(([key, value]) => [
-    ...((key === "properties" || key === "entries") && isRecord(value) ? Object.keys(value) : []),
-    ...namesIn(value),
-  ]);
+const mayHaveMembers = (attribute: EntryAttribute): boolean =>
+  declaredShapeOf(attribute)?.some(({ members }) => members.length > 0) ?? true;

@@ -105,7 +105,10 @@ const readJsonSchema = (schema: Description, root: object): Part<unknown> => ({
 const resolveReference = (reference: unknown, root: object): unknown => {
   if (typeof reference !== "string") return undefined;
   const names = reference.split("/").slice(1);
-  return names.reduce<unknown>((parent, name) => Object(parent)[name.replaceAll("~1", "/").replaceAll("~0", "~")], root);
+  return names.reduce<unknown>(
+    (parent, name) => Object(parent)[name.replaceAll("~1", "/").replaceAll("~0", "~")],
+    root,
+  );
 };
 
 /** The types of Valibot whose member an object may lack. */
