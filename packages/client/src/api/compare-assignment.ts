@@ -42,9 +42,17 @@ export const compareAssignment = (assignment: Assignment, now: CounterState): "a
   return seen + increment === now.adjustment || value === now.value ? "equal" : "mismatch";
 };
 
-/** The originals that a retry repeats may be among the counter's assignments. */
-const hasMissedAssignment = ({ adjustment, assignments, repeats = [] }: Assignment, now: CounterState): boolean =>
-  (now.assignments ?? 0) > (assignments ?? (adjustment === undefined ? 0 : Infinity)) + repeats.length;
+/** Stands for the number of assignments in an entry that version 2.0 has cached without that number. */
+export const UNKNOWN_ASSIGNMENTS = -1;
+
+const hasMissedAssignment = (assignment: Assignment, now: CounterState): boolean => {
+  const { adjustment, assignments, increment, repeats = [], value } = assignment;
+  // The originals that a retry repeats may be among the counter's assignments.
+  const others = (now.assignments ?? 0) - repeats.length;
+  // The user may have missed any count. That is harmless only if the difference leads to the user's number.
+  if (assignments === UNKNOWN_ASSIGNMENTS) return others > 0 && now.value - now.included + increment !== value;
+  return others > (assignments ?? (adjustment === undefined ? 0 : Infinity));
+};
 
 /**
  * Returns whether a transaction creates an entry or increments a counter. Such a write may record the difference of the

@@ -28,6 +28,7 @@ import { isSeenRow, missedCompensations, seenRowsOf } from "./compensations.js";
  *
  * An assignment whose amount is 0 must be noticed too. The step of a server's row is the number of its assignments, and
  * the row `*CLIENT` has that number for a client. The row `#STATE` describes the counter as the last count has left it.
+ * Its step is 1 if that count was a confirmation, which is a count whose amount is 0.
  */
 
 const notesOf = ({ named }: AttributeState): readonly Version[] => {
@@ -136,6 +137,12 @@ const amountsIn = (notes: readonly Version[]): Rows => new Map([...rowsIn(notes)
 export const isLastCount = (state: AttributeState, value: number): boolean =>
   state.named?.has(ASSIGNED) === true && rowsIn(notesOf(state)).has(lastCountKey(state, value));
 
+/** Returns whether the counter's last assignment was a count that has left the adjustment unchanged. */
+export const isConfirmed = (state: AttributeState): boolean =>
+  [...rowsIn(notesOf(state))].some(([key, [step]]) => key.startsWith(LAST_COUNT_PREFIX) && step === 1);
+
+const lastCountRow = (amount: number): [step: number, amount: number] => [amount === 0 ? 1 : 0, 0];
+
 /**
  * Describes a counter by its value, and by a sum that grows with every increment. A node's confirmation changes
  * neither, so two nodes that confirm the value at once do not provoke each other to confirm it again.
@@ -167,15 +174,15 @@ export const clientAssignmentNote = (
   assignments: readonly ClientAssignment[],
 ): ValueBytes | undefined => {
   const rows = amountsIn(notesOf(state));
-  let hasNews = false;
+  let [hasNews, sum] = [false, 0];
   for (const { by, increment, isRepeat, number } of assignments) {
     const [step, amount] = rows.get(CLIENT_PREFIX + by) ?? [0, 0];
     if (number <= step) continue;
     rows.set(CLIENT_PREFIX + by, [number, amount + increment]);
     if (!isRepeat) rows.set(TALLY_PREFIX + by, [(rows.get(TALLY_PREFIX + by)?.[0] ?? 0) + 1, 0]);
-    hasNews = true;
+    [hasNews, sum] = [true, sum + increment];
   }
-  return hasNews ? encodeRows(rows.set(lastCountKey(state, value), [0, 0])) : undefined;
+  return hasNews ? encodeRows(rows.set(lastCountKey(state, value), lastCountRow(sum))) : undefined;
 };
 
 /** Returns whether an import up to version 2.0 has written this note. The history treats its edit as an increment. */
@@ -220,7 +227,7 @@ export const assignmentNote = (
 ): ValueBytes => {
   const { server, ts } = changeId;
   const rows: Rows = new Map([...amountsIn(notesOf(state)), ...(tracksReverts ? seenRowsOf(state, changeId) : [])]);
-  if (counted) rows.set(lastCountKey(...counted), [0, 0]);
+  if (counted) rows.set(lastCountKey(...counted), lastCountRow(difference));
   const key = isPlain ? "" : server;
   const [step, amount] = rows.get(key) ?? [0, 0];
   return encodeRows(rows.set(key, [isPlain ? Math.max(ts, step + 1) : step + 1, amount + difference]));

@@ -112,6 +112,56 @@ describe.for(BEGINNINGS)("in an entry that was created %s", (beginning) => {
     });
   });
 
+  describe.for([
+    ["cache", /,"assignments":\{[^}]*\}/g, "response"],
+    ["page", /,"assignments":\d+/g, "request"],
+  ] as const)("a %s of version 2.0, which lacks the number of assignments", ([, pattern, message]) => {
+    const setUpOld = async () => {
+      const shop = await setUp(beginning);
+      await shop.set(shop.node.db, 40);
+      let isOld = true;
+      const fetch: Device["fetch"] = async (url, init) => {
+        const strip = (text: string, from: string): string =>
+          isOld && from === message ? text.replace(pattern, "") : text;
+        const response = await device.fetch(url, { ...init, body: strip(init.body, "request") });
+        return new Response(strip(await response.text(), "response"), response);
+      };
+      const device = new Device(shop.world, "ann", shop.node);
+      const old = await device.openTab({ fetch });
+      await old.sync();
+      isOld = message === "request";
+      return { ...shop, old };
+    };
+
+    test.for([
+      ["device", 50, []],
+      ["server", 50, []],
+      ["server", 49, [{ code: "version_mismatch" }]],
+    ] as const)("never adds its count to a confirmation of a %s (count: %i)", async ([first, count, rejected]) => {
+      const { node, old, one, set, stock } = await setUpOld();
+      await one.sync();
+      for (const change of [{ increment: 10 }, { count: 50 }]) await set(first === "device" ? one : node.db, change);
+      await set(old, { count });
+      for (const db of [one, old]) await db.sync();
+      expect([await stock(), old.status().rejected]).toMatchObject([50, rejected]);
+    });
+
+    test.runIf(message === "response")("notices two counts that cancel each other", async () => {
+      const { node, old, set, stock } = await setUpOld();
+      for (const votes of [{ increment: 10 }, { count: 53 }, { count: 50 }]) await set(node.db, votes);
+      await set(old, { count: 50 });
+      await old.sync();
+      expect(await stock()).toBe(50);
+    });
+
+    test("counts the stock while nobody else does", async () => {
+      const { old, set, stock } = await setUpOld();
+      await set(old, { count: 38 });
+      await old.sync();
+      expect([await stock(), old.status().rejected]).toEqual([38, []]);
+    });
+  });
+
   test("two devices confirm the stock, although one of them has sold since", async () => {
     const { one, other, set, stock } = await setUp(beginning);
     for (const db of [one, other]) await set(db, { count: 10 });
