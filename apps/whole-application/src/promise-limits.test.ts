@@ -1,4 +1,5 @@
 // Each test shows one limit of the promise, next to the nearest history in which the promise holds.
+import { outcomeOf } from "@concordat/replica/internal";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { setUp } from "./steps/set-up.js";
 import { meet } from "./steps/settle.js";
@@ -113,7 +114,7 @@ it.each([
     await meet(world);
     world.passTime(days * DAY_MS);
     await meet(world);
-    for (const { db } of world.nodes) await db.purge();
+    for (const { db } of world.nodes) await outcomeOf(db.purge());
     if (isReplaced) await replaceHomeNode();
     await deliverAll();
     expect(await readOnHub()).toBeUndefined();

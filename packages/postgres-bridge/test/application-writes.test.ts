@@ -1,5 +1,7 @@
 // Checks what the bridge does if the application deletes a mapped row, or if its trigger skips a write.
+
 import { type Archive, REMOVE } from "@concordat/replica";
+import { outcomeOf } from "@concordat/replica/internal";
 import { afterAll, describe, expect, it } from "vitest";
 import { type PostgresBridge, postgresBridge } from "../src/index.js";
 import { MAPPING, OWN_LIBRARY } from "./databases/company-node.js";
@@ -142,7 +144,9 @@ describe.skipIf(!server)("a row that the application has deleted", () => {
     await company.query(DELETE);
     await db.setHistory({ enabled: false });
     db.adjust({ changelogMaxAgeMs: 1_000 });
-    await expect.poll(() => db.purge().then(() => db.status().totals.tombstones), { timeout: 10_000 }).toBe(0);
+    await expect
+      .poll(() => outcomeOf(db.purge()).then(() => db.status().totals.tombstones), { timeout: 10_000 })
+      .toBe(0);
     expect(await copy()).toEqual(NOTHING);
     await db.runRetention({ includeRecent: true });
     expect([await copy(), await db.kinds.order.count()]).toEqual([NOTHING, 0]);

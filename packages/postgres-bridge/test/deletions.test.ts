@@ -1,6 +1,6 @@
 // Checks that the bridge deletes a row only if somebody has deleted its entry, and that it keeps families together.
 import { connect, openReplica, setRetention, type Uuid } from "@concordat/replica";
-import { internalsOf } from "@concordat/replica/internal";
+import { internalsOf, outcomeOf } from "@concordat/replica/internal";
 import { memoryStorage } from "@concordat/storage";
 import { afterAll, describe, expect, it, onTestFinished } from "vitest";
 import { postgresBridge } from "../src/index.js";
@@ -18,7 +18,7 @@ const ONE_ORDER = { notes: [0], lines: 2, reasons: [] };
 const purge = async (db: Node): Promise<void> => {
   await db.setHistory({ enabled: false });
   db.adjust({ changelogMaxAgeMs: 1_000 });
-  await expect.poll(() => db.purge().then(() => db.status().totals.tombstones)).toBe(0);
+  await expect.poll(() => outcomeOf(db.purge()).then(() => db.status().totals.tombstones)).toBe(0);
 };
 
 /** Removes a partner's retention rules, and waits until `db` no longer knows them. */

@@ -1,5 +1,7 @@
 // Checks that no row goes back to an older version, and that an operator can end each doubt.
+
 import { connect, openReplica } from "@concordat/replica";
+import { outcomeOf } from "@concordat/replica/internal";
 import { memoryStorage } from "@concordat/storage";
 import { afterAll, describe, expect, it, onTestFinished } from "vitest";
 import { startOrderServer } from "./databases/order-database.js";
@@ -134,7 +136,7 @@ it.skipIf(!server).for([
   await db.runRetention({ includeRecent: true });
   expect([(await copy()).notes, await listCodes()]).toEqual([[0], []]);
   time.aheadMs = days * 86_400_000;
-  await db.purge();
+  await outcomeOf(db.purge());
   await company.query(`delete from orders; delete from bridge_rows;
     delete from bridge_position; insert into bridge_position table saved_position`);
   for (const _ of [1, 2]) await copy();

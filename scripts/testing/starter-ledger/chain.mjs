@@ -5,6 +5,7 @@ import { buffer } from "node:stream/consumers";
 import { memoryClientStorage, openClient } from "@concordat/client";
 import { channelPair } from "@concordat/protocol";
 import { openReplica } from "@concordat/replica";
+import { outcomeOf } from "@concordat/replica/internal";
 import { memoryStorage } from "@concordat/storage";
 import { turns } from "../../../apps/whole-application/src/world/test-clock.ts";
 import { createOwnerApi } from "../../../examples/starter/server/owner-api.ts";
@@ -127,7 +128,7 @@ export class Chain {
 
   async #pull(consumer, supplier) {
     const connect = async () => dial(consumer, supplier);
-    return (await consumer.db.pullFrom(await connect(), { connect })).kind;
+    return (await outcomeOf(consumer.db.pullFrom(await connect(), { connect }))).kind;
   }
 
   async #copy(shop) {

@@ -32,8 +32,7 @@ export const refreshWatched = async (): Promise<{ readonly ms: number; readonly 
 /** Pulls once from the partner, and returns the time in milliseconds. */
 export const pull = (): Promise<number> =>
   timeOf(async () => {
-    const { kind } = await opened().replica.pullFrom(await partner().connect(new AbortController().signal));
-    if (kind !== "applied" && kind !== "up-to-date") throw new Error(`The pull did not complete: ${kind}`);
+    await opened().replica.pullFrom(await partner().connect(new AbortController().signal));
   });
 
 /** Deletes an entry and purges its tombstone before any partner has seen the deletion. */

@@ -6,6 +6,7 @@ import type { AddressInfo } from "node:net";
 import type { Client, ClientStatus, Uuid } from "@concordat/client";
 import { channelPair } from "@concordat/protocol";
 import { defineKinds, type KindReplica, openReplica, systemClock } from "@concordat/replica";
+import { outcomeOf } from "@concordat/replica/internal";
 import { memoryStorage } from "@concordat/storage";
 import { createSync, type Rights } from "@concordat/sync";
 import { type HttpBindings, serve } from "@hono/node-server";
@@ -95,8 +96,8 @@ export class SyncSite {
   }
 
   async meet(): Promise<void> {
-    await this.b.db.pullFrom(channelTo(this.a));
-    await this.a.db.pullFrom(channelTo(this.b));
+    await outcomeOf(this.b.db.pullFrom(channelTo(this.a)));
+    await outcomeOf(this.a.db.pullFrom(channelTo(this.b)));
   }
 
   /** Lets `b` pull from `a` over a connection that breaks after some messages. */

@@ -41,7 +41,7 @@ it.each(["reopen", "manual"])("a damaged replica answers no reader, writer or pa
     () => db.waitUntilSent(),
     () => db.create({ area: "north" }),
     () => db.announce(),
-    () => db.purge(),
+    () => outcomeOf(db.purge()),
     () => db.compact(),
   ];
   for (const call of calls) await expect(async () => call(), String(call)).rejects.toMatchObject(CORRUPT);

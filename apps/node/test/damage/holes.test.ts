@@ -69,7 +69,7 @@ it.each([false, true])(
       () => db.digest(),
       () => db.unsent(),
       () => db.waitFor(token),
-      () => db.purge(),
+      () => outcomeOf(db.purge()),
       () => db.compact(),
     ];
     for (const call of calls) await expect(async () => call(), String(call)).rejects.toMatchObject(CORRUPT);

@@ -102,7 +102,7 @@ export class ManualCluster {
     this.nowMs += 1;
     let outcome: string;
     try {
-      outcome = (await db.pullFrom(dial(pair, framesMax))).kind;
+      outcome = (await outcomeOf(db.pullFrom(dial(pair, framesMax)))).kind;
       if (outcome === "refresh-required" || outcome === "domain-mismatch") {
         await setImmediate();
         this.#isCopying = true;

@@ -1,6 +1,7 @@
 // Runs random histories of writes, partitions, interrupted pulls, purges and real damage to LMDB files. A seed fixes
 // the clock, the UUIDs and the steps. It does not fix LMDB's checkpoints, so a repeated run can hit another row.
 
+import { outcomeOf } from "@concordat/replica/internal";
 import { afterAll, expect, it } from "vitest";
 import { Random } from "../fuzz/random.js";
 import type { EmbeddedNode } from "./embedded-nodes.js";
@@ -64,7 +65,8 @@ const takeSteps = async (cluster: ManualCluster, ledger: SalesLedger, random: Ra
     } else if (choice < 94) offline = nodes.slice(1).filter(() => random.oneIn(4));
     else if (choice < 97) {
       cluster.nowMs += random.pick([1.1, 2.5]) * PURGE_AGE_MS;
-      if (!node.db.status().holes) trace.push(`${node.name} purges: ${JSON.stringify(await node.db.purge())}`);
+      if (!node.db.status().holes)
+        trace.push(`${node.name} purges: ${JSON.stringify(await outcomeOf(node.db.purge()))}`);
     } else {
       const { name } = ledger.pick();
       for (const one of nodes.filter((other) => other === node || random.oneIn(6))) {

@@ -46,7 +46,7 @@ describe.each([
     await hub.db.delete(own[0]);
     for (const one of [hub, node]) one.aheadMs = 60 * DAY_MS;
     await meet(node, hub);
-    await hub.db.purge();
+    await outcomeOf(hub.db.purge());
     expect(hub.db.status().totals.tombstones).toBe(0);
     await expectSameEntries(hub, node);
   });
@@ -56,7 +56,7 @@ describe.each([
     const third = await new EmbeddedNode("third").open();
     for (const one of [hub, node, third]) one.aheadMs = days * DAY_MS;
     await meet(third, hub);
-    await hub.db.purge();
+    await outcomeOf(hub.db.purge());
     await node[harm]("own-7.");
 
     const ends = [hub.link(node, { type: "allow-pull" }), node.link(hub, { type: "pull", automaticRefresh: true })];
@@ -77,7 +77,7 @@ describe.each([
 
     await hub.db.delete(own[0]);
     for (const one of [hub, node, third]) one.aheadMs += 60 * DAY_MS;
-    await hub.db.purge();
+    await outcomeOf(hub.db.purge());
     await meet(node, hub);
     await meet(third, hub);
     expect(await totals()).toEqual({ entries: 36, sold: 25 });
@@ -211,7 +211,7 @@ it("a site delivers again the sale that its hub had acknowledged and then lost",
 it("a node that has purged does not mistake a damaged entry for a deleted one", async () => {
   const { hub, node } = await withUnsentWrites();
   for (const one of [hub, node]) one.aheadMs = 60 * DAY_MS;
-  await node.db.purge();
+  await outcomeOf(node.db.purge());
   await node.spoil("shared-7.");
   await meet(node, hub);
   expect(JSON.stringify(await hub.entries())).toContain("shared-7.");

@@ -1,5 +1,6 @@
 import * as protocol from "@concordat/protocol";
 import * as replica from "@concordat/replica";
+import { outcomeOf } from "@concordat/replica/internal";
 import * as storage from "@concordat/storage";
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
@@ -50,7 +51,7 @@ const meet = async (consumer: Node, supplier: Node): Promise<void> => {
     return here;
   };
   if (consumer.replica.domainUuid === supplier.replica.domainUuid) {
-    await consumer.replica.pullFrom(await connect(), { connect });
+    await outcomeOf(consumer.replica.pullFrom(await connect(), { connect }));
     return;
   }
   const origin = `repl://${supplier.name}`;

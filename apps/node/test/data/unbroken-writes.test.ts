@@ -1,5 +1,6 @@
 import { channelPair } from "@concordat/protocol";
 import { openReplica, type Replica, systemClock } from "@concordat/replica";
+import { outcomeOf } from "@concordat/replica/internal";
 import { memoryStorage, type Storage } from "@concordat/storage";
 import { expect, test } from "vitest";
 
@@ -50,7 +51,7 @@ const writeForOneWindow = async (nodes: readonly [Node, Node], lasting: string):
     if (commit % 10 === 9) await meet(...nodes);
     passedMs += WINDOW_MS / COMMITS;
   }
-  for (const { replica } of nodes) await replica.purge();
+  for (const { replica } of nodes) await outcomeOf(replica.purge());
 };
 
 /** Returns the total size of all keys and values in a node's database. */

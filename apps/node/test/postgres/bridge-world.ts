@@ -1,9 +1,11 @@
 // biome-ignore-all lint/suspicious/noExplicitAny: the example is JavaScript, so its kinds have no types here.
+
 import { randomUUID } from "node:crypto";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Readable } from "node:stream";
+import { outcomeOf } from "@concordat/replica/internal";
 import type { PostgresServer } from "@concordat/storage-postgres/testing";
 import { expect, onTestFinished } from "vitest";
 import { freePort } from "../testing/free-port.js";
@@ -345,7 +347,7 @@ export class BridgeWorld {
     const { position } = (await this.query("select position from bridge_position"))[0];
     this.hub.adjust({ changelogMaxAgeMs: 1_000 });
     await this.#eventually(async () => {
-      await this.hub.purge();
+      await outcomeOf(this.hub.purge());
       const changes = await Readable.from(this.hub.changes({ after: position, follow: false })).toArray();
       expect([changes[0]?.kind, this.hub.status().totals.tombstones]).toEqual(["reset", 0]);
     });

@@ -2,6 +2,7 @@
 // manager's phone waits in a long poll. Since the backup, the phone has changed its subscriptions, a shop's counter and
 // a group with 3,000 members. A second full node has been offline for weeks, with an addition to that group which the
 // hub has removed. The second node returns either before the restore or after it.
+
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -10,6 +11,7 @@ import type { KindReplica, Log, Uuid } from "@concordat/concordat";
 import type * as Client from "@concordat/concordat/client";
 import type * as Http from "@concordat/concordat/http";
 import type * as Postgres from "@concordat/concordat/postgres";
+import { outcomeOf } from "@concordat/replica/internal";
 import { startPostgres } from "@concordat/storage-postgres/testing";
 import { afterAll, expect, it, onTestFinished } from "vitest";
 import { freePort } from "../testing/free-port.js";
@@ -203,7 +205,7 @@ it.for(["before", "after"])(
     cluster.time.aheadMs += 1_000;
     await hub.kinds.group.modify(group, { members: { remove: [dismissed] } });
     cluster.time.aheadMs += OUTAGE_MS;
-    await hub.purge();
+    await outcomeOf(hub.purge());
 
     const reports: unknown[] = [];
     const { till, phone, longPolls } = await openDevices(cluster, reports);
@@ -233,7 +235,7 @@ it.for(["before", "after"])(
     await expect.poll(() => longPolls).toEqual({ till: 1, phone: 1 });
     const outcome = await whileSelling(hub.restore({ backup: Readable.from(backup), discardLocalChanges: true }));
     expect(outcome).toMatchObject({ kind: "restored" });
-    await hub.purge();
+    await outcomeOf(hub.purge());
     if (moment === "after") {
       await sellAtOnce();
       await acceptWaitingWrites(hub);

@@ -66,8 +66,11 @@ const endingAfter = (channel: Channel, frames: number, end: () => Promise<never>
   };
 };
 
-const pull = (consumer: Node, supplier: Node) =>
-  consumer.replica.pullFrom(dial(consumer, supplier), { connect: async () => dial(consumer, supplier) });
+/** Releases up to 2.0 return a failed outcome, and later releases throw it. */
+const pull = (consumer: Node, supplier: Node): Promise<{ readonly kind: string }> =>
+  consumer.replica
+    .pullFrom(dial(consumer, supplier), { connect: async () => dial(consumer, supplier) })
+    .catch((error: unknown) => Object(error).outcome ?? Promise.reject(error));
 
 const sync = async (...nodes: readonly Node[]): Promise<void> => {
   for (const _ of nodes)

@@ -23,6 +23,7 @@ import {
   PackedRecords,
   PROTOCOL_MINOR,
 } from "@concordat/protocol";
+import { outcomeOf } from "@concordat/replica/internal";
 import { expect, it } from "vitest";
 import { runCommand } from "../testing/command.js";
 import { eventually } from "../testing/eventually.js";
@@ -61,7 +62,7 @@ const supply = async (
     { origin: "shop-7", type: "mutual-pull", automaticRefresh: false, calls: true, site: RIGHTS, connect },
   ]);
   const [near, far] = channelPair({ partners: ["shop-7", "hub"] });
-  const pulling = hub.pullFrom(near);
+  const pulling = outcomeOf(hub.pullFrom(near));
   const shop = openConversation(far, { role: "supplier", limits: DEFAULT_LIMITS });
   const { domainUuid } = hub;
   const identity = { domainUuid, serverUuid: server, software: "stolen", features: ["site"] };

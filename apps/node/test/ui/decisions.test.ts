@@ -1,4 +1,5 @@
 import { connect, inspect, memoryStorage, openReplica, type Replica, type Uuid } from "@concordat/concordat";
+import { outcomeOf } from "@concordat/replica/internal";
 import type { Browser } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { barriersOnAnyScreen } from "../testing/barriers.js";
@@ -130,7 +131,7 @@ describe.runIf(hasChromium)("conflicts in the web UI", () => {
     onTestFinished(() => later.mockRestore());
     // Disconnect the partner, so that the purge depends only on the local clock.
     disconnect();
-    await here.purge();
+    await outcomeOf(here.purge());
     expect(await here.lookup(tea)).toEqual({ kind: "absent" });
     // The session expired when the clock was advanced, so open a new link.
     await page.goto((await inspect(here)).url);

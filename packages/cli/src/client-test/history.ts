@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { RejectionCode } from "@concordat/client/protocol";
 import type { Uuid } from "@concordat/replica";
+import { outcomeOf } from "@concordat/replica/internal";
 import { onAbort } from "@concordat/replica/portable";
 import { Device, FAULTS, type Fault } from "./device.js";
 import { BASE, countEffects, HOUR_MS, type Sale } from "./ledger.js";
@@ -258,7 +259,7 @@ class History {
     for (const device of this.devices) await device.deliverLate();
     this.#record(`The node's clock advances by ${hours} h.`);
     this.node.nowMs += hours * HOUR_MS;
-    await this.node.db.purge();
+    await outcomeOf(this.node.db.purge());
   }
 
   #record(event: string): void {

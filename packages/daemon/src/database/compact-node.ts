@@ -26,7 +26,7 @@ export const compactNode = async (
 ): Promise<NodeCompactOutcome> => {
   const clear = await formerContentOf({ ...places, replica });
   // Purge first, so that the compaction also removes data that has expired since the last hourly purge.
-  await replica.purge();
+  await outcomeOf(replica.purge());
   const outcome = await outcomeOf(replica.compact(options));
   if (outcome.kind === "refused") return outcome;
   const left = await clear();

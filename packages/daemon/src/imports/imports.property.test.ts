@@ -10,6 +10,7 @@ import {
 } from "@concordat/import/write";
 import { channelPair } from "@concordat/protocol";
 import { openReplica, type Replica, type Schema, type Uuid } from "@concordat/replica";
+import { outcomeOf } from "@concordat/replica/internal";
 import { memoryStorage } from "@concordat/storage";
 import { expect, it } from "vitest";
 import { importRoutes } from "../admin/import-routes.js";
@@ -209,7 +210,7 @@ const runHistory = async (seed: number): Promise<void> => {
       void from.accept(far);
       return near;
     };
-    if (!isFirst) return void (await to.pullFrom(dial(), { connect: async () => dial() }));
+    if (!isFirst) return void (await outcomeOf(to.pullFrom(dial(), { connect: async () => dial() })));
     to.setPartners([{ origin: "repl://from", type: "pull", automaticRefresh: false, connect: async () => dial() }]);
     await to.refresh({ from: "repl://from" });
     to.setPartners([]);

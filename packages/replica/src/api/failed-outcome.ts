@@ -1,3 +1,5 @@
+import type { ComparisonOutcome } from "./comparison.js";
+import type { PurgeOutcome } from "./maintenance.js";
 import type {
   CompactOutcome,
   FailedOutcome,
@@ -7,6 +9,7 @@ import type {
   Succeeded,
   Success,
 } from "./outcomes.js";
+import type { PullOutcome } from "./pull-outcome.js";
 import { ReplicaError } from "./replica-error.js";
 
 /** Returns the outcome of a call even if the call has failed. Errors without an outcome are thrown. */
@@ -39,6 +42,40 @@ export const expectReplaced = <Outcome extends RestoreOutcome | RefreshOutcome |
     default:
       return given as Succeeded<Outcome>;
   }
+};
+
+/** @throws ReplicaError `not_pulled`. */
+export const expectPulled = (outcome: PullOutcome, origin: string): Succeeded<PullOutcome> => {
+  if (outcome.kind === "up-to-date" || outcome.kind === "applied") return outcome;
+  throw new ReplicaError("not_pulled", `The pull from ${origin} failed, because ${PULL_FAILURES[outcome.kind]}`, {
+    outcome,
+  });
+};
+
+const PULL_FAILURES = {
+  "domain-mismatch": "that partner belongs to another domain. Call refresh to adopt its database.",
+  "refresh-required": "this replica lacks changes that the partner can no longer send. Call refresh.",
+  unwilling: "the partner declined to supply its changes. See outcome.reason, and pull again later.",
+  forked: "this database was rolled back or copied. Check status(), and pull again.",
+  superseded: "another pull, a purge or a replacement of the database came first. Pull again.",
+};
+
+/** @throws ReplicaError `not_purged`. */
+export const expectPurged = (outcome: PurgeOutcome): Succeeded<PurgeOutcome> => {
+  if (outcome.kind === "purged") return outcome;
+  const message =
+    "No tombstones were purged, because no partner has reported its clock yet. Try again after this node has reached a partner.";
+  throw new ReplicaError("not_purged", message, { outcome });
+};
+
+/** @throws ReplicaError `not_compared`. */
+export const expectCompared = (outcome: ComparisonOutcome): Succeeded<ComparisonOutcome> => {
+  if (outcome.kind === "compared") return outcome;
+  const reason =
+    outcome.kind === "unsupported"
+      ? `runs ${outcome.software}, which cannot compare. Upgrade that node.`
+      : "belongs to another domain. Compare with a node of the same cluster.";
+  throw new ReplicaError("not_compared", `Nothing was compared, because ${outcome.origin} ${reason}`, { outcome });
 };
 
 const describeDiscard = (outcome: Extract<FailedOutcome, { kind: "would-discard" }>): string => {

@@ -1,5 +1,8 @@
 // The outcomes of the calls that can fail with `ReplicaError.outcome`.
 import type { DomainUuid, ServerUuid, Uuid } from "@concordat/crdt";
+import type { ComparisonOutcome } from "./comparison.js";
+import type { PurgeOutcome } from "./maintenance.js";
+import type { PullOutcome } from "./pull-outcome.js";
 
 /** The outcome of `Replica.waitFor`. A failed call throws, with its outcome in `ReplicaError.outcome`. */
 export type WaitOutcome =
@@ -100,6 +103,10 @@ export interface Outcomes {
   readonly refreshed: RefreshOutcome;
   readonly restored: RestoreOutcome;
   readonly compacted: CompactOutcome;
+  readonly "up-to-date": PullOutcome;
+  readonly applied: PullOutcome;
+  readonly purged: PurgeOutcome;
+  readonly compared: ComparisonOutcome;
 }
 
 export type Success = { readonly kind: keyof Outcomes };
@@ -107,5 +114,5 @@ export type Success = { readonly kind: keyof Outcomes };
 /** The outcome with which a call resolves. The call's other outcomes are in `ReplicaError.outcome`. */
 export type Succeeded<Outcome> = Extract<Outcome, Success>;
 
-/** The outcome of a wait, a restore, a refresh or a compaction that has failed. */
+/** The outcome of a call that has failed. */
 export type FailedOutcome = Exclude<Outcomes[keyof Outcomes], Success>;

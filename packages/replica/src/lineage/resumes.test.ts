@@ -3,6 +3,7 @@ import type { Message } from "@concordat/protocol";
 import type { Storage } from "@concordat/storage";
 import { afterEach, beforeEach, describe, expect, onTestFinished, test } from "vitest";
 import { seededRandom } from "../../../../scripts/testing/seeded-random.js";
+import { outcomeOf } from "../api/failed-outcome.js";
 import { encodeWritten } from "../database/rows.js";
 import { goBack, photographDisk, reboot } from "../testing/disks.js";
 import { admit, follow } from "../testing/sites.js";
@@ -116,7 +117,7 @@ describe("a jump of the clock", () => {
     await add(1);
     await pullOnce(c, a);
     pass(15 * 24 * HOUR_MS);
-    await a.replica.purge();
+    await outcomeOf(a.replica.purge());
     await heal([a, b, c]);
     expect(lossesOf(a)).toEqual([]);
   });
@@ -172,7 +173,7 @@ describe("a fork is reported", () => {
     const written = encodeWritten(writerOfA() ?? a.replica.serverUuid, { at: 2 * a.clock.micros, hash: 1n });
     const forge = (message: Message): Message =>
       "cursor" in message && message.cursor ? { ...message, cursor: { ...message.cursor, written } } : message;
-    await site.replica.pullFrom(tampered(dial(site, a), forge));
+    await outcomeOf(site.replica.pullFrom(tampered(dial(site, a), forge)));
     await pullOnce(site, a);
     await a.replica.acknowledgeLoss(lossesOf(a)[0]?.id ?? "");
     await heal([a, b, c]);

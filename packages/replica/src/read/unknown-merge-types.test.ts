@@ -16,6 +16,7 @@ import {
 import { encodeValue } from "@concordat/protocol";
 import { memoryStorage } from "@concordat/storage";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { outcomeOf } from "../api/failed-outcome.js";
 import { REMOVE, restoreStorage } from "../index.js";
 import { claimOf, dialLiar, LIAR } from "../testing/lying-partner.js";
 import {
@@ -73,7 +74,7 @@ const supply = async (...states: readonly EntryState[]): Promise<void> => {
   const rows = [LIAR, OTHER].map((server) =>
     claimOf(server, Math.max(1, ...states.map((state) => newestChangesByServer(state).get(server) ?? 0))),
   );
-  await near.replica.pullFrom(dialLiar(near, { states, begin: { servers, rows } }));
+  await outcomeOf(near.replica.pullFrom(dialLiar(near, { states, begin: { servers, rows } })));
 };
 
 /** Returns a register with two concurrent versions. */

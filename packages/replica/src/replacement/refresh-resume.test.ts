@@ -2,6 +2,7 @@ import type { Uuid } from "@concordat/crdt";
 import type { Channel, Message } from "@concordat/protocol";
 import { faultyStorage, memoryStorage } from "@concordat/storage";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { outcomeOf } from "../api/failed-outcome.js";
 import { settled } from "../testing/event-loop.js";
 import { Gate } from "../testing/gate.js";
 import { gatedCommits } from "../testing/gated-commits.js";
@@ -114,7 +115,7 @@ describe("an interrupted refresh resumes where it stopped", () => {
     const c = await testNode("c");
     await refreshFrom(c, a);
     await createEntries(c, 3, "c's");
-    await a.replica.pullFrom(dial(a, c));
+    await outcomeOf(a.replica.pullFrom(dial(a, c)));
     await refreshFrom(b, a);
     await expectConverged([a, b, c]);
     await c.replica.close();

@@ -1,10 +1,12 @@
 // This test runs random histories on two full nodes and a site whose connections break. After every step, the hub's
 // streams must be the same with and without the area feed. Whenever the site is up to date, it must have the same entries
 // as a new site.
+
 import type { Uuid } from "@concordat/crdt";
 import { beforeScan, ProtocolError, placeAfter } from "@concordat/protocol";
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
+import { outcomeOf } from "../api/failed-outcome.js";
 import { Database } from "../database/database.js";
 import { AREA_ROWS, metaKey } from "../database/key-space.js";
 import { storedEntryLimits } from "../database/rows.js";
@@ -150,7 +152,7 @@ const run = async (steps: readonly Step[]): Promise<void> => {
       for (const { clock } of nodes) clock.advance(8 * DAY_MS);
       await hq.replica.create({ kind: "order", area: "s3" });
       await heal([hq, other]);
-      await hq.replica.purge();
+      await outcomeOf(hq.replica.purge());
     },
     restore: async () => {
       await heal([hq, other]);

@@ -1,7 +1,9 @@
 // These tests count the rows that a hub reads for a site, and interrupt a site's copy. The site `s1` reads `all` and `s1`.
+
 import type { Uuid } from "@concordat/crdt";
 import { type Chunk, channelPair } from "@concordat/protocol";
 import { afterEach, describe, expect, test } from "vitest";
+import { outcomeOf } from "../api/failed-outcome.js";
 import { listOf } from "../database/area-rows.js";
 import { AREA_COUNTS, AREA_LISTS, AREA_ROWS, areaFeedKey, NOTHING } from "../database/key-space.js";
 import { removalsOf } from "../database/snapshot-reads.js";
@@ -257,7 +259,7 @@ describe("an interrupted copy of a site", () => {
     for (const { clock } of nodes) clock.advance(8 * DAY_MS);
     await hq.replica.create({ area: "s2" });
     await give(s1, hq);
-    await hq.replica.purge();
+    await outcomeOf(hq.replica.purge());
     expect((await readsOf(() => follow(s1, hq))).entries).toBe(39);
     expect(await shownAt(s1)).toEqual(await shownAt(hq, ["all", "s1"]));
   });

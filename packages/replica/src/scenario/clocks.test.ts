@@ -1,5 +1,6 @@
 import type { ChangeId, Uuid } from "@concordat/crdt";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { outcomeOf } from "../api/failed-outcome.js";
 import type { Attributes } from "../index.js";
 import { localTimeText } from "../runtime/local-time.js";
 import { becomes, statusOf } from "../testing/links.js";
@@ -143,7 +144,7 @@ describe("a clock that jumps ahead by a month and returns", () => {
     await heal([a, b, c]);
     for (const { clock } of [a, b, c]) clock.advance(MONTH_MICROS / 1_000);
     await pullOnce(a, b);
-    await a.replica.purge();
+    await outcomeOf(a.replica.purge());
     a.clock.micros += MONTH_MICROS;
     await a.replica.create({ title: "of the future" });
     a.clock.micros -= MONTH_MICROS;

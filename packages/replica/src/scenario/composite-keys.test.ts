@@ -1,6 +1,8 @@
 // These tests cover composite unique keys (`uniqueWith`), and the UUIDs that `save` derives from keys.
+
 import { memoryStorage } from "@concordat/storage";
 import { afterEach, describe, expect, test } from "vitest";
+import { outcomeOf } from "../api/failed-outcome.js";
 import { defineKinds, domainRules, type Kinds, openReplica } from "../index.js";
 import { kindsAt } from "../testing/kinds.js";
 import { eventually } from "../testing/links.js";
@@ -194,7 +196,7 @@ describe("save", () => {
     await user.delete(john);
     clock.advance(86_400_000);
     await replica.announce();
-    await replica.purge();
+    await outcomeOf(replica.purge());
     expect((await replica.lookup(john)).kind).toBe("absent");
     expect(await user.save({ login: "jsmith", name: "Jane" })).not.toBe(john);
     await replica.close();

@@ -3,6 +3,7 @@
 
 import type { Uuid } from "@concordat/crdt";
 import { describe, expect, it, vi } from "vitest";
+import { outcomeOf } from "../api/failed-outcome.js";
 import { WriteBatch } from "../batch/write-batch.js";
 import { defineKinds, type ReplicaOptions } from "../index.js";
 import { DAY_MS, historyNodes, purgeAfter, writeAs } from "../testing/history-nodes.js";
@@ -201,7 +202,7 @@ describe("a revert that extends beyond the retained history", () => {
         await tx.modify(priced, { price: round, text: String(round).padEnd(500) });
         await tx.modify(counted, { hits: { increment: -1 } });
       });
-    await node.replica.purge();
+    await outcomeOf(node.replica.purge());
     const added = await node.replica.create({ hits: 5 });
     await writeAs(node, "job", async (tx) => {
       await tx.modify(untouched, { price: 0 });
@@ -235,7 +236,7 @@ describe("a revert that extends beyond the retained history", () => {
     await hq.replica.create({ area: "all" });
     await sync();
     const { since, declined } = await runLongJob(north, hq);
-    await north.replica.purge();
+    await outcomeOf(north.replica.purge());
     expect(north.replica.status().history?.bytes).toBeLessThanOrEqual(8_000);
     await hq.replica.setHistory({ bytesMax: 1_000_000 });
     await sync();

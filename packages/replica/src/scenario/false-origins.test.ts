@@ -1,5 +1,6 @@
 // Creations with the same origin are one entry. A site must not be able to use that rule to read or move an entry of
 // another area, whichever origin it claims and whichever full node it uses.
+
 import {
   type AttributeState,
   type ChangeId,
@@ -11,6 +12,7 @@ import {
 } from "@concordat/crdt";
 import { encodeValue } from "@concordat/protocol";
 import { describe, expect, onTestFinished, test } from "vitest";
+import { outcomeOf } from "../api/failed-outcome.js";
 import { UNCHECKED_ORIGINS } from "../database/checked-origins.js";
 import { FORMAT } from "../database/meta.js";
 import { defineKinds } from "../index.js";
@@ -175,7 +177,7 @@ describe("a false origin that no full node has checked", () => {
     const { server } = state.createdAt;
     const begin = { servers: [server], rows: [claimOf(server, hub.clock.micros)] };
     const partners = dialLiar(hub, { hello: { features }, begin, states: [state] });
-    await hub.replica.pullFrom(Object.assign(partners, { partner: "repl://old" }));
+    await outcomeOf(hub.replica.pullFrom(Object.assign(partners, { partner: "repl://old" })));
   };
 
   /** Gives `hq` a database in which version 0.8 has stored a false origin. */

@@ -12,6 +12,7 @@ import {
 import { encodeValue } from "@concordat/protocol";
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
+import { outcomeOf } from "../api/failed-outcome.js";
 import { AFTER_GAP, EMPTY, RECEIPT } from "../database/receipt.js";
 import { transactionIdOf } from "../database/record-uuid.js";
 import { backupOf } from "../testing/backups.js";
@@ -89,7 +90,7 @@ test("the hubs open and replicate whatever hidden notes a site has sent", () =>
       await expectConverged([hq, hq2]);
       pass(30 * 86_400_000);
       await sync();
-      await hq.replica.purge();
+      await outcomeOf(hq.replica.purge());
       await closeAll([hq, hq2, liar, south]);
     }),
   ));

@@ -2,6 +2,7 @@ import type { Value } from "@concordat/crdt";
 import { encodeValue } from "@concordat/protocol";
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
+import { outcomeOf } from "../api/failed-outcome.js";
 import { HISTORY_RULE, LOSSES_RULE, nameOfRule } from "../database/rule-list.js";
 import { dialLiar, LIAR } from "../testing/lying-partner.js";
 import { restart, testNode } from "../testing/test-topology.js";
@@ -39,7 +40,7 @@ test.each([
       const node = await testNode("victim", options);
       await node.replica.create({ kind: "item", a: 1, b: "text" });
       const hello = { domainRules: encodeValue(list) };
-      await node.replica.pullFrom(dialLiar(node, { hello, reply: { type: "no-changes" } }));
+      await outcomeOf(node.replica.pullFrom(dialLiar(node, { hello, reply: { type: "no-changes" } })));
       await restart(node);
       expect(node.replica.status().totals.liveEntries).toBe(1);
       await node.replica.close();

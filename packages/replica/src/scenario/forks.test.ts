@@ -12,6 +12,7 @@ import type { ServerUuid, Uuid } from "@concordat/crdt";
 import { faultyStorage, memoryStorage, type Storage } from "@concordat/storage";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { seededRandom } from "../../../../scripts/testing/seeded-random.js";
+import { outcomeOf } from "../api/failed-outcome.js";
 import { type PullOutcome, REMOVE } from "../index.js";
 import { cloneOf, goBack, photographDisk } from "../testing/disks.js";
 import { becomes, eventually, statusOf } from "../testing/links.js";
@@ -396,7 +397,7 @@ describe("a disk that was rolled back", () => {
       await pullOnce(b, c);
       return dial(a, b);
     };
-    expect(await a.replica.pullFrom(dial(a, b), { connect })).toMatchObject({ kind: "forked" });
+    expect(await outcomeOf(a.replica.pullFrom(dial(a, b), { connect }))).toMatchObject({ kind: "forked" });
     await pullOnce(a, b);
     for (const mixed of [b, c]) await refreshFrom(mixed, a, { discardLocalChanges: true });
     for (const node of [a, b, c]) expect(await node.replica.getMany([...forgotten, ...again])).not.toContain(undefined);
@@ -483,7 +484,7 @@ describe("a disk that was rolled back", () => {
     const back = await goBack(e, before);
     const { serverUuid } = back.replica;
     advance(8 * DAY_MS);
-    await f.replica.purge();
+    await outcomeOf(f.replica.purge());
     expect((await f.replica.lookup(gone)).kind).toBe("absent");
     expect(kindOf(await pullOnce(back, f))).toBe("forked");
     expect(back.replica.serverUuid).not.toBe(serverUuid);
@@ -538,7 +539,7 @@ describe("a disk that was rolled back", () => {
     // A now has the deletion under both server UUIDs, and no version vector will ever cover it under the old one.
     await pullOnce(a, c);
     pass(15 * DAY_MS);
-    for (const { replica } of [a, b]) await replica.purge();
+    for (const { replica } of [a, b]) await outcomeOf(replica.purge());
     await pullOnce(b, a);
     await refreshFrom(c, a, { discardLocalChanges: true });
     for (const { replica } of [a, b, c]) expect((await replica.lookup(shared)).kind).toBe("absent");
@@ -613,7 +614,7 @@ describe("a disk that was rolled back", () => {
     await b.replica.delete(shared);
     await pullOnce(c, b);
     pass(8 * DAY_MS);
-    for (const { replica } of [b, c]) await replica.purge();
+    for (const { replica } of [b, c]) await outcomeOf(replica.purge());
     expect((await b.replica.lookup(shared)).kind).toBe("absent");
     expect(kindOf(await pullOnce(a, b))).toBe("forked");
     await heal([a, b, c]);
@@ -630,14 +631,14 @@ describe("a disk that was rolled back", () => {
     pass(1_000);
     const [last] = (await createEntries(a, 1, "last")) as [Uuid];
     await heal([a, b, c]);
-    await a.replica.purge();
+    await outcomeOf(a.replica.purge());
     isClosing = true;
     photograph = await photographDisk(a);
     await b.replica.delete(last);
     await forgetAfter(() => createEntries(a, 1, "forgotten"));
     await pullOnce(c, b);
     pass(8 * DAY_MS);
-    for (const { replica } of [b, c]) await replica.purge();
+    for (const { replica } of [b, c]) await outcomeOf(replica.purge());
     expect(kindOf(await pullOnce(a, b))).toBe("forked");
     await heal([a, b, c]);
     for (const { name, replica } of [a, b, c]) expect((await replica.lookup(last)).kind, name).toBe("absent");
@@ -659,7 +660,7 @@ describe("a disk that was rolled back", () => {
     await b.replica.delete(isShared ? entry : await b.replica.create({ title: "another" }));
     await pullOnce(c, b);
     pass(8 * DAY_MS);
-    for (const { replica } of [b, c]) await replica.purge();
+    for (const { replica } of [b, c]) await outcomeOf(replica.purge());
     a = await goBack(a, later);
     expect(kindOf(await pullOnce(a, b))).toBe("forked");
     await heal([a, b, c]);
@@ -751,7 +752,7 @@ describe("a disk that was rolled back", () => {
       await pullOnce(a, b);
       await c.replica.delete(deleted);
       pass(15 * DAY_MS);
-      await c.replica.purge();
+      await outcomeOf(c.replica.purge());
       expect(kindOf(await pullOnce(a, c))).toBe("applied");
     });
 
@@ -771,7 +772,7 @@ describe("a disk that was rolled back", () => {
     await forgetAfter(() => a.replica.delete(shared));
     await pullOnce(c, b);
     pass(8 * DAY_MS);
-    for (const { replica } of [b, c]) await replica.purge();
+    for (const { replica } of [b, c]) await outcomeOf(replica.purge());
     await restart(a);
     const [own] = (await createEntries(a, 1, "only here")) as [Uuid];
     a.replica.setPartners([partner(a, b, { automaticRefresh: true })]);
@@ -861,7 +862,7 @@ describe("a disk that was cloned", () => {
     await b.replica.delete(gone);
     await pullOnce(c, b);
     pass(8 * DAY_MS);
-    for (const { replica } of [b, c]) await replica.purge();
+    for (const { replica } of [b, c]) await outcomeOf(replica.purge());
     const twin = await cloneOf(photograph, a, "twin");
     expect(kindOf(await pullOnce(twin, b))).toBe("applied");
     expect((await twin.replica.lookup(gone)).kind).toBe("absent");
@@ -878,7 +879,7 @@ describe("a disk that was cloned", () => {
     await b.replica.delete(gone);
     await heal([a, b, c]);
     pass(8 * DAY_MS);
-    for (const { replica } of [a, b, c]) await replica.purge();
+    for (const { replica } of [a, b, c]) await outcomeOf(replica.purge());
     await createEntries(a, 1, "acknowledged");
     await heal([a, b, c]);
     const entry = await a.replica.create({ title: "removed", hits: 3 });
@@ -899,7 +900,7 @@ describe("a disk that was cloned", () => {
     async (_, laterMs) => {
       const [d, e] = (await topology(["d", "e"])) as [TestNode, TestNode];
       for (const { clock } of [d, e]) clock.advance(laterMs);
-      await d.replica.purge();
+      await outcomeOf(d.replica.purge());
       const founder = d.replica.serverUuid;
       const twin = await cloneOf(await photographDisk(d), d, "twin");
       expect(kindOf(await pullOnce(twin, d))).toBe("forked");

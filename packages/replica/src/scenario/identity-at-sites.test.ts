@@ -1,5 +1,7 @@
 // A site knows only its own areas, so its hub has to notice what a reused UUID or a move does to the other areas.
+
 import { describe, expect, it } from "vitest";
+import { outcomeOf } from "../api/failed-outcome.js";
 import type { Kinds, SiteOptions, Uuid } from "../index.js";
 import { backupOf, rowsOfBackup } from "../testing/backups.js";
 import { MOVABLE_KINDS } from "../testing/fixed-kinds.js";
@@ -31,7 +33,7 @@ describe("a site that reuses the UUID of a purged entry", () => {
     for (const { clock } of [hq, hq2, north, south]) clock.advance(MONTH_MS);
     await hq.replica.create({ kind: "bill", area: "all" });
     await sync();
-    await hq.replica.purge();
+    await outcomeOf(hq.replica.purge());
     await hq.replica.create({ kind: "bill", area: "north" });
     await sync();
     await createTable();

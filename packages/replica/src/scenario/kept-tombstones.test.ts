@@ -5,6 +5,7 @@
 
 import type { Uuid } from "@concordat/crdt";
 import { describe, expect, it, onTestFinished } from "vitest";
+import { outcomeOf } from "../api/failed-outcome.js";
 import { REMOVE } from "../api/removal.js";
 import { backupOf, inPieces } from "../testing/backups.js";
 import { admit, follow, give } from "../testing/sites.js";
@@ -53,7 +54,7 @@ const openChain = async (lost: "creation" | "deletion", area = "shop") => {
     for (const { clock } of nodes) clock.advance(days * DAY_MS);
     await hub.replica.delete(await hub.replica.create({}));
     hub.replica.setPartners([]);
-    for (const { replica } of [hub, site]) await replica.purge();
+    for (const { replica } of [hub, site]) await outcomeOf(replica.purge());
     admit(hub, [site], RIGHTS);
   };
   await hub.replica.create({ area: "shop" });
@@ -167,7 +168,7 @@ describe("an erased entry", () => {
     await pass(30);
     await heal([hub, second]);
     await pass(30);
-    await second.replica.purge();
+    await outcomeOf(second.replica.purge());
     await heal([hub, second]);
     expect([await holdsSecret(hub), await holdsSecret(second)]).toEqual([false, false]);
     await expectConverged([hub, second]);

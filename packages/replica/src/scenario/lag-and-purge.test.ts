@@ -8,6 +8,7 @@
 import type { Uuid } from "@concordat/crdt";
 import { faultyStorage, memoryStorage } from "@concordat/storage";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { outcomeOf } from "../api/failed-outcome.js";
 import { type PullOutcome, REMOVE } from "../index.js";
 import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
 import { Gate } from "../testing/gate.js";
@@ -56,7 +57,7 @@ const both = async (left: TestNode, right: TestNode): Promise<void> => {
 };
 
 const purged = async ({ replica }: TestNode): Promise<number> => {
-  const outcome = await replica.purge();
+  const outcome = await outcomeOf(replica.purge());
   return outcome.kind === "purged" ? outcome.entries : -1;
 };
 
@@ -121,7 +122,7 @@ describe("a purge", () => {
     });
     await both(a, b);
     pass(WEEK_MS + 1);
-    const purging = a.replica.purge();
+    const purging = outcomeOf(a.replica.purge());
     const [written] = (await createEntries(a, 1, "meanwhile")) as [Uuid];
     await purging;
     expect(await kindAt(a, written)).toBe("live");
@@ -247,7 +248,7 @@ describe("a purge when clocks differ", () => {
     await restart(a);
     a.replica.setPartners([partner(a, b, { connect: () => new Promise(() => undefined), type: "allow-pull" })]);
     pass(WEEK_MS + 1);
-    expect(await a.replica.purge()).toEqual({ kind: "no-clock-heard" });
+    await expect(a.replica.purge()).rejects.toMatchObject({ code: "not_purged", outcome: { kind: "no-clock-heard" } });
     await pullOnce(b, a);
     await purged(a);
     expect(await kindAt(a, uuid)).toBe("absent");
@@ -493,7 +494,7 @@ test("a pull during a purge does not revive the entry, even if the supplier has 
   for (const uuid of [deleted, kept]) await b.replica.modify(uuid, { title: "late" });
   const gate = new Gate();
   const over = held(dial(a, b), ({ type }) => (type === "begin" ? gate.pass() : undefined));
-  const pulling = a.replica.pullFrom(over);
+  const pulling = outcomeOf(a.replica.pullFrom(over));
   await gate.reached;
   pass(WEEK_MS + 1);
   expect(await purged(a)).toBeGreaterThan(0);
@@ -512,7 +513,7 @@ test("a pull during a purge does not bring back the tombstone, even if the suppl
   await pullOnce(b, a);
   const gate = new Gate();
   const over = held(dial(c, a), ({ type }) => (type === "begin" ? gate.pass() : undefined));
-  const pulling = c.replica.pullFrom(over);
+  const pulling = outcomeOf(c.replica.pullFrom(over));
   await gate.reached;
   await pullOnce(c, b);
   pass(WEEK_MS + 1);

@@ -2,6 +2,7 @@
 
 import type { EntryState, Uuid } from "@concordat/crdt";
 import { expect, test } from "vitest";
+import { outcomeOf } from "../api/failed-outcome.js";
 import { backupOf, inPieces } from "../testing/backups.js";
 import { DAY_MS, purgeAfter, writeAs } from "../testing/history-nodes.js";
 import { openShops } from "../testing/shops.js";
@@ -27,7 +28,7 @@ test.each([
   await hq.replica.delete(ORDER);
   await north.replica.modify(ORDER, changes);
   for (const { clock } of [hq, hq2, north, south]) clock.advance(30 * DAY_MS);
-  await hq.replica.purge();
+  await outcomeOf(hq.replica.purge());
   expect((await hq.replica.lookup(ORDER)).kind).toBe("absent");
   await follow(north, hq);
   await give(north, hq);

@@ -1,5 +1,7 @@
 // A node returns after the other nodes have deleted and purged an entry.
+
 import { describe, expect, it, onTestFinished } from "vitest";
+import { outcomeOf } from "../api/failed-outcome.js";
 import type { KindReplica, Kinds, Uuid } from "../index.js";
 import { backupOf, rowsOfBackup } from "../testing/backups.js";
 import { openShops } from "../testing/shops.js";
@@ -30,7 +32,7 @@ const openCluster = async () => {
     pass(days);
     await a.replica.create({ kind: "person" });
     await heal([a, b]);
-    for (const { replica } of [a, b]) await replica.purge();
+    for (const { replica } of [a, b]) await outcomeOf(replica.purge());
   };
   const hasTrace = async (uuid: Uuid): Promise<boolean> =>
     rowsOfBackup(await backupOf(a)).some(({ key }) => Buffer.from(key).includes(uuid));
@@ -54,7 +56,7 @@ describe("a creation that a purged deletion has missed", () => {
     await expectConverged(nodes);
     const found = await Promise.all([ann, other].map(async (uuid) => (await a.replica.lookup(uuid)).kind));
     expect([found, await conflictsAt(a)]).toEqual([[action === "delete" ? "tombstone" : "live", "live"], []]);
-    await a.replica.purge();
+    await outcomeOf(a.replica.purge());
     expect(await hasTrace(ann)).toBe(false);
   });
 
@@ -69,7 +71,7 @@ describe("a creation that a purged deletion has missed", () => {
     await hq.replica.delete(ann);
     for (const { clock } of nodes) clock.advance(30 * DAY_MS);
     await heal([hq, hq2]);
-    await hq.replica.purge();
+    await outcomeOf(hq.replica.purge());
     expect((await hq.replica.lookup(ann)).kind).toBe("absent");
     for (let round = 0; round < 3; round += 1) await sync();
     expect(await conflictsAt(hq)).toMatchObject([{ kind: "deletion", uuid: ann }]);

@@ -6,6 +6,7 @@
 
 import type { Uuid } from "@concordat/crdt";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { outcomeOf } from "../api/failed-outcome.js";
 import { REMOVE } from "../api/removal.js";
 import { Gate } from "../testing/gate.js";
 import { eventually } from "../testing/links.js";
@@ -56,7 +57,7 @@ const missRemoval = async (remove: () => Promise<unknown>): Promise<void> => {
 const pullDuringRejoin = async (): Promise<unknown> => {
   const gate = new Gate();
   const slow = held(dial(returning, supplier), ({ type }) => (type === "end" ? gate.pass() : undefined));
-  const rejoining = returning.replica.pullFrom(slow);
+  const rejoining = outcomeOf(returning.replica.pullFrom(slow));
   await gate.reached;
   await eventually(async () => expect(await returning.replica.get(KEPT)).toBeDefined());
   await pullOnce(returning, outdated);
@@ -79,7 +80,7 @@ const pullWhileResuming = async (): Promise<void> => {
   await interruptRejoin();
   const gate = new Gate();
   const slow = held(dial(returning, supplier), ({ type }) => (type === "begin" ? gate.pass() : undefined));
-  const rejoining = returning.replica.pullFrom(slow);
+  const rejoining = outcomeOf(returning.replica.pullFrom(slow));
   await gate.reached;
   await pullOnce(returning, outdated);
   gate.open();

@@ -1,4 +1,5 @@
 import { describe, expect, it, onTestFinished } from "vitest";
+import { outcomeOf } from "../api/failed-outcome.js";
 import { purgeRowsThrough } from "../database/key-space.js";
 import { type AttributeChanges, REMOVE } from "../index.js";
 import { backupOf, inPieces, rowsOfBackup } from "../testing/backups.js";
@@ -42,7 +43,7 @@ const openChain = async (write: AttributeChanges, { area = "shop", isCreatedTwic
   };
   const purge = async () => {
     hub.replica.setPartners([]);
-    await hub.replica.purge();
+    await outcomeOf(hub.replica.purge());
     admit(hub, [site, other], RIGHTS);
   };
   const read = async ({ replica }: TestNode) => JSON.stringify((await replica.get(uuid))?.attributes);

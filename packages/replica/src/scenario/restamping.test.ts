@@ -7,6 +7,7 @@
 
 import type { Uuid } from "@concordat/crdt";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { outcomeOf } from "../api/failed-outcome.js";
 import { localTimeText } from "../runtime/local-time.js";
 import { backupOf, inPieces } from "../testing/backups.js";
 import { cloneOf, goBack, photographDisk, photographDiskAlone, reboot } from "../testing/disks.js";
@@ -512,7 +513,7 @@ test("fork recovery runs before timestamps are corrected, so that the node still
   await a.replica.close();
   await whileAhead(a, () => restart(a).then(() => a.replica.create({ title: "of next year" })));
   const cut = async () => Promise.reject(new Error("the test cuts the connection that compares histories"));
-  expect(await a.replica.pullFrom(dial(a, c), { connect: cut })).toMatchObject({ kind: "forked" });
+  expect(await outcomeOf(a.replica.pullFrom(dial(a, c), { connect: cut }))).toMatchObject({ kind: "forked" });
   await pullOnce(a, b);
   await pullOnce(a, c);
   await heal([a, b, c]);

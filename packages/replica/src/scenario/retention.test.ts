@@ -1,7 +1,9 @@
 // Each test lets entries age on a manual clock, and checks what the retention job deletes, archives or holds.
+
 import { memoryStorage } from "@concordat/storage";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { z } from "zod";
+import { outcomeOf } from "../api/failed-outcome.js";
 import {
   type ArchiveMarker,
   type ArchiveRow,
@@ -187,7 +189,7 @@ describe("a pass", () => {
     const left = await orders();
     await after(DAY);
     expect(await orders()).toBeLessThan(left);
-    await db.purge();
+    await outcomeOf(db.purge());
     expect((await db.history({ by: "app mistake" })).transactions).toHaveLength(1);
   });
 });

@@ -1,9 +1,11 @@
 // Random writes and reverts on three full nodes and a site. After each round, all nodes must match a simple model that
 // replays the transactions that have not been reverted. See packages/replica/src/history/revert/README.md.
+
 import type { Uuid } from "@concordat/crdt";
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { seededRandom } from "../../../../scripts/testing/seeded-random.js";
+import { outcomeOf } from "../api/failed-outcome.js";
 import {
   type AttributeChanges,
   defineKinds,
@@ -180,7 +182,7 @@ class World {
   async #expire(): Promise<void> {
     await this.#pass(3 * DAY_MS);
     const before = this.nodes[0].replica.status().history?.records ?? 0;
-    for (const { replica } of [...this.nodes, this.site]) await replica.purge();
+    for (const { replica } of [...this.nodes, this.site]) await outcomeOf(replica.purge());
     await this.#settle();
     note("expired records", before - (this.nodes[0].replica.status().history?.records ?? 0));
   }

@@ -1,8 +1,10 @@
 // What a site can do, and what reaches its disk, when nobody has set an option.
+
 import { Readable } from "node:stream";
 import type { Uuid } from "@concordat/crdt";
 import { memoryStorage } from "@concordat/storage";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { outcomeOf } from "../api/failed-outcome.js";
 import { type Kinds, openReplica, REMOVE, type SiteOptions } from "../index.js";
 import { openFaultySite, valueAt } from "../testing/faulty-site.js";
 import { openShops } from "../testing/shops.js";
@@ -153,7 +155,7 @@ describe("an entry whose first area is written after its creation", () => {
     await hq.replica.modify(job, { area: "office" });
     const channel = dial(north, hq);
     const receive = vi.spyOn(channel, "receive");
-    await north.replica.pullFrom(channel);
+    await outcomeOf(north.replica.pullFrom(channel));
     const received = Buffer.concat(receive.mock.settledResults.map(({ value }) => value ?? Buffer.of()));
     expect(["payroll", "south", "office"].filter((name) => received.includes(name))).toEqual(["office"]);
   });

@@ -2,6 +2,7 @@ import type { Uuid } from "@concordat/crdt";
 import { DEFAULT_LIMITS, ProtocolError } from "@concordat/protocol";
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
+import { outcomeOf } from "../api/failed-outcome.js";
 import { type AttributeChanges, REMOVE, ReplicaError } from "../index.js";
 import {
   closeAll,
@@ -102,7 +103,7 @@ const meet = async (consumer: TestNode, supplier: TestNode, { kind, isCore, afte
   const over = isCore ? withoutFeatures(line) : line;
   try {
     if (kind === "refresh") await refreshFrom(consumer, supplier, { over, discardLocalChanges: true });
-    else await consumer.replica.pullFrom(over);
+    else await outcomeOf(consumer.replica.pullFrom(over));
   } catch (error) {
     if (!(error instanceof ProtocolError && error.code === "connection_lost")) throw error;
   }

@@ -1,5 +1,6 @@
 import type { Uuid } from "@concordat/crdt";
 import { expect, onTestFinished, test } from "vitest";
+import { outcomeOf } from "../api/failed-outcome.js";
 import { TEXT_BLOCKS } from "../database/key-space.js";
 import { firstPageOf } from "../database/snapshot-reads.js";
 import type { ReplicaOptions } from "../index.js";
@@ -211,7 +212,7 @@ test("a search finds very long texts and a transaction's own writes, and survive
   });
   await replica.delete(uuid);
   node.clock.advance(600_000);
-  await replica.purge();
+  await outcomeOf(replica.purge());
   expect(await found(node, "zeppelin")).toHaveLength(1);
 });
 

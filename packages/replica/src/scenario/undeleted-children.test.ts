@@ -2,6 +2,7 @@
 
 import type { Uuid } from "@concordat/crdt";
 import { describe, expect, test } from "vitest";
+import { outcomeOf } from "../api/failed-outcome.js";
 import { undelete } from "../conflict/undelete.js";
 import { defineKinds, REMOVE, type Replica } from "../index.js";
 import { prepareUndelete } from "../internals/prepare-undelete.js";
@@ -134,7 +135,7 @@ describe("a deletion conflict that outlasts the purge", () => {
     a.clock.advance(30 * DAY_MS);
     await heal([a, b]);
     // The second node follows its supplier's purge, instead of purging by itself.
-    await a.replica.purge();
+    await outcomeOf(a.replica.purge());
     await a.replica.delete(await a.replica.create({ kind: "order" }));
     await pullOnce(b, a);
     const id = (await b.replica.conflicts()).conflicts[0]?.id as string;
@@ -171,7 +172,7 @@ describe("a deletion conflict that outlasts the purge", () => {
     await sync();
     for (const { clock } of [hq, hq2, north, south]) clock.micros += 30 * DAY_MS * 1_000;
     await sync();
-    await hq.replica.purge();
+    await outcomeOf(hq.replica.purge());
     await hq.replica.create({ kind: "order", area: "north" });
     await sync();
     await expectPurged(north.replica, [unpaid]);

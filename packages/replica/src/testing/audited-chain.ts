@@ -1,3 +1,4 @@
+import { outcomeOf } from "../api/failed-outcome.js";
 import type { HistoryEvent, PartnerOptions } from "../index.js";
 import { follow, give, rightsOf } from "./sites.js";
 import { closeAll, originOf, pullOnce, refreshFrom, restart, type TestNode, testNode } from "./test-topology.js";
@@ -52,7 +53,7 @@ export class AuditedChain {
   async elapse(ms: number, online: readonly LinkName[]): Promise<void> {
     for (const { clock } of Object.values(this.nodes)) clock.advance(ms);
     for (const name of online) await this.sync(name);
-    for (const { replica } of Object.values(this.nodes)) await replica.purge();
+    for (const { replica } of Object.values(this.nodes)) await outcomeOf(replica.purge());
   }
 
   async restart(name: NodeName): Promise<void> {

@@ -68,9 +68,11 @@ export const dial = (consumer: TestNode, supplier: TestNode, cut: Cut = {}): Cha
 /** Pulls once. Returns "cut" if the connection is interrupted. */
 export const pullOnce = async (consumer: TestNode, supplier: TestNode, cut: Cut = {}): Promise<PullOutcome | "cut"> => {
   try {
-    return await consumer.replica.pullFrom(dial(consumer, supplier, cut), {
-      connect: async () => dial(consumer, supplier),
-    });
+    return await outcomeOf(
+      consumer.replica.pullFrom(dial(consumer, supplier, cut), {
+        connect: async () => dial(consumer, supplier),
+      }),
+    );
   } catch (error) {
     if (error instanceof ProtocolError && error.code === "connection_lost") return "cut";
     throw error;

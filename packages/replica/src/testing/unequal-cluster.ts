@@ -1,6 +1,7 @@
 import type { Uuid } from "@concordat/crdt";
 import type { Storage } from "@concordat/storage";
 import { expect } from "vitest";
+import { outcomeOf } from "../api/failed-outcome.js";
 import {
   type AttributeChanges,
   defineKinds,
@@ -246,7 +247,7 @@ export class UnequalCluster {
     this.#expiredMicros = hq.clock.micros;
     this.#photograph = undefined;
     await heal([hq, hq2]);
-    for (const { replica } of this.nodes) await replica.purge();
+    for (const { replica } of this.nodes) await outcomeOf(replica.purge());
     await this.meet(1);
     expect(await this.#allAt(hq), "after the purge").toEqual(before);
   }

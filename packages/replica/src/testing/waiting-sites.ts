@@ -1,6 +1,7 @@
 import type { ServerUuid } from "@concordat/crdt";
 import type { Channel } from "@concordat/protocol";
 import { vi } from "vitest";
+import { outcomeOf } from "../api/failed-outcome.js";
 import type { Database } from "../database/database.js";
 import { internalsOf } from "../internals/internals-of.js";
 import { WaitingStreams } from "../replication/consumer/waiting-streams.js";
@@ -40,7 +41,7 @@ export const pullTogether = async (
     return apply.apply(this, args).finally(() => applied.push(index));
   });
   for (const dial of dials) {
-    const pull = hub.replica.pullFrom(dial());
+    const pull = outcomeOf(hub.replica.pullFrom(dial()));
     pulls.push(pull.then(JSON.stringify, (error: { readonly code?: string }) => error.code ?? String(error)));
     await settled();
   }

@@ -1,5 +1,6 @@
 import type { Uuid } from "@concordat/crdt";
 import { afterEach, describe, expect, it } from "vitest";
+import { outcomeOf } from "../api/failed-outcome.js";
 import { type AttributeChanges, type Attributes, REMOVE, type Replica, type ReplicaOptions } from "../index.js";
 import { backupOf } from "../testing/backups.js";
 import { max } from "../testing/custom-merge-types.js";
@@ -311,7 +312,7 @@ const purge = async (): Promise<void> => {
   await heal(nodes);
   pass(30 * 86_400_000);
   await heal(nodes);
-  for (const { replica } of nodes) await replica.purge();
+  for (const { replica } of nodes) await outcomeOf(replica.purge());
 };
 
 const isStored = async (node: TestNode, text: string): Promise<boolean> =>

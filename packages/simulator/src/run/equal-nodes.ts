@@ -1,5 +1,6 @@
 import { lastingState } from "@concordat/crdt";
 import { type Conflict, domainRules, type Entry, type Replica } from "@concordat/replica";
+import { outcomeOf } from "@concordat/replica/internal";
 import { storedRecords } from "../disk/stored-states.js";
 import { constraintProblems } from "../model/constraint-check.js";
 import { withHiddenValues } from "../model/hidden-values.js";
@@ -43,7 +44,8 @@ const isRecordOfReportedFork = (world: World, uuid: string): boolean =>
 
 const purgeAll = async (world: World): Promise<void> => {
   await world.pass(world.plan.changelogMaxAgeMs + 2 * SETTINGS.clockSkewMaxMs);
-  for (const node of members(world)) await world.until(replicaOf(node).purge(), `the purge of node ${node.index}`);
+  for (const node of members(world))
+    await world.until(outcomeOf(replicaOf(node).purge()), `the purge of node ${node.index}`);
 };
 
 const areDigestsEqual = async (world: World): Promise<boolean> => {

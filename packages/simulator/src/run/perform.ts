@@ -1,3 +1,4 @@
+import { outcomeOf } from "@concordat/replica/internal";
 import type { SimulatedNode } from "../node/simulated-node.js";
 import type { ActionKind, ActionOf } from "../schedule/action.js";
 import { clone, fillDisk, rebuild, restore, rollBack, stallDisk } from "./actions/disks.js";
@@ -109,7 +110,7 @@ const ACTIONS: { readonly [Kind in ActionKind["kind"]]: Perform<Kind> } = {
   rebuild,
   incident: () => false,
   "pull-now": (_, { replica }) => replica?.pullNow(),
-  purge: (world, node) => watched(world, node, "purge", ({ replica }) => replica?.purge()),
+  purge: (world, node) => watched(world, node, "purge", ({ replica }) => replica && outcomeOf(replica.purge())),
   heal: () => false,
   verify,
   compare,

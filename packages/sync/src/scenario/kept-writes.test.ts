@@ -1,6 +1,8 @@
 // Tests that the writes which a device keeps for six days bring no data back: after a purge, and in the runbooks for a
 // rollback and for an erasure.
+
 import { REMOVE } from "@concordat/replica";
+import { outcomeOf } from "@concordat/replica/internal";
 import { describe, expect, test } from "vitest";
 import { oneDevice } from "../testing/one-device.js";
 import { jpeg, photoWorld } from "../testing/photo-world.js";
@@ -13,7 +15,7 @@ const purgeLater = async (world: SyncWorld, node: TestNode): Promise<void> => {
   world.nowMs += 3 * DAY_MS;
   // Otherwise, the node would wait for its former partner to confirm the time.
   await node.restart();
-  await node.db.purge();
+  await outcomeOf(node.db.purge());
   expect(node.db.status().totals.tombstones).toBe(0);
 };
 

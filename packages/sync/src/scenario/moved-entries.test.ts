@@ -1,6 +1,8 @@
 // A task leaves the site of `north`. The site keeps the task hidden until the purge, so that the task survives the
 // restore of its hub and a switch of hubs. See packages/replica/src/replication/site/README.md.
+
 import { REMOVE, type Uuid } from "@concordat/replica";
+import { outcomeOf } from "@concordat/replica/internal";
 import { describe, expect, test } from "vitest";
 import { KINDS } from "../testing/board-kinds.js";
 import { copyWithoutPull, movingWorld, NORTH, stores } from "../testing/moving-world.js";
@@ -179,7 +181,7 @@ test("a site keeps no entry of a fixed kind that its new copy lacks", async () =
   await hub.db.kinds.task.delete(id);
   world.nowMs += 15 * 86_400_000;
   await world.pull(hub, site);
-  await hub.db.purge();
+  await outcomeOf(hub.db.purge());
   await follow();
   expect([await stores(hub, NAME), await stores(site, NAME)]).toEqual([false, false]);
 });
@@ -264,7 +266,7 @@ test("a relayed reassignment that has resolved itself does not bring a purged re
   await follow();
   await purgeAfter(8);
   await meet();
-  for (const { db } of [hub, lagging]) await db.purge();
+  for (const { db } of [hub, lagging]) await outcomeOf(db.purge());
   expect(await conflictsOf(lagging)).toEqual([]);
   await follow(lagging);
   await site.db.kinds.task.modify(id, { code: "B" });

@@ -1,5 +1,6 @@
 // A site takes a copy from a hub that lacks a till's sale, after which the till is off for a week. The site must report
 // a gap if it may lack the sale, and only then.
+import { outcomeOf } from "@concordat/replica/internal";
 import { expect, test } from "vitest";
 import { oneDevice, syncWithin } from "../testing/one-device.js";
 import type { TestNode } from "../testing/sync-world.js";
@@ -93,7 +94,7 @@ const setUpStaleCopy = async () => {
   world.nowMs += 9 * DAY_MS;
   await world.pull(hub, lagging);
   await world.pull(hub, site);
-  await hub.db.purge();
+  await outcomeOf(hub.db.purge());
   expect(hub.db.status().totals.tombstones).toBe(0);
   await restore();
   await world.copy(site, hub);

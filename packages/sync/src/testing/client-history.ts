@@ -1,5 +1,6 @@
 import { setImmediate } from "node:timers/promises";
 import type { Client, ClientStorage, ClientTransaction, RejectedTransaction, Uuid } from "@concordat/client";
+import { outcomeOf } from "@concordat/replica/internal";
 import { expect } from "vitest";
 import { KINDS, LATER_KINDS } from "./board-kinds.js";
 import { BOOKS, type Edit, type Step, TEAMS } from "./history-steps.js";
@@ -174,7 +175,7 @@ export class ClientHistory {
         await this.#settle();
         world.nowMs += 9 * DAY_MS;
         await world.meet();
-        for (const { db } of world.nodes) await db.purge();
+        for (const { db } of world.nodes) await outcomeOf(db.purge());
         return;
       case "revert":
         return this.#revert(member.device.user, node);

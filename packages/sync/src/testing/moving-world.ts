@@ -49,7 +49,7 @@ export const movingWorld = async ({ replica }: MovingOptions = {}) => {
       world.nowMs += days * DAY_MS;
       await hub.db.announce();
       await exchange();
-      for (const { db } of [hub, site]) await db.purge();
+      for (const { db } of [hub, site]) await outcomeOf(db.purge());
     },
     setRights: (rights: SiteOptions): void => hub.db.setPartners(hub.sites.map((one) => ({ ...one, site: rights }))),
     openTablet: async () => {

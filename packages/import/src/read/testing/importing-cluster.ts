@@ -1,4 +1,5 @@
 import { connect, type Kinds, type Replica, testClock } from "@concordat/replica";
+import { outcomeOf } from "@concordat/replica/internal";
 import { memoryStorage } from "@concordat/storage";
 import { openImporting } from "./importing-replica.js";
 
@@ -30,7 +31,7 @@ export const openCluster = async (kinds: Kinds | undefined, history: boolean, si
       await meet();
       clock.advance(5 * DAY_MS);
       await meet();
-      for (const { replica } of nodes) await replica.purge();
+      for (const { replica } of nodes) await outcomeOf(replica.purge());
     }
   };
   // A node needs a change before others can join its database.

@@ -180,10 +180,9 @@ test("a comparison reports a partner that is unknown, is in another domain, or d
   const [a] = await pair(3);
   const stranger = await testNode("stranger");
   nodes.push(stranger);
-  expect(await compared(a.node, stranger)).toEqual({
-    kind: "domain-mismatch",
-    origin: "repl://stranger",
-    domainUuid: stranger.replica.domainUuid,
+  await expect(compared(a.node, stranger)).rejects.toMatchObject({
+    code: "not_compared",
+    outcome: { kind: "domain-mismatch", origin: "repl://stranger", domainUuid: stranger.replica.domainUuid },
   });
   await expect(a.node.replica.compareWith("repl://nobody")).rejects.toMatchObject({ code: "unknown_partner" });
   const old = async (): Promise<Channel> => {
@@ -195,7 +194,7 @@ test("a comparison reports a partner that is unknown, is in another domain, or d
     void conversation.send({ type: "hello", software: "old", domainUuid, serverUuid, ...rest });
     return near;
   };
-  expect(await compared(a.node, nodes[1] as TestNode, {}, old)).toEqual({
+  expect(await compared(a.node, nodes[1] as TestNode, {}, old).catch(({ outcome }) => outcome)).toEqual({
     kind: "unsupported",
     origin: "repl://b",
     software: "old",

@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { outcomeOf } from "../../api/failed-outcome.js";
 import { ruvRowBytes, ruvRowOf } from "../../database/rows.js";
 import { Gate } from "../../testing/gate.js";
 import { type ExposedStorage, exposedStorage, rawRows } from "../../testing/raw-rows.js";
@@ -39,7 +40,7 @@ const transferred = async (): Promise<number> => {
   const over = observed(dial(b, a), (message) => {
     if (message.type === "chunk") entries += message.records.length;
   });
-  await b.replica.pullFrom(over);
+  await outcomeOf(b.replica.pullFrom(over));
   return entries;
 };
 
@@ -48,11 +49,11 @@ describe("a pull", () => {
     await createEntries(a, 6, "pulled twice");
     const gate = new Gate();
     const slow = held(dial(b, a), ({ type }) => (type === "chunk" ? gate.pass() : undefined));
-    const overtaken = b.replica.pullFrom(slow);
+    const overtaken = b.replica.pullFrom(slow).catch((error: unknown) => error);
     await gate.reached;
     expect(await pullOnce(b, a)).toMatchObject({ kind: "applied" });
     gate.open();
-    expect(await overtaken).toEqual({ kind: "superseded" });
+    expect(await overtaken).toMatchObject({ code: "not_pulled", outcome: { kind: "superseded" } });
     await createEntries(a, 1, "the only one that is new");
     expect(await transferred()).toBe(1);
     await expectConverged([a, b]);
@@ -68,7 +69,7 @@ describe("a pull", () => {
 
   test("pullFrom always closes its channel, even if the replica is closed", async () => {
     const over = dial(b, a);
-    await b.replica.pullFrom(over);
+    await outcomeOf(b.replica.pullFrom(over));
     await expect(over.receive()).rejects.toMatchObject({ code: "closed" });
     await b.replica.close();
     const late = dial(b, a);
@@ -80,9 +81,9 @@ describe("a pull", () => {
   test("a pull ends when the replica closes", async () => {
     await createEntries(a, 6, "new");
     const gate = new Gate();
-    const pulling = b.replica
-      .pullFrom(held(dial(b, a), ({ type }) => (type === "chunk" ? gate.pass() : undefined)))
-      .catch((error: unknown) => error);
+    const pulling = outcomeOf(
+      b.replica.pullFrom(held(dial(b, a), ({ type }) => (type === "chunk" ? gate.pass() : undefined))),
+    ).catch((error: unknown) => error);
     await gate.reached;
     await b.replica.close();
     gate.open();

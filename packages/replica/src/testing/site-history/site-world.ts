@@ -1,5 +1,6 @@
 import { parseUuid, type Uuid } from "@concordat/crdt";
 import type { Storage } from "@concordat/storage";
+import { outcomeOf } from "../../api/failed-outcome.js";
 import { type Conflict, defineKinds, ReplicaError, type SiteOptions } from "../../index.js";
 import { backupOf, inPieces } from "../backups.js";
 import { goBack, photographDiskAlone, reboot } from "../disks.js";
@@ -188,7 +189,7 @@ export class SiteWorld {
         this.#clock.micros += days * DAY_MICROS;
         for (const name of ["h1", "h2", "h1"]) await this.#pull(this.node(name), this.#otherThan(name));
       }
-      for (const { replica } of this.#nodes.values()) await replica.purge();
+      for (const { replica } of this.#nodes.values()) await outcomeOf(replica.purge());
     },
     backup: async (node) => this.#backups.set(node.name, await backupOf(node)),
     restore: async (node) => {

@@ -1,5 +1,6 @@
 import { ProtocolError } from "@concordat/protocol";
 import { ReplicaError } from "@concordat/replica";
+import { outcomeOf } from "@concordat/replica/internal";
 import type { SimulatedNode } from "../../node/simulated-node.js";
 import type { ActionOf } from "../../schedule/action.js";
 import { isBetween } from "../../schedule/topology.js";
@@ -43,7 +44,7 @@ export const duplicate = (world: World, node: SimulatedNode, { from, to }: Actio
     return false;
   const pulling = partner.connect(new AbortController().signal).then((channel) => {
     world.count("connection-duplicated");
-    return replica.pullFrom(channel, { connect: partner.connect });
+    return outcomeOf(replica.pullFrom(channel, { connect: partner.connect }));
   });
   world.watch(`a second pull by node ${from} from ${to}`, pulling, mayEndPull);
   return true;

@@ -1,6 +1,7 @@
 import type { Client } from "@concordat/client";
 import { channelPair } from "@concordat/protocol";
 import { defineKinds, type KindReplica } from "@concordat/replica";
+import { outcomeOf } from "@concordat/replica/internal";
 import type { Row, Storage } from "@concordat/storage";
 import { type Board, Device, SyncWorld, type TestNode } from "../sync-world.js";
 
@@ -67,7 +68,7 @@ export class StockChain {
     if (this.#pulledAt.get(pair) === from.commits) return;
     const [near, far] = channelPair({ partners: [from.origin, to.origin] });
     const accepted = from.db.accept(far);
-    const { kind } = await to.db.pullFrom(near);
+    const { kind } = await outcomeOf(to.db.pullFrom(near));
     await accepted;
     if (kind === "refresh-required") await this.world.copy(to, from);
     else if (kind === "applied" || kind === "up-to-date") this.#pulledAt.set(pair, from.commits);

@@ -1,5 +1,6 @@
 import { channelPair } from "@concordat/protocol";
 import { defineKinds, type KindReplica, openReplica, type Uuid } from "@concordat/replica";
+import { outcomeOf } from "@concordat/replica/internal";
 import { memoryStorage } from "@concordat/storage";
 import { VirtualClock } from "../../../../../scripts/testing/virtual-clock.js";
 import { createSync, type Rights } from "../../index.js";
@@ -76,7 +77,7 @@ export class SharedShop {
 
   async pull(to: ShopNode, from: ShopNode): Promise<void> {
     const [near, far] = channelPair();
-    await Promise.all([from.db.accept(far), to.db.pullFrom(near)]);
+    await Promise.all([from.db.accept(far), outcomeOf(to.db.pullFrom(near))]);
   }
 
   async meet(): Promise<void> {
