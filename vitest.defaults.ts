@@ -25,6 +25,8 @@ export const TEST_DEFAULTS = {
   // Sibling packages are imported from source, so a change can be tested without a build. The slower suites build every
   // package anyway. They import those builds, which run faster and are what users install.
   alias: process.env.CONCORDAT_TEST_BUILT === "true" ? [] : sourceAliases,
+  // A commit also runs the steps that it would skip, and fails the test if one of them finds anything.
+  env: { CONCORDAT_TEST_COMMIT_STEPS: process.env.CONCORDAT_TEST_COMMIT_STEPS ?? "assert" },
   execArgv: QUIET_REPLICAS,
   testTimeout: HANG_TIMEOUT_MS,
   hookTimeout: HANG_TIMEOUT_MS,

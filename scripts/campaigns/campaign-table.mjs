@@ -313,6 +313,8 @@ export const CAMPAIGNS = {
       CONCORDAT_SIZES_NODES: 36,
       CONCORDAT_SIZES_CLIENTS: 10_000,
       CONCORDAT_TEST_BUILT: "true",
+      // This campaign measures times, so commits skip their steps as they do in production.
+      CONCORDAT_TEST_COMMIT_STEPS: "skip",
       // All sites share one process.
       NODE_OPTIONS: "--max-old-space-size=4096",
     }),

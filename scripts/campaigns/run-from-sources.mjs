@@ -19,5 +19,7 @@ await build({
   logLevel: "warning",
   plugins: [importedBuiltins, workspaceSources],
 });
+// A commit also runs the steps that it would skip, and fails the campaign if one of them finds anything.
+process.env.CONCORDAT_TEST_COMMIT_STEPS ??= "assert";
 const { status } = spawnSync(process.execPath, [outfile, ...args], { stdio: "inherit" });
 process.exitCode = status ?? 1;

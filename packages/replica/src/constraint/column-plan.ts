@@ -70,24 +70,27 @@ export const changedNames = ({ attributes: had }: CheckedEntry, { attributes: ha
   return names;
 };
 
-const planColumns = /* @__PURE__ */ cachedByPair(({ every }: EntryKinds, kind: EntryKind | undefined): ColumnPlan => {
-  const columnsOf = (use: AttributeUse): Column[] =>
-    [kind, every].flatMap((owner) =>
-      [...(owner?.attributes.values() ?? [])].flatMap((attribute) => {
-        const name = attribute.columns.find((column) => isColumnOf(use, column));
-        return name === undefined ? [] : planColumn(name, use, attribute, owner === kind);
-      }),
-    );
-  const member = stateOfBytes(encodeValue(true).slice());
-  const members = kind ? [{ name: columnName("member", kind.name), inputs: [], read: () => member }] : [];
-  return {
-    index: [...members, ...columnsOf("index")],
-    ordered: columnsOf("ordered"),
-    compound: columnsOf("compound"),
-    unique: columnsOf("unique"),
-    reference: columnsOf("reference"),
-  };
-});
+/** Returns the columns of the entries of one kind. */
+export const planColumns = /* @__PURE__ */ cachedByPair(
+  ({ every }: EntryKinds, kind: EntryKind | undefined): ColumnPlan => {
+    const columnsOf = (use: AttributeUse): Column[] =>
+      [kind, every].flatMap((owner) =>
+        [...(owner?.attributes.values() ?? [])].flatMap((attribute) => {
+          const name = attribute.columns.find((column) => isColumnOf(use, column));
+          return name === undefined ? [] : planColumn(name, use, attribute, owner === kind);
+        }),
+      );
+    const member = stateOfBytes(encodeValue(true).slice());
+    const members = kind ? [{ name: columnName("member", kind.name), inputs: [], read: () => member }] : [];
+    return {
+      index: [...members, ...columnsOf("index")],
+      ordered: columnsOf("ordered"),
+      compound: columnsOf("compound"),
+      unique: columnsOf("unique"),
+      reference: columnsOf("reference"),
+    };
+  },
+);
 
 /** @param isOfKind false for a rule that applies to all entries. Its column also lists values of the wrong type. */
 const planColumn = (name: string, use: AttributeUse, attribute: EntryAttribute, isOfKind: boolean): Column => {

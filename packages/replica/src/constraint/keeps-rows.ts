@@ -4,7 +4,7 @@ import type { Constraints } from "../database/constraint-index.js";
 import { isSafeCounter } from "../merge-type/sole-type.js";
 import { cachedByPair } from "../runtime/cached-by-pair.js";
 import { WRITE_PLANS } from "../runtime/write-plans.js";
-import { plainValueOf, typeCheckOf } from "./plain-value.js";
+import { isFreeCounter, plainValueOf, typeCheckOf } from "./plain-value.js";
 
 /**
  * Returns whether replacing the value of a register is certain to change no derived row, whatever the entry's kind.
@@ -33,7 +33,7 @@ export const keepsRows = (
 export const incrementsKeepRows = (constraints: Constraints, name: string): boolean =>
   WRITE_PLANS.areEnabled &&
   !constraints.ruling.has(name) &&
-  checksOf(constraints, name).every(({ isFreeCounter }) => isFreeCounter);
+  checksOf(constraints, name).every(({ takesAnyCount }) => takesAnyCount);
 
 /** Like `keepsRows`, but for the decoded states of any attribute. */
 export const keepsRowsOf = (
@@ -49,9 +49,6 @@ export const keepsRowsOf = (
   return has !== undefined && (before === undefined || had !== undefined) && keepsRows(constraints, name, had, has);
 };
 
-/** The types that accept every safe integer. */
-const ANY_INTEGER: readonly unknown[] = [undefined, "integer", "number", "json"];
-
 /** Compiles each distinct declaration of an attribute. A declaration has no `check` if it needs the decoded entry. */
 const checksOf = cachedByPair(({ declared, schema }: Constraints, name: string) => {
   const all = [schema, ...[...declared.byName.values()].map(({ stored }) => stored)];
@@ -59,9 +56,9 @@ const checksOf = cachedByPair(({ declared, schema }: Constraints, name: string) 
     .flatMap((one) => rulesOf(one, name) ?? [])
     .map((rules) => {
       const check = rules.validate ? undefined : typeCheckOf(rules);
-      const isFreeCounter = rules.merge === "counter" && !rules.validate && ANY_INTEGER.includes(rules.type);
-      const key = check ? `${rules.type} ${rules.format} ${rules.required}` : isFreeCounter;
-      return [key, { check, isFreeCounter, isRequired: rules.required === true }] as const;
+      const takesAnyCount = isFreeCounter(rules);
+      const key = check ? `${rules.type} ${rules.format} ${rules.required}` : takesAnyCount;
+      return [key, { check, takesAnyCount, isRequired: rules.required === true }] as const;
     });
   return [...new Map(checks).values()];
 });

@@ -6,12 +6,13 @@ import type { AttributeSchema } from "../api/schema.js";
 import { issuesOf } from "../api/standard-schema.js";
 import { dayProblem, isValueType, typedPartsOf, typeProblem } from "../api/value-type.js";
 import type { Constraints, DeclaredMerge } from "../database/constraint-index.js";
+import { isSafeCounter } from "../merge-type/sole-type.js";
 import { visibleState } from "../merge-type/visible-state.js";
 import { kindOfEntry, visibleValue } from "../merge-type/visible-value.js";
 import { cachedByPair } from "../runtime/cached-by-pair.js";
 import type { CheckedEntry } from "./checked-entry.js";
 import { changedNames } from "./column-plan.js";
-import { hasFittingValue, type TypeCheck, typeCheckOf } from "./plain-value.js";
+import { hasFittingValue, isFreeCounter, type TypeCheck, typeCheckOf } from "./plain-value.js";
 import { referencesOf } from "./ruled-values.js";
 
 /**
@@ -51,19 +52,22 @@ interface AttributeCheck {
   readonly isOfKind: boolean;
   /** A plain value that passes this check has no problems. */
   readonly check: TypeCheck | undefined;
+  /** Whether an ordinary counter with any safe integer has no problems. */
+  readonly takesAnyCount: boolean;
   readonly problems: (stored: AttributeState | undefined, entry: CheckedEntry) => readonly string[];
 }
 
 /** Compiles the checks for the entries of one kind, and lists the attributes that they may be required to have. */
-const planChecks = /* @__PURE__ */ cachedByPair((constraints: Constraints, kind: EntryKind | undefined) => {
+export const planChecks = /* @__PURE__ */ cachedByPair((constraints: Constraints, kind: EntryKind | undefined) => {
   const { merges, reference, schema } = constraints;
   const byName = new Map<string, AttributeCheck[]>();
   const required = new Set<string>();
   let rank = 0;
   const add = (name: string, rules: AttributeSchema, isOfKind: boolean, problems: AttributeCheck["problems"]): void => {
     const check = rules.validate || merges.has(name) ? undefined : typeCheckOf(rules);
+    const takesAnyCount = isFreeCounter(rules) && (merges.get(name) ?? "counter") === "counter";
     rank += 1;
-    byName.set(name, [...(byName.get(name) ?? []), { rank, isOfKind, check, problems }]);
+    byName.set(name, [...(byName.get(name) ?? []), { rank, isOfKind, check, takesAnyCount, problems }]);
     if (rules.required) required.add(name);
   };
   for (const name of reference)
@@ -76,7 +80,14 @@ const planChecks = /* @__PURE__ */ cachedByPair((constraints: Constraints, kind:
     add(name, attribute.rules, true, (stored) =>
       problemsInKind(stored && visibleValue(stored, merges.get(name)), attribute),
     );
-  return { byName, required };
+  /** Returns whether an attribute's validity follows from its type, without running a validator. */
+  const isCertainlyValid = (name: string, state: AttributeState | undefined): boolean => {
+    if (state === undefined) return !required.has(name);
+    for (const { check, takesAnyCount } of byName.get(name) ?? [])
+      if (!(takesAnyCount ? isSafeCounter(state) : hasFittingValue(state, check))) return false;
+    return true;
+  };
+  return { byName, required, isCertainlyValid };
 });
 
 /**

@@ -20,9 +20,9 @@ import type { Queries } from "../query/queries.js";
 import type { TotalsOptions, TotalsRow } from "../query/totals-query.js";
 import { batchSizeOf } from "../transaction/batch-size.js";
 import { writeInBatches } from "../transaction/batched-write.js";
-import type { Eventual } from "../transaction/entry-transaction.js";
 import { expectAlone } from "../transaction/expected-values.js";
 import type { ApplicationTransaction, EntryKindWriter } from "../transaction/kind-writer.js";
+import type { Eventual } from "../transaction/transaction-state.js";
 
 type Promising<Method> = Method extends (...given: infer Given) => infer Result
   ? (...given: Given) => Promise<Awaited<Result>>

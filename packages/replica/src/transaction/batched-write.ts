@@ -7,9 +7,9 @@ import { readingUnmasked } from "../query/query-staged.js";
 import { SnapshotSource } from "../query/snapshot-source.js";
 import { sizeOf } from "../read/value-budget.js";
 import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
-import type { Eventual } from "./entry-transaction.js";
 import type { ApplicationTransaction } from "./kind-writer.js";
 import { expectPreviousBatch } from "./previous-batch.js";
+import type { Eventual } from "./transaction-state.js";
 
 export interface BatchedWrite {
   readonly queries: Queries;

@@ -3,7 +3,7 @@ import { ReplicaError } from "../../api/replica-error.js";
 import type { HistoryRecord } from "../../database/history-record.js";
 import { shortIdOf } from "../../database/record-uuid.js";
 import { uuidsIn } from "../../database/rows.js";
-import type { RevertStep } from "../../transaction/entry-transaction.js";
+import type { RevertStep } from "../../transaction/transaction-state.js";
 import { matchingTransactions, type TransactionFilter } from "../read/history-filter.js";
 import { type HistoryLog, isUndoneAt } from "../read/history-log.js";
 import { findGap, type HistoryGap } from "./history-gap.js";
