@@ -1,4 +1,4 @@
-import { type AttributeState, kindsOf } from "./attribute-state.js";
+import { type AttributeState } from "./attribute-state.js";
 import type { EntryState } from "./entry-state.js";
 
 /**
@@ -13,7 +13,5 @@ export const isPlainEntry = (entry: EntryState): boolean => {
   return true;
 };
 
-export const isPlainAttribute = (state: AttributeState): boolean => {
-  const { register } = state;
-  return register?.value !== undefined && register.siblings.length === 0 && kindsOf(state) === 1;
-};
+export const isPlainAttribute = ({ register, set, map, counter, named }: AttributeState): boolean =>
+  register?.value !== undefined && register.siblings.length === 0 && !(set || map || counter || named?.size);

@@ -21,15 +21,22 @@ export const wellFormedEntry = (entry: EntryState): EntryState => {
   return deletion === formed.deletion ? formed : { ...formed, deletion };
 };
 
-/** Returns whether each attribute is a register with one valid version. This is a fast path for most entries. */
+/** Returns whether each register has one valid version. This is a fast path for most entries. */
 const hasOnlySimpleRegisters = ({ attributes }: EntryState): boolean => {
-  for (const { register, set, map, counter, named } of attributes.values())
-    if (set || map || counter || named || register?.siblings.length !== 0 || !hasValidContext(register)) return false;
+  for (const { register, set, map, counter, named } of attributes.values()) {
+    // The general code also drops empty states.
+    const isEmpty = set ? set.elements.size === 0 : counter ? counter.totals.size === 0 : register === undefined;
+    if (map || isEmpty || (set && counter) || named?.size === 0 || (register && !isSimple(register))) return false;
+    if (named) for (const one of named.values()) if (!isSimple(one)) return false;
+  }
   return true;
 };
 
+const isSimple = (register: RegisterState): boolean =>
+  register.siblings.length === 0 && (register.context.size === 0 || hasValidContext(register));
+
 const wellFormedRegister = (register: RegisterState): RegisterState => {
-  if (register.siblings.length === 0 && hasValidContext(register)) return register;
+  if (isSimple(register)) return register;
   const versions = versionsOf(register);
   const concurrent = versions
     .map(withValidContext)

@@ -34,7 +34,10 @@ export const withGrowth = (bytes: Uint8Array, bounds: Float64Array): PackedBatch
     const valueEnd = bounds[at + 2] as number;
     const keyBytes = keyEnd - keyStart;
     if (keyBytes === 0 || keyBytes > KEY_BYTES_MAX) assertKeyLength(bytes.subarray(keyStart, keyEnd), KEY_BYTES_MAX);
-    if (valueEnd !== DELETION) growthBytesMax += rowGrowthMax(keyBytes, valueEnd - keyEnd);
+    if (valueEnd === DELETION) continue;
+    // A row of up to half a page shares a leaf, which is at least half full after a split.
+    const inLeaf = valueEnd - keyStart + ROW_HEADER_BYTES;
+    growthBytesMax += inLeaf <= PAGE_BYTES / 2 ? 2 * inLeaf : largeRowGrowthMax(keyBytes, valueEnd - keyEnd);
   }
   return { bytes, bounds, growthBytesMax };
 };
@@ -43,13 +46,8 @@ const PAGE_BYTES = 4096;
 /** An allowance for LMDB's own bytes in a row, and for the checksum. */
 const ROW_HEADER_BYTES = 16;
 
-/**
- * Estimates a row's worst-case growth. A row of up to half a page shares a leaf, which is at least half full after a
- * split. A larger value gets its own overflow pages, with only its key in a leaf.
- */
-const rowGrowthMax = (keyBytes: number, valueBytes: number): number => {
-  const inLeaf = keyBytes + valueBytes + ROW_HEADER_BYTES;
-  if (inLeaf <= PAGE_BYTES / 2) return 2 * inLeaf;
+/** Estimates the worst-case growth for a value that gets its own overflow pages, with only its key in a leaf. */
+const largeRowGrowthMax = (keyBytes: number, valueBytes: number): number => {
   const ownPages = Math.ceil((valueBytes + ROW_HEADER_BYTES) / PAGE_BYTES) * PAGE_BYTES;
   return ownPages + 2 * (keyBytes + ROW_HEADER_BYTES);
 };

@@ -44,8 +44,10 @@ export class BatchBuffer implements Batch {
 
   /** Adds a put operation, and copies its arguments. If `more` is given, it is appended to `value`. */
   put(key: Uint8Array, value: Uint8Array, more?: Uint8Array): void {
-    const valueStart = this.#begin(key, value.length + (more?.length ?? 0));
-    this.#bytes.set(value, valueStart);
+    const start = this.#reserve(key.length, value.length + (more?.length ?? 0));
+    const valueStart = start + key.length;
+    this.#bytes.set(key, start);
+    if (value.length > 0) this.#bytes.set(value, valueStart);
     if (more) this.#bytes.set(more, valueStart + value.length);
     this.#bounds[this.#bound - 1] = this.#end;
   }
@@ -60,7 +62,8 @@ export class BatchBuffer implements Batch {
   }
 
   delete(key: Uint8Array): void {
-    this.#begin(key, 0);
+    const start = this.#reserve(key.length, 0);
+    this.#bytes.set(key, start);
     this.#bounds[this.#bound - 1] = DELETION;
   }
 
@@ -79,13 +82,6 @@ export class BatchBuffer implements Batch {
     }
     this.#end = 0;
     this.#bound = 0;
-  }
-
-  /** Writes the key and reserves space for a value. Returns the value's offset. */
-  #begin(key: Uint8Array, valueBytes: number): number {
-    const start = this.#reserve(key.length, valueBytes);
-    this.#bytes.set(key, start);
-    return start + key.length;
   }
 
   /** Reserves space for an operation, and returns the offset of its key. */

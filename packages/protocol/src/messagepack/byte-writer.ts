@@ -100,7 +100,9 @@ export class ByteWriter {
   }
 
   array(count: number): void {
-    this.#header(count, 0x90, 16, undefined, 0xdc);
+    // Every change ID and every register starts with a short array.
+    if (count < 16 && this.#at < this.#bytes.length) this.#bytes[this.#at++] = 0x90 | count;
+    else this.#header(count, 0x90, 16, undefined, 0xdc);
   }
 
   map(count: number): void {
@@ -128,7 +130,7 @@ export class ByteWriter {
   /** Copies bytes that are already encoded as MessagePack. */
   raw(bytes: Uint8Array, start = 0, end = bytes.length): void {
     const length = end - start;
-    this.#reserve(length);
+    if (length > this.#bytes.length - this.#at) this.#reserve(length);
     const target = this.#bytes;
     const at = this.#at;
     if (length === bytes.length && length > SHORT_ARRAY_BYTES) target.set(bytes, at);
@@ -154,8 +156,6 @@ export class ByteWriter {
 
   #shortAscii(text: string): boolean {
     const { length } = text;
-    // Reserve space for the header too. The content is written before the header, and would be lost if writing the
-    // header switched to a new block.
     this.#reserve(HEADER_BYTES_MAX + length);
     const bytes = this.#bytes;
     const content = this.#at + (length < 32 ? 1 : 2);
@@ -164,8 +164,12 @@ export class ByteWriter {
       if (unit >= 0x80) return false;
       bytes[content + index] = unit;
     }
-    this.#header(length, 0xa0, 32, 0xd9, 0xda);
-    this.#at += length;
+    if (length < 32) bytes[this.#at] = 0xa0 | length;
+    else {
+      bytes[this.#at] = 0xd9;
+      bytes[this.#at + 1] = length;
+    }
+    this.#at = content + length;
     return true;
   }
 

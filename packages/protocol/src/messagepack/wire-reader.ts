@@ -35,7 +35,7 @@ export class WireReader {
 
   /** Consumes the next item if it is nil, and returns whether it was. */
   nil(): boolean {
-    if (this.peek() !== 0xc0) return false;
+    if ((this.at < this.end ? this.bytes[this.at] : this.peek()) !== 0xc0) return false;
     this.at += 1;
     return true;
   }
@@ -50,7 +50,7 @@ export class WireReader {
   /** Reads an integer from 0 to 2^53 - 1. */
   integer(): number {
     const start = this.at;
-    const token = this.peek();
+    const token = start < this.end ? (this.bytes[start] as number) : this.peek();
     this.at += 1;
     if (token < 0x80) return token;
     switch (token) {
@@ -82,6 +82,11 @@ export class WireReader {
   /** Reads a map header and returns the number of keys. */
   map(): number {
     const start = this.at;
+    const count = (this.bytes[start] as number) - 0x80;
+    if (count >= 0 && count < 16 && start + 2 * count < this.end) {
+      this.at = start + 1;
+      return count;
+    }
     return this.#items(this.#length(0x80, 16, 0xde, 2, "a map"), 2, start);
   }
 

@@ -30,7 +30,10 @@ const remembered: Uint8Array[] = [];
  * recently traversed arrays. Equal bytes must be the same item, because MessagePack items are self-delimiting.
  */
 export const valueEnd = (bytes: Uint8Array, start: number, end: number): number => {
-  const token = bytes[start];
+  const token = bytes[start] as number;
+  // Most values are short strings and small numbers, whose first byte tells their size.
+  const size = token < 0x80 ? 1 : token >> 5 === 0x5 ? token - 0x9f : 0;
+  if (size > 0 && start + size <= end) return start + size;
   const isLong = token === ARRAY_32 || (token === ARRAY_16 && (bytes[start + 1] ?? 0) * 256 >= ELEMENTS_MIN);
   if (!isLong || compare === undefined) return itemEnd(bytes, start, end);
   const known = remembered.find(

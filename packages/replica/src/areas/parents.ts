@@ -1,11 +1,11 @@
-import { type ChangeId, type EntryState, parseUuid, type Uuid } from "@concordat/crdt";
-import { readValue } from "@concordat/protocol";
+import { readUuid } from "../constraint/encoded-uuid.js";
+import { type ChangeId, type EntryState, type Uuid } from "@concordat/crdt";
 import type { EntryKind, EntryKinds } from "../api/entry-kinds.js";
 import { KIND } from "../api/entry-kinds.js";
 import { AREA } from "../api/site.js";
 import type { Database } from "../database/database.js";
 import { nameOfRule, type RuleList } from "../database/rule-list.js";
-import { visibleValue } from "../merge-type/visible-value.js";
+import { kindValueOf } from "../merge-type/visible-value.js";
 
 /** A `belongs` rule: the reference that points from each entry of a kind to its parent. */
 export interface ParentRule {
@@ -32,8 +32,7 @@ const RULES_BY_LIST = new WeakMap<RuleList, ParentRules>();
  * two nodes that disagreed about an entry's parent would move the entry back and forth.
  */
 export const parentRulesOf = ({ rules }: Pick<Database, "rules">): ParentRules => {
-  if (!RULES_BY_LIST.has(rules)) RULES_BY_LIST.set(rules, readParentRules(rules));
-  return RULES_BY_LIST.get(rules) as ParentRules;
+  return RULES_BY_LIST.getOrInsertComputed(rules, readParentRules);
 };
 
 /** Returns the `belongs` rule for entries of the given `kind`. */
@@ -49,13 +48,14 @@ export const hasCascadingChildren = (database: Database, kind: unknown): boolean
 
 /** Returns the parent that `entry` refers to. A deleted entry has no parent. */
 export const parentOf = (database: Database, entry: EntryState | undefined): Parent | undefined => {
-  if (entry?.kind !== "live" || parentRulesOf(database).size === 0) return undefined;
-  const kind = entry.attributes.get(KIND);
-  const rule = parentRuleFor(database, kind && visibleValue(kind, undefined));
+  if (entry?.kind !== "live") return undefined;
+  const rules = parentRulesOf(database);
+  if (rules.size === 0) return undefined;
+  const rule = rules.get(kindValueOf(entry.attributes.get(KIND), undefined) as string | undefined);
   const reference = rule && entry.attributes.get(rule.attribute)?.register;
-  const value = reference?.value && readValue(reference.value);
-  const uuid = typeof value === "string" ? parseUuid(value) : undefined;
-  return rule && reference && uuid && { uuid, changeId: reference.changeId, ...rule };
+  const uuid = reference?.value && readUuid(reference.value);
+  if (!rule || !reference || !uuid) return undefined;
+  return { uuid, changeId: reference.changeId, attribute: rule.attribute, cascades: rule.cascades };
 };
 
 /**

@@ -39,7 +39,7 @@ export const readStepMode = (): StepMode => {
   return COMMIT_STEPS.mode;
 };
 
-/** Declares which changes concern a step. `commit-steps.test.ts` plants a wrong declaration in every declared step. */
+/** Declares which changes concern a step. `commit-step.test.ts` plants a wrong declaration in every declared step. */
 export const declareStep = <Step extends CommitStep>(step: Step): Step => {
   COMMIT_STEPS.declared.push(step);
   return step;

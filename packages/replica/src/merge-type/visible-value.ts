@@ -105,8 +105,20 @@ export const kindOfEntry = (
   attributes: ReadonlyMap<string, AttributeState>,
   { entryKinds, merges }: Pick<Constraints, "entryKinds" | "merges">,
 ): EntryKind | undefined => {
-  const named = attributes.get(KIND);
-  return entryKinds && kindNamed(entryKinds, named && visibleValue(named, merges.get(KIND)));
+  return entryKinds && kindNamed(entryKinds, kindValueOf(attributes.get(KIND), merges.get(KIND)));
+};
+
+/** The steps of a write ask for the kind of one entry many times in a row. */
+let lastKind: { readonly bytes: Uint8Array; readonly value: Value } | undefined;
+
+/** Returns the value of the attribute `kind`. The caller must not change that value. */
+export const kindValueOf = (state: AttributeState | undefined, merge: DeclaredMerge): Value | undefined => {
+  if (state === undefined) return undefined;
+  const { register, set, map, counter, named } = state;
+  const bytes = merge || set || map || counter || named ? undefined : register?.value;
+  if (bytes === undefined) return visibleValue(state, merge);
+  if (lastKind?.bytes !== bytes) lastKind = { bytes, value: readValue(bytes) };
+  return lastKind.value;
 };
 
 /**

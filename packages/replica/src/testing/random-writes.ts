@@ -89,8 +89,9 @@ export interface WrittenRun {
   readonly problems: readonly unknown[];
 }
 
-export const runRandomWrites = async (seed: number): Promise<WrittenRun> => {
-  const writes = new RandomWrites(seededRandom(Math.imul(seed, 0x9e3779b1)));
+/** @param choosesUuids whether to also call `save`, and to create and refer to a few UUIDs that all nodes choose. */
+export const runRandomWrites = async (seed: number, choosesUuids = false): Promise<WrittenRun> => {
+  const writes = new RandomWrites(seededRandom(Math.imul(seed, 0x9e3779b1)), choosesUuids);
   const { outcomes } = writes;
   const hasSite = writes.below(4) > 0;
   const options = { kinds: FIRST_KINDS, attributes: writes.pick(ATTRIBUTES), ...(hasSite && { area: "area" }) };
@@ -137,7 +138,7 @@ interface Created {
 class RandomWrites {
   readonly outcomes: string[] = [];
 
-  constructor(private readonly random: Random) {}
+  constructor(private readonly random: Random, private readonly choosesUuids: boolean) {}
 
   below(count: number): number {
     return Math.floor(this.random.fraction() * count);
@@ -166,8 +167,9 @@ class RandomWrites {
   async #write(transaction: ApplicationTransaction, known: readonly Created[], created: Created[]): Promise<void> {
     const kind = this.pick(["product", "order", "order", "line"]);
     const writer = transaction.kinds[kind] as EntryKindWriter;
+    const isChosen = (): boolean => this.choosesUuids && this.below(8) === 0;
     const recent = (wanted: string): Uuid | undefined =>
-      this.pick([...known, ...created].filter((one) => one.kind === wanted).slice(-4))?.uuid;
+      isChosen() ? this.#chosenUuid(wanted) : this.pick([...known, ...created].filter((one) => one.kind === wanted).slice(-4))?.uuid;
     const values = (isWhole: boolean): Attributes => {
       const all = [...writer.kind.attributes.values()];
       const some = isWhole
@@ -182,7 +184,9 @@ class RandomWrites {
       return Object.fromEntries(pairs);
     };
     const [uuid, dice] = [recent(kind), this.below(40)];
-    if (uuid === undefined || dice < 8) created.push({ kind, uuid: await writer.create(values(true)) });
+    if (isChosen()) created.push({ kind, uuid: await writer.create(values(true), { uuid: this.#chosenUuid(kind) }) });
+    else if (isChosen()) created.push({ kind, uuid: await writer.save(values(true), { by: "number" }) });
+    else if (uuid === undefined || dice < 8) created.push({ kind, uuid: await writer.create(values(true)) });
     else if (dice < 10) created.push({ kind, uuid: await transaction.create({ kind, ...values(true) }) });
     else if (dice < 30) await writer.modify(uuid, values(false));
     else if (dice < 34) await transaction.modify(uuid, { ...values(false), ...(dice === 30 && { extra: dice }) });
@@ -190,6 +194,10 @@ class RandomWrites {
     else if (dice < 37) await writer.put(uuid, values(this.below(4) > 0), { again: true });
     else if (dice < 38) await writer.delete(uuid);
     else this.outcomes.push(`${(await writer.get(uuid))?.version} ${await writer.count()}`);
+  }
+
+  #chosenUuid(kind: string): Uuid {
+    return `00000000-0000-4000-8000-0000000000${kind.length}${this.below(4)}` as Uuid;
   }
 
   /** Every other increment is a client's running total, which leaves a note and may be out of date. */

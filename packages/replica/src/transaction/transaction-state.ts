@@ -54,6 +54,7 @@ export interface RevertStep {
 /** Holds the writes of a local transaction until `stageTransaction` validates them, and records what they change. */
 export abstract class TransactionState extends QuerySource {
   readonly calls: OrderedCalls = new OrderedCalls(this);
+  readonly database: Database;
   readonly area: string | undefined;
   readonly written: WrittenEntries;
   readonly changes = new WriteChanges();
@@ -113,6 +114,7 @@ export abstract class TransactionState extends QuerySource {
     readonly actor: string,
   ) {
     super();
+    this.database = batch.database;
     this.area = context.area();
     this.written = new WrittenEntries(
       () => batch.staged(),
@@ -157,10 +159,6 @@ export abstract class TransactionState extends QuerySource {
     this.batch.loadOne(uuid)?.catch(() => undefined);
   }
 
-  get database(): Database {
-    return this.batch.database;
-  }
-
   /** Writes a state for one specific creation of a UUID. See `creations`. */
   protected writeCreation(state: EntryState): void {
     this.creations.set(state.uuid, state);
@@ -185,7 +183,10 @@ export abstract class TransactionState extends QuerySource {
     const uuid = uuidArgument(given);
     const loading = batch.loadOne(uuid);
     const isHiding = isMasked && masksAnything(this.constraints);
-    if (!loading && !isHiding) return work(currentIn(this, uuid), batch.nameOf(uuid), NO_MASK);
+    if (!loading && !isHiding) {
+      const name = batch.nameOf(uuid);
+      return work(this.written.get(name) ?? batch.visible(uuid), name, NO_MASK);
+    }
     return calls.run(async () => {
       if (loading) await loading;
       const { database } = this;

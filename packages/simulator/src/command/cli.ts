@@ -52,6 +52,9 @@ const program = new Command("simulate")
   .exitOverride((error) => process.exit(error.exitCode === 0 ? 0 : 2))
   .parse();
 
+// A commit also runs the steps that it would skip, and fails the run if one of them finds anything.
+process.env.CONCORDAT_TEST_COMMIT_STEPS ??= "assert";
+
 const options = program.opts<CommandOptions>();
 const stop = new AbortController();
 for (const signal of ["SIGINT", "SIGTERM"] as const) process.once(signal, () => stop.abort());
