@@ -1,4 +1,4 @@
-import { type AttributeState } from "./attribute-state.js";
+import type { AttributeState } from "./attribute-state.js";
 import type { EntryState } from "./entry-state.js";
 
 /**

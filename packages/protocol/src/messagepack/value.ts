@@ -61,7 +61,8 @@ export const decodeValue = (bytes: Uint8Array, depthMax: number = DEPTH_MAX): Va
 export const readValue = (bytes: Uint8Array): Value => {
   // Most values that are read on their own are short strings, such as the name of a kind.
   if (bytes.length <= 32 && bytes[0] === 0xa0 + bytes.length - 1) return decodeText(bytes, 1, bytes.length);
-  if (bytes[0] === 0xd9 && bytes[1] === bytes.length - 2 && bytes.length >= 34) return decodeText(bytes, 2, bytes.length);
+  if (bytes[0] === 0xd9 && bytes[1] === bytes.length - 2 && bytes.length >= 34)
+    return decodeText(bytes, 2, bytes.length);
   try {
     return takeValue(new WireReader(bytes));
   } catch (error) {

@@ -1,8 +1,8 @@
-import { readUuid } from "../constraint/encoded-uuid.js";
-import { type ChangeId, type EntryState, type Uuid } from "@concordat/crdt";
+import type { ChangeId, EntryState, Uuid } from "@concordat/crdt";
 import type { EntryKind, EntryKinds } from "../api/entry-kinds.js";
 import { KIND } from "../api/entry-kinds.js";
 import { AREA } from "../api/site.js";
+import { readUuid } from "../constraint/encoded-uuid.js";
 import type { Database } from "../database/database.js";
 import { nameOfRule, type RuleList } from "../database/rule-list.js";
 import { kindValueOf } from "../merge-type/visible-value.js";

@@ -14,8 +14,9 @@ import { admit, follow, give } from "./sites.js";
 import { closeAll, pullOnce, refreshFrom, restart, type TestNode, testNode } from "./test-topology.js";
 
 /*
- * A seeded mix of valid and invalid transactions on two full nodes and, for most seeds, a site. The nodes pull from each
- * other in between, and change their kinds at different times, so they also receive values that their schemas reject.
+ * A seeded mix of valid and invalid transactions on two full nodes and, for most seeds, a site. The nodes pull from
+ * each other in between, and change their kinds at different times, so they also receive values that their schemas
+ * reject.
  */
 
 const SHORT: StandardSchema = {
@@ -138,7 +139,10 @@ interface Created {
 class RandomWrites {
   readonly outcomes: string[] = [];
 
-  constructor(private readonly random: Random, private readonly choosesUuids: boolean) {}
+  constructor(
+    private readonly random: Random,
+    private readonly choosesUuids: boolean,
+  ) {}
 
   below(count: number): number {
     return Math.floor(this.random.fraction() * count);
@@ -169,7 +173,9 @@ class RandomWrites {
     const writer = transaction.kinds[kind] as EntryKindWriter;
     const isChosen = (): boolean => this.choosesUuids && this.below(8) === 0;
     const recent = (wanted: string): Uuid | undefined =>
-      isChosen() ? this.#chosenUuid(wanted) : this.pick([...known, ...created].filter((one) => one.kind === wanted).slice(-4))?.uuid;
+      isChosen()
+        ? this.#chosenUuid(wanted)
+        : this.pick([...known, ...created].filter((one) => one.kind === wanted).slice(-4))?.uuid;
     const values = (isWhole: boolean): Attributes => {
       const all = [...writer.kind.attributes.values()];
       const some = isWhole
@@ -184,8 +190,9 @@ class RandomWrites {
       return Object.fromEntries(pairs);
     };
     const [uuid, dice] = [recent(kind), this.below(40)];
-    if (isChosen()) created.push({ kind, uuid: await writer.create(values(true), { uuid: this.#chosenUuid(kind) }) });
-    else if (isChosen()) created.push({ kind, uuid: await writer.save(values(true), { by: "number" }) });
+    const [isNamed, isSaved] = [isChosen(), isChosen()];
+    if (isNamed) created.push({ kind, uuid: await writer.create(values(true), { uuid: this.#chosenUuid(kind) }) });
+    else if (isSaved) created.push({ kind, uuid: await writer.save(values(true), { by: "number" }) });
     else if (uuid === undefined || dice < 8) created.push({ kind, uuid: await writer.create(values(true)) });
     else if (dice < 10) created.push({ kind, uuid: await transaction.create({ kind, ...values(true) }) });
     else if (dice < 30) await writer.modify(uuid, values(false));
