@@ -42,9 +42,9 @@ export class SizeLimit {
   }
 
   /** Records a failure that did not come from the sync route. */
-  observeFailure({ request: { sample, sums }, sent }: Attempt, { code }: ClientError): SizeVerdict {
+  observeFailure({ request: { sample, subSums, sums }, sent }: Attempt, { code }: ClientError): SizeVerdict {
     const operations = sent.flatMap(payloadOf);
-    const bytes = bytesOf([operations, sample, sums]);
+    const bytes = bytesOf([operations, sample, sums, subSums]);
     if (bytes < SUSPECT_BYTES_MIN) {
       this.bytesMax = Number.POSITIVE_INFINITY;
       this.#refusals = 0;

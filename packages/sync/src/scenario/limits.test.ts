@@ -40,6 +40,8 @@ test("a malformed or oversized request is rejected", async () => {
     { tags: Array.from({ length: PROTOCOL_LIMITS.partsMax + 1 }, () => ["a", "b", "c"]) },
     { token: "?" },
     { sums: [["ann", "task", "short"]] },
+    { subSums: [["ann", "task", 0, [], ""]] },
+    { subSums: [["ann", "task", 4, [1, 2], "A".repeat(12)]] },
     { sums: [["ann", "task", "A".repeat(12 * (PROTOCOL_LIMITS.sumsMax + 1))]] },
     { pageBytes: -1 },
     { floor: 2 },

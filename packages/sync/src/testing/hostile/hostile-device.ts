@@ -106,6 +106,7 @@ export class HostileDevice {
       waitMs: this.#lie(() => dice.pick([1, 2 ** 53 - 1])) ?? 0,
       pageBytes: this.#lie(() => dice.pick([0, 1, 2 ** 53 - 1])),
       sums: this.#lie(() => [[AREA, dice.pick(["stock", "sale"]), dice.hexDigits(24)] as const]),
+      subSums: [[AREA, "stock", 4, [1, 2], "A".repeat(24)]],
       sample: this.#lie(() => this.#operations()),
       readsExcess: this.#flag(),
     };
