@@ -16,6 +16,9 @@ export interface EntryOutline {
   hasDefault(stored: string): boolean;
 }
 
+/** A device's transaction checks the same state several times, as a write's result, its target and its effect. */
+const OUTLINES = new WeakMap<EntryState, { readonly areaAttribute: string; readonly outline: EntryOutline }>();
+
 /** Returns the outline of an entry, or `undefined` if the entry is missing or deleted. */
 export const entryOutline = (
   state: EntryState | undefined,
@@ -23,6 +26,8 @@ export const entryOutline = (
   areaAttribute: string,
 ): EntryOutline | undefined => {
   if (state?.kind !== "live") return undefined;
+  const known = OUTLINES.get(state);
+  if (known?.areaAttribute === areaAttribute) return known.outline;
   const attributes: Record<string, Value> = {};
   for (const name of [KIND, areaAttribute]) {
     const value = attributeView(state.attributes, name, merges);
@@ -35,7 +40,9 @@ export const entryOutline = (
   };
   const hasDefault = (stored: string): boolean =>
     state.attributes.get(stored)?.register?.changeId.ts === DEFAULT_MICROS;
-  return { uuid: state.uuid, attributes, view, hasDefault };
+  const outline = { uuid: state.uuid, attributes, view, hasDefault };
+  OUTLINES.set(state, { areaAttribute, outline });
+  return outline;
 };
 
 /** Returns the outline that an entry will have after a move. `area` contains only the area attribute. */

@@ -20,10 +20,13 @@ export const shortString = v.pipe(v.string(), v.minLength(1), v.maxLength(100));
 
 export const entryUuid = v.custom<Uuid>((uuid) => typeof uuid === "string" && parseUuid(uuid) === uuid);
 
-export const isTooDeep = (json: unknown, depthMax = DEPTH_MAX): boolean =>
-  typeof json === "object" &&
-  json !== null &&
-  (depthMax === 0 || Object.values(json).some((member) => isTooDeep(member, depthMax - 1)));
+export const isTooDeep = (json: unknown, depthMax = DEPTH_MAX): boolean => {
+  if (typeof json !== "object" || json === null) return false;
+  if (depthMax === 0) return true;
+  for (const member of Object.values(json))
+    if (typeof member === "object" && isTooDeep(member, depthMax - 1)) return true;
+  return false;
+};
 
 export const invalidRequest = (problem: string): SyncProblem =>
   new SyncProblem("invalid_request", `Invalid sync request. ${problem}`);

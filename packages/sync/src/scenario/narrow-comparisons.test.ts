@@ -57,14 +57,12 @@ const MISTAKES: Record<string, (subSums: SubSums) => SubSums> = {
   "has a count that does not fit": ([area, kind, count, ...rest]) => [area, kind, count + 1, ...rest],
 };
 
-test("the copy is right even if the request's sub-buckets are wrong", async () => {
-  for (const mistake of Object.values(MISTAKES)) {
-    const { device, db, expectInSync } = await outdatedDevice();
-    device.prepare = async (request) => ({ ...request, subSums: request.subSums?.map(mistake) });
-    await db.sync();
-    expect(responsesOf(device).some(({ hints }) => hints)).toBe(true);
-    await expectInSync();
-  }
+test.for(Object.entries(MISTAKES))("the copy is right even if the request %s", async ([, mistake]) => {
+  const { device, db, expectInSync } = await outdatedDevice();
+  device.prepare = async (request) => ({ ...request, subSums: request.subSums?.map(mistake) });
+  await db.sync();
+  expect(responsesOf(device).some(({ hints }) => hints)).toBe(true);
+  await expectInSync();
 });
 
 test("a narrowed download in small pages includes the changes that follow the hint", async () => {

@@ -41,6 +41,8 @@ export const recordKnownMembers = async (replica: Replica, kinds: readonly Entry
 /**
  * Checks that the validator strips no member that the page means to store, unless this node has known that member.
  *
+ * Call it only if `mayStripMembers` returns true.
+ *
  * @param now the attribute's current value, whose unchanged members are never stripped.
  * @throws Rejection `invalid_change`.
  */
@@ -51,7 +53,6 @@ export const expectKnownMembers = async (
   change: ValueChange,
   now: Value | undefined,
 ): Promise<void> => {
-  if (!validatorOf(attribute)) return;
   const [outputs, transform] = [[] as unknown[], exceptUnchanged(() => now ?? attribute.default, change.merge)];
   const convert: ConvertPart = (type, part, key) => {
     if (!declaredShapeOf(attribute)) outputs.push(outputOf(type, part));
@@ -75,6 +76,10 @@ export const expectKnownMembers = async (
   const reason = `The server does not know the member ${member} of ${parent}. Upgrade the server, and then retry.`;
   throw new Rejection("invalid_change", undefined, undefined, reason);
 };
+
+/** Returns whether `expectKnownMembers` has anything to check. */
+export const mayStripMembers = (attribute: EntryAttribute, change: ValueChange): boolean =>
+  validatorOf(attribute) !== undefined && (change.merge !== "register" || typeof change.value === "object");
 
 /** Adds the attribute's shape and the members of `outputs` to what the node knows, and returns the result. */
 const remember = async (
