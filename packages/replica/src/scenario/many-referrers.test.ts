@@ -44,7 +44,7 @@ const DELETIONS: Record<string, Write> = {
   "a deletion that is followed by a read": (replica, person) =>
     replica.transact(async (transaction) => {
       await transaction.delete(person);
-      await transaction.kinds.badge?.query({});
+      await transaction.get(person);
     }),
 };
 
@@ -53,7 +53,7 @@ test.for(Object.entries(DELETIONS))("%s pays only for the children", async ([, w
   await write(replica, person);
   expect(budgetedBytes()).toBeLessThan(image.length);
   expect(await replica.get(badge)).toBeUndefined();
-  expect(await replica.kinds.photo?.count()).toBe(PHOTO_COUNT);
+  expect((await replica.list()).entries).toHaveLength(PHOTO_COUNT);
 });
 
 const MOVES: Record<string, Write> = {
@@ -61,7 +61,7 @@ const MOVES: Record<string, Write> = {
   "a move that is followed by a read": (replica, person) =>
     replica.transact(async (transaction) => {
       await transaction.modify(person, { area: "south" });
-      await transaction.kinds.badge?.query({});
+      await transaction.get(person);
     }),
   "a device's move": (replica, person) =>
     replica.transact(async (transaction) => {
