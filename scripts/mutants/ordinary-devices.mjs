@@ -54,7 +54,7 @@ const faults = [
     name: "a newer page returns its default for a withheld value",
     seed: 3,
     file: `${SYNC}/parts/encode-entry.ts`,
-    find: "...(withheld && { withheld }),",
+    find: "withheld: describeWithheld(entry, kind, areaAttribute, attributes),",
     replace: "",
   },
   {
