@@ -45,6 +45,7 @@ export const FEATURE = {
   deflate: "deflate",
   follow: "follow",
   progress: "progress",
+  rules: "rules",
   site: "site",
   vectorPages: "vector-pages",
 } as const;

@@ -112,6 +112,7 @@ export class MetConsumer {
   /** Rows of the runner's version vector that the peer has accepted. */
   readonly #seen = new Map<string, VectorRow>();
   #features: readonly string[] = [];
+  #domainRules: Uint8Array | undefined;
   /** The `Error` message that the peer sent when it closed its last connection. */
   lastError: ReceivedError | undefined;
   /**
@@ -133,6 +134,12 @@ export class MetConsumer {
   /** Closes the connection, and announces `features` on later connections. */
   async announce(...features: readonly string[]): Promise<void> {
     this.#features = features;
+    await this.drop();
+  }
+
+  /** Closes the connection, and sends `domainRules` in the `Hello` of later connections. */
+  async publish(domainRules: Uint8Array | undefined): Promise<void> {
+    this.#domainRules = domainRules;
     await this.drop();
   }
 
@@ -338,7 +345,8 @@ export class MetConsumer {
       if (theirs) this.#runner.domain = helloOf(expectType(readReceived(theirs), TYPE.hello, "hello")).domain;
     }
     const domain = this.#runner.domain ?? this.#runner.uuid();
-    const hello = helloMessage({ server, domain, clockMicros: this.#runner.now(), features: this.#features });
+    const more = this.#domainRules ? [null, new Uint8Array(), this.#domainRules] : [];
+    const hello = helloMessage({ server, domain, clockMicros: this.#runner.now(), features: this.#features, more });
     await connection.write(framed(hello)).catch(() => undefined);
     this.#lastSent = "hello";
     theirs ??= await this.#timeouts.waitFor("Hello", connection.receive());

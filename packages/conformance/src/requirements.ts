@@ -2,6 +2,7 @@ import { callRequirements } from "./both/call-requirements.js";
 import { mergeRequirements } from "./both/merge-requirements.js";
 import { mirrorRequirements } from "./both/mirror-requirements.js";
 import { relayRequirements } from "./both/relay-requirements.js";
+import { ruleRequirements } from "./both/rule-requirements.js";
 import { lagRequirements } from "./consumer/lag-requirements.js";
 import { pullRequirements } from "./consumer/pull-requirements.js";
 import { refusalRequirements } from "./consumer/refusal-requirements.js";
@@ -32,6 +33,7 @@ export const requirements: readonly Requirement[] = [
   ...answerRequirements,
   ...streamRequirements,
   ...vectorRequirements,
+  ...ruleRequirements,
   ...contactRequirements,
   ...membershipRequirements,
   ...lagRequirements,

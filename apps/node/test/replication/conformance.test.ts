@@ -33,6 +33,7 @@ describe("concordat conformance", () => {
     const [node, scratch] = await createPair();
     await node.addPartner(scratch);
     await scratch.addPartner(node);
+    await node.editConfig((text) => `${text}\n[backup]\n`);
     await node.start();
     await node.put({ title: "the node's own" });
     const content = await node.json<{ liveEntries: number }>("digest");
@@ -72,6 +73,7 @@ describe("concordat conformance", () => {
 
   it("impersonates a malicious site, and verifies that the site cannot read or write outside its areas", async () => {
     const hq = await createNode();
+    await hq.editConfig((text) => `${text}\n[backup]\n`);
     await hq.start();
     for (const area of ["all", "shop-9"]) await hq.put({ title: "tea", area });
     await hq.patch(await hq.put({ title: "salaries", area: "shop-7" }), { area: "office" });
@@ -83,7 +85,7 @@ describe("concordat conformance", () => {
     const before = await hq.export();
     const report = await shop.json<Report>("conformance", hq.origin, "--only", "site");
     expect(report.requirements.filter(({ outcome }) => outcome !== "ok")).toEqual([]);
-    expect(idsOf(report, "ok")).toHaveLength(15);
+    expect(idsOf(report, "ok")).toHaveLength(16);
     expect(await hq.export()).toBe(before);
     expect((await hq.run("verify")).exitCode).toBe(0);
   });

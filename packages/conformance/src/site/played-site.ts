@@ -1,6 +1,7 @@
 import { sha256 } from "@noble/hashes/sha2.js";
 import { bytesToHex, hexToBytes } from "@noble/hashes/utils.js";
 import type { Asking } from "../asking.js";
+import { rulesIn } from "../both/rule-requirements.js";
 import { type DescribedRecord, recordOf } from "../described-record.js";
 import { FEATURE, message, pullMessage, rowAt, TYPE, type Vector, type VectorRow } from "../message.js";
 import { decoded, elementsOf, encoded, type Item, textOf } from "../message-pack.js";
@@ -28,7 +29,7 @@ export class PlayedSite {
   private constructor(
     private readonly trial: Trial,
     rights: readonly Item[],
-    private readonly domainRules: Item,
+    readonly domainRules: Item,
   ) {
     const [, attribute, reads, writes, gives] = rights;
     const areas = (item: Item | undefined): string[] =>
@@ -69,8 +70,7 @@ export class PlayedSite {
    * there is none.
    */
   get childKind(): { readonly kind: string; readonly reference: string } {
-    const schema = this.domainRules instanceof Uint8Array && this.domainRules.length > 0 && decoded(this.domainRules);
-    for (const [key, statement] of schema instanceof Map ? schema : []) {
+    for (const [key, statement] of rulesIn(this)) {
       const [kind = "", reference = ""] = key.split("\0");
       const [, , rules] = elementsOf(statement, 3, "a rule of the domain");
       if (kind !== "" && rules instanceof Map && rules.get("belongs")) return { kind, reference };

@@ -1,3 +1,4 @@
+import { DUTY, rulesIn } from "../both/rule-requirements.js";
 import { derivedUuid } from "../derived-uuid.js";
 import type { DescribedRecord } from "../described-record.js";
 import { message, pullMessage, rowAt, TYPE } from "../message.js";
@@ -22,6 +23,12 @@ export const siteRequirements: readonly Requirement[] = [
       await asking.expectRefusal("a site without the feature", "version");
     }),
   ),
+  site("duties", "does not tell a site the duties of the full nodes", async ({ domainRules }) => {
+    const hasDuty = rulesIn({ domainRules })
+      .keys()
+      .some((key) => key.startsWith(DUTY));
+    must(!hasDuty, "the schema in the peer's Hello has a duty");
+  }),
   site(
     "takes",
     "accepts a new entry in an area that the site may write, and advances the site's version vector row",
