@@ -2,6 +2,7 @@ import { mapMembers } from "@concordat/json/portable";
 import { type Entry, type EntryKind, type EntryKinds, KIND } from "@concordat/replica/portable";
 import { DUPLICATES, WITHHELD } from "@concordat/replica/portable/internal";
 import { decodeValue } from "../api/decode-value.js";
+import type { FirstDefaults } from "../api/messages.js";
 import { isWithheldFrom } from "../api/withheld-values.js";
 import { setReadings } from "../change/counter-assignments.js";
 import { decodeValues, entryWith } from "../change/prediction.js";
@@ -10,7 +11,7 @@ import { KindStore } from "./kind-store.js";
 import type { StoreTexts } from "./kind-texts.js";
 import type { Pages } from "./pages.js";
 
-/** Decodes entries, and keeps what a tab has learnt about each kind. It serves all states with one area attribute. */
+/** Decodes entries, and keeps what a tab has learnt about each kind. It serves all states with the same layout. */
 export class CacheReader {
   readonly #stores = new Map<string, KindStore>();
 
@@ -19,6 +20,7 @@ export class CacheReader {
     private readonly kinds: EntryKinds,
     readonly areaAttribute: string,
     readonly storeTexts: StoreTexts,
+    readonly defaults?: FirstDefaults,
   ) {}
 
   /** Returns `undefined` for a kind that the application does not declare. */

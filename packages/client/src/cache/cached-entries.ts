@@ -73,6 +73,10 @@ export class CachedEntries implements ReceivedEntries {
     return !trees || (await this.reader.storeOf(kind)?.countBy(trees, attribute, counts)) === true;
   }
 
+  get defaults(): ReceivedEntries["defaults"] {
+    return this.reader.defaults;
+  }
+
   holdAbsent(uuid: Uuid): void {
     if (!this.#holds(uuid)) this.#held.set(uuid, undefined);
   }

@@ -38,8 +38,7 @@ const newValues = some({
     nothing,
     number.map((ms) => new Date(ms)),
   ),
-  // The tax is never removed, because only the node knows its first default. See docs/limitations.md.
-  tax: number,
+  tax: fc.oneof(nothing, number),
   count: fc.oneof(number, fc.record({ increment: number })),
   owners: fc.oneof(nothing, letters, fc.record({ add: letters }), fc.record({ remove: letters })),
   notes: fc.oneof(nothing, map, fc.record({ set: map }), fc.record({ remove: letters })),
