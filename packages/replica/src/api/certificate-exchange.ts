@@ -26,4 +26,10 @@ export interface ReplicaNetwork {
   readonly certificates: CertificateExchange;
   /** Stops accepting connections. Called when the replica closes. */
   close(): Promise<void>;
+  /**
+   * Returns whether the network is running and has set the replica's partners.
+   *
+   * @internal
+   */
+  readonly isOpen?: () => boolean;
 }

@@ -149,6 +149,11 @@ export class Acknowledgements {
     this.#storedAtMicros = Number.NEGATIVE_INFINITY;
   }
 
+  /** The progress of each full partner that has pulled from this node over a link. */
+  get progresses(): PartnerProgress[] {
+    return [...this.#partners.values()];
+  }
+
   progressOf(origin: string): PartnerProgress | undefined {
     return this.#partners.get(origin);
   }

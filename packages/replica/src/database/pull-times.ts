@@ -7,6 +7,8 @@ export interface PullTimes {
   readonly lastPullAtMicros: number;
   /** The last time that this node was fully in sync with the partner. */
   readonly wholeAtMicros: number;
+  /** Set if the pull belonged to no link. Such a partner may return although the list of partners lacks it. */
+  readonly isUnlisted?: true;
 }
 
 export const PULL_TIMES = jsonRow<readonly (readonly [origin: string, times: PullTimes])[]>("pulled");
@@ -60,8 +62,8 @@ export class PartnerPullTimes {
 
   /** Drops the times of former partners that this node has not pulled from since `throughMicros`. */
   forget(isPartner: (origin: string) => boolean, throughMicros: number): void {
-    for (const [origin, { lastPullAtMicros }] of this.#times)
-      if (!isPartner(origin) && lastPullAtMicros <= throughMicros) this.#times.delete(origin);
+    for (const [origin, { isUnlisted, lastPullAtMicros }] of this.#times)
+      if (!isUnlisted && !isPartner(origin) && lastPullAtMicros <= throughMicros) this.#times.delete(origin);
   }
 
   /** Returns the operation that stores the times, if a write is due. With `last`, even recent changes are stored. */

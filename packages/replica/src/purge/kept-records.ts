@@ -34,12 +34,12 @@ export const removeOrphanedRecords = async (
   context: RemovalContext,
   database: Database,
   times: readonly number[],
-  { seen, throughMicros }: { readonly seen: Seen; readonly throughMicros: number },
+  { nowMicros, seen, throughMicros }: { nowMicros?: number; seen: Seen; throughMicros: number },
 ): Promise<void> => {
   const isGone = (entry: EntryState | undefined): boolean =>
     entry === undefined || isErased(database, entry, seen, throughMicros);
   const batch = new WriteBatch(database);
-  const removal = new RecordRemoval(context, batch);
+  const removal = new RecordRemoval(context, batch, nowMicros);
   for (const micros of times) {
     const states = (await readRecordsAt(database, micros)).filter((state) => !isElsewhere(state));
     const records = states.flatMap((state) => parseHistoryRecord(state) ?? []);

@@ -2,7 +2,7 @@
  * A partner that is offline can hold its own creation of a UUID that the other nodes have deleted and purged. A full
  * node therefore keeps a local note of each such UUID, until it has been in sync with all partners. If an older
  * creation arrives meanwhile, the node repeats the deletion in a creation of its own, so that every node lists the
- * conflict. See ./README.md.
+ * conflict. After a year, only a trace of the UUID is left. See ./README.md.
  */
 import {
   deletedAtOf,
@@ -13,7 +13,7 @@ import {
   seenIn,
   writtenRegister,
 } from "@concordat/crdt";
-import { decodeText } from "@concordat/protocol";
+import { decodeText, encodeText } from "@concordat/protocol";
 import type { Operation } from "@concordat/storage";
 import { KIND } from "../api/entry-kinds.js";
 import { ownChangeIn } from "../batch/own-change.js";
@@ -22,7 +22,7 @@ import type { WriteBatch } from "../batch/write-batch.js";
 import { placementOf } from "../database/area.js";
 import { areaAttributeOf } from "../database/area-attribute.js";
 import type { Database } from "../database/database.js";
-import { localNotesFrom } from "../database/key-space.js";
+import { localNoteKey, localNotesFrom } from "../database/key-space.js";
 import { readLocalNotes } from "../database/local-notes.js";
 import { isBookkeeping } from "../database/receipt.js";
 import { firstPageOf, pagesIn } from "../database/snapshot-reads.js";
@@ -33,7 +33,8 @@ const PREFIX = "missed deletion ";
 /** A partner that never returns must not keep a UUID on the disk permanently. This is one year after the purge. */
 const KEPT_MICROS_MAX = 365 * 86_400 * 1_000_000;
 
-type Note = readonly [deletedMicros: number, area: string | null];
+/** A trace has no area. It stands for all expired notes whose UUIDs end with the same byte. */
+type Note = readonly [deletedMicros: number, area?: string | null];
 
 /** Whether a database has notes. It spares an ordinary pull the search. */
 const HAS_NOTES = new WeakMap<Database, boolean>();
@@ -61,10 +62,14 @@ export const listMissedDeletions = async (batch: WriteBatch): Promise<void> => {
     .replaced()
     .flatMap(([uuid, stored]) => (!stored && batch.current(uuid)) || [])
     .filter((one) => one.kind === "live" && isUnseen(one.createdAt, seen) && hasReusableUuid(one));
-  const notes = arrivals.length > 0 ? await readLocalNotes(database.store, arrivals.map(nameOf)) : [];
+  if (arrivals.length === 0) return;
+  const names = arrivals.map(nameOf);
+  const notes = await readLocalNotes(database.store, names);
+  const traces = await readLocalNotes(database.store, names.map(nameOfTrace));
   for (const [at, arrival] of arrivals.entries()) {
-    const [deletedMicros = 0, area] = JSON.parse(notes[at] ?? "[]") as Note | [];
-    if (deletedMicros <= arrival.createdAt.ts || area !== areaOf(database, arrival)) continue;
+    const [[deletedMicros, area], [tracedMicros]] = [parseNote(notes[at]), parseNote(traces[at])];
+    const isNoted = deletedMicros > arrival.createdAt.ts && area === areaOf(database, arrival);
+    if (!isNoted && tracedMicros <= arrival.createdAt.ts) continue;
     await batch.load([arrival.uuid]);
     // Another node may have repeated the deletion already.
     if (batch.creationsOf(batch.nameOf(arrival.uuid)).some(({ kind }) => kind === "tombstone")) continue;
@@ -74,21 +79,38 @@ export const listMissedDeletions = async (batch: WriteBatch): Promise<void> => {
   }
 };
 
-/** Returns the operations that remove some of the notes which no partner needs any more, or which have expired. */
+/**
+ * Returns the operations that remove some of the notes which no partner needs any more, and that replace the expired
+ * notes with traces.
+ */
 export const forgetMissedDeletions = async (database: Database, throughMicros: number): Promise<Operation[]> => {
   const operations: Operation[] = [];
   if (!(await hasNotes(database))) return operations;
-  const settledMicros = Math.max(settledMicrosOf(database), throughMicros - KEPT_MICROS_MAX);
+  const settledMicros = settledMicrosOf(database);
+  const traces = new Map<string, number>();
   for await (const rows of pagesIn(database.store, localNotesFrom(PREFIX))) {
     for (const { key, value } of rows) {
-      const [deletedMicros] = JSON.parse(decodeText(value, 0, value.length)) as Note;
-      if (deletedMicros <= settledMicros) operations.push({ key, value: undefined });
+      const [deletedMicros, area] = parseNote(decodeText(value, 0, value.length));
+      const isExpired = area !== undefined && deletedMicros <= throughMicros - KEPT_MICROS_MAX;
+      if (isExpired || deletedMicros <= settledMicros) operations.push({ key, value: undefined });
+      if (!isExpired || deletedMicros <= settledMicros) continue;
+      const name = nameOfTrace(decodeText(key, key.length - 2, key.length));
+      traces.set(name, Math.max(deletedMicros, traces.get(name) ?? 0));
     }
     if (operations.length >= REPLICA_LIMITS.purgedEntriesMax) break;
   }
   if (operations.length > 0) HAS_NOTES.delete(database);
+  const stored = await readLocalNotes(database.store, [...traces.keys()]);
+  for (const [at, [name, micros]] of [...traces].entries()) {
+    const trace: Note = [Math.max(micros, parseNote(stored[at])[0])];
+    operations.push({ key: localNoteKey(name), value: encodeText(JSON.stringify(trace)) });
+  }
   return operations;
 };
+
+const parseNote = (text = "[0]"): Note => JSON.parse(text) as Note;
+
+const nameOfTrace = (nameOfNote: string): string => `${PREFIX}trace ${nameOfNote.slice(-2)}`;
 
 /** Returns the time up to which this node has the creations of all its partners. */
 const settledMicrosOf = ({ pullTimes, suppliers }: Database): number => {

@@ -26,9 +26,11 @@ export class RecordRemoval {
   readonly #lacked = new Map<ServerUuid, number>();
   readonly #removed: EntryState[] = [];
 
+  /** @param nowMicros dates the notices. An idle node's clock would make them expire with the next purge. */
   constructor(
     private readonly context: RemovalContext,
     private readonly batch: WriteBatch,
+    private readonly nowMicros = 0,
   ) {}
 
   add(state: EntryState): void {
@@ -53,6 +55,7 @@ export class RecordRemoval {
     const floorMicros = this.#removed.reduce((newest, { createdAt }) => Math.max(newest, createdAt.ts), 0);
     batch.builder.addOperations(await raisedFloor(batch.database.store, floorMicros));
     const lacked = [...this.#lacked].map(([server, ts]) => ({ server, ts }));
+    if (this.notices.size + lacked.length > 0) batch.builder.raiseClock(this.nowMicros);
     await addNotices(batch, [...this.notices.values()], lacked);
   }
 }

@@ -36,7 +36,7 @@ const ROW_KINDS: Readonly<Record<string, { readonly goesWith: string; readonly l
   i: { goesWith: "the entries that show the value", leftMax: 0 },
   j: { goesWith: "the entry that shows the value", leftMax: 0 },
   k: { goesWith: "a fork; there is one for each server that ever supplied", leftMax: 4 },
-  m: { goesWith: "nothing: there is one for each name", leftMax: 17 },
+  m: { goesWith: "nothing: there is one for each name, and here two of at most 256 traces", leftMax: 19 },
   n: { goesWith: "the entry with the counter", leftMax: 0 },
   o: { goesWith: "the entry that shows the value", leftMax: 0 },
   p: { goesWith: "the purge that it is for", leftMax: 0 },

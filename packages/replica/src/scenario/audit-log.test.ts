@@ -2,7 +2,6 @@
 import { describe, expect, it, onTestFinished } from "vitest";
 import type { HistoryEvent } from "../index.js";
 import { AuditedChain, LINK_NAMES, type LinkName } from "../testing/audited-chain.js";
-import { settled } from "../testing/event-loop.js";
 import { actorsAt, DAY_MS, elapseAndPurge, historyNodes, purgeAfter, writeAs } from "../testing/history-nodes.js";
 import { createEntries, originOf, pullOnce, restart, type TestNode } from "../testing/test-topology.js";
 
@@ -97,17 +96,42 @@ describe("after an outage that outlasts the history", () => {
     },
   );
 
-  it("a full node keeps its unsent records while the application is still adding its partners", async () => {
+  it("a full node keeps its unsent records, and no others, until the application adds its partners", async () => {
     const chain = await openChain();
     const { spare } = chain.nodes;
-    await chain.elapse(HOUR_MS, LINK_NAMES);
-    await writeAs(spare, "offline", (tx) => tx.create({}));
-    await spare.replica.close();
-    spare.clock.advance(8 * DAY_MS);
+    const uuid = await spare.replica.create({ name: "Erika" });
+    await chain.syncAll();
+    await chain.audit();
+    await writeAs(spare, "offline", (tx) => tx.delete(uuid));
     await restart(spare);
-    spare.clock.advance(1_000);
-    await settled();
-    expect(await actorsAt(spare)).toContain("app offline");
+    for (const ms of [8 * DAY_MS, DAY_MS]) {
+      await chain.elapse(ms, allBut("spare"));
+      expect(await actorsAt(spare)).toEqual(["app offline"]);
+    }
+    await chain.restart("spare");
+    await chain.syncAll();
+    expect(namesOf(await chain.audit())).toEqual(["app offline"]);
+  });
+
+  it("a full node drops its unsent records if the application says that it has no partners", async () => {
+    const chain = await openChain();
+    const { spare } = chain.nodes;
+    await writeAs(spare, "offline", (tx) => tx.create({}));
+    await restart(spare, { partners: [] });
+    await elapseAndPurge([spare], 8 * DAY_MS);
+    expect(await actorsAt(spare)).toEqual([]);
+  });
+
+  it("an idle hub writes one notice, after which a site that was offline needs no new copy", async () => {
+    const chain = await openChain();
+    const { hub, north } = chain.nodes;
+    await writeAs(hub, "hub", (tx) => tx.create({ area: "north" }));
+    await chain.elapse(7 * DAY_MS - HOUR_MS, allBut("spare"));
+    await chain.elapse(2 * HOUR_MS, ["office"]);
+    const afterNotice = hub.replica.ruv().get(hub.replica.serverUuid)?.seen;
+    for (const ms of [HOUR_MS, DAY_MS, DAY_MS]) await chain.elapse(ms, ["office"]);
+    expect(await pullOnce(north, hub)).not.toMatchObject({ kind: "refresh-required" });
+    expect(hub.replica.ruv().get(hub.replica.serverUuid)?.seen).toBe(afterNotice);
   });
 
   it.for([

@@ -54,6 +54,16 @@ describe("a site that reuses the UUID of a purged entry", () => {
     expect([(await hq.replica.lookup(UUID)).kind, await conflictsAt(hq)]).toEqual(["live", []]);
   });
 
+  it("does not wait for a reference that has only been written before the first creation", async () => {
+    const { hq, north, south, sync } = await openShops({ kinds });
+    await south.replica.create({ kind: "bill", area: "south", table: UUID });
+    await sync();
+    north.clock.advance(1_000);
+    await north.replica.create({ kind: "table", area: "north" }, { uuid: UUID });
+    await sync();
+    expect([(await hq.replica.lookup(UUID)).kind, await conflictsAt(hq)]).toEqual(["live", []]);
+  });
+
   it("does not wait otherwise", async () => {
     const { hq } = await reuse(false);
     expect([(await hq.replica.lookup(UUID)).kind, await conflictsAt(hq)]).toEqual(["live", []]);

@@ -5,7 +5,16 @@ import { outcomeOf } from "../api/failed-outcome.js";
 import type { KindReplica, Kinds, Uuid } from "../index.js";
 import { backupOf, rowsOfBackup } from "../testing/backups.js";
 import { openShops } from "../testing/shops.js";
-import { closeAll, expectConverged, heal, restart, type TestNode, topology } from "../testing/test-topology.js";
+import { admit } from "../testing/sites.js";
+import {
+  closeAll,
+  expectConverged,
+  heal,
+  originOf,
+  restart,
+  type TestNode,
+  topology,
+} from "../testing/test-topology.js";
 
 const DAY_MS = 86_400_000;
 
@@ -60,7 +69,18 @@ describe("a creation that a purged deletion has missed", () => {
     expect(await hasTrace(ann)).toBe(false);
   });
 
-  it("is listed if it comes from a site", async () => {
+  it("is listed after more than a year, when only a trace of the UUID is left", async () => {
+    const { a, away, hasTrace, nodes, pass, purgeAfter } = await openCluster();
+    const ann = await save(away);
+    pass(1);
+    await a.replica.delete(await save(a));
+    for (const days of [30, 366, 366]) await purgeAfter(days);
+    expect(await hasTrace(ann)).toBe(false);
+    await heal(nodes);
+    for (const node of nodes) expect(await conflictsAt(node)).toMatchObject([{ kind: "deletion", uuid: ann }]);
+  });
+
+  it.for([1, 3])("is listed if it comes from a site that only pullFrom serves, after %d purges", async (purges) => {
     const { hq, hq2, north, south, sync } = await openShops({ kinds });
     const nodes = [hq, hq2, north, south];
     await north.replica.create({ kind: "person", area: "north" });
@@ -69,9 +89,14 @@ describe("a creation that a purged deletion has missed", () => {
     for (const { clock } of nodes) clock.advance(DAY_MS);
     await hq.replica.create({ kind: "person", area: "north", name: "ann" }, { uuid: ann });
     await hq.replica.delete(ann);
-    for (const { clock } of nodes) clock.advance(30 * DAY_MS);
-    await heal([hq, hq2]);
-    await outcomeOf(hq.replica.purge());
+    const connect = () => new Promise<never>(() => undefined);
+    for (let count = 0; count < purges; count += 1) {
+      for (const { clock } of nodes) clock.advance(30 * DAY_MS);
+      hq.replica.setPartners([{ origin: originOf(hq2), type: "mutual-pull", automaticRefresh: false, connect }]);
+      await heal([hq, hq2]);
+      expect(await hq.replica.purge()).toMatchObject({ kind: "purged" });
+    }
+    admit(hq, [north, south]);
     expect((await hq.replica.lookup(ann)).kind).toBe("absent");
     for (let round = 0; round < 3; round += 1) await sync();
     expect(await conflictsAt(hq)).toMatchObject([{ kind: "deletion", uuid: ann }]);
