@@ -98,3 +98,52 @@ it("a node that is rebuilt from a backup without published keys inherits the key
   for (const node of [lost, rebuilt]) await node.json("restore", backup, "--key-file", file);
   expect([await backUp(lost), await backUp(rebuilt)]).toEqual([undefined, [recipient]]);
 });
+
+it("a read-only member's settings serve its replacement, and no other node", async () => {
+  const [first, lost, third] = [await startNode(), await startNode(), await startNode()];
+  const inviteReader = async (): Promise<string> => (await first.run("invite", "--read-only")).stdout.trim();
+  await lost.json("join", await inviteReader());
+  const { recipient } = await encrypt(lost, "post-quantum", 'every = "2h"\n');
+  const readRules = async (): Promise<string> => {
+    await backUp(first);
+    return readFile(join(first.directory, "manual"), "latin1");
+  };
+  await eventually(readRules, (text) => text.includes(recipient));
+  await third.json("join", await invite(first));
+  expect([await backUp(third), await findKeyCondition(first)]).toEqual([undefined, undefined]);
+  await lost.stop();
+  await first.json("members", "remove", lost.origin);
+
+  const successor = TestNode.inDirectory(await mkdtemp(join(tmpdir(), "concordat-test-")), lost.port);
+  onTestFinished(() => successor.destroy());
+  expect(await successor.run("join", await inviteReader(), "--origin", lost.origin)).toMatchObject({ exitCode: 0 });
+  expect(await successor.config()).toContain(`every = "2h"\nkeep = 7\nrecipients = ["${recipient}"]\n`);
+  expect(await backUp(successor)).toEqual([recipient]);
+});
+
+it("a table without recipients keeps the inherited keys, until the operator has listed keys", async () => {
+  const [first, second] = [await startNode(), await startNode()];
+  const { recipient } = await encrypt(first, "classic");
+  await second.json("join", await invite(first));
+  const setTable = async (): Promise<void> => {
+    await second.editConfig((text) => `${text.split("\n[backup]")[0]}\n[backup]\nevery = "2h"\n`);
+    await second.reload();
+  };
+  await setTable();
+  const { files } = await second.ask<BackupsAnswer>("POST", "/v1/admin/backups");
+  expect(files.filter(({ name }) => !name.endsWith(".age"))).toEqual([]);
+  expect(await backUp(second)).toEqual([recipient]);
+  await encrypt(second, "classic");
+  await setTable();
+  expect(await second.ask("POST", "/v1/admin/backups")).not.toHaveProperty("isEncrypted");
+  expect(await backUp(second)).toBeUndefined();
+});
+
+it("a rebuilt node with a table without recipients inherits only the keys", async () => {
+  const [lost, rebuilt] = [await startNode(), await createNode()];
+  const { backup, file, recipient } = await encrypt(lost, "classic", "keep = 3\n");
+  await rebuilt.editConfig((text) => `${text}\n[backup]\nkeep = 5\n`);
+  await rebuilt.json("restore", backup, "--key-file", file);
+  expect(await backUp(rebuilt)).toEqual([recipient]);
+  expect(await rebuilt.config()).toMatch(/\n\[backup\]\nkeep = 5\n$/);
+});

@@ -52,7 +52,7 @@ const configuredRecipients = async (context: CommandContext): Promise<Recipients
     throw uncertain(`${file} cannot be used, and may have other recipients than the running node`);
   if (recipients === undefined && (await readRunningConfig(file))?.backup?.recipients)
     throw uncertain(`the running node has recipients, but ${file} has none`);
-  return backup ? recipients : inheritedRecipients(dbPath);
+  return recipients ?? inheritedRecipients(dbPath);
 };
 
 /** Searches the text of a file that cannot be parsed, because the faulty edit may have changed the recipients. */

@@ -11,13 +11,14 @@ type InheritedBackups = InheritanceAnswer["inherited"];
 /** Lets a node inherit backup settings from the backup that has just been restored on it. */
 export const inheritFromRestore = async (context: CommandContext, restored: RestoredBackup): Promise<void> => {
   const { backup, dbPath } = await context.loadConfig();
-  if (backup || !(restored.recipients || restored.withIdentity)) return;
+  if (backup?.recipients || !(restored.recipients || restored.withIdentity)) return;
   const { inherited } = await withDaemonOr<InheritanceAnswer>(
     context,
     (daemon) => daemon.json({ method: "POST", path: "/v1/admin/backups/inherit", body: restored }),
     async () => {
       const { BackupRecord, inheritFromBackup } = await import("@concordat/daemon/internal");
       const record = await BackupRecord.open(dbPath, context.file, { warn: () => undefined });
+      await record.configure(backup);
       const inherit = (replica: Replica) => inheritFromBackup(replica, record, restored);
       return { inherited: await withStoppedReplica(context, inherit, { converts: false }) };
     },

@@ -8,7 +8,7 @@ import * as v from "valibot";
 export interface BackupDuty extends Omit<InheritedBackups, "from"> {
   /** The node's origin, or an empty string if it has none. */
   readonly origin: string;
-  /** Whether the node has inherited the settings, instead of getting them from its operator. */
+  /** Whether the node has inherited its keys, instead of getting them from its operator. */
   readonly isInherited?: boolean | undefined;
 }
 

@@ -34,8 +34,8 @@ type RecordLogger = Pick<Logger, "warn">;
 const SERVERS_MAX = 100;
 
 /**
- * The node's record of past backups and of inherited settings, stored as `backups.json` in `db_path`. The schedule is based on this record rather
- * than on file names and timestamps.
+ * The node's record of past backups and of inherited settings, stored as `backups.json` in `db_path`. The schedule is
+ * based on this record rather than on file names and timestamps.
  */
 export class BackupRecord {
   readonly #path: string;
@@ -90,11 +90,17 @@ export class BackupRecord {
     return this.#keep({ ...this.#kept, scheduled, memberKey, servers: withServer(this.#kept.servers, server) });
   }
 
-  /** The operator's settings, or else the inherited schedule with its keys. */
+  /** The operator's settings, or else the inherited schedule. Either has the inherited keys unless it lists others. */
   get config(): BackupConfig | undefined {
-    const { recipients, schedule } = this.#kept.inherited ?? {};
-    if (this.#configured || !schedule) return this.#configured;
-    return { ...schedule, directory: schedule.directory || this.usualDirectory, ...(recipients && { recipients }) };
+    const { recipients } = this;
+    const schedule = this.#kept.inherited?.schedule;
+    const inherited = schedule && { ...schedule, directory: schedule.directory || this.usualDirectory };
+    const config = this.#configured ?? inherited;
+    return config && { ...config, ...(recipients && { recipients }) };
+  }
+
+  get hasInheritedKeys(): boolean {
+    return this.#configured?.recipients === undefined && this.recipients !== undefined;
   }
 
   get isConfigured(): boolean {
@@ -103,22 +109,32 @@ export class BackupRecord {
 
   /** The keys for which this node encrypts its backups. */
   get recipients(): readonly string[] | undefined {
-    return (this.#configured ?? this.#kept.inherited)?.recipients;
+    return this.#configured?.recipients ?? this.#kept.inherited?.recipients;
   }
 
   get publishedAs(): string | undefined {
     return this.#kept.publishedAs;
   }
 
-  /** Sets the operator's settings. Inherited settings do not return when those are removed again. */
+  /** Sets the operator's settings. The inherited settings that they replace do not return when they are removed. */
   async configure(config: BackupConfig | undefined): Promise<void> {
     this.#configured = config;
-    if (config && this.#kept.inherited) await this.#keep({ ...this.#kept, inherited: undefined });
+    const inherited = this.#withoutConfigured(this.#kept.inherited);
+    if (inherited !== this.#kept.inherited) await this.#keep({ ...this.#kept, inherited });
   }
 
-  /** Adopts settings unless this node already has some, and returns them if it has adopted them. */
-  async inherit(inherited: InheritedBackups | undefined): Promise<InheritedBackups | undefined> {
-    if (inherited === undefined || this.#configured || this.#kept.inherited) return undefined;
+  /** Returns the inherited settings that the operator's table leaves in force. Only its recipients replace keys. */
+  #withoutConfigured(inherited: InheritedBackups | undefined): InheritedBackups | undefined {
+    if (inherited === undefined || this.#configured === undefined) return inherited;
+    const { from, recipients, schedule } = inherited;
+    if (recipients === undefined || this.#configured.recipients) return undefined;
+    return schedule ? { from, recipients } : inherited;
+  }
+
+  /** Adopts the settings that this node lacks, unless it has inherited before. Returns the adopted settings. */
+  async inherit(offered: InheritedBackups | undefined): Promise<InheritedBackups | undefined> {
+    const inherited = this.#withoutConfigured(offered);
+    if (inherited === undefined || this.#kept.inherited) return undefined;
     this.#kept = { ...this.#kept, inherited };
     // A failure must reach the operator, because the node would make unencrypted backups after its next start.
     await writeKeptFile(this.#path, ABOUT, this.#kept);

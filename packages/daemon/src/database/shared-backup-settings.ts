@@ -14,7 +14,7 @@ export interface SharingNode {
   readonly logger: Logger;
   /** Returns the node's origin, or `undefined` if `[replication]` is not configured. */
   readonly origin: () => string | undefined;
-  readonly membership: () => Pick<MembershipService, "key" | "memberOrigins"> | undefined;
+  readonly membership: () => Pick<MembershipService, "key" | "roleAt"> | undefined;
 }
 
 /** Publishes a running node's backup settings, and compares them with those of the other full nodes. */
@@ -24,7 +24,7 @@ export class SharedBackupSettings {
   /** Never rejects, because a failure must not prevent a backup. */
   async publish(): Promise<void> {
     const { logger, origin, record, replica } = this.node;
-    const { config, isConfigured, publishedAs, recipients } = record;
+    const { config, hasInheritedKeys, publishedAs, recipients } = record;
     const { duties } = internalsOf(replica);
     // An application's origin is unknown until it calls `serve`.
     const holder = config || recipients ? (origin() ?? publishedAs ?? "") : undefined;
@@ -35,7 +35,11 @@ export class SharedBackupSettings {
     };
     try {
       if (holder !== undefined)
-        await duties.publish("backup", holder, { schedule, recipients, ...(!isConfigured && { isInherited: true }) });
+        await duties.publish("backup", holder, {
+          schedule,
+          recipients,
+          ...(hasInheritedKeys && { isInherited: true }),
+        });
       if (publishedAs !== undefined && publishedAs !== holder) await duties.publish("backup", publishedAs, undefined);
       await record.notePublished(holder);
     } catch (err) {
@@ -46,7 +50,9 @@ export class SharedBackupSettings {
   /** Lets a node that has just joined inherit settings, and returns those that it has adopted. */
   async inheritAtJoin(inviter: string): Promise<InheritedBackups | undefined> {
     const { logger, origin, record, replica } = this.node;
-    const heir = { replaces: origin(), source: inviter, isCurrent: this.#isCurrent };
+    // A node with its own `[backup]` table takes keys only from its predecessor.
+    const isCurrent = record.isConfigured ? () => false : this.#isCurrent;
+    const heir = { replaces: origin(), source: inviter, isCurrent };
     const inherited = await record.inherit(findInheritance(listBackupDuties(replica), heir));
     await this.publish();
     if (inherited === undefined) return undefined;
@@ -60,7 +66,7 @@ export class SharedBackupSettings {
 
   get otherKeys(): NodeFacts["otherBackupKeys"] {
     const { record, replica } = this.node;
-    if (record.isConfigured) return undefined;
+    if (record.isConfigured && !record.hasInheritedKeys) return undefined;
     const { origin, recipients } = findOtherKeys(listBackupDuties(replica), record.recipients, this.#isOther) ?? {};
     if (origin === undefined || recipients === undefined) return undefined;
     const [isEncrypting, makesBackups] = [record.recipients !== undefined, record.own !== undefined];
@@ -69,9 +75,13 @@ export class SharedBackupSettings {
 
   readonly #isOther = (origin: string): boolean => origin !== (this.node.origin() ?? "") && this.#isCurrent(origin);
 
-  /** Returns whether the node at an origin is a member, or a partner that the operator has configured. */
+  /**
+   * Returns whether the node at an origin is a writable member, or a supplier that the operator has configured. A
+   * read-only node's keys serve only its replacement.
+   */
   readonly #isCurrent = (origin: string): boolean => {
     const { membership, replica } = this.node;
-    return membership()?.memberOrigins().includes(origin) || memberLinksOf(replica).linkTo(origin) !== undefined;
+    const role = membership()?.roleAt(origin);
+    return role ? role !== "reader" : memberLinksOf(replica).linkTo(origin)?.isFullSupplier === true;
   };
 }

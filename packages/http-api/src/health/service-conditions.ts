@@ -68,7 +68,7 @@ const backupKeyConditions = ({ otherBackupKeys }: NodeFacts): Condition[] => {
   const message = `${origin} encrypts its backups for ${recipients.join(", ")}, but this node ${own}.`;
   const addTable = doing(
     "edit-configuration",
-    "add a [backup] table with the recipients that you trust to server.toml",
+    "list the recipients that you trust in the [backup] table of server.toml",
   );
   const remedy = oneWay(addTable, run("reload"));
   return [conditionOf(origin, "backup-keys-differ", message, remedy, makesBackups ? "degraded" : "note")];
