@@ -14,8 +14,8 @@ export interface RestoredBackup {
 }
 
 /**
- * Lets a node inherit backup settings from the backup that has rebuilt it. A node that has backed up entries of its own
- * was only rolled back, and keeps its settings.
+ * Lets a node inherit backup settings from the backup that has rebuilt it. A node that has made a backup of its own was
+ * only rolled back, and keeps its settings.
  *
  * @internal
  */
@@ -24,7 +24,9 @@ export const inheritFromBackup = async (
   record: BackupRecord,
   { origin = "", recipients, withIdentity }: RestoredBackup,
 ): Promise<InheritedBackups | undefined> => {
-  if (record.own?.entries || !(recipients || withIdentity)) return undefined;
+  // A new node with a schedule backs up its empty database at once.
+  const isRolledBack = record.own && (record.own.entries > 0 || record.own.everyMs === 0);
+  if (isRolledBack || !(recipients || withIdentity)) return undefined;
   // The backup does not say which nodes are still members, so only its own node's settings are trusted.
   const heir = {
     replaces: withIdentity ? origin : undefined,
