@@ -12,7 +12,7 @@ const [ofSuppliers, ofBoth] = [
 export const DUTY = "\0x.concordat/duty/";
 const DEFAULT = "\0x.concordat/default/";
 
-/** The duty of an origin that cannot exist. A declaration stays in the peer's schema, so every run uses the same key. */
+/** The duty of an origin that cannot exist. A declaration stays in the peer's schema, so all runs share a key. */
 const FICTITIOUS_DUTY = `${DUTY}backup/repl://conformance.invalid:1`;
 
 type Declaration = ReadonlyMap<string, Item>;

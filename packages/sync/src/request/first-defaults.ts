@@ -15,7 +15,7 @@ const BY_KIND = new WeakMap<EntryKind, KindDefaults | undefined>();
  * Returns the defaults that this node returns for an entry without a value, unless the client has them already. A page
  * knows only the defaults in its own schema, which may have changed since they were first published.
  */
-export const findNewDefaults = (rights: UserRights, knownTag = ""): FirstDefaults | undefined => {
+export const findNewDefaults = (rights: UserRights, knownTag: string): FirstDefaults | undefined => {
   const found: [kind: string, defaults: KindDefaults][] = [];
   for (const kind of rights.layout.kinds.byName.values()) {
     const defaults = BY_KIND.getOrInsertComputed(kind, collectDefaults);

@@ -109,6 +109,7 @@ export class HostileDevice {
       subSums: [[AREA, "stock", 4, [1, 2], "A".repeat(24)]],
       sample: this.#lie(() => this.#operations()),
       readsExcess: this.#flag(),
+      defaultsTag: "stale",
     };
   }
 
