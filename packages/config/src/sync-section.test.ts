@@ -55,7 +55,7 @@ test("a rule has conditions with placeholders", () => {
   const parseWhere = (value: string) => parse({}, { on_demand: true, "where.sale.seller": value });
   const clerk = { onDemand: true, where: { sale: { seller: "{user}" } } };
   expect(parseWhere("{user}")).toMatchObject({ config: { sync: { rights: { clerk } } } });
-  expect(parseWhere("{usr}")).toMatchObject({ issues: [{ code: "invalid_value" }] });
+  expect(parseWhere("{usr}")).toMatchObject({ errors: [{ code: "invalid_value" }] });
 });
 
 const parseWindow = (...lines: string[]) => {
