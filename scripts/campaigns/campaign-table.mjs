@@ -64,6 +64,11 @@ export const CAMPAIGNS = {
     ...simulator("--compares"),
   },
   application: { about: "Ordinary seeds of the whole application", count: 300, ...application() },
+  care: {
+    about: "Ordinary seeds with rules, reassignments, restores, encrypted stores, reverts and counts",
+    count: 300,
+    ...application("--with", "care,encrypted,revert,count"),
+  },
   strict: { about: "Strict seeds with fixed areas", count: 1_000, ...application("--with", "strict,fixed") },
   "old-backups": {
     about: "Strict seeds with fixed areas that restore old backups",

@@ -17,6 +17,7 @@ import {
 import { check } from "../model/violation.js";
 import { NO_CHANGES, type Write } from "../model/write.js";
 import type { RunContext } from "../world/run-context.js";
+import { CARE_KINDS } from "../world/schema.js";
 import type { TestNode } from "../world/test-node.js";
 import type { World } from "../world/world.js";
 import { commit } from "./sales.js";
@@ -60,7 +61,10 @@ const withoutBytes = (key: string, value: unknown): unknown => (key === "bytes" 
 export const revertEarlier = async (world: World): Promise<void> => {
   const { run } = world;
   const node = world.run.chance.pick(world.nodes);
-  const { transactions } = await node.db.history({ limit: 6 });
+  // The ledger does not follow the entries of a care round.
+  const transactions = (await node.db.history({ limit: 6 })).transactions.filter(({ entries }) =>
+    entries.every(({ kind = "" }) => !(kind in CARE_KINDS)),
+  );
   if (transactions.length === 0) return;
   const { by, entries, id } = run.chance.pick(transactions);
   run.log(

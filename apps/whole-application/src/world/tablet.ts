@@ -10,8 +10,9 @@ import { readRows } from "./conversions.js";
 import { type AllKindCalls, kindCallsOf } from "./kind-calls.js";
 import type { Crash, Party } from "./party.js";
 import type { RunContext } from "./run-context.js";
-import { kindsOf, type SchemaVersion } from "./schema.js";
+import type { SchemaVersion } from "./schema.js";
 import { TabletDisk } from "./tablet-disk.js";
+import { TabletKeys } from "./tablet-keys.js";
 import { type RequestWatcher, TabletNetwork } from "./tablet-network.js";
 import type { TestClock } from "./test-clock.js";
 import type { TestNode } from "./test-node.js";
@@ -72,6 +73,7 @@ export class Tablet implements Party {
   /** A second tab on the same storage. */
   otherTab: Client<Kinds> | undefined;
   readonly #random: Random;
+  readonly #keys: TabletKeys;
   #cached: { readonly db: unknown; readonly revision: number; readonly rows: Rows } | undefined;
 
   constructor(
@@ -81,6 +83,7 @@ export class Tablet implements Party {
     this.name = user;
     this.rights = rights;
     this.disk = disk;
+    this.#keys = new TabletKeys(run, user);
     this.fileCacheBytesMax = run.has("smallCache") ? SMALL_CACHE_BYTES : undefined;
     ({ clock: this.clock, random: this.#random } = run.createPorts(user));
     this.network = new TabletNetwork(server, user, watcherOf(this), (error) => run.errors.push(error));
@@ -122,14 +125,15 @@ export class Tablet implements Party {
     const options = {
       url: "http://localhost/sync",
       user: this.name,
-      kinds: kindsOf(this.schemaVersion, this.run.has("fixed")) as Kinds,
-      storage: this.disk.mount(),
+      kinds: this.run.kindsOf(this.schemaVersion) as Kinds,
+      ...this.#keys.optionsFor(this.disk.mount()),
       fetch: this.network.fetch,
       autoSync: this.autoSync,
       fileCacheBytesMax: this.fileCacheBytesMax,
       ports: { clock: this.clock, random: this.#random },
     };
     this.db = await openClient(options);
+    await this.#keys.checkStores();
     if (this.run.has("tabs") && !this.autoSync) this.otherTab = await openClient(options);
   }
 
