@@ -3,7 +3,7 @@ import { addDays, dayOf } from "../shared/days.ts";
 import { formatCount, formatMoney } from "../shared/format.ts";
 import type { Receipt } from "../shared/receipts.ts";
 import { lastDayOf } from "../shared/tablets.ts";
-import { sumBy, sumTakings } from "../shared/takings.ts";
+import { sumBy } from "../shared/takings.ts";
 import type { ShopRecords } from "./shop-records.ts";
 
 export interface Problem {
@@ -49,6 +49,10 @@ export const tabletKeyOf = (uuid: string): string => `tablet ${uuid}`;
 
 export const rejectionKeyOf = (till: string, receipt: string): string => `rejection ${till} ${receipt}`;
 
+/** Returns whether the money of a rejected receipt is neither in the takings, nor back with its owner. */
+export const isMissing = (receipt: { hasArrived: boolean; isHandedBack: boolean }): boolean =>
+  !receipt.hasArrived && !receipt.isHandedBack;
+
 type Finder = (records: ShopRecords, day: string, till: string, arrived: readonly Receipt[]) => Problem[];
 
 const findTablets = ({ tablets }: ShopRecords, day: string) =>
@@ -61,7 +65,7 @@ const findMissingCashUps: Finder = (records, day, till, arrived) => {
   const text = arrived.length === 0 ? "Nothing has arrived." : `No cash-up has arrived, only ${formatTally(arrived)}.`;
   const remedy = "Cash up at the till, and let it sync. If the till cannot close this day, write the day off.";
   const unclosed = { key: `cash-up ${till} ${day}`, text, remedy };
-  if (silent.length === 0) return cashUps.some((one) => (one.from ?? one.day) <= day) ? [] : [unclosed];
+  if (silent.length === 0) return cashUps.some((one) => one.from <= day) ? [] : [unclosed];
 
   const hasSeveral = tablets.some(({ attributes }) => attributes.device !== tablets[0]?.attributes.device);
   const problems = silent.map(({ uuid, registeredOn }) => {
@@ -82,38 +86,31 @@ const admitsTablets = ({ tills, entry }: ShopRecords, day: string, till: string)
   tills.some((one) => one.code === till && !one.isLocked && day <= (lastDayOf(one, entry) ?? day));
 
 const findMissingReceipts: Finder = ({ cashUps, rejections }, day, till, arrived) => {
-  const ofTill = cashUps.filter((one) => one.till === till);
-  const ofDay = ofTill.filter((one) => one.day === day).sort((a, b) => a.madeAt.getTime() - b.madeAt.getTime());
-  const key = `receipts ${till} ${day}`;
-  const remedy = "Wait until the shop has sent everything. If the orders were deleted or lost, write them off.";
-
-  // A cash-up of version 1.0 has only a count and a total, and the till could sell after it.
-  const last = ofDay.at(-1);
-  if (last && ofDay.every(({ receipts }) => !receipts)) {
-    const isEqual = last.count === arrived.length && last.cents === sumTakings(arrived).cents;
-    const isSurpassed = last.count < arrived.length && ofTill.some((one) => one.receipts && one.day > day);
-    const counted = `${formatCount(last.count, "receipt")} for ${formatMoney(last.cents)}`;
-    const text = `The till has counted ${counted}, but headquarters has ${formatTally(arrived)}.`;
-    return isEqual || isSurpassed ? [] : [{ key, text, remedy: `Cash up at the till again. ${remedy}` }];
-  }
-
-  const listed = new Map(ofDay.flatMap(({ receipts = {} }) => Object.entries(receipts)));
+  const ofDay = cashUps.filter((one) => one.till === till && one.day === day);
+  ofDay.sort((a, b) => a.madeAt.getTime() - b.madeAt.getTime());
+  const listed = new Map(ofDay.flatMap(({ receipts }) => Object.entries(receipts)));
   for (const { id, cents } of arrived) if (listed.get(id) === cents) listed.delete(id);
-  // findRejectedReceipts reports these.
+  // findRejectedReceipts reports these, unless their money has been handed back.
   for (const rejection of rejections.filter((one) => one.till === till))
     for (const receipt of rejection.receipts) if (receipt.day === day && !receipt.hasArrived) listed.delete(receipt.id);
   const missing = [...listed.values()].map((cents) => ({ cents }));
   if (missing.length === 0) return [];
-  return [{ key, text: `Headquarters lacks ${formatTally(missing)} that the till has counted.`, remedy }];
+  const text = `Headquarters lacks ${formatTally(missing)} that the till has counted.`;
+  const remedy = "Wait until the shop has sent everything. If the orders were deleted or lost, write them off.";
+  return [{ key: `receipts ${till} ${day}`, text, remedy }];
 };
 
+const REVIEW =
+  'Tap "Review" at the till, and follow its advice. If it offers "Try again", do not enter the receipt a second time, which could count it twice. After a restore, switch every till on first. Write the receipt off only if the till cannot send it.';
+const DISCARDED =
+  "The cashier has discarded the till's notice, so the till cannot send this receipt. Ask the cashier what has become of the money, and write the receipt off.";
+
 const findRejectedReceipts: Finder = ({ rejections }, day, till) => {
-  const remedy =
-    'Tap "Review" at the till, and follow its advice. If it offers "Try again", do not enter the receipt a second time, which could count it twice. After a restore, switch every till on first. Write the receipt off only if the till cannot send it.';
   const problems = new Map<string, Problem>();
   for (const { receipts, subject, reason } of rejections.filter((one) => one.till === till))
-    for (const { id } of receipts.filter((receipt) => receipt.day === day && !receipt.hasArrived)) {
+    for (const { id, isDiscarded } of receipts.filter((receipt) => receipt.day === day && isMissing(receipt))) {
       const key = rejectionKeyOf(till, id);
+      const remedy = isDiscarded ? DISCARDED : REVIEW;
       if (!problems.has(key)) problems.set(key, { key, text: `${subject} was rejected. ${reason}`, remedy });
     }
   return [...problems.values()];
@@ -121,7 +118,7 @@ const findRejectedReceipts: Finder = ({ rejections }, day, till) => {
 
 /** A cash-up from before the gap still lists what the till has forgotten since, so its days are not in doubt. */
 const findGaps: Finder = ({ cashUps, gaps, shop }, day, till) => {
-  const covering = cashUps.filter((one) => one.till === till && (one.from ?? one.day) <= day && day <= one.day);
+  const covering = cashUps.filter((one) => one.till === till && one.from <= day && day <= one.day);
   return gaps
     .filter(({ foundAt }) => !covering.some(({ madeAt }) => madeAt < foundAt))
     .map((gap) => ({ ...gap, foundOn: dayOf(gap.foundAt, shop.timeZone) }))

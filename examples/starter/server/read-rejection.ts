@@ -31,7 +31,11 @@ export const readRejection = async (db: Database, { timeZone }: Shop, rejection:
       const order = (await db.kinds.order.get(uuid))?.attributes;
       const isStored = order?.[by] === till && !(time && (order[at] ?? time) < time);
       const awaitsItsDay = !changes[by] && (order?.[on] ?? day) > addDays(dayOf(new Date(), timeZone), 1);
-      receipts.push({ id: receiptIdOf(type, uuid), day, time, hasArrived: isStored && !awaitsItsDay });
+      const id = receiptIdOf(type, uuid);
+      // A till's word settles only a real duplicate. Otherwise, a till could make any missing money disappear.
+      const isHandedBack = rejection.handedBack === id && order?.[by] !== undefined && !isStored;
+      const isDiscarded = rejection.isDiscarded === true;
+      receipts.push({ id, day, time, hasArrived: isStored && !awaitsItsDay, isHandedBack, isDiscarded });
     }
   return { transaction, till, subject: shorten(subject), reason: shorten(reason), rejectedOn, receipts };
 };

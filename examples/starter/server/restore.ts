@@ -16,8 +16,8 @@ export const findHold = async (db: Database): Promise<Hold | undefined> => {
 };
 
 /**
- * Judges a database that has no `database` entry, as after a restore of the very first backup, or of a backup from
- * version 1.0. The database is the original if it is new, or if it has created a till under its present server UUID.
+ * Judges a database that has no `database` entry, as after a restore of the very first backup. The database is the
+ * original if it is new, or if it has created a till under its present server UUID.
  */
 const isOriginal = async (db: Database): Promise<boolean> => {
   const { serverUuid, ruv } = db.status();

@@ -95,6 +95,16 @@ const readRejections = async (db: Database, shop: Shop, from: string) => {
   const rejections = [];
   for (const rejection of await attributesOf(db.kinds.rejection.query({ where, orderBy: "rejectedAt" })))
     rejections.push(await readRejection(db, shop, rejection));
+  // Only the till's last report of a receipt says what the cashier has done about it.
+  const byReceipt = Map.groupBy(
+    rejections.flatMap(({ till, receipts }) => receipts.map((receipt) => ({ till, receipt }))),
+    ({ till, receipt }) => `${till} ${receipt.id} ${receipt.time?.getTime()}`,
+  );
+  for (const reports of byReceipt.values()) {
+    const isHandedBack = reports.some(({ receipt }) => receipt.isHandedBack);
+    const isDiscarded = reports.some(({ receipt }) => receipt.isDiscarded);
+    for (const { receipt } of reports) Object.assign(receipt, { isHandedBack, isDiscarded });
+  }
   return rejections;
 };
 

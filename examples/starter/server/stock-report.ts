@@ -11,7 +11,9 @@ export const reportStock = async ({ kinds }: Database, areas: readonly string[],
   const shops = await attributesOf(kinds.shop.query({ where: { code: { in: areas } } }));
   shops.sort((a, b) => a.name.localeCompare(b.name));
   const searchIn = ["name", "category", "sku"] as const;
-  const { entries, next } = await kinds.product.query({ search, searchIn, orderBy: "name", limit: PRODUCTS_MAX });
+  // Without an order, a search lists its best match first.
+  const orderBy = search.trim() ? undefined : "name";
+  const { entries, next } = await kinds.product.query({ search, searchIn, typos: true, orderBy, limit: PRODUCTS_MAX });
   const where = { product: { in: entries.map(({ uuid }) => uuid) } };
   const totals = await kinds.stock.totals({ of: "quantity", by: ["area", "product"], where });
   const sums = new Map(totals.map(({ group, sum }) => [`${group.area} ${group.product}`, sum]));

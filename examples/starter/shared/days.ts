@@ -24,12 +24,6 @@ export const daysUntil = (lastDay: string, count: number): string[] =>
 export const startOfDay = (day: string, timeZone: string): Date =>
   new Date(Temporal.PlainDate.from(day).toZonedDateTime(timeZone).epochMilliseconds);
 
-/** Returns the query condition for the instants of some days. A day has 23 or 25 hours when the clocks change. */
-export const during = (day: string, timeZone: string, lastDay = day): { gte: Date; lt: Date } => ({
-  gte: startOfDay(day, timeZone),
-  lt: startOfDay(addDays(lastDay, 1), timeZone),
-});
-
 export const isDay = (text: string): boolean =>
   /^\d{4}-\d\d-\d\d$/.test(text) && new Date(text).toJSON()?.startsWith(text) === true;
 

@@ -9,7 +9,7 @@ export const formatMoney = (cents: number): string => money.format(cents / 100);
 
 /** Reads an amount such as "120.50" or "120,5". Refunds can make the counted cash negative. */
 export const parseMoney = (text: string): number | undefined =>
-  /^-?\d+([.,]\d\d?)?$/.test(text.trim()) ? Math.round(100 * Number(text.replace(",", "."))) : undefined;
+  /^-?\d{1,7}([.,]\d\d?)?$/.test(text.trim()) ? Math.round(100 * Number(text.replace(",", "."))) : undefined;
 
 /** Describes the counted cash minus the expected cash. */
 export const formatDifference = (cents: number): string =>

@@ -2,7 +2,7 @@
 import type { Client, RejectedTransaction, RejectedWrite, RejectionCode, Uuid } from "concordat/client";
 import * as v from "valibot";
 import { describeWrites, isCount } from "./describe-writes.ts";
-import type { Kinds } from "./kinds.ts";
+import type { Kinds, NewAttributes, Transaction } from "./kinds.ts";
 import type { Cashier } from "./orders.ts";
 import { plausibleTime, readTill } from "./tablets.ts";
 
@@ -41,27 +41,50 @@ export const explainRejection = ({ code, entry, reason, writes }: Rejection): st
 export const REPORTED_BY_TILL = "till ";
 
 /**
- * Tells headquarters about this till's rejected transactions. Call it before a cash-up, and before you discard one. The
- * shop's node reports them too, but its report is lost if that computer fails. A till sends its own writes again.
+ * Tells headquarters about this till's rejected transactions. Call it before a cash-up. The shop's node reports them
+ * too, but its report is lost if that computer fails. A till sends its own writes again.
  */
 export const reportRejections = (db: Client<Kinds>, cashier: Cashier): Promise<unknown> =>
   db.transact(async (tx) => {
-    for (const rejected of db.status().rejected) {
-      const id = `${REPORTED_BY_TILL}${cashier.till} ${rejected.id} `;
-      const writes = rejected.writes.filter(({ kind }) => kind === "order" || kind === "line");
-      if (writes.length === 0 || (await tx.kinds.rejection.count({ transaction: { startsWith: id } })) > 0) continue;
-      await tx.kinds.rejection.create({
-        area: cashier.shop,
-        // A till forgets its report after a week, and the next report needs another key.
-        transaction: `${id}${Date.now()}`,
-        till: cashier.till,
-        rejectedAt: plausibleTime(await readTill(tx, cashier)),
-        subject: describeWrites(writes),
-        reason: explainRejection(rejected),
-        writes: JSON.stringify(writes),
-      });
-    }
+    for (const rejected of db.status().rejected)
+      if ((await tx.kinds.rejection.count({ transaction: { startsWith: keyPrefixOf(cashier, rejected) } })) === 0)
+        await report(tx, cashier, rejected);
   });
+
+/**
+ * Removes a rejected transaction from the till, and tells headquarters what has become of its money.
+ *
+ * @param handedBack the ID of a duplicate receipt, if the cashier confirms that its money has been handed back.
+ */
+export const discardRejection = async (
+  db: Client<Kinds>,
+  cashier: Cashier,
+  rejected: RejectedTransaction,
+  handedBack?: string,
+): Promise<void> => {
+  await db.transact((tx) => report(tx, cashier, rejected, { isDiscarded: true, handedBack }));
+  await db.discard(rejected.id);
+};
+
+const keyPrefixOf = ({ till }: Cashier, { id }: RejectedTransaction): string => `${REPORTED_BY_TILL}${till} ${id} `;
+
+type Outcome = Pick<NewAttributes<"rejection">, "isDiscarded" | "handedBack">;
+
+const report = async (tx: Transaction, cashier: Cashier, rejected: RejectedTransaction, outcome?: Outcome) => {
+  const writes = rejected.writes.filter(({ kind }) => kind === "order" || kind === "line");
+  if (writes.length === 0) return;
+  await tx.kinds.rejection.create({
+    area: cashier.shop,
+    // A till forgets its report after a week, and the next report needs another key.
+    transaction: `${keyPrefixOf(cashier, rejected)}${outcome ? "discarded " : ""}${Date.now()}`,
+    till: cashier.till,
+    rejectedAt: plausibleTime(await readTill(tx, cashier)),
+    subject: describeWrites(writes),
+    reason: explainRejection(rejected),
+    writes: JSON.stringify(writes),
+    ...outcome,
+  });
+};
 
 const RegisterChange = v.object({ value: v.unknown() });
 

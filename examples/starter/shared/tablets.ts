@@ -26,9 +26,7 @@ export const readTill = async ({ kinds, device }: Transaction, { shop: area, til
   const cashUps = entries
     .map(({ attributes }) => attributes)
     // Another tablet's cash-up closes only the days before this tablet's first day.
-    .filter((one) => !tablet || !one.device || one.device === tablet.device || one.day < tablet.firstDay)
-    // Version 1.0 accepted cash-ups for future days.
-    .filter((one) => one.receipts || one.day <= latest(today, tablet?.firstDay ?? today));
+    .filter((one) => !tablet || !one.device || one.device === tablet.device || one.day < tablet.firstDay);
   const firstDay = tillEntry?.firstDay ?? today;
   const firstOpenDay = latest(firstDay, ...cashUps.map(({ day }) => addDays(day, 1)));
 
@@ -52,13 +50,10 @@ export const plausibleTime = ({ shop, tradingDay }: TillState): Date =>
 /** Tells headquarters to expect this tablet's cash-ups, unless the tablet has already done so. */
 export const registerTablet = async (tx: Transaction, cashier: Till): Promise<TillState> => {
   const state = await readTill(tx, cashier);
-  const { tablet, firstOpenDay: firstDay, lastDay = firstDay, today } = state;
+  const { tablet, firstOpenDay: firstDay, lastDay = firstDay } = state;
   if (!tx.device || tablet || firstDay > lastDay) return state;
 
   const entry = { area: cashier.shop, till: cashier.till, firstDay };
-  // If the predecessor has cashed up today, its last sales belong to tomorrow.
-  if (await hasUnregisteredPredecessor(tx, cashier, tx.device))
-    await tx.kinds.tablet.create({ ...entry, device: "unregistered", lastDay: addDays(today, 1) });
   // If the shop's computer fails, a cleared tablet cannot send its registration again, but this tablet can name it.
   const { entries } = await tx.kinds.tablet.query({ where: { till: cashier.till, lastDay: { present: false } } });
   const predecessors = Object.fromEntries(entries.map(({ attributes }) => [attributes.device, attributes.firstDay]));
@@ -68,29 +63,24 @@ export const registerTablet = async (tx: Transaction, cashier: Till): Promise<Ti
 
 /** Tells headquarters that this tablet will take no more money. Throws if a day with receipts is still open. */
 export const releaseTablet = async (tx: Transaction, cashier: Till): Promise<void> => {
-  const { tablet, firstOpenDay } = await readTill(tx, cashier);
+  const { tablet, today, firstOpenDay } = await readTill(tx, cashier);
   if (!tx.device || !tablet) return;
   const day = await findUncountedDay(tx, cashier);
+  if (day && day > today)
+    throw new Error(
+      `This till has traded since its cash-up, so signing out must wait until ${day}. Cash up on that day.`,
+    );
   if (day) throw new Error(`This till has receipts on ${day}. Cash up that day first.`);
   await tx.kinds.tablet.modifyAll(inService(cashier.till, tx.device), { lastDay: addDays(firstOpenDay, -1) });
 };
 
-/** Returns a day on which the till has receipts, and which it has not cashed up. */
+/** Returns the first day that the till has to cash up, because the day has receipts. */
 export const findUncountedDay = async (tx: Transaction, cashier: Till): Promise<string | undefined> => {
-  const { shop, firstOpenDay } = await readTill(tx, cashier);
+  const { shop, firstOpenDay, tradingDay } = await readTill(tx, cashier);
   const receipts = await readLaterReceipts(tx.kinds.order, shop, addDays(firstOpenDay, -1));
-  return receipts.find(({ till }) => till === cashier.till)?.day;
+  const days = receipts.flatMap(({ till, day }) => (till === cashier.till ? day : []));
+  // The cash-up of the trading day also counts the receipts that a wrong clock has dated later.
+  return days.length > 0 ? earliest(tradingDay, ...new Set(days)) : undefined;
 };
 
 const inService = (till: string, { id }: ClientDevice) => ({ till, device: id, lastDay: { present: false } }) as const;
-
-/** The pages of version 1.0 did not register. Returns whether one of them last used this till from another storage. */
-const hasUnregisteredPredecessor = async ({ kinds }: Transaction, { till }: Till, { createdAt }: ClientDevice) => {
-  if (!createdAt || (await kinds.tablet.count({ till })) > 0) return false;
-  const absent = { present: false } as const;
-  const sale = await kinds.order.max("paidAt", { where: { paymentTill: till, paidOn: absent } });
-  // An empty list of receipts also counts as absent, so only `from` tells the versions apart.
-  const cashUp = await kinds.cashUp.max("madeAt", { where: { till, from: absent } });
-  const times = [sale, cashUp].filter((time) => time !== undefined);
-  return times.length > 0 && times.every((time) => time < createdAt);
-};

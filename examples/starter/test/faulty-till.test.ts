@@ -1,4 +1,4 @@
-// Anybody can change the code of a page. Whatever Ann's till sends, Bob must still sell, and the owner's page must work.
+// Anybody can change the code of a page. Whatever Ann's till sends, Bob's till and the owner's page must work.
 import { randomUUID } from "node:crypto";
 import { memoryClientStorage, openClient, REMOVE } from "concordat/client";
 import { expect, onTestFinished, test } from "vitest";
@@ -88,7 +88,17 @@ test("a till's own reports of rejections may contain anything", async () => {
 });
 
 const TABLET = { area: "north", till: "north-1", device: "faulty", firstDay: TODAY };
-const CASH_UP = { area: "north", till: "north-1", day: TODAY, count: 0, cents: 0, cashier: "Ann", madeAt: new Date() };
+const CASH_UP = {
+  area: "north",
+  till: "north-1",
+  from: TODAY,
+  day: TODAY,
+  receipts: {},
+  count: 0,
+  cents: 0,
+  cashier: "Ann",
+  madeAt: new Date(),
+};
 
 test("odd values in the entries of tablets and cash-ups do no harm", async () => {
   const shop = await openTestShop();
@@ -146,7 +156,7 @@ test("payments with extreme dates and amounts do no harm", async () => {
   const lines = [{ ...TEA, product: tea, quantity: 1, cents: MAX_SAFE_INTEGER }];
   await ann.db.transact(async (tx) => payOrder(tx, ann.cashier, await placeOrder(tx, ann.cashier, lines), "cash"));
   await ann.db.sync();
-  expect(await shop.node.kinds.order.count({ status: "paid" })).toBe(6);
+  expect(await shop.node.kinds.order.count({ status: "paid" })).toBe(4);
   await expectNoHarm(shop);
 });
 

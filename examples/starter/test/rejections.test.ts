@@ -5,6 +5,8 @@ import { recoverDiscarded } from "concordat";
 import type { Uuid } from "concordat/client";
 import { beforeEach, expect, test, vi } from "vitest";
 import { cancelOrder, reopenOrder } from "../shared/orders.ts";
+import { receiptIdOf } from "../shared/receipts.ts";
+import { discardRejection } from "../shared/rejections.ts";
 import { adjustStock } from "../shared/stock.ts";
 import { describeRejection } from "../till/describe-rejection.ts";
 import { openTestShop, TEA } from "./test-shop.ts";
@@ -35,7 +37,7 @@ const restoreWithoutAnn = async ({ node, bob }: TestShop, backup: Buffer): Promi
 const review = async ({ bob }: TestShop, order: Uuid) => {
   const [item = expect.unreachable(), ...others] = bob.db.status().rejected;
   expect(others).toEqual([]);
-  return { id: item.id, ...describeRejection(item, (await bob.db.kinds.order.get(order))?.attributes) };
+  return { item, id: item.id, ...describeRejection(item, (await bob.db.kinds.order.get(order))?.attributes) };
 };
 
 /** Ann saves an order after the backup, and Bob takes its payment. */
@@ -228,4 +230,41 @@ test("the owner sees the surplus of a second payment that was not handed back be
   expect((await review(shop, order)).advice).toContain("Hand €6.00 back in cash");
   await owner.writeOffAll(DAY);
   expect(await owner.read(DAY)).toMatchObject({ cents: 600, tills: [{ cashDifference: 0 }, { cashDifference: 600 }] });
+});
+
+test.for([
+  { status: "open", cents: 600 },
+  { status: "paid", cents: 0 },
+] as const)("a duplicate for an order that was $status needs no write-off once it is handed back", async (expected) => {
+  const shop = await openTestShop();
+  const { ann, bob, syncTills, owner } = shop;
+  const order = await ann.orderTwoTeas(expected.status);
+  await syncTills();
+  for (const till of [ann, bob]) await (expected.status === "open" ? till.pay(order, "cash") : till.refund(order));
+  await syncTills();
+  const { item, duplicate } = await review(shop, order);
+  await discardRejection(bob.db, bob.cashier, item, duplicate);
+  for (const till of [ann, bob]) await till.cashUp(DAY);
+  await syncTills();
+  expect(await owner.read(DAY)).toMatchObject({
+    isComplete: true,
+    cents: expected.cents,
+    problems: [],
+    rejections: [{ state: "handed-back" }],
+  });
+});
+
+test("a till cannot claim to have handed back the only payment of an order", async () => {
+  const shop = await openTestShop();
+  const { ann, bob, syncTills, owner } = shop;
+  const order = await ann.orderTwoTeas("open");
+  await syncTills();
+  await ann.db.transact((tx) => cancelOrder(tx, ann.cashier, order));
+  await bob.pay(order, "cash");
+  for (const till of [ann, bob]) await till.cashUp(DAY);
+  await syncTills();
+  expect((await owner.read(DAY)).problems).toMatchObject([{ remedy: expect.stringContaining('Tap "Review"') }]);
+  await discardRejection(bob.db, bob.cashier, (await review(shop, order)).item, receiptIdOf("sale", order));
+  await syncTills();
+  expect((await owner.read(DAY)).problems).toMatchObject([{ remedy: expect.stringContaining("has discarded") }]);
 });

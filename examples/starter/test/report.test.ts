@@ -1,6 +1,6 @@
 import { Readable } from "node:stream";
 import { buffer } from "node:stream/consumers";
-import { memoryStorage, openReplica, REMOVE } from "concordat";
+import { memoryStorage, openReplica } from "concordat";
 import { beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { startOfDay } from "../shared/days.ts";
 import { kinds } from "../shared/kinds.ts";
@@ -8,7 +8,6 @@ import { payOrder, placeOrder } from "../shared/orders.ts";
 import { reportRejections } from "../shared/rejections.ts";
 import { sendStock } from "../shared/stock.ts";
 import { releaseTablet } from "../shared/tablets.ts";
-import { cashUp } from "../shared/takings.ts";
 import { NORTH, openOwnerPage, openTestShop, TEA } from "./test-shop.ts";
 
 const [MONDAY, TUESDAY, WEDNESDAY] = ["2026-03-02", "2026-03-03", "2026-03-04"];
@@ -286,36 +285,17 @@ test("a discount is a row of its own, and times are in the shop's time zone", as
   ]);
 });
 
-test("a new tablet cannot vouch for the day of a page of version 1.0", async () => {
-  const { node, order, bob, openTill, owner, closeDay } = await openAfterSale();
-  await node.kinds.order.modify(order, { paidOn: REMOVE });
-  await node.kinds.tablet.deleteAll({ till: "north-1" });
-  vi.advanceTimersByTime(60_000);
-  await closeDay(MONDAY, [await openTill("Ann", "north-1"), bob]);
-  expect(await owner.read(MONDAY)).toMatchObject({ isComplete: false, cents: 600, waitingFor: ["north-1"] });
-  // The old page may have cashed up, and then served a late customer.
-  expect((await owner.read(TUESDAY)).waitingFor).toEqual(["north-1", "north-1", "north-2"]);
-});
-
-test("a cash-up without receipts is not mistaken for the work of an unregistered tablet", async () => {
-  const { node, openTill } = await openTestShop();
-  await node.kinds.tablet.deleteAll({ till: "north-1" });
-  await node.transact((tx) => cashUp(tx, { name: "Ann", shop: "north", till: "north-1" }, NORTH, MONDAY));
-  begin(TUESDAY);
-  const { db } = await openTill("Ann", "north-1");
-  const { entries } = await node.kinds.tablet.query({ where: { till: "north-1" } });
-  expect(entries.map(({ attributes }) => attributes.device)).toEqual([db.device.id]);
-});
-
 // The clocks in Berlin go forward on 29 March 2026.
 test.each([
-  ["2026-03-28T22:59:59.999Z", "2026-03-28"],
-  ["2026-03-28T23:00:00.000Z", "2026-03-29"],
-  ["2026-03-29T21:59:59.999Z", "2026-03-29"],
-  ["2026-03-29T22:00:00.000Z", "2026-03-30"],
-])("a sale that version 1.0 stored at %s counts only on %s", async (paidAt, expectedDay) => {
-  const { node, order, owner } = await openAfterSale();
-  await node.kinds.order.modify(order, { paidAt: new Date(paidAt), paidOn: REMOVE });
+  ["2026-03-28T22:59:00Z", "2026-03-28"],
+  ["2026-03-28T23:00:00Z", "2026-03-29"],
+  ["2026-03-29T21:59:00Z", "2026-03-29"],
+  ["2026-03-29T22:00:00Z", "2026-03-30"],
+])("a sale at %s counts only on %s", async (paidAt, expectedDay) => {
+  vi.setSystemTime(paidAt);
+  const { ann, syncTills, owner } = await openTestShop();
+  await ann.orderTwoTeas("paid");
+  await syncTills();
   for (const day of ["2026-03-28", "2026-03-29", "2026-03-30"])
     expect((await owner.read(day)).cents).toBe(day === expectedDay ? 600 : 0);
 });
@@ -334,4 +314,16 @@ test.each([
   const [sale, refund] = (await owner.read(MONDAY)).rows;
   expect(sale).toContain(`,"'0042",${cell},2,300,600`);
   expect(refund).toContain(`,"'0042",${cell},-2,300,-600`);
+});
+
+test("a till that has sold after its cash-up can be released only after the next cash-up", async () => {
+  const { ann } = await openAfterSale();
+  const release = () => ann.db.transact((tx) => releaseTablet(tx, ann.cashier));
+  await ann.cashUp(MONDAY);
+  await ann.orderTwoTeas("paid");
+  await expect(release()).rejects.toThrow(`must wait until ${TUESDAY}`);
+  begin(TUESDAY);
+  await expect(release()).rejects.toThrow(`receipts on ${TUESDAY}. Cash up that day first`);
+  await ann.cashUp(TUESDAY);
+  await release();
 });

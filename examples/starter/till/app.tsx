@@ -1,5 +1,7 @@
 import { Boxes, Calculator, ReceiptText, ShoppingBasket, UserRound } from "lucide-react";
-import { useState } from "react";
+import { useEffect, useState } from "react";
+import { flushSync } from "react-dom";
+import { findOpenDialog, isStrayCharacter } from "./parts/scanner.tsx";
 import { NextDayNote, Notices, SyncStatus } from "./parts/sync-status.tsx";
 import { CashUp } from "./screens/cash-up.tsx";
 import { Sales } from "./screens/sales.tsx";
@@ -14,6 +16,19 @@ export const App = () => {
   const { shop, till, cashier, changeCashier } = useSession();
   const [screen, setScreen] = useState("Sell");
   const basket = useBasket();
+
+  // A scan goes to the search field, wherever the focus is. A screen without that field changes to "Sell".
+  useEffect(() => {
+    const findField = () => document.querySelector<HTMLInputElement>(".search input");
+    const captureTyping = (event: KeyboardEvent): void => {
+      if (!isStrayCharacter(event) || findOpenDialog()) return;
+      if (!findField()) flushSync(() => setScreen("Sell"));
+      findField()?.focus();
+      findField()?.select();
+    };
+    addEventListener("keydown", captureTyping, { capture: true });
+    return () => removeEventListener("keydown", captureTyping, { capture: true });
+  }, []);
 
   return (
     // public/updates.js loads no new release while an element has `data-busy`.

@@ -3,7 +3,7 @@ import { describeWrites, isCount } from "../shared/describe-writes.ts";
 import { formatMoney } from "../shared/format.ts";
 import type { Attributes } from "../shared/kinds.ts";
 import { isUnpaid } from "../shared/orders.ts";
-import { RECEIPT_TYPES } from "../shared/receipts.ts";
+import { RECEIPT_TYPES, receiptIdOf } from "../shared/receipts.ts";
 import { explainRejection, isRivalCount } from "../shared/rejections.ts";
 import { sumBy } from "../shared/takings.ts";
 
@@ -20,6 +20,8 @@ export interface Advice {
   /** Whether the order has to be opened again before the retry, because it was cancelled. */
   readonly reopens?: boolean;
   readonly isRecorded?: boolean;
+  /** The ID of the receipt, if the order already had such a payment or refund. Its money has to be handed back. */
+  readonly duplicate?: string;
 }
 
 /**
@@ -90,7 +92,7 @@ const adviseOnChangedOrder = ({ writes }: RejectedTransaction, order?: Attribute
   if (order && payment && order.status === "cancelled")
     return {
       advice:
-        "Another till had cancelled this order. If the customer has paid and has the goods, record the sale. Otherwise, hand the money back, and discard this notice.",
+        "Another till had cancelled this order. If the customer has paid and has the goods, record the sale. Otherwise, hand the money back, discard this notice, and tell the owner.",
       reopens: true,
       ...retry,
     };
@@ -99,7 +101,8 @@ const adviseOnChangedOrder = ({ writes }: RejectedTransaction, order?: Attribute
   if (order && !payment && refund && order.status !== "refunded")
     return { advice: `The shop's computer did not have the order's payment. ${KEEP} ${RETRY}`, ...retry };
 
-  if (!order || isUnpaid(order) || !payment === !refund)
+  const [first] = ofOrders;
+  if (!order || !first || isUnpaid(order) || !payment === !refund)
     return {
       advice: 'A till has already dealt with this order. Check its status under "Sales", and discard this notice.',
       canRetry: false,
@@ -107,12 +110,14 @@ const adviseOnChangedOrder = ({ writes }: RejectedTransaction, order?: Attribute
   const amount = formatMoney(order.cents);
   if (refund)
     return {
-      advice: `This order had already been refunded, so the customer has got ${amount} twice. Ask for it back, and discard this notice.`,
+      advice: `This order had already been refunded, so the customer has got ${amount} twice. Ask for it back, and tap "Handed back". If the customer has left, discard this notice.`,
+      duplicate: receiptIdOf("refund", first.uuid),
       canRetry: false,
     };
   const how = payment?.method === "card" ? "on the card terminal" : "in cash";
   return {
-    advice: `This order had already been paid, so the customer has paid twice. Hand ${amount} back ${how}, and discard this notice.`,
+    advice: `This order had already been paid, so the customer has paid twice. Hand ${amount} back ${how}, and tap "Handed back". If the customer has left, discard this notice.`,
+    duplicate: receiptIdOf("sale", first.uuid),
     warning: 'Do not refund the order under "Sales", because that would undo the payment that counts.',
     canRetry: false,
   };

@@ -24,7 +24,9 @@ export type ProductFilter = { readonly isActive?: true };
 export const useProducts = (search: string, where: ProductFilter) => {
   const { db } = useSession();
   const searchIn = ["name", "category", "sku"] as const;
-  const follow = () => db.kinds.product.live({ where, search, searchIn, orderBy: ["category", "name"], limit: 100 });
+  // Without an order, a search lists its best match first.
+  const orderBy = search.trim() ? undefined : (["category", "name"] as const);
+  const follow = () => db.kinds.product.live({ where, search, searchIn, typos: true, orderBy, limit: 100 });
   return useLiveQuery(follow, [db, search, where.isActive], { keepPrevious: true })?.entries;
 };
 

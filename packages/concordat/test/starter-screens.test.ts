@@ -192,17 +192,87 @@ describe.runIf(hasChromium)("the starter's screens", () => {
     await seeTakings(before + 420);
   });
 
-  it("advise to hand a second payment back", async () => {
+  it("tell the owner that a second payment was handed back", async () => {
     const before = await readTakings(ann, bob);
     await payOffline("Tomato soup");
     await tap(ann, "Sales", "1 × Tomato soup.*Unpaid", "Cash");
     for (const text of [`Today's takings${euros(before + 590)}`, "all sent"]) await see(ann, text);
     await goOnline(bob);
-    await tap(bob, "Review");
-    await see(bob, "Hand €5.90 back in cash, and discard this notice");
+    await tap(bob, "Cash-up", "Today");
+    await expect.poll(() => bob.getByRole("dialog").textContent(), PATIENCE).toMatch(/1 notice.*payment of €5.90/s);
+    await review(bob, "cash-up-with-notice");
+    await tap(bob, "Close", "Review");
+    await see(bob, 'Hand €5.90 back in cash, and tap "Handed back"');
     await review(bob, "duplicate-payment");
-    await tap(bob, "Discard");
+    await tap(bob, "Handed back");
     await seeTakings(before + 590);
+    const owner = await openOwnerPage();
+    await see(owner, "The money was handed back");
+    expect(await owner.locator("body").textContent()).not.toContain('Tap "Review"');
+    await review(owner, "owner-handed-back");
+  });
+
+  it("follow another till's delivery and count while the count dialog is open", async () => {
+    await tap(bob, "Stock", "Club sandwich", "Count");
+    await see(bob, "Expected: 40");
+    await tap(ann, "Stock", "Club sandwich");
+    await ann.getByLabel("Quantity").tap();
+    await ann.keyboard.type("10");
+    expect(await ann.getByLabel("Quantity").inputValue()).toBe("10");
+    await tap(ann, "Delivery");
+    await count(ann, "Club sandwich", 50);
+    await see(bob, "Expected: 50");
+    await bob.getByLabel("On the shelf").fill("50");
+    await tap(bob, "Save the count");
+    await bob.getByRole("dialog").waitFor({ state: "detached" });
+    // Once this sale has reached Ann's till, so has the count.
+    await sell(bob, "Club sandwich", "Card");
+    await ann.getByRole("button", { name: "Club sandwich 49 in stock" }).waitFor();
+  });
+
+  it("add a scanned product, or say that they have not", async () => {
+    for (const [at, screen] of ["Sales", "Cash-up"].entries()) {
+      await tap(ann, screen);
+      await ann.keyboard.type("1001\n");
+      await see(ann, `Charge ${euros(380 * (at + 1))}`);
+    }
+    await ann.keyboard.type("999\n1002\n");
+    for (const text of ["Charge €10.50", 'No product on this screen has the SKU "999"']) await see(ann, text);
+    await review(ann, "unknown-scan");
+
+    const notice = ann.getByRole("dialog").getByRole("alert").filter({ hasText: "was not added" });
+    await tap(ann, "Charge");
+    await ann.keyboard.type("1003\n");
+    await notice.waitFor();
+    await review(ann, "scan-in-dialog");
+    await tap(ann, "Close", "Stock", "Lemonade");
+    await ann.getByLabel("Quantity").tap();
+    await ann.keyboard.type("121003\n");
+    await notice.waitFor();
+    expect(await ann.getByLabel("Quantity").inputValue()).toBe("12");
+
+    await tap(ann, "Close", "Ann");
+    await button(ann, "Bob").focus();
+    await ann.keyboard.type("1003\n");
+    for (const text of ["was not added", "Who is selling?"]) await see(ann, text);
+    await review(ann, "scan-without-cashier");
+    await tap(ann, "Ann");
+  });
+
+  it("find a misspelled product, and list a receipt in the order of the sale", async () => {
+    const names = ["Tomato soup", "Butter croissant", "Orange juice", "Carrot cake", "Flat white"];
+    await tap(ann, "Sell");
+    await ann.getByRole("searchbox").fill("tomtao");
+    await expect.poll(() => ann.locator(".tiles b").allTextContents(), PATIENCE).toEqual(["Tomato soup"]);
+    await ann.getByRole("searchbox").fill("");
+    await tap(ann, ...names, "Charge", "Card");
+    await tap(bob, "Sales", names.map((name) => `1 × ${name}`).join(", "));
+    const lines = await bob.getByRole("dialog").getByRole("rowheader").allTextContents();
+    expect(lines).toEqual([...names.map((name) => `1 × ${name}`), "Total"]);
+    const owner = await openOwnerPage();
+    await owner.getByLabel("Search products").fill("tomtao");
+    const found = owner.getByRole("region", { name: "Stock by shop" }).getByRole("rowheader");
+    await expect.poll(() => found.allTextContents(), PATIENCE).toEqual(["Tomato soup"]);
   });
 
   it("name the cashier of a refund", async () => {
@@ -226,22 +296,16 @@ describe.runIf(hasChromium)("the starter's screens", () => {
     await cashUp(cleo, "0.60");
     for (const till of [ann, bob]) await cashUp(till);
     const owner = await openOwnerPage();
-    const rejected = owner.getByRole("listitem").filter({ hasText: "was rejected" });
-    const writeOff = rejected.getByRole("button", { name: "Write off" }).first();
-    const finishDay = async () => {
-      if (await writeOff.isVisible()) {
-        await writeOff.click();
-        await tap(owner, "Confirm");
-        await owner.getByRole("dialog").waitFor({ state: "detached" });
-        await owner.reload();
-      }
-      return owner.getByRole("status").textContent();
-    };
-    await expect.poll(finishDay, PATIENCE).toMatch(/^(Yes|Final)/);
+    await see(owner, "Yes, but the cash differs.");
     expect(await owner.getByRole("status").textContent()).toContain("South Quay · Counter: The cash is €5.00 short.");
     await see(owner, `All shops${euros(north + 560)}`);
     await review(owner, "owner-differences");
     await see(ann, "Its sales now count on");
+    await sell(bob, "Oat cookie");
+    await see(bob, "all sent");
+    await tap(bob, "Bob", "Sign this till out", "Sign out");
+    await see(bob, "signing out must wait until");
+    await tap(bob, "Close", "Bob");
   });
 
   it("reject a day that is out of range", async () => {

@@ -49,6 +49,7 @@ export class Ledger {
     const shown = shops.flatMap(({ problems }) => problems.flatMap(({ key, writeOff }) => (writeOff ? key : [])));
     for (const receipt of this.receipts) {
       if (receipt.day !== day || receipt.mayBeLate || receipt.isRepeated || counted.has(receipt)) continue;
+      if (receipt.isHandedBack) continue;
       const isExcused = this.writeOffs.some(
         ({ key, covers, day: decidedOn }) => covers(receipt) && (shown.includes(key) || decidedOn < day),
       );
@@ -62,10 +63,12 @@ export class Ledger {
     this.finalDays.set(day, counted);
   }
 
-  /** Returns the receipts that no complete day has counted. */
+  /** Returns the receipts that no complete day has counted, and whose money was not handed back. */
   uncounted() {
     const days = [...this.finalDays.values()];
-    return this.receipts.filter((receipt) => !receipt.isRepeated && !days.some((counted) => counted.has(receipt)));
+    return this.receipts.filter(
+      (receipt) => !receipt.isRepeated && !receipt.isHandedBack && !days.some((counted) => counted.has(receipt)),
+    );
   }
 }
 

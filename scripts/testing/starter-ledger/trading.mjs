@@ -8,7 +8,7 @@ import { findHold } from "../../../examples/starter/server/restore.ts";
 import { addDays, dayOf } from "../../../examples/starter/shared/days.ts";
 import { isCount } from "../../../examples/starter/shared/describe-writes.ts";
 import * as orders from "../../../examples/starter/shared/orders.ts";
-import { reportRejections } from "../../../examples/starter/shared/rejections.ts";
+import { discardRejection, reportRejections } from "../../../examples/starter/shared/rejections.ts";
 import { countStock, quantityOf, readShelf } from "../../../examples/starter/shared/stock.ts";
 import { registerTablet } from "../../../examples/starter/shared/tablets.ts";
 import { cashUp } from "../../../examples/starter/shared/takings.ts";
@@ -178,7 +178,7 @@ export class Trading {
     for (const rejected of db.status().rejected) {
       const [write] = rejected.writes.filter(({ kind }) => kind === "order");
       const order = write && (await db.kinds.order.get(write.uuid))?.attributes;
-      const { advice, canRetry, reopens, isRecorded } = describeRejection(rejected, order);
+      const { advice, canRetry, reopens, isRecorded, duplicate } = describeRejection(rejected, order);
       if (rejected.writes.some(isCount)) this.counts.excuse(tablet, canRetry);
       if (reopens) {
         this.log("a recorded sale of a cancelled order", tablet.till.code);
@@ -195,10 +195,11 @@ export class Trading {
         tablet.till.code,
         rejected.code,
       );
-      await reportRejections(db, cashier);
-      await db.discard(rejected.id);
+      // One customer in seven has already left.
+      const isHandedBack = duplicate !== undefined && order.cents % 7 !== 0;
+      if (duplicate) this.log(isHandedBack ? "a payment that is handed back" : "a duplicate whose customer has left");
+      await discardRejection(db, cashier, rejected, isHandedBack ? duplicate : undefined);
       if (/count (the stock )?again/.test(advice)) await this.count(tablet);
-      if (advice.includes("paid twice")) this.log("a payment that is handed back", tablet.till.code);
       if (isRecorded) continue;
       const receipts = this.ledger.receipts.filter(
         (receipt) => receipt.tablet === tablet && rejected.writes.some(({ uuid }) => uuid === receipt.order),
@@ -209,7 +210,9 @@ export class Trading {
         !losesSale || rejected.code === "outcome_unknown",
         `The till drops the sale of a cancelled order: ${advice}`,
       );
-      for (const receipt of receipts) receipt.mayBeDiscarded = true;
+      for (const receipt of receipts)
+        if (isHandedBack && receipt.id === duplicate) receipt.isHandedBack = true;
+        else receipt.mayBeDiscarded = true;
       if (advice.includes("enter it again")) for (const receipt of receipts) await this.#enterAgain(receipt);
     }
   }
@@ -316,6 +319,10 @@ export class Trading {
     }[type];
     const isDiscarded = this.ledger.receipts.some((one) => one.mayBeDiscarded && key.endsWith(one.id));
     assert(till.hasLostData || isDiscarded, `The owner has to write off "${text}" for ${code} on ${day}.`);
+
+    const hasNotice = this.tablets.some((one) => one.till === till && one.db.status().rejected.length > 0);
+    const isHopeless = remedy.includes('Tap "Review"') && !hasNotice && !till.hasLostData && !till.shop.closedOn;
+    assert(!isHopeless, `The owner is sent to a notice that ${code} does not show.`);
 
     if (remedy.includes("Count the stock again")) this.counts.excuseGap(till, addDays(this.today, -RESENT_DAY_COUNT));
     this.log(`a write-off (${type})`, day, key);

@@ -5,6 +5,7 @@ import { Action, Actions } from "../../ui/actions.tsx";
 import { Dialog } from "../../ui/dialog.tsx";
 import { useStatus } from "../queries.ts";
 import { useSession } from "../session.ts";
+import { NumberField } from "./number-field.tsx";
 
 export const CountDialog = ({ name, initial, onClose }: { name: string; initial: Shelf; onClose: () => void }) => {
   const { db } = useSession();
@@ -23,18 +24,10 @@ export const CountDialog = ({ name, initial, onClose }: { name: string; initial:
 
   return (
     <Dialog title={`Count ${name}`} onClose={onClose}>
-      <label className="row">
-        <span className="grow">
-          <b>On the shelf</b>
-          <small>Expected: {quantityOf(shelf)}</small>
-        </span>
-        <input
-          inputMode="numeric"
-          size={7}
-          value={text}
-          onChange={(event) => setTyped({ text: event.target.value, shelf })}
-        />
-      </label>
+      <NumberField inputMode="numeric" value={text} onChange={(text) => setTyped(text ? { text, shelf } : undefined)}>
+        <b>On the shelf</b>
+        <small>Expected: {quantityOf(shelf)}</small>
+      </NumberField>
       <p>Count the shelf now. The sales that this till has not heard of yet are subtracted from your count.</p>
       {hasSyncFailed && <p role="alert">This till is offline. If another till has sold some meanwhile, count later.</p>}
       <Actions onDone={onClose}>

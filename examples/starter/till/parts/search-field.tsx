@@ -1,8 +1,9 @@
 import { Search } from "lucide-react";
-import { type Dispatch, type SetStateAction, useEffect, useRef } from "react";
+import { type Dispatch, type SetStateAction, useRef } from "react";
 import type { Entry } from "../../shared/kinds.ts";
 import type { ProductFilter } from "../queries.ts";
 import { useSession } from "../session.ts";
+import { useScanReport } from "./scanner.tsx";
 
 interface SearchFieldProps {
   value: string;
@@ -11,32 +12,20 @@ interface SearchFieldProps {
   onScan: (product: Entry<"product">) => void;
 }
 
-/** The field for searches and barcodes. A barcode scanner is a keyboard that types an SKU, and then presses Enter. */
+/** The field for searches and barcodes. */
 export const SearchField = ({ value, where, onChange, onScan }: SearchFieldProps) => {
   const { db } = useSession();
   const input = useRef<HTMLInputElement>(null);
-
-  /** Selects the text, so that the next scan replaces it. */
-  const select = (): void => {
-    input.current?.focus();
-    input.current?.select();
-  };
-
-  // Without this, the scanner's Enter would press the button that the cashier has tapped last.
-  useEffect(() => {
-    const captureTyping = ({ key, ctrlKey, metaKey, target }: KeyboardEvent): void => {
-      const isInField = target instanceof Element && target.matches("input, select, textarea");
-      if (/^\S$/.test(key) && !ctrlKey && !metaKey && !isInField) select();
-    };
-    addEventListener("keydown", captureTyping);
-    return () => removeEventListener("keydown", captureTyping);
-  }, []);
+  const report = useScanReport();
 
   const scan = async (): Promise<void> => {
-    select();
-    const [product, duplicate] = (await db.kinds.product.query({ where: { ...where, sku: value.trim() } })).entries;
-    // The search results then show the cashier that no product, or more than one, has this SKU.
-    if (!product || duplicate) return;
+    // The next scan replaces the selected text.
+    input.current?.select();
+    const sku = value.trim();
+    const [product, duplicate] = (await db.kinds.product.query({ where: { ...where, sku } })).entries;
+    if (duplicate) return report(`Several products have the SKU "${sku}". Search for the product by its name.`);
+    // Words without a digit are a search. The notice outlasts the next scan, which replaces the search results.
+    if (!product) return /\d/.test(sku) ? report(`No product on this screen has the SKU "${sku}".`) : undefined;
     onScan(product);
     onChange((current) => (current === value ? "" : current));
   };

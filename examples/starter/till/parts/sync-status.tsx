@@ -4,7 +4,7 @@ import { TriangleAlert, Wifi, WifiOff } from "lucide-react";
 import { type ReactNode, useEffect, useState } from "react";
 import { formatDay, formatTime } from "../../shared/format.ts";
 import { reopenOrder } from "../../shared/orders.ts";
-import { reportRejections } from "../../shared/rejections.ts";
+import { discardRejection } from "../../shared/rejections.ts";
 import { Action, Actions } from "../../ui/actions.tsx";
 import { Dialog } from "../../ui/dialog.tsx";
 import { describeRejection } from "../describe-rejection.ts";
@@ -111,16 +111,16 @@ const Rejection = ({ transaction, wasRetried, onRetry }: RejectionProps) => {
   const [isOpen, setIsOpen] = useState(false);
   const [write] = rejectedWrites(db, "order", transaction);
   const stored = useStoredOrder(write?.uuid);
-  const { title, advice, warning, canRetry, reopens, isRecorded } = describeRejection(transaction, stored?.order);
+  const { title, advice, warning, canRetry, reopens, isRecorded, duplicate } = describeRejection(
+    transaction,
+    stored?.order,
+  );
   const retry = async (): Promise<void> => {
     if (reopens && write) await db.transact((tx) => reopenOrder(tx, write.uuid));
     await db.retry(transaction.id);
     onRetry();
   };
-  const discard = async (): Promise<void> => {
-    await reportRejections(db, cashier);
-    await db.discard(transaction.id);
-  };
+  const discard = (handedBack?: string) => () => discardRejection(db, cashier, transaction, handedBack);
   return (
     <Notice text={wasRetried && !isRecorded ? `${title}. Trying again has not helped.` : `${title}.`}>
       <button type="button" className="secondary" onClick={() => setIsOpen(true)}>
@@ -135,7 +135,8 @@ const Rejection = ({ transaction, wasRetried, onRetry }: RejectionProps) => {
           {write && !isRecorded && <small>If you discard a payment or a refund, the owner has to write it off.</small>}
           <Actions>
             {canRetry && <Action work={retry}>{reopens ? "Record the sale" : "Try again"}</Action>}
-            <Action look="danger" work={discard}>
+            {duplicate && <Action work={discard(duplicate)}>Handed back</Action>}
+            <Action look="danger" work={discard()}>
               Discard
             </Action>
           </Actions>
@@ -148,10 +149,10 @@ const Rejection = ({ transaction, wasRetried, onRetry }: RejectionProps) => {
 /** Follows the order that a rejected payment or refund was for. A rejected sale has left no order behind. */
 const useStoredOrder = (uuid: Uuid | undefined) => {
   const { db } = useSession();
-  const follow = () => db.kinds.line.live({ where: { order: { in: uuid ? [uuid] : [] } }, include: { order: true } });
-  const lines = useLiveQuery(follow, [db, uuid])?.entries ?? [];
-  const order = lines[0]?.included.order?.attributes;
-  return order && { order, lines: lines.map((line) => line.attributes) };
+  const where = { $meta: { uuid: { in: uuid ? [uuid] : [] } } };
+  const follow = () => db.kinds.order.live({ where, include: { "line.order": true } });
+  const entry = useLiveQuery(follow, [db, uuid])?.entries[0];
+  return entry && { order: entry.attributes, lines: entry.included["line.order"].map((line) => line.attributes) };
 };
 
 const Notice = ({ text, children }: { text: string; children?: ReactNode }) => (

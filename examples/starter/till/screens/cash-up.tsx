@@ -1,5 +1,6 @@
 import { useState } from "react";
 import { daysUntil } from "../../shared/days.ts";
+import { describeWrites } from "../../shared/describe-writes.ts";
 import { formatCount, formatDay, formatDifference, formatMoney, parseMoney } from "../../shared/format.ts";
 import { readReceipts } from "../../shared/receipts.ts";
 import { reportRejections } from "../../shared/rejections.ts";
@@ -16,7 +17,8 @@ import {
 import { Action, Actions } from "../../ui/actions.tsx";
 import { Dialog } from "../../ui/dialog.tsx";
 import { TakingsCards } from "../../ui/takings-cards.tsx";
-import { useOrderRead, useUnpaidOrders } from "../queries.ts";
+import { NumberField } from "../parts/number-field.tsx";
+import { useOrderRead, useStatus, useUnpaidOrders } from "../queries.ts";
 import { type Session, useSession } from "../session.ts";
 
 /** The till must still hold all orders of these days. See the window in server/shop.ts. */
@@ -98,6 +100,7 @@ const Day = ({ day, title, takings, counted, status }: TillDay) => {
 const CloseDay = ({ day, takings, onDone }: { day: string; takings: Takings; onDone: () => void }) => {
   const { db, shop, cashier } = useSession();
   const unpaid = useUnpaidOrders() ?? [];
+  const { rejected } = useStatus();
   const [text, setText] = useState("");
   const [counted, expected] = [parseMoney(text), expectedCashOf(takings)];
 
@@ -109,14 +112,11 @@ const CloseDay = ({ day, takings, onDone }: { day: string; takings: Takings; onD
 
   return (
     <>
-      <label className="row">
-        <span className="grow">
-          <b>Counted cash</b>
-          <small>Without the float</small>
-          <small>Expected: {formatMoney(expected)}</small>
-        </span>
-        <input inputMode="decimal" size={7} value={text} onChange={(event) => setText(event.target.value)} />
-      </label>
+      <NumberField inputMode="decimal" value={text} onChange={setText}>
+        <b>Counted cash</b>
+        <small>Without the float</small>
+        <small>Expected: {formatMoney(expected)}</small>
+      </NumberField>
       {counted !== undefined && (
         <p role="status" className="badge verdict" data-state={counted === expected ? "done" : "waiting"}>
           {formatDifference(counted - expected)}
@@ -126,6 +126,14 @@ const CloseDay = ({ day, takings, onDone }: { day: string; takings: Takings; onD
         <p className="badge verdict" data-state="waiting">
           The shop has {formatCount(unpaid.length, "unpaid order")} for{" "}
           {formatMoney(sumBy(unpaid, ({ attributes }) => attributes.cents))} under "Sales".
+        </p>
+      )}
+      {rejected.length > 0 && (
+        <p className="badge verdict" data-state="waiting">
+          {[
+            `Review ${formatCount(rejected.length, "notice")} first. The expected cash omits what was not recorded:`,
+            ...rejected.map(({ writes }) => `${describeWrites(writes)}.`),
+          ].join("\n")}
         </p>
       )}
       <p>Close this day? You cannot reopen it. Later payments and refunds count on the next day.</p>

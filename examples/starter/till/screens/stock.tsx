@@ -9,6 +9,7 @@ import { Action, Actions } from "../../ui/actions.tsx";
 import { Dialog } from "../../ui/dialog.tsx";
 import { Catalogue, ProductIcon } from "../parts/catalogue.tsx";
 import { CountDialog } from "../parts/count-dialog.tsx";
+import { NumberField } from "../parts/number-field.tsx";
 import { useShops, useStock } from "../queries.ts";
 import { useSession } from "../session.ts";
 
@@ -66,10 +67,9 @@ const ChangeStock = ({ product, onClose }: { product: Entry<"product">; onClose:
           </Action>
         </Actions>
       </div>
-      <label className="row">
-        <b className="grow">Quantity</b>
-        <input inputMode="numeric" size={7} value={text} onChange={(event) => setText(event.target.value)} />
-      </label>
+      <NumberField inputMode="numeric" value={text} onChange={setText}>
+        <b>Quantity</b>
+      </NumberField>
       <Actions onDone={onClose}>
         <Action work={adjust(+1)}>Delivery</Action>
         <Action look="danger" work={adjust(-1)}>
