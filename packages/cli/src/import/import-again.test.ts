@@ -123,10 +123,10 @@ describe("undoing an import", () => {
     const { entries } = await node.replica.list();
     const changed = entries.find(({ attributes }) => attributes.name === "a")?.uuid as Uuid;
     await node.replica.modify(changed, { note: "mine" });
-    expect(await node.undo(id)).toEqual({ removed: 1, restored: 1, left: 1, examples: [changed] });
+    expect(await node.undo(id)).toMatchObject({ removed: 1, restored: 1, left: 1, examples: [changed] });
     expect((await node.replica.get(before))?.attributes).toEqual({ name: "before", town: "Lund" });
     expect(await node.undo(id)).toMatchObject({ removed: 0, restored: 0, left: 1 });
-    expect(await node.imports()).toMatchObject([{ id, undoneAt: expect.any(String) }]);
+    expect(await node.imports()).toMatchObject([{ id, undoneAt: expect.any(String), left: 1 }]);
 
     await node.import(file, { replace: true, key: false });
     const names = (await node.replica.list()).entries.map(({ attributes }) => attributes.name);
