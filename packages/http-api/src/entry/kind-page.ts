@@ -22,25 +22,27 @@ export const ofKind = (kind: string, filter: Filter | undefined): Filter => {
 };
 
 /**
- * Counts the entries of each kind. If the application declares kinds, the declared kinds are used. Otherwise, the index
- * on `kind` is used if that attribute is ordered. If there is no such index, each page scans 20,000 entries,
- * starting at `cursor`.
+ * Counts the entries of each kind. The declared kinds have their own counts, and so do all kinds if the attribute
+ * `kind` is ordered. Any other entries are found by a scan, of which each page covers 20,000 entries from `cursor`.
  *
  * @throws Problem `invalid_cursor`
  */
 export const kindPage = async (replica: Replica, cursor: string | undefined): Promise<KindPageJson> => {
   const declared = declaredKinds(replica);
+  if (cursor !== undefined) return countedKinds(replica, declared, decodeListCursor(cursor));
   if (declared.length > 0) return numbersOf(replica, declared);
   const { ordered, merge = "register" } = replica.schema[KIND] ?? {};
-  const indexed = cursor === undefined && ordered && merge === "register" ? await indexedKinds(replica) : undefined;
-  return indexed ?? countedKinds(replica, cursor === undefined ? undefined : decodeListCursor(cursor));
+  const indexed = ordered && merge === "register" ? await indexedKinds(replica) : undefined;
+  return indexed ?? countedKinds(replica, declared, undefined);
 };
 
 const numbersOf = async (replica: Replica, declared: readonly DeclaredKind[]): Promise<KindPageJson> => {
   expectComplete(replica);
   const total = replica.status().totals.liveEntries;
   const kinds = await Promise.all(declared.map(async ({ name, count }) => ({ kind: name, entries: await count() })));
-  return { kinds, unnamed: Math.max(0, total - sumOf(kinds)), searched: total };
+  if (sumOf(kinds) === total) return { kinds, unnamed: 0, searched: total };
+  const others = await countedKinds(replica, declared, undefined);
+  return { ...others, kinds: [...kinds, ...others.kinds] };
 };
 
 const sumOf = (kinds: KindPageJson["kinds"]): number => kinds.reduce((sum, { entries }) => sum + entries, 0);
@@ -64,8 +66,14 @@ const indexedKinds = async (replica: Replica): Promise<KindPageJson | undefined>
 
 const ENTRIES_MAX = 20_000;
 
-const countedKinds = async (replica: Replica, after: Uuid | undefined): Promise<KindPageJson> => {
+/** Scans one page for the entries that belong to none of the `declared` kinds. */
+const countedKinds = async (
+  replica: Replica,
+  declared: readonly DeclaredKind[],
+  after: Uuid | undefined,
+): Promise<KindPageJson> => {
   expectComplete(replica);
+  const known = new Set<unknown>(declared.flatMap(({ name, isUnnamed }) => (isUnnamed ? [name, undefined] : name)));
   const counts = new Map<string, number>();
   let unnamed = 0;
   let searched = 0;
@@ -74,6 +82,7 @@ const countedKinds = async (replica: Replica, after: Uuid | undefined): Promise<
   const filter = ({ attributes: { [KIND]: kind } }: Entry): boolean => {
     if (isFull()) return true;
     searched += 1;
+    if (known.has(kind)) return isFull();
     if (typeof kind === "string") counts.set(kind, (counts.get(kind) ?? 0) + 1);
     else unnamed += 1;
     return isFull();

@@ -39,10 +39,11 @@ const kindToJson = (
 ): SchemaJson["attributes"] =>
   mapMembers<AttributeSchema, AttributeRulesJson>(schema, (rules, name) => {
     const [value, target] = [defaults.get(name), targets.get(name)];
-    const declared = nameScopeOfReplica(replica).kinds.byName.get(kind)?.byStored.get(name)?.name ?? name;
+    const { name: declared = name, key } = nameScopeOfReplica(replica).kinds.byName.get(kind)?.byStored.get(name) ?? {};
     return {
       ...rulesToJson(rules),
       ...(declared !== name && { name: declared }),
+      ...(key && key.length > 1 && { uniqueWith: key.slice(1).map(({ stored }) => stored) }),
       ...(value !== undefined && { default: valueToJson(value) }),
       ...(target !== undefined && { target }),
     };
@@ -54,6 +55,7 @@ const rulesToJson = ({ merge = "register", type, ...rules }: AttributeSchema): A
   ...(typeof type === "string" ? { type } : type && { hasValidator: true, ...describeValidator(type) }),
   ...(rules.format && { format: rules.format }),
   ...Object.fromEntries(RULES.filter((rule) => rules[rule] === true).map((rule) => [rule, true])),
+  ...(rules.uniqueWith && { uniqueWith: [...rules.uniqueWith] }),
   ...(rules.belongs && { belongs: true }),
   ...(rules.belongs === "cascade" && { cascades: true }),
   ...(rules.history === false && { history: false }),

@@ -36,6 +36,9 @@ const attributeRulesShape = shape({
     v.pipe(v.string(), v.description("`day` if the values are dates without a time, such as 2026-02-01.")),
   ),
   unique: rule,
+  uniqueWith: v.exactOptional(
+    v.pipe(listOf(v.string()), v.description("The attributes together with which the value must be unique.")),
+  ),
   reference: rule,
   index: rule,
   ordered: rule,
@@ -111,7 +114,7 @@ export const totalsShape = shape({
 
 export const kindPageShape = shape({
   kinds: listOf(shape({ kind: v.string(), entries: v.number() })),
-  unnamed: v.pipe(v.number(), v.description("The number of entries that have no kind or an undeclared kind.")),
+  unnamed: v.pipe(v.number(), v.description("The number of entries that have no kind, or whose kind is not a string.")),
   searched: v.pipe(v.number(), v.description("The number of entries that this page covers.")),
   next: v.exactOptional(
     v.pipe(

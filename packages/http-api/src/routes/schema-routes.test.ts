@@ -134,7 +134,12 @@ describe("kinds that an application declares", () => {
     const { uuid: product } = await api.create({ kind: "product", sku: "T1" });
     for (let at = 0; at < 40; at += 1) await api.create({ kind: "order", at, ...(at % 2 && { item: product }) });
     await api.create({ kind: "other" });
-    expect(await kindsOf(api)).toEqual({ kinds: { product: 1, order: 40 }, unnamed: 1, searched: 42, pages: 1 });
+    expect(await kindsOf(api)).toEqual({
+      kinds: { product: 1, order: 40, other: 1 },
+      unnamed: 0,
+      searched: 42,
+      pages: 1,
+    });
     expect(await json(api, "/v1/schema")).toMatchObject({
       kinds: { order: { item: { reference: true }, at: { type: "integer", ordered: true } } },
     });
