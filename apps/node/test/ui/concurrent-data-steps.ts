@@ -175,13 +175,13 @@ export const DATA_STEPS: readonly Step[] = [
       await page.getByRole("row", { name: /to 40/ }).getByRole("button").click();
       await dialog.getByText("This undoes one transaction").waitFor();
       await hq.patch(teas.lapsang, { price: 41 });
-      await expectWrites(() => click("Revert and replace values"), /Nothing was reverted|except for values in 1 entry/);
+      await expectWrites(() => click("Revert and replace values"), "“Lapsang” keeps its price");
       await page.keyboard.press("Escape");
     },
   },
   {
     title: "An import shows its plan again, and its undo keeps later changes.",
-    calls: ["import-page acts.perform", "import-page runImport", "import-list undoImport"],
+    calls: ["import-page acts.perform", "import-page runImport", "undo-act undoImport"],
     run: async ({ hq, page, click, expectWrites, teas }) => {
       await visit(page, "/import?kind=product");
       const buffer = Buffer.from("name,price\nLapsang,50\nMatcha,51\n");
@@ -197,7 +197,7 @@ export const DATA_STEPS: readonly Step[] = [
       });
       await click(/^Undo… the import/);
       await hq.patch(teas.lapsang, { price: 43 });
-      await expectWrites(() => click("Undo and replace the imported values"), "Some values in 1 entry were kept", {
+      await expectWrites(() => click("Undo and replace the imported values"), "“Lapsang” keeps its price", {
         [teas.matcha]: { price: 15.5 },
       });
     },
@@ -214,13 +214,9 @@ export const DATA_STEPS: readonly Step[] = [
         [teas.sencha]: { price: 71 },
       });
       await hq.patch(teas.oolong, { price: 72 });
-      await expectWrites(
-        () => page.keyboard.press("ControlOrMeta+Z"),
-        "“Oolong” has values that could not be restored",
-        {
-          [teas.sencha]: { price: 17.5 },
-        },
-      );
+      await expectWrites(() => page.keyboard.press("ControlOrMeta+Z"), "“Oolong” keeps its price", {
+        [teas.sencha]: { price: 17.5 },
+      });
     },
   },
   {

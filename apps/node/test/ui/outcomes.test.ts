@@ -146,6 +146,13 @@ describe.runIf(hasChromium)("the outcome of an action in the web UI", () => {
     await expect.poll(() => page.getByRole("rowheader").allTextContents()).toEqual([expect.stringContaining("Yunnan")]);
   });
 
+  it("names the unique value that a copy lacks, before and after the resolution", async () => {
+    const page = await open(await openShopWithConflicts(1), "/conflicts");
+    await page.getByText("The copy gets no sku, which must be unique.").waitFor();
+    await page.getByRole("button", { name: "Keep both" }).click();
+    await page.getByText("“Tea 10” was saved without its sku").waitFor();
+  });
+
   it("is unknown if the response to an edit is lost", async () => {
     const replica = await openShop();
     await createTeas(replica, 1);

@@ -96,7 +96,7 @@ describe.runIf(hasChromium)("the table of a declared kind", () => {
     await importPrice("other.csv", 2);
     await page.getByRole("button", { name: "Undo… the import of other.csv" }).click();
     await page.getByRole("button", { name: "Undo and replace the imported values" }).click();
-    await page.getByText("Undid the import of other.csv").waitFor();
+    await page.getByText("Undone: Imported other.csv").waitFor();
     expect(await page.getByRole("complementary", { name: "Last action" }).getByRole("button").count()).toBe(0);
   });
 

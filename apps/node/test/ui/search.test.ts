@@ -67,6 +67,26 @@ describe.runIf(hasChromium)("search in the web UI", () => {
     }
   });
 
+  it("tolerates a typo only if nothing matches exactly, and acts on the matches that it lists", async () => {
+    const uuid = await replica.create({ kind: "thing", name: "Mayer" });
+    onTestFinished(() => replica.delete(uuid));
+    const page = await open("?kind=thing");
+    const hint = page.getByText("found no exact match");
+    await find(page, "meyer");
+    await isAlone(page, "Meyer & Co");
+    expect(await hint.count()).toBe(0);
+    await find(page, "bambo whsik");
+    await isAlone(page, "Whisk (bamboo)");
+    await hint.waitFor();
+    const link = page.locator("a[download$='.csv']").first();
+    expect(
+      await page.evaluate(async (href) => (await fetch(`${href}`)).text(), await link.getAttribute("href")),
+    ).toContain("Whisk");
+    await page.keyboard.press("Control+K");
+    await page.keyboard.type("duboiss");
+    await page.getByRole("option", { name: "Åsa Dubois customer" }).waitFor();
+  });
+
   it("finds entries by the name of an entry that they refer to", async () => {
     const page = await open("?kind=order");
     await find(page, "asa dubois");

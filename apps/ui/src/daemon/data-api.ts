@@ -21,6 +21,8 @@ export interface ReadEntry {
 export interface ListQuery {
   readonly kind?: string | undefined;
   readonly search?: string | undefined;
+  /** Whether the search also finds misspelled words. */
+  readonly typos?: true | undefined;
   readonly filter?: string | undefined;
   /**
    * The name of an attribute. A leading minus sign sorts in descending order. Entries that lack the attribute come
@@ -32,7 +34,7 @@ export interface ListQuery {
   /** The language in whose alphabetical order `sort` lists strings. */
   readonly locale?: string | undefined;
   /** Whether to count all matches. */
-  readonly total?: boolean;
+  readonly total?: true;
   readonly cursor?: string | undefined;
   readonly limit: number;
 }
@@ -63,6 +65,12 @@ export interface Commit {
   readonly transactionId?: string;
 }
 
+/** The node's response to the resolution of a conflict. */
+export interface Resolved extends Pick<Commit, "transactionId"> {
+  /** The entry that the resolution has kept, restored or created. */
+  readonly uuid?: string;
+}
+
 /** The client for the data API. Each method rejects with a `DaemonProblem`, or with the abort reason of its signal. */
 export interface DataApi {
   schema(signal: AbortSignal): Promise<SchemaJson>;
@@ -84,11 +92,8 @@ export interface DataApi {
   transact(operations: readonly object[], requestId: string): Promise<Commit>;
   /** Returns the result of an earlier `transact`, or `undefined` if the server does not know the outcome. */
   findCommit(requestId: string): Promise<Commit | "invalid" | undefined>;
-  /**
-   * Resolves a conflict, or all conflicts with the same cause. Returns the ID of the transaction, if the history has
-   * recorded it.
-   */
-  resolve(id: string, resolution: object): Promise<string | undefined>;
+  /** Resolves a conflict, or all conflicts with the same cause. */
+  resolve(id: string, resolution: object): Promise<Resolved>;
   /** Lists transactions. Each result includes only the first three changed entries. */
   history(query: HistoryQuery, signal?: AbortSignal): Promise<HistoryPageJson>;
   /** Fetches one transaction with the changes to its first 200 entries. */
@@ -100,12 +105,9 @@ export interface DataApi {
 export const httpData: DataApi = {
   schema: (signal) => json("api/v1/schema", { signal }),
   kinds: (cursor, signal) => json(`api/v1/kinds${queryOf({ cursor })}`, { signal }),
-  list: ({ limit, total, locale: wanted, ...query }, signal) => {
+  list: ({ limit, locale: wanted, ...query }, signal) => {
     const read = (locale?: string): Promise<EntryPage> =>
-      json(
-        `api/v1/entries${queryOf({ ...query, locale, total: total ? "true" : undefined, limit: `${limit}` })}`,
-        signal ? { signal } : {},
-      );
+      json(`api/v1/entries${queryOf({ ...query, locale, limit })}`, signal ? { signal } : {});
     if (query.sort === undefined || wanted === undefined) return read();
     // The node may not know the browser's locale.
     return read(wanted).catch((error: unknown) => (Object(error).status === 400 ? read() : Promise.reject(error)));
@@ -133,8 +135,7 @@ export const httpData: DataApi = {
       if (status === undefined) throw error;
       return status === 409 || status === 422 ? "invalid" : undefined;
     }),
-  resolve: async (id, resolution) =>
-    (await write<Commit>(`api/v1/conflicts/${encodeURIComponent(id)}/resolve`, post(resolution))).transactionId,
+  resolve: (id, resolution) => write(`api/v1/conflicts/${encodeURIComponent(id)}/resolve`, post(resolution)),
   history: ({ limit, ...query }, signal) =>
     json(`api/v1/history${queryOf({ ...query, limit: `${limit}`, entries: "3" })}`, signal ? { signal } : {}),
   transaction: (id, signal) =>
@@ -157,7 +158,7 @@ const REVERTED_SHOWN = 20;
 /** Returns the URL for downloading the matching entries as a file. */
 export const fileAddress = (
   format: "csv" | "ndjson",
-  { uuids, ...found }: Pick<ListQuery, "search" | "filter"> & { readonly uuids?: readonly string[] },
+  { uuids, ...found }: Pick<ListQuery, "search" | "typos" | "filter"> & { readonly uuids?: readonly string[] },
 ): string =>
   format === "csv"
     ? `api/table${queryOf({ ...found, uuids: uuids?.join(), decimal: DECIMAL })}`
@@ -168,8 +169,10 @@ export const DECIMAL = hasDecimalComma() ? "comma" : undefined;
 
 const pathOf = (uuid: string): string => `api/v1/entries/${encodeURIComponent(uuid)}`;
 
-const queryOf = (parameters: Readonly<Record<string, string | undefined>>): string => {
-  const given = Object.entries(parameters).flatMap(([name, value]) => (value === undefined ? [] : [[name, value]]));
+const queryOf = (parameters: Readonly<Record<string, string | number | true | undefined>>): string => {
+  const given = Object.entries(parameters).flatMap(([name, value]) =>
+    value === undefined ? [] : [[name, `${value}`]],
+  );
   return given.length === 0 ? "" : `?${new URLSearchParams(given)}`;
 };
 

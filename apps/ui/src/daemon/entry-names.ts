@@ -40,5 +40,10 @@ export const withEntryNames = async (
   schema?: SchemaJson,
 ): Promise<string> => {
   const names = await findEntryNames(api, [...new Set(message.match(UUIDS))], changes, schema);
-  return message.replace(UUIDS, (uuid) => (names.has(uuid) ? `“${names.get(uuid)?.name}”` : uuid));
+  // A new duplicate has the name of its original, so that name would not tell the two apart.
+  const [only, ...others] = changes;
+  const isNew = only && others.length === 0 && !only.before && only.deletedAt === undefined;
+  const isUnsaved = isNew && names.get(only.uuid)?.exists === false;
+  const text = isUnsaved ? message.replaceAll(`of entry ${only.uuid}`, "of the new entry") : message;
+  return text.replace(UUIDS, (uuid) => (names.has(uuid) ? `“${names.get(uuid)?.name}”` : uuid));
 };

@@ -10,6 +10,8 @@ export interface SearchedPage {
   readonly searched: number;
   readonly isReading: boolean;
   readonly isIncomplete?: boolean;
+  /** Set if the rows come from a search that tolerates typos. */
+  readonly typos?: true | undefined;
 }
 
 const REQUEST_ENTRIES_MAX = 5_000;
@@ -34,4 +36,27 @@ export async function* searchedPages(
     const isReading = next !== undefined && rows.size < limit;
     yield { rows: [...rows.values()], next, searched, isReading, ...(isIncomplete && { isIncomplete }) };
   } while (next !== undefined && rows.size < limit);
+}
+
+/**
+ * Like `searchedPages`, but tolerates typos if a search has no exact match. Exact and similar matches are never mixed,
+ * so that an action on all matches for "Meier" does not include Maier.
+ */
+export async function* tolerantPages(
+  api: DataApi,
+  query: ListQuery,
+  signal?: AbortSignal,
+): AsyncGenerator<SearchedPage> {
+  const { kind, search, filter, cursor } = query;
+  if (search === undefined) return yield* searchedPages(api, query, signal);
+  // A cursor does not say which of the two searches it belongs to.
+  let isExact = cursor !== undefined && (await api.list({ kind, search, filter, limit: 1 }, signal)).entries.length > 0;
+  if (cursor === undefined || isExact)
+    for await (const page of searchedPages(api, query, signal)) {
+      isExact ||= page.rows.length > 0;
+      if (isExact || page.isReading) yield page;
+    }
+  if (isExact) return;
+  for await (const page of searchedPages(api, { ...query, typos: true }, signal))
+    yield page.rows.length > 0 ? { ...page, typos: true } : page;
 }

@@ -114,7 +114,7 @@ export const useActs = (api: DataApi, feed: ChangeFeed): Acts => {
       keep(withoutUndone(newest.current, last));
       tell(left.count === 0 ? last.changes.map(reversed) : []);
       setNote(await describeUndo(api, last, left));
-      return last;
+      return left.isNothingUndone ? undefined : last;
     } catch (error) {
       const status = error instanceof DaemonProblem ? error.status : undefined;
       const isChanged = status === 412 && !(error instanceof PossiblyWritten);

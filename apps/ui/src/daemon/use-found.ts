@@ -4,13 +4,13 @@ import { labelNameOf, labelOf } from "../model/data/columns.js";
 import { conditionFor } from "../model/data/conditions.js";
 import { UUID } from "../model/data/value.js";
 import type { DataApi, ListQuery } from "./data-api.js";
-import { searchedPages } from "./searched-pages.js";
+import { searchedPages, tolerantPages } from "./searched-pages.js";
 import { BEGINNING, type TableReading } from "./use-table.js";
 
 /** The debounce delay. People usually type the next character within this time. */
 const TYPING_MS = 150;
 
-type Found = Pick<TableReading, "rows" | "searched" | "isReading">;
+type Found = Pick<TableReading, "rows" | "searched" | "isReading" | "typos">;
 
 /** Searches for entries as the user types. An entry whose name matches exactly is listed first. */
 export const useFound = (api: DataApi, { kind, search, limit }: ListQuery): Found => {
@@ -57,7 +57,7 @@ async function* foundPages(
     const rows = [...called, ...page.rows.filter(isCalledSo), ...page.rows];
     return { ...page, rows: [...new Map(rows.map((entry) => [entry.uuid, entry])).values()].slice(0, limit) };
   };
-  for await (const step of searchedPages(api, { kind, search, limit }, signal)) {
+  for await (const step of tolerantPages(api, { kind, search, limit }, signal)) {
     page = step;
     const [first] = step.rows;
     if (first && step.next !== undefined && named === undefined && !step.rows.some(isCalledSo)) {

@@ -38,10 +38,10 @@ const byUuid = (entries: readonly EntryJson[]): State["selected"] => new Map(ent
 export const useSelection = (
   api: DataApi,
   acts: Acts,
-  { kind, search, filter }: SelectedFrom,
+  { kind, search, typos, filter }: SelectedFrom,
   rows: readonly EntryJson[],
 ): Selection => {
-  const list = { kind, search, filter };
+  const list = { kind, search, typos, filter };
   const key = JSON.stringify(list);
   const none: State = { key, scope: "page", selected: new Map() };
   const [kept, setState] = useState(none);

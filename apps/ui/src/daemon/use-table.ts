@@ -5,8 +5,7 @@ import { marksBetween, type RowMark } from "../model/data/row-marks.js";
 import type { ChangeFeed } from "./change-feed.js";
 import type { DataApi, ListQuery } from "./data-api.js";
 import { keepReading } from "./keep-reading.js";
-import { rankedPages } from "./ranked-pages.js";
-import { type SearchedPage, searchedPages } from "./searched-pages.js";
+import { type SearchedPage, searchedPages, tolerantPages } from "./searched-pages.js";
 
 /** A recent change to a row, with its time and the server that made it. */
 export interface TableMark extends RowMark {
@@ -37,15 +36,8 @@ const ASKED_MAX = 20;
 /**
  * Loads a page of entries, and reloads it after changes. A slow search with few matches reports partial results as it
  * runs. Nothing is loaded while `query` is undefined.
- *
- * @param isRanked whether the exact matches of a search come before the sort order
  */
-export const useTable = (
-  api: DataApi,
-  feed: ChangeFeed,
-  query: ListQuery | undefined,
-  isRanked: boolean,
-): TableReading => {
+export const useTable = (api: DataApi, feed: ChangeFeed, query: ListQuery | undefined): TableReading => {
   const [reading, setReading] = useState(BEGINNING);
   const { kind, search, filter, sort, orderBy, locale, cursor, limit = 0 } = query ?? {};
   const isKnown = query !== undefined;
@@ -53,6 +45,8 @@ export const useTable = (
     setReading(BEGINNING);
     if (!isKnown) return;
     let rows: readonly EntryJson[] | undefined;
+    // Only the first read decides on typos. Similar entries must not replace the matches that the user has deleted.
+    let typos: true | undefined;
     let changed = new Set<string>();
     // The changes that this page has made since the last read started. The result of that read may not include them.
     let own: EntryChange[] = [];
@@ -62,14 +56,14 @@ export const useTable = (
       own = [];
       try {
         let last = BEGINNING;
-        const asked = { kind, search, filter, sort, orderBy, locale, cursor, limit };
-        for await (const page of (isRanked ? rankedPages : searchedPages)(api, asked, signal)) {
-          last = { ...BEGINNING, ...page };
+        const asked = { kind, search, typos, filter, sort, orderBy, locale, cursor, limit };
+        for await (const page of (rows === undefined ? tolerantPages : searchedPages)(api, asked, signal)) {
+          last = { ...BEGINNING, typos, ...page };
           if (rows === undefined) setReading(last);
         }
         if (signal.aborted) return;
         const marks = rows === undefined ? undefined : marksBetween(rows, last.rows, named);
-        ({ rows } = last);
+        ({ rows, typos } = last);
         const shown = rows.map((row) => own.reduce(withChange, row));
         setReading((before) => ({ ...last, rows: shown, marks: before.marks }));
         if (marks === undefined || marks.size === 0) return;
@@ -93,7 +87,7 @@ export const useTable = (
     };
     const pauses = search === undefined ? undefined : SEARCH_PAUSES;
     return keepReading(feed, { leastMs: RELOADED_EVERY_MS, pauses, isAffected }, read);
-  }, [api, feed, isKnown, isRanked, kind, search, filter, sort, orderBy, locale, cursor, limit]);
+  }, [api, feed, isKnown, kind, search, filter, sort, orderBy, locale, cursor, limit]);
   return reading;
 };
 

@@ -18,7 +18,7 @@ export interface BulkActionsProps {
   /** The rows on the current page, which provide sample values for choosing an input type. */
   readonly rows: readonly EntryJson[];
   /** The query that selects all matching entries, including the condition on their kind. */
-  readonly found: Pick<ListQuery, "search" | "filter">;
+  readonly found: Pick<ListQuery, "search" | "typos" | "filter">;
   /** The label of the button that selects all matches, or `undefined` if they are all on this page. */
   readonly more: string | undefined;
 }

@@ -1,3 +1,4 @@
+import type { JsonObject } from "@concordat/http-api/json";
 import { shortUuid } from "@concordat/http-api/names";
 import { useState } from "preact/hooks";
 import { failureText } from "../../daemon/daemon-problem.js";
@@ -52,12 +53,21 @@ export const DecisionCard = ({ decision, onResolved }: DecisionCardProps) => {
   const choices = (isWritable ? choicesOf(decision, entries, schema) : []).filter(
     ({ body }) => body.action !== "bring-back" || mayWrite(areas, target?.attributes ?? {}),
   );
+  /** Returns the values that an action writes to a copy, or to a restored entry. */
+  const findSource = (action: string): JsonObject | undefined => {
+    if (action === "bring-back") return target?.attributes;
+    if (action !== "restore" && !(kind === "deletion" && action === "keep-loser")) return undefined;
+    // The copy is meant to differ in the conflicting attribute.
+    const { [kind === "deletion" ? "" : (attribute ?? "")]: _, ...rest } = attributesIn(decision, uuid, entries) ?? {};
+    return conflicts.length === 1 ? rest : undefined;
+  };
   const settle = async ({ body, label }: Choice): Promise<void> => {
     try {
       await acts.perform(async () => {
         const now = await api.conflictsNamed(decision.id, conflicts.length > 1);
         if (hasUnseen(decision, now, decisions.hasMore)) throw new Error(OUTDATED);
-        return resolutionAct(api, `Resolved a conflict: ${label}`, await api.resolve(decision.id, body));
+        const resolved = await api.resolve(decision.id, body);
+        return resolutionAct(api, schema, `Resolved a conflict: ${label}`, resolved, findSource(body.action));
       });
       onResolved?.(label);
     } catch (error) {

@@ -42,7 +42,7 @@ export const EntryFinder = (props: EntryFinderProps) => {
   const own = useId();
   const id = props.id ?? `${own}-input`;
   const search = isOpen || isAwaited ? text.trim() || undefined : undefined;
-  const { rows, searched, isReading } = useFound(api, { kind, search, limit: FOUND_SHOWN });
+  const { rows, searched, isReading, typos } = useFound(api, { kind, search, limit: FOUND_SHOWN });
   const isListed = isOpen && rows.length > 0;
   const take = (entry: EntryJson | undefined): void => {
     if (entry === undefined) return;
@@ -52,7 +52,8 @@ export const EntryFinder = (props: EntryFinderProps) => {
   useEffect(() => {
     if (!isAwaited || (isReading && rows.length === 0)) return;
     setAwaited(false);
-    take(rows[0]);
+    // The user has not seen the list yet, so a merely similar entry must not be chosen.
+    if (!typos) take(rows[0]);
   }, [isAwaited, isReading, rows]);
   const onKey = (event: KeyboardEvent): void => {
     const step = event.key === "ArrowDown" ? 1 : event.key === "ArrowUp" ? -1 : 0;
@@ -122,7 +123,7 @@ export const EntryFinder = (props: EntryFinderProps) => {
       <p role="status" class="hint">
         {search !== undefined && (isReading || rows.length === 0) && isOpen
           ? `${isReading ? "Searching" : "No matches"} in ${formatEntries(searched)}`
-          : ""}
+          : isListed && typos && "No exact match. These entries are similar."}
       </p>
     </div>
   );

@@ -6,7 +6,7 @@ import { useData } from "./data-context.js";
 import { Menu } from "./menu.js";
 
 export interface ExportMenuProps {
-  readonly found: Pick<ListQuery, "search" | "filter">;
+  readonly found: Pick<ListQuery, "search" | "typos" | "filter">;
   readonly name: string;
 }
 

@@ -1,7 +1,9 @@
 import { useKeptOrder } from "../../daemon/use-kept-order.js";
 import type { Kinds } from "../../daemon/use-kinds.js";
+import { useMatchCount } from "../../daemon/use-match-count.js";
 import { addressOf, type TableRoute } from "../../model/data/route.js";
 import { formatCount, formatEntries } from "../../model/quantity.js";
+import { useData } from "./data-context.js";
 
 export interface KindListProps {
   readonly kinds: Kinds | undefined;
@@ -15,6 +17,10 @@ const KINDS_SHOWN = 200;
 const UNNAMED = "kind eq null";
 
 export const KindList = ({ kinds, total, route }: KindListProps) => {
+  const { api, feed } = useData();
+  // The node's `unnamed` also includes the entries whose kind is not a string, which the tab's filter does not list.
+  const hasUnnamed = kinds !== undefined && kinds.kinds.length > 0 && kinds.unnamed > 0;
+  const unnamed = useMatchCount(api, feed, hasUnnamed ? { filter: UNNAMED } : undefined) ?? 0;
   const isAll = route !== undefined && route.kind === undefined && route.filter !== UNNAMED;
   const shown = useKeptOrder(kinds?.kinds ?? [], ({ kind }) => kind, kinds?.isWhole !== true).slice(0, KINDS_SHOWN);
   return (
@@ -25,10 +31,10 @@ export const KindList = ({ kinds, total, route }: KindListProps) => {
         {shown.map(({ kind, entries }) => (
           <KindLink key={kind} name={kind} count={entries} to={{ kind }} isCurrent={route?.kind === kind} />
         ))}
-        {kinds !== undefined && shown.length > 0 && kinds.unnamed > 0 && (
+        {unnamed > 0 && (
           <KindLink
             name="Without a kind"
-            count={kinds.unnamed}
+            count={unnamed}
             to={{ filter: UNNAMED }}
             isCurrent={route?.kind === undefined && route?.filter === UNNAMED}
           />

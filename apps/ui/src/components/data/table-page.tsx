@@ -18,7 +18,7 @@ import { firstColumns, namingAttribute, SHOWN_AT_FIRST } from "../../model/data/
 import { countText, listState } from "../../model/data/list-state.js";
 import { type DisplayOf, declaredDisplay, meantFilter } from "../../model/data/meant-filter.js";
 import { addressOf, type TableRoute } from "../../model/data/route.js";
-import { isSortable, isSortedByLocale, parseSort } from "../../model/data/sort-order.js";
+import { type DefaultOrder, isSortable, isSortedByLocale, parseSort } from "../../model/data/sort-order.js";
 import { ownValue } from "../../model/data/value.js";
 import { formatCount } from "../../model/quantity.js";
 import { Button, LinkButton } from "../button.js";
@@ -52,25 +52,28 @@ export const TablePage = ({ route, total }: TablePageProps) => {
   const sort = route.sort && isSortable(rulesOf(schema, parseSort(route.sort).name)) ? route.sort : undefined;
   const countMax = total ?? overview.status.totals.liveEntries;
   const usual = useDefaultOrder(api, whole, kind, countMax);
-  const order = sort === undefined ? usual : { sort };
+  // Without an order, a search lists its best match first.
+  const order: DefaultOrder | undefined = sort === undefined ? (search === undefined ? usual : {}) : { sort };
   // The URL contains the filter as the user typed it, so convert its displayed values to stored values.
   const declared = declaredDisplay(whole, kind);
-  const list = { kind, search, filter: meantFilter(filter, declared) };
-  const found = { search, filter: ofKind(kind, list.filter) };
+  const meant = meantFilter(filter, declared);
   const orderBy = order?.isNewestFirst ? "-@createdAt" : undefined;
   // A query on a declared kind can be sorted only by declared attributes. To sort by any other attribute, select the
   // kind with a filter instead.
-  const scope = isUndeclared(whole.kinds, kind, order?.sort) ? found : list;
+  const scope = isUndeclared(whole.kinds, kind, order?.sort)
+    ? { filter: ofKind(kind, meant) }
+    : { kind, filter: meant };
   const isByLocale = order?.sort && isSortedByLocale(rulesOf(schema, parseSort(order.sort).name), countMax);
   const locale = isByLocale ? navigator.language : undefined;
   const reading = useTable(
     api,
     feed,
-    order && { ...scope, sort: order.sort, orderBy, locale, cursor, limit: PAGE_ENTRIES },
-    sort === undefined,
+    order && { ...scope, search, sort: order.sort, orderBy, locale, cursor, limit: PAGE_ENTRIES },
   );
   const previous = useRef(new Map<string, TableRoute>());
-  const { rows, next, isIncomplete, isReading, problem, marks } = reading;
+  const { rows, next, isIncomplete, isReading, problem, marks, typos } = reading;
+  const list = { kind, search, typos, filter: meant };
+  const found = { search, typos, filter: ofKind(kind, meant) };
   // A row with unsaved input stays visible, even if its entry no longer matches the filter.
   const withTyped = isReading ? rows : [...rows, ...rowsWithDrafts(kind ?? "", rows)];
   const present = columnsFor(whole, kind, withTyped).filter((column) => kind === undefined || column.name !== KIND);
@@ -159,6 +162,11 @@ export const TablePage = ({ route, total }: TablePageProps) => {
           This list may be incomplete, because disk damage has made some entries unreadable.
         </p>
       )}
+      {typos && rows.length > 0 && (
+        <p role="status" class="hint">
+          The search for “<bdi>{search}</bdi>” found no exact match, so it lists entries with similar words.
+        </p>
+      )}
       {withTyped.length > 0 && (
         <EntryGrid
           caption={`${name}, page ${page}`}
@@ -188,7 +196,8 @@ export const TablePage = ({ route, total }: TablePageProps) => {
               "Try other words, or remove a filter."
             ) : (
               <>
-                A filter compares with words instead of symbols: eq, ne, gt, ge, lt and le.{" "}
+                A filter compares with the words eq, ne, gt, ge, lt and le. Its numbers have a decimal point, and its
+                strings have quotes.{" "}
                 <Button isSmall onClick={() => show({ filter: joined(filter, suggested) })}>
                   Filter by {suggested}
                 </Button>

@@ -5,6 +5,9 @@ import { Button } from "../button.js";
 import { CommandLine } from "../command-line.js";
 import { useData } from "./data-context.js";
 
+const INPUTS = "input:not([type=checkbox], [type=file]), textarea, .editor *";
+const FORMS = ".entry-form, dialog[open]";
+
 /** Shows the user's last action with the equivalent command and an Undo button. Ctrl+Z also undoes the action. */
 export const UndoBar = () => {
   const { acts, command } = useData();
@@ -21,8 +24,9 @@ export const UndoBar = () => {
     const onKey = (event: KeyboardEvent): void => {
       const isUndo =
         event.key.toLowerCase() === "z" && (event.ctrlKey || event.metaKey) && !event.shiftKey && !event.altKey;
-      // Text inputs have their own undo history, and a dialog hides the bar that would report the undo.
-      if (!isUndo || (event.target as Element).matches("input[type=text], textarea, dialog *")) return;
+      // An input has its own undo history. While a form or a dialog is open, the user means a mistake in that form.
+      const isEditing = (event.target as Element).matches(INPUTS) || document.querySelector(FORMS) !== null;
+      if (!isUndo || isEditing) return;
       event.preventDefault();
       void latest.current();
     };

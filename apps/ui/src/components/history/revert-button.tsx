@@ -1,13 +1,14 @@
 import type { RevertOutcomeJson } from "@concordat/http-api/json";
 import { Undo2 } from "lucide-preact";
 import { useRef, useState } from "preact/hooks";
+import { describeLeft, leftBy } from "../../daemon/undo-act.js";
 import { useTargets } from "../../daemon/use-related.js";
 import { siteName } from "../../model/data/areas.js";
 import { labelOf } from "../../model/data/columns.js";
 import { listed } from "../../model/data/decision.js";
 import { recordedAct } from "../../model/data/done-acts.js";
 import { type RevertFilter, revertAction, revertCommand, skipText } from "../../model/data/transaction-text.js";
-import { formatCount, formatEntries, formatTime } from "../../model/quantity.js";
+import { formatCount, formatTime } from "../../model/quantity.js";
 import { ActionButton } from "../action-button.js";
 import { Callout } from "../callout.js";
 import { useData } from "../data/data-context.js";
@@ -50,12 +51,14 @@ export const RevertButton = ({ label, name, filter, areas: written, isSmall }: R
       // The filter may match more transactions by now, so revert only the previewed transactions. Pass the filter as
       // well, because the revert uses its start time to determine which earlier values may also be wrong.
       const previewed = { ...filter, transactions: filter.transactions ?? plan?.transactions.map(({ id }) => id) };
-      const { revert, skipped, recordsSince } = await api.revert(previewed, { isPlan: false });
+      const outcome = await api.revert(previewed, { isPlan: false });
+      const { revert, skipped, recordsSince } = outcome;
+      const warning = (await describeLeft(api, leftBy(outcome))).join(" ") || undefined;
       if (revert === undefined)
-        throw new Error("Nothing was reverted, because the data has changed since the preview.");
-      const rest = skipped === 0 ? "" : `, except for values in ${formatEntries(skipped)}`;
+        throw new Error(`Nothing was reverted. ${warning ?? "The data has changed since the preview."}`);
       const since = recordsSince === undefined ? "" : ` as far back as ${formatTime(recordsSince)}`;
-      return recordedAct(`Reverted ${name}${since}${rest}`, revert?.id);
+      const act = recordedAct(`${skipped === 0 ? "Reverted" : "Partly reverted"} ${name}${since}`, revert.id);
+      return act && { ...act, warning };
     });
   return (
     <ActionButton

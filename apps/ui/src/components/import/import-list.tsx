@@ -1,9 +1,11 @@
 import type { ImportSummary } from "@concordat/import/write";
 import { Undo2 } from "lucide-preact";
-import { listImports, undoImport } from "../../daemon/import-api.js";
+import { listImports } from "../../daemon/import-api.js";
+import { describeUndo, undoAct } from "../../daemon/undo-act.js";
 import { useReading } from "../../daemon/use-reading.js";
+import { importAct } from "../../model/data/done-acts.js";
 import { fileName } from "../../model/data/transaction-text.js";
-import { formatCount, formatEntries, formatTime } from "../../model/quantity.js";
+import { formatTime } from "../../model/quantity.js";
 import { ActionButton } from "../action-button.js";
 import { Badge } from "../badge.js";
 import { useData } from "../data/data-context.js";
@@ -14,25 +16,18 @@ import { type Column, Table } from "../table.js";
 const IMPORTS_SHOWN = 20;
 
 /** Lists the recent imports on this node, including those made with `concordat import`, and lets the user undo them. */
-export const ImportList = ({ onUndone }: { readonly onUndone: (text: string) => void }) => {
-  const { feed, acts, canWrite, command } = useData();
+export const ImportList = ({ onUndone }: { readonly onUndone: (text: string, isWhole: boolean) => void }) => {
+  const { api, feed, acts, canWrite, command } = useData();
   const imports = useReading(feed, "imports", listImports).value?.slice(0, IMPORTS_SHOWN) ?? [];
-  useHeadingFocus(imports.filter(({ undoneAt }) => undoneAt !== undefined).length);
+  useHeadingFocus(imports.filter(isUndone).length);
   if (imports.length === 0) return null;
   const undo = async ({ id, file }: ImportSummary): Promise<void> => {
-    const { removed, restored, left, isPartial } = await undoImport(id);
+    const act = importAct(fileName(file), id);
+    const left = await undoAct(api, act);
     // Undoing an import is irreversible. Clear the undo history, so that Ctrl+Z does not undo an earlier action
     // instead.
     acts.dismiss();
-    const counts = `deleted ${formatEntries(removed)} and restored values in ${formatCount(restored)}`;
-    const rest =
-      left === 0
-        ? ""
-        : ` Some values in ${formatEntries(left)} were kept. They have been changed or referred to since, or the history does not record them.`;
-    const gap = isPartial
-      ? " The history may lack the first rows of the import, which the undo then did not cover."
-      : "";
-    onUndone(`Undid the import of ${fileName(file)}: ${counts}.${rest}${gap}`);
+    onUndone(await describeUndo(api, act, left), left.count === 0);
     feed.tell(undefined);
   };
   const columns: readonly Column<ImportSummary>[] = [
@@ -44,7 +39,7 @@ export const ImportList = ({ onUndone }: { readonly onUndone: (text: string) => 
       type: "actions",
       cell: (one) =>
         canWrite &&
-        one.undoneAt === undefined && (
+        !isUndone(one) && (
           <ActionButton
             label="Undo…"
             about={`the import of ${fileName(one.file)}`}
@@ -71,7 +66,10 @@ export const ImportList = ({ onUndone }: { readonly onUndone: (text: string) => 
   );
 };
 
-const stateOf = ({ undoneAt, isComplete }: ImportSummary) => {
+const isUndone = ({ undoneAt, left }: ImportSummary): boolean => undoneAt !== undefined && left === undefined;
+
+const stateOf = ({ undoneAt, left, isComplete }: ImportSummary) => {
+  if (left !== undefined) return <Badge tone="warning">Partly undone</Badge>;
   if (undoneAt !== undefined) return <Badge>Undone</Badge>;
   return isComplete ? <Badge tone="well">Imported</Badge> : <Badge tone="warning">Interrupted</Badge>;
 };

@@ -2,6 +2,7 @@ import type { UploadReport } from "@concordat/import";
 import { FileUp, Lock } from "lucide-preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { planImport, runImport, UPLOAD_BYTES_MAX, type Upload } from "../../daemon/import-api.js";
+import { importAct } from "../../model/data/done-acts.js";
 import { adviceIn, withoutFlags } from "../../model/data/import-advice.js";
 import { choiceOf, type ImportChoices, isSamePlan, withChoice } from "../../model/data/import-choices.js";
 import { addressOf } from "../../model/data/route.js";
@@ -76,7 +77,7 @@ export const ImportPage = ({ kind, dropped }: ImportPageProps) => {
     await acts.perform(async () => {
       imported = await runImport(file, confirmed);
       const id = imported.outcome?.id;
-      return id === undefined ? id : { words: `Imported ${file.name}`, changes: [], undoing: { kind: "import", id } };
+      return id === undefined ? id : importAct(file.name, id);
     });
     return imported;
   };
@@ -130,7 +131,7 @@ export const ImportPage = ({ kind, dropped }: ImportPageProps) => {
           />
         </div>
       )}
-      <ImportList onUndone={(text) => report({ isFailure: false, text })} />
+      <ImportList onUndone={(text, isWhole) => report({ isFailure: !isWhole, text })} />
     </main>
   );
 };

@@ -49,8 +49,15 @@ export const NodeLink = ({ name }: { readonly name: string }) => (
   <a href={hrefOf({ view: "node", name })}>{labelOf(name)}</a>
 );
 
+/** Says when this node last compared all of its entries with a partner, and with which partner. */
+export const LastComparison = ({ at, origin }: { readonly at: string; readonly origin: string }) => (
+  <>
+    <Age at={at} />, with <NodeLink name={origin} />
+  </>
+);
+
 const OwnFacts = () => {
-  const { rollback, serverLimit, servers, totals, startedAt, readOnly } = useShell().overview.status;
+  const { rollback, serverLimit, servers, totals, startedAt, readOnly, lastComparison } = useShell().overview.status;
   return (
     <>
       <Fact name="Started">
@@ -61,6 +68,7 @@ const OwnFacts = () => {
         {formatCount(totals.liveEntries)} · {formatBytes(totals.recordBytes)}
       </Fact>
       <Fact name="Tombstones">{formatCount(totals.tombstones)}</Fact>
+      <Fact name="Last compared">{lastComparison && <LastComparison {...lastComparison} />}</Fact>
       {rollback && (
         <Fact name="Disk rollback" isWide>
           Detected <Age at={rollback.noticedAt} />. Entries recovered: {formatCount(rollback.recoveredEntries)}

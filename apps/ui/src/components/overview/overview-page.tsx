@@ -3,6 +3,7 @@ import type { Activity } from "../../model/activity.js";
 import type { NodeRow } from "../../model/node-rows.js";
 import { Approvals } from "../nodes/approvals.js";
 import { InviteButton } from "../nodes/invite-button.js";
+import { LastComparison } from "../nodes/node-facts.js";
 import { PageHeader } from "../page-header.js";
 import { Panel } from "../panel.js";
 import { useShell } from "../shell-context.js";
@@ -28,6 +29,11 @@ export const OverviewPage = ({ rows, activity, decisions }: OverviewPageProps) =
         <Verdict status={status} hasOfflineNodes={rows.some(({ isOnline }) => isOnline === false)} />
         <Approvals />
         <SummaryTiles rows={rows} decisions={decisions} />
+        {status.lastComparison && (
+          <p class="hint">
+            This node last compared its entries <LastComparison {...status.lastComparison} />.
+          </p>
+        )}
       </div>
       {findings.length > 0 && (
         <Panel title="Problems">

@@ -1,10 +1,19 @@
 import { parseFilter } from "@concordat/http-api/filter";
 import { describe, expect, it } from "vitest";
-import { conditionFor, conditionsOf, conditionWords, isFilter, joined, ofKind } from "./conditions.js";
+import { conditionFor, conditionsOf, conditionWords, isFilter, joined, ofKind, suggestFilter } from "./conditions.js";
 
 const texts = (filter: string | undefined): readonly string[] => conditionsOf(filter).map(({ text }) => text);
 
 describe("search box input", () => {
+  it.each([
+    ["price gt 4,9", "price gt 4.9"],
+    ["price >= -4,95", "price ge -4.95"],
+    ["Name EQ green tea", 'name eq "green tea"'],
+    ["Pont le Duc", undefined],
+  ])("suggests for %j the filter %j", (typed, filter) => {
+    expect(suggestFilter(typed, ["price", "name"])).toBe(filter);
+  });
+
   it("treats input as a filter only if it parses and uses known attributes", () => {
     const attributes = ["number", "first name", "Noisy"];
     for (const filter of ["number lt 20", '"first name" eq "Ada" or number pr', 'Noisy.le eq "x"'])

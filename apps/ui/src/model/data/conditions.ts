@@ -2,6 +2,7 @@ import { type Filter, FilterError, parseFilter } from "@concordat/http-api/filte
 import type { Json } from "@concordat/http-api/json";
 import { operatorWords } from "./column-filter.js";
 import { OPERATORS, pathText } from "./filter-completion.js";
+import { hasDecimalComma } from "./number-text.js";
 import { periodOf } from "./period.js";
 import { isObject, shownValue } from "./value.js";
 
@@ -45,14 +46,24 @@ const SYMBOLS: Readonly<Record<string, string>> = {
   "<>": "ne",
 };
 
+const COMPARISON = /^(.+?)(?: *([<>=!]=|<>|[<>=]) *| +(eq|ne|gt|ge|lt|le) +)(.+)$/i;
+
+/** Rewrites a number with a comma. Before three digits, the browser's locale decides what the comma means. */
+const withDecimalPoint = (operand: string): string => {
+  if (!hasDecimalComma() && /^-?[1-9]\d{0,2}(,\d{3})+(\.\d+)?$/.test(operand)) return operand.replaceAll(",", "");
+  return operand.replace(/^(-?\d+),(\d+)$/, "$1.$2");
+};
+
 /**
- * Returns the filter that a search such as `price > 4` probably means, or `undefined` if the search is no comparison.
+ * Returns the filter that a search such as `price > 4` or `price gt 4,9` probably means, or `undefined` if the search
+ * is no comparison.
  */
 export const suggestFilter = (typed: string, attributes: readonly string[]): string | undefined => {
-  const [, name = "", symbol = "", operand = ""] = /^(.+?) *([<>=!]=|<>|[<>=]) *(.+)$/.exec(typed) ?? [];
+  const [, name = "", symbol = "", word = "", typedOperand = ""] = COMPARISON.exec(typed) ?? [];
   const attribute = attributes.find((one) => one.toLowerCase() === name.toLowerCase());
   if (attribute === undefined) return undefined;
-  const start = `${pathText(attribute)} ${SYMBOLS[symbol]}`;
+  const start = `${pathText(attribute)} ${SYMBOLS[symbol] ?? word.toLowerCase()}`;
+  const operand = withDecimalPoint(typedOperand);
   return isFilter(`${start} ${operand}`, attributes) ? `${start} ${operand}` : `${start} ${JSON.stringify(operand)}`;
 };
 

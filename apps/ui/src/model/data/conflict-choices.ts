@@ -3,6 +3,7 @@ import { type CommandTwin, TWINS } from "../command-twin.js";
 import { formatCount, formatEntries } from "../quantity.js";
 import { kindIn, labelOf, rulesOf, schemaFor } from "./columns.js";
 import { type Decision, type Entries, listed, nameIn, senderOf, sidesOf, sideTexts, uuidsOf } from "./decision.js";
+import { describeUniqueCopy } from "./unique-values.js";
 
 /** One way to resolve a conflict. */
 export interface Choice extends Outcome {
@@ -74,14 +75,18 @@ const valueNames = (conflict: ConflictJson, entries: Entries): readonly string[]
   );
 };
 
-const overwriteOutcomes: Outcomes = ({ decision: { conflicts }, entries, loser }) => {
+const overwriteOutcomes: Outcomes = ({ decision: { conflicts }, entries, schema, loser }) => {
   const [conflict] = conflicts;
+  const aboutCopies = conflicts.flatMap(({ uuid, attribute = "" }) =>
+    describeUniqueCopy(schema, entries.get(uuid)?.attributes ?? {}, attribute),
+  );
+  const copying = (meaning: string): string => [meaning, ...new Set(aboutCopies)].join(" ");
   if (conflicts.length > 1) {
     const count = formatCount(conflicts.length);
     return {
       "keep-winner": { label: `Keep the ${count} current values`, meaning: "Discards the other values." },
       "keep-loser": { label: `Use the ${count} other values`, meaning: "Replaces the current values." },
-      restore: { label: "Keep both", meaning: "Saves a copy of each entry with the other value." },
+      restore: { label: "Keep both", meaning: copying("Saves a copy of each entry with the other value.") },
     };
   }
   const { attribute, key = attribute, winner, losers } = conflict;
@@ -100,7 +105,7 @@ const overwriteOutcomes: Outcomes = ({ decision: { conflicts }, entries, loser }
     },
     restore: {
       label: losers.length > 1 ? `Keep ${current} and ${other}` : "Keep both",
-      meaning: `Saves a copy of the entry ${isRemoval ? `without ${key}` : `with ${other}`}.`,
+      meaning: copying(`Saves a copy of the entry ${isRemoval ? `without ${key}` : `with ${other}`}.`),
     },
   };
 };

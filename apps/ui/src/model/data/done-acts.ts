@@ -1,4 +1,4 @@
-import type { EntryJson } from "@concordat/http-api/json";
+import type { EntryJson, RevertOutcomeJson } from "@concordat/http-api/json";
 import type { EntryChange } from "./entry-change.js";
 
 /** A write made from this browser tab, with the information needed to undo it. */
@@ -31,6 +31,12 @@ export interface ImportUndo {
   readonly id: string;
 }
 
+export const importAct = (name: string, id: string): DoneAct => ({
+  words: `Imported ${name}`,
+  changes: [],
+  undoing: { kind: "import", id },
+});
+
 /** Undoes an action that was not recorded in the history, by writing back the previous values. */
 export interface WriteBack {
   readonly kind: "write-back";
@@ -43,8 +49,11 @@ export interface WriteBack {
 /** The entries that an undo has not restored completely. */
 export interface LeftEntries {
   readonly count: number;
-  readonly examples: readonly { readonly uuid: string; readonly reason?: string }[];
+  /** The first of these entries, with the reason if the node has skipped them. */
+  readonly examples: readonly ({ readonly uuid: string } | RevertOutcomeJson["skippedEntries"][number])[];
   readonly isNothingUndone?: boolean;
+  /** Further sentences about the undo. */
+  readonly notes?: readonly string[];
 }
 
 /** The error thrown when an action that spans several transactions fails after some of them have committed. */

@@ -15,8 +15,11 @@ export const readField = (input: Input): Reading => {
       return { value: withLineEndsOf(original?.text ?? "", text) };
     case "boolean":
       return text === "true" || text === "false" ? { value: text === "true" } : { problem: "Choose yes or no." };
-    case "number":
-      return parseNumber(text.trim());
+    case "number": {
+      const reading = parseNumber(text.trim());
+      const isFraction = "value" in reading && typeof reading.value === "number" && !Number.isInteger(reading.value);
+      return input.isCounter && isFraction ? { problem: "A counter has no decimals. Enter a whole number." } : reading;
+    }
     case "reference":
       return UUID.test(text) ? { value: text } : { problem: "Choose an entry from the search results." };
     case "time":
