@@ -16,9 +16,15 @@ const Changes = v.object({
   quantity: number,
 });
 
-/** Returns whether a write comes from `countStock`. Any other change of stock is an increment. */
-export const isCount = ({ kind, changes }: RejectedWrite): boolean =>
-  kind === "stock" && (typeof changes.quantity === "number" || changes.isCounted === true);
+/** Returns whether a write comes from `countStock`. */
+export const isCount = ({ kind, changes }: RejectedWrite): boolean => kind === "stock" && changes.isCounted === true;
+
+/** Returns whether the writes are nothing but counts. A repeated count writes its quantity, and then only the key. */
+export const areCounts = (writes: readonly RejectedWrite[]): boolean =>
+  writes.every((write, at) => {
+    const next = writes[at + 1];
+    return isCount(write) || (next?.uuid === write.uuid && isCount(next) && !next.changes.quantity);
+  });
 
 /**
  * Names a rejected transaction for the cashier and the owner, as in "A sale of €6.00 (2 × Tea)".

@@ -65,17 +65,21 @@ test("a count keeps a sale that arrives meanwhile, even if the till has an earli
   expect([await stockIn("north"), bob.rejectionCodes()]).toEqual([5, ["version_mismatch"]]);
 });
 
-test.for(["a product in stock", "a new product"])("a rival count of %s takes no sale along", async (subject) => {
-  const { node, tea, ann, bob, syncTills } = await openTestShop();
-  const isNew = subject === "a new product";
-  const product = isNew ? await node.kinds.product.create({ ...TEA, sku: "0043", category: "Drinks" }) : tea;
-  await syncTills();
-  await (await beginCount(ann, product))(7);
-  await (await beginCount(bob, product))(8);
-  await bob.orderTwoTeas("paid", product);
-  await syncTills();
-  expect(await node.kinds.stock.sum("quantity", { where: { product } })).toBe(5);
-  expect(bob.db.status().rejected.map((item) => describeRejection(item))).toMatchObject([
-    { title: "A stock count was not recorded", advice: expect.stringContaining("count again"), canRetry: false },
-  ]);
-});
+test.for(["a product in stock", "a new product", "a counted product"])(
+  "a rival count of %s takes no sale along",
+  async (subject) => {
+    const { node, tea, ann, bob, syncTills } = await openTestShop();
+    const isNew = subject === "a new product";
+    const product = isNew ? await node.kinds.product.create({ ...TEA, sku: "0043", category: "Drinks" }) : tea;
+    if (subject === "a counted product") await (await beginCount(ann, product))(9);
+    await syncTills();
+    await (await beginCount(ann, product))(7);
+    await (await beginCount(bob, product))(8);
+    await bob.orderTwoTeas("paid", product);
+    await syncTills();
+    expect(await node.kinds.stock.sum("quantity", { where: { product } })).toBe(5);
+    expect(bob.db.status().rejected.map((item) => describeRejection(item))).toMatchObject([
+      { title: "A stock count was not recorded", advice: expect.stringContaining("count again"), canRetry: false },
+    ]);
+  },
+);

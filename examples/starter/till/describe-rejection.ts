@@ -1,5 +1,5 @@
 import type { RejectedTransaction, RejectedWrite } from "concordat/client";
-import { describeWrites, isCount } from "../shared/describe-writes.ts";
+import { areCounts, describeWrites, isCount } from "../shared/describe-writes.ts";
 import { formatMoney } from "../shared/format.ts";
 import type { Attributes } from "../shared/kinds.ts";
 import { isUnpaid } from "../shared/orders.ts";
@@ -66,7 +66,7 @@ const adviseOn = (rejected: RejectedTransaction, order?: Attributes<"order">): A
 
   const title = `${subject} ${mayHaveBeenApplied ? "may not have been" : "was not"} recorded`;
   if (isRivalCount(rejected)) {
-    if (writes.every(isCount))
+    if (areCounts(writes))
       return {
         title,
         advice: `${explainRejection(rejected)} Discard this notice. If the quantity under "Stock" is wrong, count again.`,
