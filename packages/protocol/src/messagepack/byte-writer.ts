@@ -106,7 +106,8 @@ export class ByteWriter {
   }
 
   map(count: number): void {
-    this.#header(count, 0x80, 16, undefined, 0xde);
+    if (count < 16 && this.#at < this.#bytes.length) this.#bytes[this.#at++] = 0x80 | count;
+    else this.#header(count, 0x80, 16, undefined, 0xde);
   }
 
   /** Writes a string. Throws `Malformed` if it contains a lone surrogate. */

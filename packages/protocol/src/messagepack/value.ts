@@ -27,7 +27,7 @@ import { WireReader } from "./wire-reader.js";
  * ```
  */
 export const encodeValue = (value: Value, where = "", depthMax: number = DEPTH_MAX): ValueBytes => {
-  const encoder = new ValueEncoder(depthMax);
+  const encoder = typeof value === "object" ? new ValueEncoder(depthMax) : SCALAR_ENCODER;
   try {
     return writtenBytes((writer) => encoder.write(writer, value, 0));
   } catch (error) {
@@ -152,6 +152,9 @@ class ValueEncoder {
     this.#depth = depth + 1;
   }
 }
+
+/** Only arrays and objects change the state of an encoder. */
+const SCALAR_ENCODER = /* @__PURE__ */ new ValueEncoder(0);
 
 const writeNumber = (writer: ByteWriter, value: number): void => {
   if (!Number.isFinite(value)) malformed(`${value} cannot be stored, because numbers must be finite`);

@@ -66,14 +66,15 @@ const checkTargetsOf = async (
   const { batch, changeId, constraints, written } = transaction;
   const { store } = batch.database;
   const references: { readonly uuid: Uuid; readonly attribute: string; readonly target: Uuid }[] = [];
-  await inTurns(store, uuids, (uuid) => {
+  const collecting = inTurns(store, uuids, (uuid) => {
     const [, changed] = changedExcerpts(batch.visible(uuid), written.get(uuid), constraints, "rows");
     for (const { attribute, target, changeId: writtenAt } of referencesOf(changed, constraints))
       if (target && compareChangeIds(writtenAt, changeId) === 0) references.push({ uuid, attribute, target });
   });
+  if (collecting) await collecting;
   const missing = references.map(({ target }) => target).filter((target) => !batch.isLoaded(target));
   if (missing.length > 0) await batch.load(missing);
-  await inTurns(store, references, ({ uuid, attribute, target }) => {
+  return inTurns(store, references, ({ uuid, attribute, target }) => {
     const state = written.get(batch.nameOf(target)) ?? batch.visible(target);
     const [kind, own] = pairOfColumn(attribute);
     const wanted = constraints.entryKinds?.byName.get(kind)?.targets.get(own);
