@@ -41,6 +41,8 @@ export const compareOperations = async (options: OperationOptions, against: stri
     }
     for (const subject of subjects) await subject.connect(name, tickets);
     for (const [operation, [label, cold, warm]] of Object.entries(OPERATIONS)) {
+      // A client has no upsert.
+      if (name === "client" && operation === "save") continue;
       for (const subject of subjects) await subject.select(operation as OperationName);
       await measure(label, { cold, warmUp: 0, warm, turn: cold / 2 });
     }

@@ -51,7 +51,7 @@ export const ticketAt = (at: number) => ({
   fields: { channel: "email", language: at % 5 === 0 ? "de" : "en" },
 });
 
-/** The operations that every interface offers, with the numbers of calls in the cold and in the warm window. */
+/** The operations, with the numbers of calls in the cold and in the warm window. */
 export const OPERATIONS = {
   get: ["Read by UUID", 100, 1_000],
   lookup: ["Look up by a unique value", 100, 1_000],

@@ -7,7 +7,7 @@ import { KEEP_DAYS, TradingChain } from "./trading-chain.js";
 
 type Print = (line: string) => void;
 
-const SALE_INTERVAL_MS = 10;
+const SALE_INTERVAL_MS = sized(10, 1_000);
 
 setFlagsFromString("--expose-gc");
 const collectGarbage: () => void = runInNewContext("gc");

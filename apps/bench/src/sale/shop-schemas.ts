@@ -36,14 +36,17 @@ const TILL_CODE = "N1";
 
 /** Loads the schema and the write rules from the starter of the measured checkout. */
 const loadStarter = async (): Promise<ShopSchema> => {
-  const [library, client] = [
-    import.meta.resolve("@concordat/concordat"),
-    import.meta.resolve("@concordat/concordat/client"),
-  ];
-  // The starter is not installed, so it cannot resolve the package `concordat`.
+  const library = import.meta.resolve("@concordat/concordat");
+  const installed: Readonly<Record<string, string>> = {
+    concordat: library,
+    "concordat/client": import.meta.resolve("@concordat/concordat/client"),
+  };
+  // The starter is not installed. The package `concordat` has the starter's other dependencies for its own tests.
   registerHooks({
     resolve: (name, context, next) =>
-      next(name === "concordat" ? library : name === "concordat/client" ? client : name, context),
+      !name.startsWith(".") && context.parentURL?.includes("/examples/starter/")
+        ? next(installed[name] ?? name, { ...context, parentURL: library })
+        : next(name, context),
   });
   const load = (path: string) => import(new URL(`../../../examples/starter/${path}`, library).href);
   const [{ kinds }, { checkWrite }] = [await load("shared/kinds.ts"), await load("server/check-write.ts")];

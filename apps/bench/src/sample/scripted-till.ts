@@ -30,6 +30,7 @@ export class ScriptedTill {
   readonly #queued: Write[] = [];
   readonly #tags = new Map<string, SyncRequest["tags"][number]>();
   #last = 0;
+  #hasReloaded = false;
   #token: string | undefined;
 
   constructor(private readonly sale: Sale = (writes, number) => writeSale(writes as never, number)) {}
@@ -58,25 +59,33 @@ export class ScriptedTill {
     };
     const init = { method: "POST", headers: { "content-type": "application/json" }, body: JSON.stringify(request) };
     const response = (await (await route(new Request(TILL.url, init))).json()) as SyncResponse;
-    if (response.last !== this.#last + count || response.more || response.rejected)
+    if (response.last !== this.#last + count || response.rejected || (response.more && this.#hasReloaded))
       throw new Error(`The sync did not complete: ${JSON.stringify({ ...response, parts: undefined })}`);
     this.#last = response.last;
     this.#token = response.token;
     for (const { area, kind, tag } of response.parts) this.#tags.set(keyOfPart([area, kind]), [area, kind, tag]);
+    if (response.more === undefined) return;
+    // This till has no entries to compare, so it downloads the parts again. Doing so twice would distort the time.
+    this.#hasReloaded = true;
+    for (const name of response.more) this.#tags.delete(keyOfPart(name));
+    await this.send(route, 0);
   }
 }
 
 /** Returns the operations that a client sends for a sale. */
 const operationsOf = async (sale: Sale, number: number): Promise<Operation[]> => {
   const operations: Operation[] = [];
+  const created = new Map<string, Values>();
   const writesOf = (kind: string): KindWrites => ({
     create: async (values) => {
       const salt = `${number} ${operations.length}`;
       const uuid = await deriveEntryUuid(TILL.user, salt);
       operations.push({ op: "create", kind, salt, uuid, changes: changesOf(values) });
+      created.set(uuid, values);
       return uuid as Uuid;
     },
-    modify: async (uuid, values) => operations.push({ op: "modify", kind, uuid, changes: changesOf(values) }),
+    modify: async (uuid, values) =>
+      operations.push({ op: "modify", kind, uuid, changes: changesOf(values, created.get(uuid)) }),
   });
   const kinds = {
     product: writesOf("product"),
@@ -88,12 +97,14 @@ const operationsOf = async (sale: Sale, number: number): Promise<Operation[]> =>
   return operations;
 };
 
-const changesOf = (values: Values) =>
-  Object.fromEntries(Object.entries(values).map(([name, one]) => [name, changeOf(one)]));
+/** @param before the values that the same sale has given the entry. */
+const changesOf = (values: Values, before: Values = {}): Operation["changes"] =>
+  Object.fromEntries(Object.entries(values).map(([name, value]) => [name, changeOf(value, before[name])]));
 
-const changeOf = (value: Values[string]) => {
-  if (value instanceof Date) return { merge: "register", value: value.toISOString() } as const;
-  return typeof value === "object"
-    ? ({ merge: "counter", ...value } as const)
-    : ({ merge: "register", value } as const);
+const changeOf = (value: Values[string], before: Values[string] | undefined): Operation["changes"][string] => {
+  if (typeof value === "object" && "increment" in value) return { merge: "counter", ...value };
+  return { merge: "register", value: jsonOf(value), ...(before !== undefined && { seen: jsonOf(before) }) };
 };
+
+const jsonOf = (value: Values[string]): number | string =>
+  value instanceof Date ? value.toISOString() : (value as number | string);

@@ -107,7 +107,7 @@ export const importExport = (entries = 20_000): Promise<readonly Measurement[]> 
     const imported = async (count: number): Promise<readonly [ms: number, ownMiB: number]> => {
       const file = writeSampleFile(join(directory, `${count}.ndjson`), count);
       const stop = watchOwnMemory(node.pid);
-      return [await node.timeOf(["import", file]), stop()];
+      return [await node.timeOf(["import", file, "--no-update"]), stop()];
     };
     const idleMappedMiB = mappedMemoryMiB(node.pid);
     const [, fewMiB] = await imported(entries / 10);
