@@ -94,6 +94,16 @@ describe.runIf(hasChromium)("everyday work in the web UI", () => {
     expect((await replica.kinds.product.get(tea))?.attributes.price).toBe(6);
   });
 
+  it("keeps the separator after a choice, and reads a price with a currency", async () => {
+    const { replica } = await openShop();
+    const page = await open(replica, "/import?kind=product");
+    await choose(page, "SKU;Name;Price\nC1;Coffee;7,25 €\n");
+    await click(page, "Write to the existing attributes");
+    await click(page, "Create 1 entry");
+    await page.getByText("created 1 entry").waitFor();
+    expect((await replica.kinds.product.first({ where: { sku: "C1" } }))?.attributes.price).toBe(7.25);
+  });
+
   it("explains a duplicate, a counter with decimals and a filter with a decimal comma", async () => {
     const { replica, tea } = await openShop();
     const page = await open(replica, `/new?kind=product&from=${tea}`);

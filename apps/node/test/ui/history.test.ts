@@ -58,7 +58,7 @@ describe.runIf(hasChromium)("the history in the web UI", () => {
     const prices = () => Promise.all([assam, sencha, mate, later].map((uuid) => priceOf(replica, uuid)));
     expect(await prices()).toEqual([9, 13, 5, 1]);
     await page.keyboard.press("Control+Z");
-    await page.getByText("Undone: Reverted").waitFor();
+    await page.getByText("Undone: Partly reverted").waitFor();
     expect(await prices()).toEqual([0, 13, undefined, 1]);
   });
 
