@@ -46,22 +46,23 @@ export const encryptMainStore = (store: ClientStore, codec: RowCodec): ClientSto
   };
 };
 
+/** Marks the name of a row that this key has not written. An unencrypted row's own name is the hash of a real file. */
+const FOREIGN = "foreign ";
+
 /**
  * Presents the store of the files in clear. It needs no ring, because a tab reads the main store before each change.
  * What an erasure has left under another key counts as lost, and is swept away.
  */
 export const encryptFileStore = (store: ClientStore, codec: RowCodec): ClientStore => {
-  const foreignKeys = new Set<string>();
-  const hide = (key: string): string => (foreignKeys.has(key) ? key : codec.hide(key));
+  const hide = (key: string): string => (key.startsWith(FOREIGN) ? key.slice(FOREIGN.length) : codec.hide(key));
   const open = (key: string, stored: string | undefined) => stored && (codec.open(key, stored) ?? "");
   return {
     ...forwardedMembersOf(store),
     read: async (keys) => {
       const rows = new Map<string, string>();
       for (const [hidden, stored] of await store.read(keys?.map(hide))) {
-        const key = codec.reveal(hidden);
-        if (key === undefined) foreignKeys.add(hidden);
-        rows.set(key ?? hidden, open(key ?? hidden, stored) as string);
+        const key = codec.reveal(hidden) ?? FOREIGN + hidden;
+        rows.set(key, open(key, stored) as string);
       }
       return rows;
     },

@@ -171,6 +171,21 @@ test.for([false, true])("any key opens an erased store, which still reports a ga
   }
 });
 
+test("a file that an interrupted erasure has left unencrypted is removed, and can be stored again", async () => {
+  const { db, device, disk, expectDelivery, findSecrets, free, id } = await workedDevice();
+  let left = 1;
+  disk.onWrite = async () => left-- <= 0 && Promise.reject(new Error("The page has closed."));
+  await expect(db.close({ erase: true, discardUnsent: true })).rejects.toMatchObject({ code: "storage_failed" });
+  free();
+  const next = await device.open(withKey(FIRST));
+  await next.sync();
+  await next.kinds.comment.modify(id, { text: "healing" });
+  await next.kinds.comment.putFile(id, "photo", jpeg(PHOTO));
+  await next.close();
+  expect.soft(await findSecrets()).toEqual([]);
+  await expectDelivery(FIRST);
+});
+
 test("an erasure that keeps unsent writes keeps them encrypted", async () => {
   const { db, device, expectDelivery, findSecrets } = await workedDevice(FIRST);
   await db.close({ erase: true });
