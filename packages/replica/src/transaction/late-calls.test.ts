@@ -74,3 +74,29 @@ test.for<[string, (product: Products, uuid: Uuid) => Promise<unknown>, number, n
   await sale.catch(() => undefined);
   expect(await db.kinds.order.count()).toBe(orders);
 });
+
+test.for([0, 1])("a helper that pauses between two children commits neither, at depth %i", async (depth) => {
+  const families = {
+    order: { area: { type: "string" } },
+    line: { area: { type: "string" }, order: { reference: "order", belongs: "cascade" } },
+  } as const;
+  const db = await openReplica({ storage: memoryStorage(), kinds: families });
+  onTestFinished(() => db.close());
+  const pause = Promise.withResolvers<void>();
+  const addLines = async (tx: KindTransaction<typeof families>, order: Uuid): Promise<void> => {
+    await tx.kinds.line.create({ order });
+    await pause.promise;
+    await tx.kinds.line.create({ order });
+  };
+  const sell = async (tx: KindTransaction<typeof families>): Promise<void> => {
+    addLines(tx, await tx.kinds.order.create({ area: "north" })).catch(() => undefined);
+  };
+  const sale = db.transact(depth === 0 ? sell : async (tx) => await sell(tx));
+  await expect(sale).rejects.toThrow(/missing await/);
+  pause.resolve();
+  expect(await db.kinds.line.count()).toBe(0);
+
+  const { result: order } = await db.transact((tx) => tx.kinds.order.create({ area: "north" }));
+  await db.transact((tx) => addLines(tx, order));
+  expect(await db.kinds.line.count()).toBe(2);
+});

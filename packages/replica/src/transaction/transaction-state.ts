@@ -150,6 +150,10 @@ export abstract class TransactionState extends QuerySource {
     return !this.database.store.readNow && !this.batch.failsInHoles;
   }
 
+  get placesChildren(): boolean {
+    return this.area !== undefined && parentRulesOf(this.database).size > 0;
+  }
+
   /** Overlaps the reads of waiting calls, which matters for a storage on another machine. */
   prefetch([first, second]: readonly unknown[]): void {
     const given = typeof first === "string" ? first : (second as CreateOptions | undefined)?.uuid;
