@@ -148,6 +148,11 @@ function* whereFaults(rule: Unchecked<ClaimRule>): Generator<LoginFault> {
   for (const kind of Object.keys(where))
     if (![kinds, readOnlyKinds].flat().includes(kind))
       yield { key: "where", problem: `has the kind ${JSON.stringify(kind)}, which the rule does not grant` };
+  if (Array.isArray(kinds) && kinds.length > 0 && !kinds.some((kind) => Object.hasOwn(where, kind)))
+    yield {
+      key: "where",
+      problem: "has conditions for none of the writable kinds, which a read-only parent cannot cover",
+    };
   try {
     mapPlaceholders(where, ({ kind }) => {
       if (kind === "match" && !String(match).includes("*"))

@@ -56,6 +56,7 @@ test.for<[object, RegExp]>([
   [{ where: { patient: { team: "user-{user}" } } }, /whole string/],
   [{ where: { patient: { team: "{match}" } } }, /needs a "\*"/],
   [{ where: { patient: { roles: { where: { "{user}": "nurse" } } } } }, /only a value/],
+  [{ kinds: ["visit"], readOnlyKinds: ["patient"], where: { patient: { team: "{user}" } } }, /none of the writable/],
   [{ onDemand: true }, /needs conditions/],
 ])("the rule %j is rejected at the start", ([given, message]) => {
   const options = { issuer: "http://127.0.0.1", audience: "till", signal: AbortSignal.abort() };
