@@ -45,7 +45,7 @@ export const parseEntryRule = (kind: EntryKind, where: Where): EntryRule => {
     }
   };
   const tested = attributesOfWhere(parsed).map((name) => kind.attributes.get(name)?.stored ?? name);
-  return { kind, where, matches, tested, describe: () => JSON.stringify(parsed), listKeys: () => listKeys(parsed) };
+  return { kind, where, matches, tested, describe: () => describe(parsed), listKeys: () => listKeys(parsed) };
 };
 
 /** Returns the keys that an entry has under the given names. */
@@ -57,6 +57,12 @@ export const ruleKeysOf = (entry: Entry, kind: EntryKind, names: Iterable<string
     return values.filter((value) => typeof value === "string").map((value): RuleKey => [name, normalForm(value)]);
   });
 };
+
+/** JSON cannot express a bigint or an infinite number, so every primitive is written with its type. */
+const describe = (parsed: ParsedWhere): string =>
+  JSON.stringify(parsed, (_, value: unknown) =>
+    ["string", "number", "bigint"].includes(typeof value) ? `${(typeof value).charAt(0)}${String(value)}` : value,
+  );
 
 const expectDefinite = ({ conditions, tests }: ParsedWhere, isInObject: boolean): void => {
   if (conditions.length + tests.length === 0) throw invalid("An empty condition would match every entry.");
