@@ -4,6 +4,7 @@ import type { SyncResponse } from "@concordat/client/protocol";
 import { defineKinds, type KindReplica, type Uuid } from "@concordat/replica";
 import { expect, onTestFinished, test, vi } from "vitest";
 import type { Grant } from "../index.js";
+import { ChildSearches } from "../parts/subscriptions/child-searches.js";
 import { CARE, CARE_KINDS, type Care, careWorld, kindsOn, nurseGrants, TODAY } from "../testing/care-world.js";
 import { withCountedReads } from "../testing/counted-reads.js";
 import { DAY_MS } from "../testing/sync-world.js";
@@ -152,6 +153,71 @@ test("late work arrives, and the former nurse does not even learn the UUIDs of l
     1, 1, 1,
   ]);
   expect(device.heard.join()).not.toMatch(new RegExp(`Secret|${later}`));
+});
+
+test("a load sends nothing from a revoking commit that is stored but has not finished", async () => {
+  const { node, own } = await setUp();
+  const { parts } = (await (await node.post("ann", {})).json()) as SyncResponse;
+  const [stored, finished] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  let isHolding = false;
+  const openStore = node.storage.openStore.bind(node.storage);
+  node.storage.openStore = async (...given) => {
+    const store = await openStore(...given);
+    const commit = store.commit.bind(store);
+    store.commit = async (...batch) => {
+      await commit(...batch);
+      if (!isHolding) return;
+      stored.resolve();
+      await finished.promise;
+    };
+    return store;
+  };
+  await node.restart(CARE_KINDS);
+  let revoking: Promise<unknown> | undefined;
+  // The commit falls between the search for the patients and the search for their descendants.
+  const search = vi.spyOn(ChildSearches.prototype, "run");
+  onTestFinished(() => search.mockRestore());
+  search.mockImplementationOnce(async function (this: ChildSearches, ...given) {
+    isHolding = true;
+    revoking = (node.db as unknown as KindReplica<Care>).transact(async ({ kinds }) => {
+      await kinds.patient.modify(own.patient, REASSIGNMENT);
+      await kinds.photo.create({ visit: own.visit, caption: "Secret" });
+    });
+    await stored.promise;
+    return this.run(...given);
+  });
+  const tags = parts.map(({ area, kind, tag }) => [area, kind, tag]);
+  const text = await (await node.post("ann", { tags })).text();
+  finished.resolve();
+  await revoking;
+  expect(text).not.toContain("Secret");
+  expect((JSON.parse(text) as SyncResponse).dropped).toHaveLength(3);
+});
+
+test("a resend after a restore does not change what a rule tests", async () => {
+  const { grant, node, openTablet, own } = await setUp();
+  const restore = await node.backUp();
+  const { db } = await openTablet("ann", [CARE]);
+  await db.kinds.patient.modify(own.patient, { name: "Resent" });
+  await db.kinds.patient.modify(own.patient, { team: { add: ["eve"] } });
+  await db.sync();
+  await restore();
+  grant("ann", nurseGrants("ann"));
+  await db.sync();
+  expect((await kindsOn(node).patient.get(own.patient))?.attributes).toMatchObject({ name: "Resent", team: ["ann"] });
+  expect(db.status().rejected).toMatchObject([{ code: "not_allowed" }]);
+});
+
+test("a rule can test an integer beyond 2^53", async () => {
+  const { grant, node, own } = await setUp();
+  await node.restart(defineKinds({ ...CARE_KINDS, patient: { ...CARE_KINDS.patient, staff: {} } }));
+  const staff = 2n ** 60n;
+  await kindsOn(node).patient.modify(own.patient, { staff } as never);
+  const hasPatient = async (value: bigint | string): Promise<boolean> => {
+    grant("ann", [{ ...CARE, where: { patient: { staff: value } } as never }]);
+    return (await (await node.post("ann", {})).text()).includes(own.patient);
+  };
+  expect([await hasPatient(staff), await hasPatient(`${staff}`)]).toEqual([true, false]);
 });
 
 test("an assignment ends a long poll, and a change of a foreign entry does not", async () => {
