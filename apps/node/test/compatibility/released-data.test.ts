@@ -162,6 +162,28 @@ describe.each(RELEASES)("data stored by release %s", (release) => {
     },
   );
 
+  it("an application purges the stored deletions, and keeps every entry", async () => {
+    const directory = await unpackReleased(release, "killed-node");
+    let aheadMs = 0;
+    const clock = { ...systemClock, wallMicros: () => (Date.now() + aheadMs) * 1_000 };
+    const replica = await openReplica({ storage: lmdbStorage(join(directory, "data")), clock, attributes: SCHEMA });
+    const readValues = async () => (await replica.list()).entries.map(({ uuid, attributes }) => [uuid, attributes]);
+    const values = await readValues();
+    const deleted = await replica.create({ class: "note", title: "erased later" });
+    await replica.delete(deleted);
+    const { tombstones } = replica.status().totals;
+    // The second purge removes the commits that the first purge has dated.
+    for (const days of [15, 30]) {
+      aheadMs = days * 86_400_000;
+      await replica.purge();
+      expect((await replica.lookup(deleted)).kind).toBe("absent");
+    }
+    expect([await readValues(), (await replica.verify()).problems]).toEqual([values, []]);
+    expect(replica.status().totals.tombstones).toBeLessThan(tombstones - 1);
+    await replica.close();
+    await rm(directory, { recursive: true });
+  });
+
   it("an interrupted checkpoint loses no acknowledged commit, and the log accepts new commits", async () => {
     const directory = await unpackReleased(release, "rotated-log");
     const count = Number(await readFile(join(directory, "acknowledged"), "utf8"));

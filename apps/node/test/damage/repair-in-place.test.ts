@@ -160,6 +160,9 @@ it("does not mistake lost commit records for a fork, even after a purge has drop
   const [hub, other] = [await new EmbeddedNode("hub").open(), await new EmbeddedNode("other").open()];
   await hub.fill("old");
   await meet(other, hub);
+  // A purge drops only the commits that an earlier purge has dated.
+  for (const one of [hub, other]) one.aheadMs = 30 * DAY_MS;
+  await hub.db.purge();
   for (const one of [hub, other]) one.aheadMs = 60 * DAY_MS;
   await hub.fill("shared", 1);
   await meet(other, hub);

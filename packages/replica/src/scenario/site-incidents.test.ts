@@ -133,9 +133,12 @@ describe("a site whose clock was ahead", () => {
     const { a, arrives, b, copies, grant, sell, site, until } = await openCluster();
     const cancelled = await sell();
     await arrives(cancelled, a);
-    for (const { clock } of [a, b, site]) clock.micros += MONTH_MICROS;
-    await restart(site, { partners: [partner(site, a)] });
-    await until(async () => expect((await site.replica.purge()).kind).toBe("purged"));
+    // A purge drops only the commits that an earlier purge has dated.
+    for (let purges = 0; purges < 2; purges += 1) {
+      for (const { clock } of [a, b, site]) clock.micros += MONTH_MICROS;
+      await restart(site, { partners: [partner(site, a)] });
+      await until(() => site.replica.purge());
+    }
     site.clock.micros += MONTH_MICROS;
     await site.replica.delete(cancelled);
     grant(MORE_AREAS);
