@@ -38,8 +38,8 @@ describe("a node whose clock is a month ahead", () => {
 
   test("a node reports that its own clock is ahead before it has written anything", async () => {
     a.clock.advance(MONTH_MS);
-    a.replica.setPartners([partner(a, b)]);
     await createEntries(b, 1, "still pulled");
+    a.replica.setPartners([partner(a, b)]);
     await becomes(a, b, "clock-skew");
     expect(statusOf(a).message).toContain("30 days ahead of the clock of repl://b");
     expect(a.replica.status().totals).toEqual(b.replica.status().totals);
