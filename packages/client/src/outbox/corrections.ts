@@ -50,6 +50,18 @@ const changesSet = ({ operations }: LocalTransaction): boolean =>
 export const hasRejectedChange = (rejections: readonly Rejection[], uuid: Uuid, stored: string): boolean =>
   rejections.flatMap(writesOf).some((one) => one.uuid === uuid && Object.hasOwn(one.changes, stored));
 
+/** Returns whether any of the rejections sets a counter to `value`. */
+export const hasRejectedNumber = (
+  rejections: readonly Rejection[],
+  uuid: Uuid,
+  stored: string,
+  value: number,
+): boolean =>
+  rejections.flatMap(writesOf).some((one) => {
+    const change = one.changes[stored];
+    return one.uuid === uuid && change?.merge === "counter" && change.value === value;
+  });
+
 /** Returns the only operation of a transaction, if that operation is a `modify`. */
 export const loneEditOf = <T extends Operation>([first, second]: readonly T[]): T | undefined =>
   first?.op === "modify" && second === undefined ? first : undefined;

@@ -60,6 +60,24 @@ describe.for(["lose-request", "lose-response", "delay"] as const)("after the fau
       expect([itemSizesOf(db), (await onServer())?.votes]).toEqual([[], votes]);
     });
 
+    test.for([
+      { isCopied: false, expected: [[1], 28] },
+      // The rejected count joins the older item, which changes the same counter.
+      { isCopied: true, expected: [[2], 38] },
+    ])("never erases a sale because of an older rejection (copied: $isCopied)", async ({ expected, isCopied }) => {
+      const { db, id, onServer, rejectNext, task, world } = await strictServer();
+      rejectNext();
+      await task.modify(id, { votes: { increment: -1 } });
+      await db.sync();
+      world.nowMs += 1_000;
+      const read = (await task.get(id))?.attributes;
+      await task.modify(id, { votes: { increment: -2 } });
+      await db.sync();
+      await task.modify(id, { votes: { count: 30 } }, { seen: isCopied ? { ...read } : read });
+      await db.sync();
+      expect([itemSizesOf(db), (await onServer())?.votes]).toEqual(expected);
+    });
+
     test("in a retry reaches a new entry, and leaves the increments of later sales in place", async () => {
       const { db, onServer, task, world } = await strictServer();
       world.grant("ann", ["north"], { allows: ({ after }) => !(Object(after?.attributes).votes > 100) });

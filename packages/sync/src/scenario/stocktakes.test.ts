@@ -282,6 +282,8 @@ const FORMS = [
   { earlier: [12, sell(2)], meanwhile: [8], typed: 7, stock: undefined, isCopied: true },
   { earlier: [12, sell(2)], meanwhile: [sell(3)], typed: 7, stock: 4 },
   { earlier: [12, sell(2)], meanwhile: [sell(3)], typed: 7, stock: undefined, isCopied: true },
+  { earlier: [8, { increment: 2 }], meanwhile: [sell(2)], typed: 8, stock: 6 },
+  { earlier: [8, { increment: 2 }], meanwhile: [sell(2)], typed: 8, stock: undefined, isCopied: true },
   { earlier: [12, sell(2)], meanwhile: [], typed: 7, stock: 7, isCopied: true },
   { earlier: [sell(5), 15, sell(5)], meanwhile: [sell(2)], typed: 7, stock: 5 },
 ];
