@@ -193,6 +193,18 @@ describe.runIf(hasChromium)("the layout of the web UI", () => {
     await sorted("descending");
   });
 
+  it("says when this node last compared its entries, and with which partner", async () => {
+    const lastComparison = { ...NODE_B, at: "2020-01-01T00:00:00.000000Z" };
+    overview = { ...SAMPLE_OVERVIEW, status: { ...SAMPLE_OVERVIEW.status, lastComparison } };
+    await showSection(page, "Overview");
+    await page.getByText(/This node last compared its entries .* ago, with node-b/).waitFor();
+    await showNode(page, undefined);
+    await page
+      .getByRole("definition")
+      .filter({ hasText: /ago, with node-b/ })
+      .waitFor();
+  });
+
   it("quotes commands for PowerShell if the node runs on Windows", async () => {
     overview = { ...SAMPLE_FLEET, ...(SAMPLE_FLEET.can && { can: { ...SAMPLE_FLEET.can, shell: "powershell" } }) };
     await page.getByRole("button", { name: "Invite a node…" }).click();
