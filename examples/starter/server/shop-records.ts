@@ -95,7 +95,7 @@ const readRejections = async (db: Database, shop: Shop, from: string) => {
   const rejections = [];
   for (const rejection of await attributesOf(db.kinds.rejection.query({ where, orderBy: "rejectedAt" })))
     rejections.push(await readRejection(db, shop, rejection));
-  // Only the till's last report of a receipt says what the cashier has done about it.
+  // A receipt has several reports, and only the till's report of the discard says what the cashier has done.
   const byReceipt = Map.groupBy(
     rejections.flatMap(({ till, receipts }) => receipts.map((receipt) => ({ till, receipt }))),
     ({ till, receipt }) => `${till} ${receipt.id} ${receipt.time?.getTime()}`,
