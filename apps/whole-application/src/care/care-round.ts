@@ -145,6 +145,8 @@ class CareRound {
     run.events.add(`care: restores of a ${home.role}`);
     world.passTime(HOUR_MS);
     world.replace(home, home);
+    // A long poll that was open during the round has told its tablet of writes that the restore discards.
+    for (const tablet of world.tablets) tablet.hasChangedServer ||= tablet.autoSync && tablet.server === home;
     const [{ backup }, known] = [home, home.db.status().losses?.map(({ id }) => id)];
     await home.restore(this.#backups.at(-1) as Backup);
     home.backup = backup;

@@ -43,6 +43,7 @@ export class Tablet implements Party {
   schemaVersion: SchemaVersion = 1;
   autoSync = false;
   fileCacheBytesMax: number | undefined;
+  /** Whether the tablet has roamed, or has polled a node that was then restored. Its node may be behind it. */
   hasChangedServer = false;
   /** Whether the last sync has succeeded, with the current server, rights and subscriptions. */
   isUpToDate = false;
