@@ -80,7 +80,8 @@ class History {
     ];
     const weighted = steps.flatMap(([weight, run]) => Array.from({ length: weight }, () => run));
     for (let step = 0; step < STEPS; step += 1) {
-      for (const { world } of this.sides) world.nowMs += 10;
+      // A restart advances the hybrid clock by some milliseconds, during which a timestamp reveals the last write.
+      for (const { world } of this.sides) world.nowMs += 1_000;
       if (dice.chance(0.1)) this.subscribed = dice.list(0, 4, () => this.drawUuid(dice.pick(KINDS)));
       await dice.pick(weighted)();
     }
