@@ -2,7 +2,8 @@ import { appendFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 
 /** This deadline only detects a condition that never holds. Several faults in a row can delay any step. */
-const DEADLINE_MS = 180_000;
+/** After a restore, a node can hold back a tablet's conflicting write for five minutes, in case a device is absent. */
+const DEADLINE_MS = 420_000;
 const POLL_MS = { least: 200, most: 3_000 };
 
 /** Records the events of one run in a file, and ends all of the run's waits at its first failure. */
