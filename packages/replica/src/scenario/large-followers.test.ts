@@ -60,10 +60,17 @@ const openPair = async (storage: Storage = memoryStorage()) => {
 
 /** Returns a function that counts the images in a node's largest commit from now on. */
 const watchCommits = (node: TestNode): (() => number) => {
-  const commit = vi.spyOn(databaseOf(node), "commit");
+  const database = databaseOf(node);
+  const commit = database.commit.bind(database);
+  let largest = 0;
   const imagesIn = ({ operations }: Batch): number =>
     operations.filter(({ value }) => value && value.length > image.length).length;
-  return () => Math.max(...commit.mock.calls.map(([batch]) => imagesIn(batch)));
+  // The next commit reuses a batch's buffer, so the images are counted at once.
+  vi.spyOn(database, "commit").mockImplementation((batch, ...rest) => {
+    largest = Math.max(largest, imagesIn(batch));
+    return commit(batch, ...rest);
+  });
+  return () => largest;
 };
 
 /** Returns the distinct areas of some entries. A deleted entry has `undefined`. */
