@@ -153,7 +153,9 @@ const isSecondVoid = (rows: Rows, writes: readonly Write[]): boolean => {
   const created = writes.filter(({ op }) => op === "create").map(({ uuid }) => uuid);
   const isGone = ({ isGuarded, op, uuid }: Write): boolean =>
     op === "delete" && isGuarded === true && !findRow(rows, uuid) && !created.includes(uuid);
-  return writes.some(isGone) && (created.length > 0 || writes.some(({ increment }) => increment !== 0));
+  // A count is recorded in its counter, even if it confirms the number.
+  const changesCounter = ({ count, increment }: Write): boolean => increment !== 0 || count !== undefined;
+  return writes.some(isGone) && (created.length > 0 || writes.some(changesCounter));
 };
 
 /** Returns the absent entries to which a write refers, apart from a parent. */
