@@ -21,8 +21,10 @@ export const kindView = (entry: Entry, kind: EntryKind): Entry | undefined => {
   const attributes = keepReadings<Record<string, Value>>(entry.attributes, {});
   let known = Object.hasOwn(values, KIND) ? 1 : 0;
   for (const attribute of kind.attributes.values()) {
-    const newest = visibleOf(ownOf(values, attribute.stored), attribute);
+    const stored = ownOf(values, attribute.stored);
+    const newest = visibleOf(stored, attribute);
     if (newest !== undefined) known += 1;
+    else if (stored !== undefined) kind.onMistyped?.(entry.uuid, attribute);
     if (newest === undefined && isWithheld(entry, attribute)) kind.onMistyped?.(entry.uuid, attribute);
     else setVisible(attributes, attribute, visibleOf(newestMatching?.(attribute), attribute) ?? newest);
   }
@@ -114,13 +116,12 @@ export const unreadValuesOf = ({ unread = {} }: Entry): ReadonlyMap<string, Valu
   );
 
 /** Returns `unread`, extended with the attributes that the kind does not declare or whose values it rejects. */
-const withOthers = ({ unread, uuid }: Entry, values: Attributes, kind: EntryKind): Entry["unread"] => {
+const withOthers = ({ unread }: Entry, values: Attributes, kind: EntryKind): Entry["unread"] => {
   const all: Record<string, UnreadAttribute> = { ...unread };
   for (const [name, value] of Object.entries(values)) {
     const attribute = kind.byStored.get(name);
     if (name === KIND || (attribute && visibleOf(value, attribute) !== undefined)) continue;
     setOwn(all, name, unreadValue(value));
-    if (attribute) kind.onMistyped?.(uuid, attribute);
   }
   return all;
 };
