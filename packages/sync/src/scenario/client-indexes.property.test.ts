@@ -180,9 +180,15 @@ test("a client gives the same answers with and without its indexes", async () =>
       grant(["north", "south"]);
       const device = new Device(world, "ann");
       let [reads, waiting] = [0, 0];
-      device.storage = withTinyPages(undefined, async () => {
+      // A client gives up after three attempts at one read, and concurrent reads can put all three on the period.
+      const failures = new WeakMap<readonly string[], number>();
+      device.storage = withTinyPages(undefined, async (keys) => {
         reads += 1;
-        if (reads % failurePeriod === 0) throw new Error("The connection to the storage was lost.");
+        const failed = failures.get(keys) ?? 0;
+        if (reads % failurePeriod === 0 && failed < 2) {
+          failures.set(keys, failed + 1);
+          throw new Error("The connection to the storage was lost.");
+        }
         waiting += 1;
         if (reads % 7 === 0) await setImmediate();
         waiting -= 1;

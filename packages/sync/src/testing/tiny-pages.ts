@@ -17,12 +17,15 @@ const TINY_LIMITS: NonNullable<ClientStore["cacheLimits"]> = {
  * @param beforePageRead delays each read of pages, or makes it fail. By default, reads take turns of different lengths,
  * so that they overtake each other.
  */
-export const withTinyPages = (storage = memoryClientStorage(), beforePageRead = unevenDelays()): ClientStorage => ({
+export const withTinyPages = (
+  storage = memoryClientStorage(),
+  beforePageRead: (keys: readonly string[]) => Promise<void> = unevenDelays(),
+): ClientStorage => ({
   ...storage,
   open: async (name) => {
     const store = await storage.open(name);
     const read: ClientStore["read"] = async (keys, except) => {
-      if (keys?.[0]?.startsWith("~")) await beforePageRead();
+      if (keys?.[0]?.startsWith("~")) await beforePageRead(keys);
       return store.read(keys, except);
     };
     return { ...store, read, cacheLimits: TINY_LIMITS };
