@@ -13,8 +13,10 @@ const runExample = (text: string, result: string) => {
   return run(defineKinds, (_db: unknown, options: unknown) => options);
 };
 
+const dayOf: (ms: number) => string = new Function(`${/const dayOf = .*/.exec(GUIDE)?.[0]} return dayOf;`)();
+
 type Shop = {
-  order: { area: { type: "string" }; status: { type: "string" }; statusAt: { type: "date" } };
+  order: { area: { type: "string" }; status: { type: "string" }; statusAt: { type: "string" } };
   line: { order: { reference: "order" } };
 };
 
@@ -26,7 +28,7 @@ const openShop = async () => {
   const server = (await world.addNode()).db as unknown as KindReplica<Shop>;
   world.grant("ann", ["north"], { kinds: ["order", "line"] as never, allows: runExample("const allows =", "allows") });
   const addOrder = async (status: string, ageDays: number) => {
-    const statusAt = new Date(world.nowMs - ageDays * DAY_MS);
+    const statusAt = dayOf(world.nowMs - ageDays * DAY_MS);
     const order = await server.kinds.order.create({ area: "north", status, statusAt });
     return { order, line: await server.kinds.line.create({ order }) };
   };
@@ -63,7 +65,7 @@ describe("the guide's rule", () => {
       "a whole sale in one transaction",
       ({ till, world }) =>
         till.transact(async ({ kinds }) => {
-          const order = await kinds.order.create({ area: "north", status: "open", statusAt: new Date(world.nowMs) });
+          const order = await kinds.order.create({ area: "north", status: "open", statusAt: dayOf(world.nowMs) });
           await kinds.line.create({ order });
           await kinds.order.modify(order, { status: "paid" });
         }),
@@ -75,7 +77,7 @@ describe("the guide's rule", () => {
 
 test("the guide's window keeps an old order with its lines for a week after its payment", async () => {
   const { line, open, order, till, world } = await openShop();
-  await order.modify(open.order, { status: "paid", statusAt: new Date(world.nowMs) });
+  await order.modify(open.order, { status: "paid", statusAt: dayOf(world.nowMs) });
   const counts = [];
   for (const days of [0, 6, 2]) {
     world.nowMs += days * DAY_MS;
@@ -85,10 +87,9 @@ test("the guide's window keeps an old order with its lines for a week after its 
   expect(counts).toEqual([1, 1, 0]);
 });
 
-test("with the guide's rounded date, two tills can pay the same order at different times", async () => {
+test("with the guide's day, two tills can pay the same order at different times", async () => {
   const { kinds, open, till, world } = await openShop();
   world.grant("ann", ["north"], { kinds: ["order", "line"] as never });
-  const dayOf = new Function(`${/const dayOf = .*/.exec(GUIDE)?.[0]} return dayOf;`)();
   const other = await new Device(world, "ann").openTab<Shop>({ kinds });
   await other.sync();
   for (const db of [till, other]) {
