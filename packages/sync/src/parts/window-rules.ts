@@ -1,6 +1,5 @@
 import { type Entry, ReplicaError } from "@concordat/replica";
 import {
-  type EntryAttribute,
   type EntryKind,
   type EntryKinds,
   expectMembers,
@@ -9,6 +8,7 @@ import {
   type Where,
 } from "@concordat/replica/portable";
 import { entryTestOf } from "@concordat/replica/sync";
+import { childKindsOf, type Follower } from "../request/child-kinds.js";
 
 /** About 100 years. The start of a longer window might not be a valid date. */
 const KEEP_MS_MAX = 36_500 * 86_400_000;
@@ -26,13 +26,6 @@ export interface KindWindow extends WindowSettings {
   /** Whether `by` has `format: "day"`. */
   readonly isByDay: boolean;
   readonly matchesAlways: ((entry: Entry) => boolean) | undefined;
-}
-
-/** A kind whose entries are delivered together with their parents. */
-export interface Follower {
-  readonly kind: EntryKind;
-  readonly parent: string;
-  readonly reference: EntryAttribute;
 }
 
 /** The windows as they apply under one schema. Both maps are keyed by the name of a kind. */
@@ -85,14 +78,6 @@ export const resolveWindows = (given: ReadonlyMap<string, WindowSettings>, kinds
     }
   return { windows, followers, unfit };
 };
-
-/** Returns the kinds that belong to the kind `parent`. */
-export const childKindsOf = (parent: string, { byName }: EntryKinds): Follower[] =>
-  [...(byName.get(parent)?.referrers.values() ?? [])].flatMap((referrer) => {
-    const kind = byName.get(referrer.kind) as EntryKind;
-    const reference = kind.attributes.get(referrer.attribute);
-    return reference?.rules.belongs ? { kind, parent, reference } : [];
-  });
 
 const resolveWindow = (settings: WindowSettings, kind: EntryKind | undefined): KindWindow => {
   if (kind === undefined) throw invalid("The schema has no such kind. Correct the name, or declare the kind.");

@@ -1,6 +1,6 @@
 import { type EntryKinds, isRecord, messageOf, type Where } from "@concordat/replica/portable";
 import { type EntryRule, parseEntryRule } from "@concordat/replica/sync";
-import { childKindsOf } from "../parts/window-rules.js";
+import { childKindsOf } from "./child-kinds.js";
 
 export type Permission = "reads" | "writes";
 

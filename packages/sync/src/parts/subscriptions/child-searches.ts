@@ -1,8 +1,8 @@
 import type { Entry, Uuid } from "@concordat/replica";
 import type { EntryKind } from "@concordat/replica/portable";
 import type { FindEntries } from "@concordat/replica/sync";
+import { childKindsOf } from "../../request/child-kinds.js";
 import { type Layout, locate } from "../../request/layout.js";
-import { childKindsOf } from "../window-rules.js";
 import { childConditions } from "../windows.js";
 import type { Family } from "./family.js";
 

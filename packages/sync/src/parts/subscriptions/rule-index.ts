@@ -1,8 +1,9 @@
 import { keyOfPart, type PartName } from "@concordat/client/protocol";
 import type { Entry } from "@concordat/replica";
 import { type RuleKey, ruleKeysOf, UUID_KEY } from "@concordat/replica/sync";
+import type { AreaRule } from "../../request/area-rule.js";
 import type { Location } from "../../request/layout.js";
-import type { AreaRule, Family } from "./family.js";
+import type { Family } from "./family.js";
 
 /** The families of the rules for one part (one kind in one area). */
 interface PartRules {
