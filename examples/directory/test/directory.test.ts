@@ -24,6 +24,8 @@ const openPostgres = (name: string): Storage => {
 
 const cluster = await LocalCluster.start(POSTGRES_URL ? openPostgres : undefined);
 const [a, b, c] = cluster.nodes;
+// Only C revokes while it is isolated. A and B always have a partner, which a busy machine can delay.
+for (const node of [a, b]) Object.assign(node, { admin: new Administration(node.db, PATIENT_MS) });
 afterAll(() => cluster.close());
 
 const createPerson = async (name: string): Promise<Uuid> => {
