@@ -15,7 +15,8 @@ const SALES = 3;
 const responsesOf = async (mode: StepMode, extra: Extra): Promise<string[]> => {
   COMMIT_STEPS.mode = mode;
   const options = { ...countablePorts(), kinds: SHOP_KINDS, area: "area", history: true, log: SILENT_LOG };
-  await using shop = await openReplica({ ...options, storage: memoryStorage() });
+  const shop = await openReplica({ ...options, storage: memoryStorage() });
+  onTestFinished(() => shop.close());
   await fillShop(shop, 20);
   const route = openRoute(shop);
   const responses: string[] = [];
