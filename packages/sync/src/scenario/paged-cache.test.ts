@@ -172,7 +172,9 @@ test("a download in many pages reads each cached entry at most about twice", asy
       cacheLimits: { ...SMALL_LIMITS, keptLengthMax: 150_000, indexedCountMin: 2 * COUNT },
     };
   };
-  const tab = await Object.assign(new Device(world, "ann"), { storage: { open } }).openTab({ kinds });
+  // The storage counts the entries in its pages, so the device must not encrypt them.
+  const device = Object.assign(new Device(world, "ann"), { storage: { open }, encryptionKey: undefined });
+  const tab = await device.openTab({ kinds });
   await tab.sync();
 
   // The new entries fill many responses.
