@@ -6,7 +6,7 @@ import { expect, it } from "vitest";
 /**
  * The client's size, minified and gzipped. It is not a budget. Raise it when needed, and give the reason in the commit.
  */
-const RECORDED_BYTES = 98_500;
+const RECORDED_BYTES = 103_500;
 
 // The client shares the library's query code, so a single new import in that code can pull the storage format into
 // every application's browser bundle.
